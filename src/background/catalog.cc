@@ -45,12 +45,46 @@ std::vector<std::int64_t> EqualDigests(const policy::FollowUp& follow_up, bool i
   return out;
 }
 
+std::int64_t ContentDigest(const policy::FollowUp& follow_up, bool is_classic) {
+  base::Arena arena;
+  const Value holder = is_classic ? follow_up.written : follow_up.definition;
+  const std::string_view section = is_classic ? "generate" : "evaluation";
+  doc::MapBuilder settings(MapAt(holder, section));
+  for (const std::string_view name :
+       {"synchronize", "generateExisting", "orphanDownstreamOnPolicyDelete"})
+    settings.Remove(name);
+  return static_cast<std::int64_t>(
+      HashOf(doc::WithEntry(arena, holder, section, settings.Build(arena))));
+}
+
 std::int64_t TargetDigest(const Value& generate) {
   std::vector<Value> parts;
   constexpr std::string_view kFields[] = {"apiVersion", "kind",  "namespace",
                                           "name",       "clone", model::field::kCloneList};
   for (const std::string_view field : kFields) parts.push_back(FieldAt(generate, {field}));
   return static_cast<std::int64_t>(HashOf(Value::List(parts)));
+}
+
+// A field that is not set stands for any text, and so does everything from a variable on.
+std::string WildcardFor(std::string_view field) {
+  const std::size_t variable = field.empty() ? 0 : field.find("{{");
+  return std::string(field.substr(0, variable)) + (variable == std::string_view::npos ? "" : "*");
+}
+
+std::vector<SourcePattern> SourcePatternsOf(const model::Generation& generate) {
+  std::vector<SourcePattern> out;
+  for (const model::Generation& part : generate.parts()) {
+    if (part.clone)
+      out.push_back({WildcardFor(part.value.StringAt("kind")),
+                     WildcardFor(part.clone.value.StringAt("namespace")),
+                     WildcardFor(part.clone.value.StringAt("name"))});
+    for (const Value& kind : doc::Items(part.clone_list.value, "kinds")) {
+      const std::string_view text = kind.is_string() ? kind.as_string() : "";  // "v1/Secret"
+      out.push_back({WildcardFor(text.substr(text.rfind('/') + 1)),
+                     WildcardFor(part.clone_list.value.StringAt("namespace")), "*"});
+    }
+  }
+  return out;
 }
 
 // Kyverno keeps the context and `images` of the new trigger when it turns to the old one, so each
@@ -130,6 +164,8 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.id = RuleId(kind.name, ns, MetadataField(document, "name"), out.name);
   out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
   if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
+  if (out.generates && out.is_volatile)
+    out.content_digest = ContentDigest(follow_up, kind.has_rules);
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
   out.could_follow_watch = out.follows_watch();
   if (kind.has_rules) ReadFilters(follow_up.written, out);
@@ -147,7 +183,9 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   if (kind.has_rules) {
     out.target_digest = TargetDigest(MapAt(follow_up.written, "generate"));
     out.has_unsteady_conditions = out.synchronizes && HasUnsteadyConditions(follow_up.written);
-    out.has_loops = model::DecodeRule(follow_up.written).generate.has_loops;
+    const model::Rule decoded = model::DecodeRule(follow_up.written);
+    out.has_loops = decoded.generate.has_loops;
+    out.source_patterns = SourcePatternsOf(decoded.generate);
   }
   out.can_stop_generating = out.synchronizes && out.after_update == Deletes::kAlways &&
                             (!kind.has_rules || out.tells_apart != nullptr ||

@@ -55,6 +55,13 @@ struct PolicyEntry {
   bool Scans(RuleType wanted) const;
 };
 
+// The objects that a `clone` or `cloneList` can read. Each member may have wildcards.
+struct SourcePattern {
+  std::string kind;
+  std::string ns;
+  std::string name;
+};
+
 // A generate or mutate-existing rule of a policy in the catalog.
 struct TriggerRule : policy::FollowUpRule {
   const PolicyEntry* policy = nullptr;
@@ -62,10 +69,14 @@ struct TriggerRule : policy::FollowUpRule {
   std::int64_t digest = 0;
   // What `digest` is for each spelling and value of orphanDownstreamOnPolicyDelete.
   std::vector<std::int64_t> equal_digests;
+  // Of a generate rule with random values, without the settings that only say when it runs or
+  // deletes, such as `synchronize`. Otherwise 0.
+  std::int64_t content_digest = 0;
   std::int64_t match_digest = 0;
   std::int64_t target_digest = 0;       // of the kind, name and source in a classic `generate`
   std::uint64_t exceptions_digest = 0;  // of the classic exceptions that name its policy
   std::vector<match::Rule> resources;
+  std::vector<SourcePattern> source_patterns;  // of a classic rule
   Deletes with_trigger = Deletes::kAlways;
   Deletes after_update = Deletes::kAlways;  // that makes the downstream obsolete
   bool has_loops = false;         // Kyverno keeps what an element of `foreach` has generated

@@ -16,6 +16,7 @@ namespace {
 
 using background::MetadataField;
 using doc::Value;
+using Kind = Disruption::Kind;
 
 constexpr const char* kSwitchesKey = "leases/portcullis/portcullis";
 constexpr const char* kLeaderKey = "leases/portcullis/portcullis-controllers";
@@ -179,9 +180,10 @@ void Cluster::StartReplicas() {
 
 void Cluster::Stop(int number, bool is_graceful) {
   constexpr std::uint64_t kTerminationGrace = 10'000;
+  constexpr std::uint64_t kLongestDrain = 2000;  // after which a leader gives its Lease up
   Replica& replica = replicas_[static_cast<std::size_t>(number)];
   if (replica.runtime == nullptr) return;
-  NoteDisruption();
+  const std::uint64_t began = now();
   scheduler_.Complete([&] {
     // From now on it gets no admission requests.
     std::unique_ptr<background::Runtime> runtime = std::move(replica.runtime);
@@ -192,7 +194,9 @@ void Cluster::Stop(int number, bool is_graceful) {
     ++replica.life;
     replica.is_cut_off = true;
   });
-  NoteDisruption();
+  const bool is_orderly = is_graceful && now() - began < kLongestDrain;
+  observations_.disruptions.push_back({is_orderly ? Kind::kRestart : Kind::kCrash, began});
+  Note(is_orderly ? Kind::kRestart : Kind::kCrash);
 }
 
 void Cluster::StopReplicas() {
@@ -203,7 +207,7 @@ void Cluster::StopReplicas() {
 
 void Cluster::CutOff(int replica) {
   replicas_[static_cast<std::size_t>(replica)].is_cut_off = true;
-  NoteDisruption();
+  Note(Kind::kCrash);
 }
 
 void Cluster::Disturb(const Faults& faults) { faults_ = faults; }
@@ -211,14 +215,14 @@ void Cluster::Disturb(const Faults& faults) { faults_ = faults; }
 void Cluster::Heal() {
   faults_ = {};
   for (Replica& replica : replicas_) {
-    if (replica.runtime != nullptr && std::exchange(replica.is_cut_off, false)) NoteDisruption();
+    if (replica.runtime != nullptr && std::exchange(replica.is_cut_off, false)) Note(Kind::kCrash);
   }
   for (const std::shared_ptr<Call>& watch : watches_) SendEvents(watch);
 }
 
 void Cluster::ExpireHistory() {
   server_.ExpireHistory();
-  NoteDisruption();
+  Note(Kind::kExpiredHistory);
   for (const std::shared_ptr<Call>& watch : watches_) SendEvents(watch);
 }
 
@@ -354,7 +358,7 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
   Dice& dice = scheduler_.dice();
   if (faults_.errors != 0 && dice.Chance(faults_.errors)) {
     constexpr std::array kStatuses = {403, 429, 500, 503};
-    NoteDisruption();
+    Note(Kind::kFailedCall);
     return Answer(call, {kStatuses[dice.Below(kStatuses.size())],
                          server_.Parse(R"({"kind":"Status","message":"injected"})")});
   }
@@ -379,11 +383,13 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
 void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response) {
   Dice& dice = scheduler_.dice();
   const bool is_lost = faults_.lost_answers != 0 && dice.Chance(faults_.lost_answers);
-  if (is_lost) NoteDisruption();
+  if (is_lost) Note(Kind::kFailedCall);
   scheduler_.After(1 + dice.Below(4 + faults_.lag / 20), [this, call, response, is_lost] {
     const auto replica = static_cast<std::size_t>(call->request.replica);
     if (call->has_ended) return;
-    if (replicas_[replica].is_cut_off) return NoteDisruption();
+    if (call->request.method != "GET" && (is_lost || replicas_[replica].is_cut_off))
+      observations_.unanswered.insert(background::CreationOf(response.object).version);
+    if (replicas_[replica].is_cut_off) return Note(Kind::kCrash);
     scheduler_.Cancel(call->timeout);
     if (is_lost) {
       call->response.error = "connection reset";
@@ -392,7 +398,11 @@ void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response
     }
     call->response.status = response.status;
     call->response.body = json::ToString(response.object);
-    if (response.ok() && call->request.target.ends_with("/leases/portcullis"))
+    // The journal reads that Lease too, before it creates a Secret. That is no poll for a pause.
+    std::uint64_t& journal_missed_at = replicas_[replica].journal_missed_at;
+    if (response.status == 404 && call->request.method == "PATCH") journal_missed_at = now();
+    if (response.ok() && call->request.target.ends_with("/leases/portcullis") &&
+        call->request.sent_at != journal_missed_at)
       observations_.pauses[replica][now()] = kube::PausesControllers(response.object);
     call->End();
   });

@@ -9,6 +9,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,10 +39,21 @@ struct Faults {
   std::uint64_t lag = 0;      // milliseconds by which watches and policies can be late
 };
 
+struct Disruption {
+  enum class Kind : std::uint8_t {
+    kFailedCall,
+    kCrash,    // a replica is killed or cut off, or cannot finish its work after SIGTERM
+    kRestart,  // it stops in good order
+    kExpiredHistory,
+  };
+  Kind kind = Kind::kFailedCall;
+  std::uint64_t time = 0;
+};
+
 // What the write log does not show. All times are in milliseconds.
 struct Observations {
-  // Calls that failed, and replicas that crashed, stopped or were cut off.
-  std::vector<std::uint64_t> disruptions;
+  std::vector<Disruption> disruptions;
+  std::set<std::int64_t> unanswered;  // the resourceVersions of writes whose answer was lost
   // For each replica, when it was told that the controllers are paused, or no longer are.
   std::array<std::map<std::uint64_t, bool>, 2> pauses;
 };
@@ -95,6 +107,7 @@ class Cluster {
     background::ViewPtr view;
     unsigned life = 0;  // counts its starts and stops
     bool is_cut_off = false;
+    std::uint64_t journal_missed_at = 0;  // when it last found a Secret of the journal missing
   };
 
   void OnWrite(const Write& write);
@@ -106,7 +119,7 @@ class Cluster {
   void Receive(const std::shared_ptr<Call>& call);
   void Answer(const std::shared_ptr<Call>& call, const Response& response);
   void SendEvents(const std::shared_ptr<Call>& call);
-  void NoteDisruption() { observations_.disruptions.push_back(now()); }
+  void Note(Disruption::Kind kind) { observations_.disruptions.push_back({kind, now()}); }
 
   const Settings settings_;
   telemetry::Log& log_;

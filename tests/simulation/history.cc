@@ -26,8 +26,9 @@ constexpr std::array<ActionInfo, static_cast<std::size_t>(Action::kHeal) + 1> kA
     {"rejected-delete", 1},
     {"dry-run", 1},
     {"edit", 6},
-    {"remove-key", 2},
+    {"remove-key", 5},
     {"annotate", 3},
+    {"label", 2},
     {"delete-object", 4},
     {"replace", 4},
     {"release", 2},
@@ -35,7 +36,8 @@ constexpr std::array<ActionInfo, static_cast<std::size_t>(Action::kHeal) + 1> kA
     {"rotate", 6},
     {"delete-source", 1},
     {"edit-policy", 3},
-    {"rename-policy", 1},
+    {"rename-policy", 2},
+    {"toggle-setting", 2},
     {"delete-policy", 1},
     {"create-job", 3},
     {"orphan-job", 2},
@@ -89,7 +91,8 @@ std::string SynchronizedData(std::string_view rule, std::string_view data) {
 }
 
 std::string CelPolicy(std::string_view name, std::string_view condition, std::string_view kind,
-                      std::string_view prefix, std::string_view content) {
+                      std::string_view prefix, std::string_view content,
+                      std::string_view metadata = {}) {
   return Fill(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
       "metadata":{"name":"%1"},"spec":{
       "evaluation":{"synchronize":{"enabled":true},"generateExisting":{"enabled":true}},
@@ -97,9 +100,24 @@ std::string CelPolicy(std::string_view name, std::string_view condition, std::st
         "resources":["deployments"],"operations":["CREATE","UPDATE"]}]},
       "matchConditions":[{"name":"c","expression":"%2"}],
       "generate":[{"expression":"generator.Apply('shop', [{'apiVersion': dyn('v1'), )x"
-              R"x('kind': dyn('%3'), 'metadata': dyn({'name': '%4-' + object.metadata.name}), )x"
-              R"x(%5}])"}]}})x",
-              {name, condition, kind, prefix, content});
+              R"x('kind': dyn('%3'), 'metadata': dyn({'name': dyn('%4-' + object.metadata.name))x"
+              R"x(%6}), %5}])"}]}})x",
+              {name, condition, kind, prefix, content, metadata});
+}
+
+std::string MirrorPolicy(Form form) {
+  if (form != Form::kCel)
+    return ClassicPolicy(
+        "mirror", R"(,"names":["never"])",
+        R"("generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"vault","name":"data-web-0",
+           "clone":{"namespace":"shop","name":"data-web-0"}})");
+  return R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
+      "metadata":{"name":"mirror"},"spec":{
+      "matchConstraints":{"resourceRules":[{"apiGroups":["batch"],"apiVersions":["v1"],
+        "resources":["jobs"],"operations":["CREATE"]}]},
+      "variables":[{"name":"sources","expression":
+        "dyn(resource.List('v1', 'configmaps', 'shop')).items.filter(o, o.metadata.name == 'data-web-0')"}],
+      "generate":[{"expression":"generator.Apply('vault', variables.sources)"}]}})x";
 }
 
 std::string_view OperationsOf(Form form) {
@@ -130,8 +148,8 @@ std::string ObjectKey(std::string_view rule, int trigger) {
 std::string Setup::Describe() const {
   constexpr std::array kForms = {"", "classic", "operations", "cel"};
   std::string out;
-  for (const auto& [name, form] :
-       {std::pair("data", data), std::pair("password", password), std::pair("clone", clone)}) {
+  for (const auto& [name, form] : {std::pair("data", data), std::pair("password", password),
+                                   std::pair("clone", clone), std::pair("mirror", mirror)}) {
     if (form != Form::kAbsent)
       out += Fill(" %1=%2", {name, kForms[static_cast<std::size_t>(form)]});
   }
@@ -170,6 +188,7 @@ History History::Draw(std::uint64_t seed) {
   setup.data = static_cast<Form>(dice.Below(4));
   setup.password = static_cast<Form>(dice.Below(4));
   setup.clone = static_cast<Form>(dice.Below(3));
+  if (dice.Chance(30)) setup.mirror = dice.Chance(30) ? Form::kClassic : Form::kCel;
   for (bool* rule : {&setup.budget, &setup.owner, &setup.shared, &setup.once, &setup.tombstone,
                      &setup.restart, &setup.tenant, &setup.audit})
     *rule = dice.Chance(35);
@@ -192,6 +211,19 @@ History History::Draw(std::uint64_t seed) {
   return out;
 }
 
+History History::WithoutRaces() const {
+  using enum Action;
+  History out = *this;
+  out.setup.settings.excludes_user = out.setup.tenant = out.setup.audit = false;
+  out.setup.mirror = Form::kAbsent;
+  std::erase_if(out.steps, [](const Step& step) {
+    return step.action >= kCreateJob || step.action == kReplace || step.action == kRenamePolicy ||
+           step.action == kToggleSetting;
+  });
+  for (Step& step : out.steps) step.wait = 2 * kGracePeriod;
+  return out;
+}
+
 std::string Actor::DataPolicy() {
   if (setup_.data == Form::kCel)
     return CelPolicy(
@@ -208,12 +240,14 @@ std::string Actor::PasswordPolicy() const {
   const std::string name = "password-" + std::to_string(renamings_);
   if (setup_.password == Form::kCel)
     return CelPolicy(name, "true", "Secret", "password",
-                     "'stringData': dyn({'v': random('[a-z]{16}')})");
+                     "'stringData': dyn({'v': random('[a-z]{16}')})",
+                     ", 'labels': dyn({'tier': 'gold'})");
   return ClassicPolicy(name,
                        setup_.password == Form::kOperations ? R"(,"operations":["CREATE"])" : "",
                        Generates("Secret", Fill("password-%1", {kName}),
                                  R"x("synchronize":true,"generateExisting":true,
-                    "data":{"stringData":{"v":"{{random('[a-z]{16}')}}"}})x"));
+                    "data":{"metadata":{"labels":{"tier":"gold"}},
+                    "stringData":{"v":"{{random('[a-z]{16}')}}"}})x"));
 }
 
 Actor::Actor(Cluster& cluster, const Setup& setup) : cluster_(cluster), setup_(setup) {
@@ -231,6 +265,7 @@ Actor::Actor(Cluster& cluster, const Setup& setup) : cluster_(cluster), setup_(s
                 "clone", OperationsOf(setup.clone),
                 Generates("Secret", Fill("clone-%1", {kName}),
                           R"("synchronize":true,"clone":{"namespace":"vault","name":"source"})")));
+  create_if(setup.mirror != Form::kAbsent, MirrorPolicy(setup.mirror));
   create_if(setup.budget,
             ClassicPolicy("budget", "",
                           R"("preconditions":{"all":[{"key":"{{request.object.spec.replicas}}",
@@ -269,6 +304,17 @@ Actor::Actor(Cluster& cluster, const Setup& setup) : cluster_(cluster), setup_(s
                 "pattern":{"metadata":{"labels":{"team":"?*"}}}}}]}})");
 }
 
+void Actor::ToggleSetting(const std::string& name) {
+  constexpr std::uint64_t kWhileOff = 500;
+  const std::string key = PolicyKeyOf(setup_.password, "password-" + std::to_string(renamings_));
+  std::string off = PasswordPolicy();
+  const std::string_view on = "true";
+  off.replace(off.find(on, off.find(name)), on.size(), "false");
+  cluster_.Patch(key, off);
+  cluster_.RunFor(kWhileOff);
+  cluster_.Patch(key, PasswordPolicy());
+}
+
 void Actor::PlayOnTrigger(const Step& step) {
   using enum Action;
   const std::string key = TriggerKey(step.trigger);
@@ -280,7 +326,8 @@ void Actor::PlayOnTrigger(const Step& step) {
   const bool is_selected = background::LabelsOf(now).StringAt("selected") == "yes";
   if (step.action == kCreate)
     cluster_.Create(Fill(R"({"kind":"Deployment","metadata":{"namespace":"shop","name":"web-%1",
-        "labels":{"selected":"yes","v":"v%2"}},"spec":{"replicas":3,"template":{"metadata":{"labels":{"a":"b"}}}}})",
+        "labels":{"selected":"yes","v":"v%2"}},"spec":{"replicas":3,"selector":{"matchLabels":{"a":"b"}},
+        "template":{"metadata":{"labels":{"a":"b"}},"spec":{"containers":[{"name":"c","image":"app"}]}}}})",
                          {std::to_string(step.trigger), Next()}),
                     "user-" + std::to_string(serial_));
   if (step.action == kDelete) cluster_.Delete(key);
@@ -309,6 +356,8 @@ void Actor::PlayOnObject(const Step& step) {
   if (step.action == kRemoveKey) cluster_.Patch(key, R"({"data":{"v":null}})");
   if (step.action == kAnnotate)
     cluster_.Patch(key, Fill(R"({"metadata":{"annotations":{"backup":"%1"}}})", {Next()}));
+  if (step.action == kLabel)
+    cluster_.Patch(key, Fill(R"({"metadata":{"labels":{"tier":"t%1"}}})", {Next()}));
   if (step.action == kDeleteObject || step.action == kReplace) cluster_.Delete(key);
   if (step.action == kReplace)
     cluster_.Create(Thing(kind, "shop", background::MetadataField(now, "name"), edit));
@@ -361,6 +410,8 @@ void Actor::Play(const Step& step) {
     if (creates_first) cluster_.Create(PasswordPolicy());
     cluster_.Delete(old);
     if (!creates_first) cluster_.Create(PasswordPolicy());
+  } else if (step.action == kToggleSetting && setup_.password != Form::kAbsent) {
+    ToggleSetting(step.trigger % 2 == 0 ? "synchronize" : "generateExisting");
   } else if (step.action == kCreateJob) {
     cluster_.Create(Fill(R"({"kind":"Job","metadata":{"namespace":"shop","name":"job-%1"}})",
                          {std::to_string(step.trigger)}));

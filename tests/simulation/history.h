@@ -31,14 +31,17 @@ struct Setup {
   Form data = Form::kAbsent;      // the label `v` of a selected trigger, and the policy's version
   Form password = Form::kAbsent;  // a random value
   Form clone = Form::kAbsent;     // of the Secret vault/source
-  bool budget = false;            // for a trigger with several replicas
-  bool owner = false;             // the user who has created the trigger
-  bool shared = false;            // one object, shop/shared, for all selected triggers
-  bool once = false;              // without `synchronize`
-  bool tombstone = false;         // the same, for a DELETE request, and named after the UID
-  bool restart = false;           // a mutate-existing rule writes a random value to the trigger
-  bool tenant = false;            // a namespaced policy tries to generate in another namespace
-  bool audit = false;             // a validate rule reports on Jobs
+  // A rule without `synchronize` clones shop/data-web-0 to the namespace vault. The CEL one does so
+  // for each Job. The trigger of the classic one never comes.
+  Form mirror = Form::kAbsent;
+  bool budget = false;     // for a trigger with several replicas
+  bool owner = false;      // the user who has created the trigger
+  bool shared = false;     // one object, shop/shared, for all selected triggers
+  bool once = false;       // without `synchronize`
+  bool tombstone = false;  // the same, for a DELETE request, and named after the UID
+  bool restart = false;    // a mutate-existing rule writes a random value to the trigger
+  bool tenant = false;     // a namespaced policy tries to generate in another namespace
+  bool audit = false;      // a validate rule reports on Jobs
 
   std::string Describe() const;
 };
@@ -59,6 +62,7 @@ enum class Action : std::uint8_t {
   kEdit,
   kRemoveKey,
   kAnnotate,
+  kLabel,  // `tier`, which only a password has
   kDeleteObject,
   kReplace,  // as `kubectl replace --force` does, without the labels
   kRelease,
@@ -67,8 +71,9 @@ enum class Action : std::uint8_t {
   kRotate,  // it also creates a source that is missing
   kDeleteSource,
   kEditPolicy,
-  kRenamePolicy,  // of the password
-  kDeletePolicy,  // of the budget
+  kRenamePolicy,   // of the password
+  kToggleSetting,  // its `synchronize` or `generateExisting` goes off for a moment
+  kDeletePolicy,   // of the budget
   kCreateJob,
   kOrphanJob,
   kDeleteJob,
@@ -100,12 +105,16 @@ struct History {
   std::vector<Step> steps;
 
   static History Draw(std::uint64_t seed);
+  // The part of it whose outcome does not depend on timing, so that a real cluster must agree:
+  // single requests about triggers, generated objects and policies, each followed by a long wait.
+  History WithoutRaces() const;
 };
 
 // Keys are as Write::Key.
 std::string TriggerKey(int trigger);
 std::string ObjectKey(std::string_view rule, int trigger);
 inline constexpr const char* kSourceKey = "secrets/vault/source";
+inline constexpr const char* kMirrorKey = "configmaps/vault/data-web-0";
 // Somebody has created it before the rule `data` could.
 inline constexpr const char* kForeignKey = "configmaps/shop/data-web-3";
 
@@ -120,6 +129,7 @@ class Actor {
   std::string Next() { return std::to_string(++serial_); }
   std::string DataPolicy();
   std::string PasswordPolicy() const;
+  void ToggleSetting(const std::string& name);
   void PlayOnTrigger(const Step& step);
   void PlayOnObject(const Step& step);
   void PlayFault(const Step& step);

@@ -47,13 +47,16 @@ telemetry::Log& QuietLog() {
   return log;
 }
 
-Names HeldNames(const Cluster& cluster) {
+Names ListedNames(const Cluster& cluster, background::BacklogState state) {
   Names out;
   for (const background::Backlog::Item& item : cluster.Listed()) {
-    if (item.state == background::BacklogState::kHeld)
-      out.insert(item.object.substr(item.object.find('/') + 1));
+    if (item.state == state) out.insert(item.object.substr(item.object.find('/') + 1));
   }
   return out;
+}
+
+Names HeldNames(const Cluster& cluster) {
+  return ListedNames(cluster, background::BacklogState::kHeld);
 }
 
 class Example {
@@ -61,6 +64,9 @@ class Example {
   // Starts the replicas with the flag, and creates the triggers web-0 and web-1.
   void Begin(simulation::Setup setup) {
     setup.settings.kyverno_compat = true;
+    BeginAsGiven(setup);
+  }
+  void BeginAsGiven(const simulation::Setup& setup) {
     actor_.emplace(cluster_.emplace(1, setup.settings, QuietLog()), setup);
     Start();
     for (const int trigger : {0, 1}) Do(kCreate, trigger);
@@ -203,6 +209,119 @@ void APolicyThatNoLeaderSeesGoKeepsItsObjects(Example& e) {
   Expect(e.Held() == Names{"budget-web-0", "budget-web-1"});
   e.cluster().RunFor(2 * kGracePeriod);
   Expect(e.ValueOf("budget", 0) == "budget");
+  e.Restart();
+  Expect(e.Held() == Names{"budget-web-0", "budget-web-1"});
+  e.Do(kDeleteObject, 0, "budget");
+  Expect(e.Held() == Names{"budget-web-1"});
+}
+
+void AKeyThatIsRemovedInAnOutageIsAnEdit(Example& e) {
+  e.Begin({.password = Form::kClassic, .clone = Form::kOperations});
+  e.cluster().StopReplicas();
+  e.Do(kRemoveKey, 0, "password");
+  e.Do(kRemoveKey, 1, "clone");
+  e.cluster().Patch(kSourceKey, R"({"stringData":{"v":"second","more":"keys"}})");
+  e.Start();
+  Expect(e.Held() == Names{"password-web-0", "clone-web-1"});
+  Expect(e.ValueOf("clone", 1).empty());
+  Expect(e.ValueOf("clone", 0) == "second");  // it lacked a key too, but nobody has removed that
+}
+
+void AKeyThatIsRemovedInAPauseIsAnEdit(Example& e) {
+  e.Begin({.password = Form::kClassic});
+  e.Do(kPause);
+  e.Do(kRemoveKey, 0, "password");
+  e.Do(kResume);
+  e.cluster().RunFor(kUntilListed);
+  Expect(e.Held() == Names{"password-web-0"});
+}
+
+void WithoutTheFlagEditsOfPasswordsInAnOutageAreUndone(Example& e) {
+  e.BeginAsGiven({.password = Form::kClassic});
+  e.Do(kCreate, 2);
+  const std::string labelled = e.ValueOf("password", 2);
+  e.cluster().StopReplicas();
+  e.Do(kRemoveKey, 0, "password");
+  e.Do(kEdit, 1, "password");
+  e.Do(kLabel, 2, "password");
+  e.Start();
+  Expect(e.ValueOf("password", 0).size() == labelled.size());
+  Expect(!e.IsEdited("password", 1));
+  Expect(e.ValueOf("password", 2) == labelled);
+  Expect(
+      background::LabelsOf(e.cluster().server().Find(ObjectKey("password", 2))).StringAt("tier") ==
+      "gold");
+}
+
+void ASuccessorThatIsACloneSourceIsRefused(Example& e) {
+  for (const Form mirror : {Form::kClassic, Form::kCel}) {
+    e.BeginAsGiven({.data = Form::kClassic, .mirror = mirror});
+    e.Do(kCreateJob);
+    e.Restart();
+    e.Do(kReplace, 0);
+    e.Do(kReplace, 1);
+    Expect(e.IsEdited("data", 0));
+    Expect(!e.IsEdited("data", 1));
+  }
+}
+
+void AWriteInAnOutageDoesNotRepeatACreation(Example& e) {
+  e.BeginAsGiven({.restart = true});
+  const auto pods = [&] {
+    return background::FieldAt(e.cluster().server().Find(TriggerKey(1)), {"spec", "template"});
+  };
+  const doc::Value before = pods();
+  Expect(!background::FieldAt(before, {"metadata", "annotations"}).is_null());
+  e.cluster().StopReplicas();
+  e.Do(kScale, 1);
+  e.Start();
+  Expect(doc::DataEqual(pods(), before));
+}
+
+void WhatARenamedPolicyCannotTakeOverIsListed(Example& e) {
+  e.BeginAsGiven({.password = Form::kClassic});
+  e.Do(kPause);
+  e.Do(kRenamePolicy);
+  e.Do(kDelete, 1);
+  e.Do(kResume);
+  e.cluster().RunFor(2 * kGracePeriod);
+  e.Restart();
+  Expect(ListedNames(e.cluster(), background::BacklogState::kUnclaimed) == Names{"password-web-1"});
+}
+
+void ASettingOfTheRuleDrawsNoPassword(Example& e) {
+  for (const Form form : {Form::kClassic, Form::kCel}) {
+    e.Begin({.password = form});
+    const std::string drawn = e.ValueOf("password", 0);
+    for (const int setting : {0, 1}) e.Do(kToggleSetting, setting);
+    Expect(e.ValueOf("password", 0) == drawn);
+    Expect(e.Held().empty());
+  }
+}
+
+void WhatARuleCannotRestoreStaysListed(Example& e) {
+  e.Begin({.data = Form::kClassic, .owner = true});
+  e.Do(kCreate, 3);  // the rule `data` fails for it
+  e.cluster().StopReplicas();
+  for (const std::size_t shard : background::kOriginShards)  // as if Kyverno had seen the requests
+    e.cluster().Delete("secrets/portcullis/portcullis-journal-" + std::to_string(shard));
+  e.Start();
+  Expect(e.Held() == Names{"owner-web-0", "owner-web-1", "owner-web-3"});
+  e.Do(kDeleteObject, 0, "owner");
+  e.Restart();
+  Expect(e.Held() == Names{"web-0", "owner-web-1", "owner-web-3"});
+  e.Do(kDelete, 0);
+  Expect(e.Held() == Names{"owner-web-1", "owner-web-3"});
+}
+
+void AnUpdateThatIsRecordedWithoutALeaderDeletes(Example& e) {
+  e.Begin({.data = Form::kClassic, .budget = true});
+  e.cluster().Stop(e.cluster().leader(), /*is_graceful=*/false);
+  e.Do(kToggleSelection, 0);
+  e.Do(kScale, 1);
+  e.cluster().RunFor(3 * kUntilListed);
+  Expect(e.ValueOf("data", 0) == "gone");
+  Expect(e.Held() == Names{"budget-web-1"});
 }
 
 void ALaterUpdateDoesNotFinishWhatScalingBegan(Example& e) {
@@ -285,7 +404,12 @@ int RunExamples() {
         AnEditUnderOperationsIsHeldUntilTheObjectAgrees,
         AnEditedPasswordStaysThroughUpdatesRestartsAndRenamings, ACauseThatALeaderSeesDeletes,
         ACauseThatNoLeaderSeesDoesNot, APolicyThatNoLeaderSeesGoKeepsItsObjects,
-        ALaterUpdateDoesNotFinishWhatScalingBegan, WhatALeaderSawInAPauseDeletesAfterIt}) {
+        ALaterUpdateDoesNotFinishWhatScalingBegan, WhatALeaderSawInAPauseDeletesAfterIt,
+        AKeyThatIsRemovedInAnOutageIsAnEdit, AKeyThatIsRemovedInAPauseIsAnEdit,
+        WithoutTheFlagEditsOfPasswordsInAnOutageAreUndone, ASuccessorThatIsACloneSourceIsRefused,
+        AWriteInAnOutageDoesNotRepeatACreation, WhatARenamedPolicyCannotTakeOverIsListed,
+        ASettingOfTheRuleDrawsNoPassword, WhatARuleCannotRestoreStaysListed,
+        AnUpdateThatIsRecordedWithoutALeaderDeletes}) {
     Example example;
     run(example);
   }

@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "excuses.h"
 #include "go/encoding.h"
 #include "json/json.h"
-#include "kube/lease.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -24,16 +24,24 @@ using background::MetadataField;
 using doc::Value;
 using Listing = std::vector<background::Backlog::Item>;
 
-// A job can act on what it has read this long ago, if its calls time out or are repeated.
-constexpr std::uint64_t kLongestJob = 60'000;
-// A new leader starts, and a leader stores a checkpoint, within this time.
-constexpr std::uint64_t kUntilCheckpoint = 20'000;
 constexpr std::array<std::string_view, 6> kSynchronizedRules = {"data",   "password", "clone",
                                                                 "budget", "owner",    "shared"};
 
 std::string UidOf(const Value& object) { return std::string(MetadataField(object, "uid")); }
 std::string TriggerUidOf(const Value& object) {
   return std::string(LabelsOf(object).StringAt("generate.kyverno.io/trigger-uid"));
+}
+std::string SourceUidOf(const Value& object) {
+  return std::string(LabelsOf(object).StringAt("generate.kyverno.io/source-uid"));
+}
+std::string PolicyOf(const Value& object) {
+  return std::string(LabelsOf(object).StringAt("generate.kyverno.io/policy-name"));
+}
+bool IsReleased(const Value& object) {
+  return !FieldAt(object, {"metadata", "annotations", "portcullis/overwrite"}).is_null();
+}
+bool ChangesData(const Write& write) {
+  return !doc::DataEqual(MapAt(write.before, "data"), MapAt(write.after, "data"));
 }
 bool IsByControllers(const Write& write) { return write.request.replica >= 0; }
 bool IsInternal(const Write& write) {
@@ -53,8 +61,8 @@ std::string Described(const Value& object) {
 // Replays the log, and knows at each write what the policies ask for.
 class Judge {
  public:
-  Judge(const Setup& setup, const Observations& observations, std::uint64_t start)
-      : setup_(setup), observations_(observations), start_(start) {}
+  Judge(const Setup& setup, const Observations& observations)
+      : setup_(setup), observations_(observations), excuses_(observations) {}
 
   void See(const Write& write) {
     now_ = write.time;
@@ -62,8 +70,6 @@ class Judge {
       const bool is_held = !MapAt(write.after, "spec").StringAt("holderIdentity").empty();
       if (is_held) holders_[now_] = write.request.replica;
     }
-    if (write.Key() == "leases/portcullis/portcullis" && kube::PausesControllers(write.after))
-      was_paused_ = true;
     if (IsInternal(write)) return;
     if (IsByControllers(write)) {
       Check(write);
@@ -101,24 +107,39 @@ class Judge {
  private:
   // Whether new random values are called for.
   struct Credit {
-    unsigned unused = 0;
-    std::vector<std::uint64_t> times = {};  // of the causes
+    unsigned unused = 0;  // causes that have had no draw
+    std::vector<Write> draws;           // that have not been repeated
   };
   // What the log shows about one generated object, or one that has taken its name.
   struct Life {
     bool is_ours = false;
-    bool is_edited = false;     // by a user, at some time
-    std::uint64_t began = 0;    // when it was created
-    bool is_successor = false;  // of ours, which a user has deleted
+    bool is_edited = false;          // by a user, at some time
+    bool has_edit = false;           // of its data, which still stands
+    std::uint64_t began = 0;         // when it was created
+    std::uint64_t claimed = 0;       // when it got the labels of its rule and trigger
+    bool is_adopted_unseen = false;  // by another trigger, after an edit
+    std::string predecessor = {};    // the UID of ours, which a user has replaced with this one
   };
 
   Value Find(const std::string& key) const {
     const auto found = objects_.find(key);
     return found == objects_.end() ? Value() : found->second;
   }
-  bool WasDisruptedSince(std::uint64_t time) const {
-    return std::ranges::any_of(observations_.disruptions,
-                               [&](std::uint64_t at) { return at >= time && at <= now_; });
+  bool HasPolicy(const std::string& name) const {
+    return !Find("clusterpolicies//" + name).is_null() || !Find("policies/" + name).is_null() ||
+           !Find("generatingpolicies//" + name).is_null();
+  }
+  // Rule 3 of docs/holds.md.
+  bool KeepsEdits(std::string_view rule) const {
+    return setup_.settings.kyverno_compat &&
+           (rule == "password" || FormOf(rule) == Form::kOperations);
+  }
+  // Of an object that has replaced the one with the UID `predecessor`.
+  bool IsCloneSource(const std::string& key, const Value& object,
+                     const std::string& predecessor) const {
+    const std::string source = SourceUidOf(Find(kMirrorKey));
+    return key == ObjectKey("data", 0) &&
+           (setup_.mirror == Form::kClassic || source == predecessor || source == UidOf(object));
   }
   Form FormOf(std::string_view rule) const {
     if (rule == "data") return setup_.data;
@@ -155,32 +176,29 @@ class Judge {
     if (Find(kSourceKey).is_null()) source_missing_ = now_;
   }
 
-  void AddCredit(const std::string& key) {
-    ++credits_[key].unused;
-    credits_[key].times.push_back(now_);
-  }
+  void AddCredit(const std::string& key) { ++credits_[key].unused; }
 
   void NoteUsersWrite(const Write& write) {
     const std::string key = write.Key();
     const Value object = write.object();
-    if (write.after.is_null()) first_deletions_.try_emplace(key, now_);
+    if (write.after.is_null()) deletions_[UidOf(object)] = deletions_[key] = now_;
     if (write.resource->plural == "deployments") return NoteTriggerWrite(write);
     Life& life = lives_[UidOf(object)];
     if (write.after.is_null()) {
       // A successor that was never overwritten is as good as ours.
-      if (life.is_ours) lost_[key] = life.began;
+      if (life.is_ours) lost_[key] = life;
+      if (life.is_ours && !PolicyOf(object).empty()) lost_[key].predecessor = UidOf(object);
     } else if (write.before.is_null()) {
       const auto lost = lost_.extract(key);
-      life = {.is_ours = !lost.empty() && RuleOf(object) != "password",
-              .is_edited = true,
-              .began = lost.empty() ? now_ : lost.mapped(),
-              .is_successor = true};
+      if (!lost.empty()) life = lost.mapped();
+      life.is_ours = life.is_ours && RuleOf(object) != "password" &&
+                     !IsCloneSource(key, object, life.predecessor);
+      life.is_edited = true;
     } else {
       life.is_edited = true;
-      const bool is_released =
-          MapAt(MapAt(object, "metadata"), "annotations").Find("portcullis/overwrite") != nullptr;
-      const bool has_new_data = !doc::DataEqual(MapAt(write.before, "data"), MapAt(object, "data"));
-      if (is_released || (has_new_data && !setup_.settings.kyverno_compat)) AddCredit(key);
+      life.has_edit = life.has_edit || ChangesData(write);
+      if (IsReleased(object) || (ChangesData(write) && !setup_.settings.kyverno_compat))
+        AddCredit(key);
     }
   }
 
@@ -203,33 +221,26 @@ class Judge {
     }
   }
 
-  // After a failure or a change of leader, the last cause may run again. So may an earlier one that
-  // the leader had not yet noted in its checkpoint. An update without a leader may look like a
-  // creation as well, because the checkpoint's time has whole seconds.
   void UseCredit(const Write& write, int invariant) {
     Credit& credit = credits_[write.Key()];
-    const auto is_interrupted = [&](std::uint64_t time) {
-      return std::ranges::any_of(observations_.disruptions, [&](std::uint64_t at) {
-        return at + kUntilCheckpoint >= time && at <= now_ &&
-               (at <= time + kUntilCheckpoint || time == credit.times.back());
-      });
-    };
+    const auto repeated = std::ranges::find_if(
+        credit.draws, [&](const Write& draw) { return excuses_.MayRepeat(draw, now_); });
     if (credit.unused != 0) {
       --credit.unused;
-    } else if (std::ranges::none_of(credit.times, is_interrupted)) {
+    } else if (repeated != credit.draws.end()) {
+      credit.draws.erase(repeated);
+    } else {
       Break(invariant, write.Key() + " has got new random values without a cause");
     }
+    credit.draws.push_back(write);
   }
 
   void CheckSender(const Write& write) {
-    // The answer may have been the journal's. The next poll for a pause comes within this time.
-    constexpr std::uint64_t kUntilPolled = 2300;
-    const std::uint64_t sent = write.request.sent_at;
     const auto& pauses = observations_.pauses[static_cast<std::size_t>(write.request.replica)];
-    std::uint64_t told = sent;  // first, of the current pause
-    for (auto at = pauses.upper_bound(sent); at != pauses.begin() && (--at)->second;)
-      told = at->first;
-    if (told + kUntilPolled < sent && !WasDisruptedSince(told))
+    const auto told = pauses.lower_bound(write.request.sent_at);
+    const bool is_resumed_now =
+        told != pauses.end() && told->first == write.request.sent_at && !told->second;
+    if (told != pauses.begin() && std::prev(told)->second && !is_resumed_now)
       Break(8, "a paused replica has written " + write.Key());
     // Every replica writes the results that it has found itself.
     if (write.resource->plural == "policyreports") return;
@@ -248,19 +259,35 @@ class Judge {
       return UseCredit(write, 4);
     const std::string rule = RuleOf(write.object());
     if (write.before.is_null()) {
-      lives_[UidOf(write.after)] = {.is_ours = true, .began = now_};
+      lives_[UidOf(write.after)] = {.is_ours = true, .began = now_, .claimed = now_};
+      if (rule == "password") credits_[write.Key()].draws = {write};
       lost_.erase(write.Key());
       const std::string name(MetadataField(write.after, "name"));
       if (rule == "tombstone" && !deleted_triggers_.contains(name.substr(rule.size() + 1)))
         Break(4, "a rejected deletion has generated " + write.Key());
       return;
     }
-    if (!lives_[UidOf(write.before)].is_ours)
-      return Break(1, write.Key() + " is written, although no rule has owned it");
+    Life& life = lives_[UidOf(write.before)];
+    if (!life.is_ours) return Break(1, write.Key() + " is written, although no rule owns it");
     if (write.after.is_null()) return CheckDeletion(write, rule);
-    if (rule == "password" &&
-        !doc::DataEqual(MapAt(write.before, "data"), MapAt(write.after, "data")))
-      UseCredit(write, 3);
+    const bool keeps_trigger = TriggerUidOf(write.before) == TriggerUidOf(write.after);
+    if (ChangesData(write)) {
+      if (std::exchange(life.has_edit, false) && KeepsEdits(rule) && keeps_trigger &&
+          !IsReleased(write.before) && !MayHideRemoval(write.before))
+        Break(1, write.Key() + " loses an edit that its rule keeps");
+      if (rule == "password") UseCredit(write, 3);
+    }
+    if (!keeps_trigger || PolicyOf(write.before) != PolicyOf(write.after)) life.claimed = now_;
+    if (!keeps_trigger && life.is_edited && excuses_.MayAdoptUnseen(life.began, now_))
+      life.is_adopted_unseen = true;
+    life.predecessor.clear();
+  }
+
+  // An edit that only removes a key leaves no trace in the object.
+  bool MayHideRemoval(const Value& object) {
+    const Life& life = lives_[UidOf(object)];
+    return FieldAt(object, {"data", "v"}).is_null() &&
+           (life.is_adopted_unseen || excuses_.MayBeUnrecorded(life.claimed, now_));
   }
 
   void CheckDeletion(const Write& write, const std::string& rule) {
@@ -270,12 +297,14 @@ class Judge {
       Break(2, write.Key() + " is deleted without a UID precondition");
     const std::string uid = TriggerUidOf(write.before);
     const Value trigger = TriggerWithUid(uid);
-    const auto is_recent = [&](std::uint64_t time) { return time + kLongestJob >= now_; };
-    const auto has_waited = [&](const std::string& key) {
-      return first_deletions_.contains(key) && first_deletions_.at(key) + kGracePeriod <= now_;
+    const auto is_recent = [&](std::uint64_t time) {
+      return excuses_.MayActOnOldState(time, now_);
+    };
+    const auto has_waited = [&](const std::string& deleted) {
+      return deletions_.contains(deleted) && deletions_.at(deleted) + kGracePeriod <= now_;
     };
     if (rule == "budget" && has_waited("clusterpolicies//budget")) return;
-    if (rule == "clone" && has_waited(kSourceKey) &&
+    if (rule == "clone" && has_waited(SourceUidOf(write.before)) &&
         (Find(kSourceKey).is_null() || is_recent(source_missing_)))
       return;
     if (trigger.is_null()) {
@@ -301,11 +330,12 @@ class Judge {
   bool IsRight(std::string_view rule, const Value& trigger, const Value& object) const {
     const Value data = MapAt(object, "data");
     const std::optional<std::string> wanted = WantedValue(rule, trigger);
-    if (!wanted) {
-      // A key that is removed without a running leader leaves no trace of an edit.
-      const bool is_drawn = go::Base64Decode(data.StringAt("v")).value_or("").size() == 16;
-      return !object.is_null() && (is_drawn || WasDisruptedSince(0) || was_paused_);
-    }
+    const bool has_right_metadata = FieldAt(object, {"metadata", "annotations"}).is_null() &&
+                                    LabelsOf(object).StringAt("tier") == (wanted ? "" : "gold");
+    // With the flag, an edit of a password's metadata stays, and is not listed.
+    if (!wanted)
+      return go::Base64Decode(data.StringAt("v")).value_or("").size() == 16 &&
+             (has_right_metadata || setup_.settings.kyverno_compat);
     if (rule == "data") {
       const Value policy =
           Find((setup_.data == Form::kCel ? "generatingpolicies//" : "clusterpolicies//") +
@@ -316,7 +346,7 @@ class Judge {
           text.find('"' + version + '"') == std::string::npos)
         return false;
     }
-    return data.StringAt("v") == *wanted && FieldAt(object, {"metadata", "annotations"}).is_null();
+    return data.StringAt("v") == *wanted && has_right_metadata;
   }
 
   static bool IsListed(const Listing& listing, BacklogState state, std::string_view rule,
@@ -334,42 +364,43 @@ class Judge {
     const Life life = lives_[UidOf(object)];
     const bool compat = setup_.settings.kyverno_compat;
     const bool is_held = !object.is_null() && IsListed(listing, BacklogState::kHeld, rule, object);
+    const bool is_unrecorded = life.is_ours && excuses_.MayBeUnrecorded(life.claimed, now_);
     if (is_held && !compat) return Break(5, key + " is held without --kyverno-compat");
     if (!IsWanted(rule, trigger)) {
       const bool is_wanted_by_other =
           rule == "shared" && IsWanted(rule, TriggerWithUid(TriggerUidOf(object)));
       if (TriggerUidOf(object).empty() || is_wanted_by_other || is_held) return;
-      // What a renamed policy could not take over is kept.
-      const std::string policy(LabelsOf(object).StringAt("generate.kyverno.io/policy-name"));
-      if (rule == "password" && Find("clusterpolicies//" + policy).is_null() &&
-          Find("generatingpolicies//" + policy).is_null())
+      // A newer rule that keeps failing may yet take over the objects of a removed one.
+      if (IsListed(listing, BacklogState::kDeleting, rule, object) &&
+          !HasPolicy(PolicyOf(object)) &&
+          std::ranges::count(listing, BacklogState::kFailed, &background::Backlog::Item::state) !=
+              0)
         return;
-      const bool may_stay = compat || WasDisruptedSince(0);
-      const bool is_unclaimed = IsListed(listing, BacklogState::kUnclaimed, rule, object);
-      // The objects of a removed rule are listed only during its grace period.
-      const bool has_removed_rule = FormOf(rule) == Form::kAbsent || rule == "password";
-      if (!(has_removed_rule && (may_stay || FormOf(rule) == Form::kOperations)) &&
-          !(is_unclaimed && (may_stay || FormOf(rule) == Form::kOperations)))
+      // Without the flag, only an object whose rule keeps it may outlive its trigger.
+      const bool may_stay = compat || FormOf(rule) == Form::kOperations ||
+                            !HasPolicy(PolicyOf(object)) || is_unrecorded;
+      if (!may_stay || !IsListed(listing, BacklogState::kUnclaimed, rule, object))
         Break(5, key + " is no longer generated, but is neither deleted nor listed");
       return;
     }
     if (IsRight(rule, trigger, object)) return;
     if (is_held) {
-      // A leader that fails before it has stored its first comparison leaves that to the next.
-      const bool is_compared_late =
-          std::ranges::any_of(observations_.disruptions,
-                              [&](std::uint64_t at) { return at <= start_ + kUntilCheckpoint; });
-      const bool keeps_edits =
-          rule == "password" || FormOf(rule) == Form::kOperations || is_compared_late;
-      if (!(keeps_edits && life.is_edited) && TriggerUidOf(object) == UidOf(trigger))
+      if (!(KeepsEdits(rule) && life.is_edited) && TriggerUidOf(object) == UidOf(trigger))
         Break(5, key + " is held, although it has no edit that its rule keeps");
       return;
     }
+    // Random values cannot be compared with the rule, so only the journal could show the edit.
+    if (rule == "password" && life.is_edited && (is_unrecorded || life.is_adopted_unseen)) return;
     if (!IsListed(listing, BacklogState::kFailed, rule, trigger))
       return Break(5, key + " is neither right nor listed");
+    // After its grace period, no rule takes over what a removed one has left.
+    if (!PolicyOf(object).empty() && !HasPolicy(PolicyOf(object))) return;
     // Only a leader that has seen our object go, while it wanted it, knows a successor as an edit.
-    const bool was_seen = !WasDisruptedSince(0) && unwanted_[key] <= life.began;
-    if (object.is_null() || (life.is_ours && (!life.is_successor || was_seen)))
+    const bool may_be_refused =
+        !life.predecessor.empty() &&
+        (excuses_.MayMissDeletion(life.began, now_) || unwanted_[key] > life.began ||
+         IsCloneSource(key, object, life.predecessor));
+    if (object.is_null() || (life.is_ours && !may_be_refused))
       Break(5, key + " is not restored, and its trigger is listed as failed");
   }
 
@@ -388,8 +419,7 @@ class Judge {
         Break(9, "the report of " + subject + " outlives it");
       for (const Value& result : doc::Items(object, "results")) {
         const std::string policy(result.StringAt("policy"));
-        if (Find("clusterpolicies//" + policy).is_null() && Find("policies/" + policy).is_null() &&
-            Find("generatingpolicies//" + policy).is_null())
+        if (!HasPolicy(policy))
           Break(9, "the report of " + subject + " outlives the policy " + policy);
       }
     }
@@ -397,23 +427,22 @@ class Judge {
 
   const Setup& setup_;
   const Observations& observations_;
-  const std::uint64_t start_;
+  const Excuses excuses_;
   std::uint64_t now_ = 0;
-  bool was_paused_ = false;
-  std::map<std::string, Value> objects_;       // by key
-  std::map<std::string, Life> lives_;          // by UID
-  std::map<std::string, Credit> credits_;      // by key
-  std::map<std::string, std::uint64_t> lost_;  // by key: Life::began of what a user deleted
-  std::map<std::string, std::uint64_t> first_deletions_;  // by key
-  std::map<std::string, std::uint64_t> unwanted_;         // by key: when it last was
+  std::map<std::string, Value> objects_;            // by key
+  std::map<std::string, Life> lives_;               // by UID
+  std::map<std::string, Credit> credits_;           // by key
+  std::map<std::string, Life> lost_;                // by key: what a user has deleted
+  std::map<std::string, std::uint64_t> deletions_;  // by users; by key and by UID
+  std::map<std::string, std::uint64_t> unwanted_;   // by key: when it last was
   // By rule and the trigger's UID: when they last did not match, and whether an update ended a
   // match.
   std::map<std::pair<std::string, std::string>, std::uint64_t> unmatched_;
   std::set<std::pair<std::string, std::string>> ended_by_request_;
   std::uint64_t source_missing_ = 0;
-  std::map<std::string, std::string> creators_;  // by the trigger's UID
-  std::set<std::string> deleted_triggers_;       // UIDs
-  std::map<std::uint64_t, int> holders_;         // of the Lease, by time
+  std::map<std::string, std::string> creators_;     // by the trigger's UID
+  std::set<std::string> deleted_triggers_;          // UIDs
+  std::map<std::uint64_t, int> holders_;            // of the Lease, by time
 };
 
 std::set<std::string> ListedAs(BacklogState state, const Listing& listing) {
@@ -457,15 +486,16 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
   cluster.Pause(false);
   cluster.RunFor(kUntilRest + (cluster.observations().disruptions.empty() ? 0 : kLongestCall));
 
-  Judge judge(history.setup, cluster.observations(), start);
+  Judge judge(history.setup, cluster.observations());
   std::size_t seen = 0;
   const auto expect_no_write = [&](int invariant, const std::string& when) {
     for (; seen < writes.size(); ++seen) {
       const Write& write = writes[seen];
       judge.See(write);
       // A new leader reports a failure again, in the policy's status and the trigger's report.
-      if (invariant != 0 && !IsInternal(write) && write.subresource != "status" &&
-          write.resource->plural != "policyreports")
+      const bool is_reported_again = invariant == 6 && (write.subresource == "status" ||
+                                                        write.resource->plural == "policyreports");
+      if (invariant != 0 && !IsInternal(write) && !is_reported_again)
         judge.Break(invariant, write.Key() + " is written " + when);
     }
   };
@@ -509,7 +539,7 @@ History Shrink(History history, std::uint64_t seed, int invariant, telemetry::Lo
       if (!attempt(drop)) at += count;
     }
   }
-  for (const auto rule : {&Setup::data, &Setup::password, &Setup::clone}) {
+  for (const auto rule : {&Setup::data, &Setup::password, &Setup::clone, &Setup::mirror}) {
     if (history.setup.*rule != Form::kAbsent)
       attempt([&](History& one) { one.setup.*rule = Form::kAbsent; });
   }

@@ -1,4 +1,5 @@
-// Runs seeds of the simulation, or serves its API server to contract.py. See README.md.
+// Runs seeds of the simulation, serves its API server to contract.py, or prints a seed for a real
+// server to replay. See README.md.
 
 #include <fcntl.h>
 
@@ -19,6 +20,7 @@ namespace {
 
 constexpr const char* kUsage =
     "usage: controller_simulator [--verbose] [--no-shrink] COUNT [FIRST_SEED]\n"
+    "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
 
 // Answers one request on each line of the input: {"method", "target", "body", "accept"}.
@@ -43,6 +45,45 @@ int Serve() {
   return 0;
 }
 
+// Prints a line of JSON for the setup and for each step: the requests of users that were stored,
+// and the objects in the namespace shop once the cluster is at rest.
+int PrintTranscript(std::uint64_t seed, telemetry::Log& log) {
+  using background::MapOf;
+  const History history = History::Draw(seed).WithoutRaces();
+  Cluster cluster(seed, history.setup.settings, log);
+  ApiServer& server = cluster.server();
+  std::size_t seen = 0;
+  const auto print = [&](const std::string& step) {
+    doc::ListBuilder requests;
+    for (; seen < server.log().size(); ++seen) {
+      const Request& request = server.log()[seen].request;
+      if (request.replica >= 0 || request.user == "kube-controller-manager") continue;
+      requests.Add(MapOf(server.arena(), {{"method", request.method},
+                                          {"target", request.target},
+                                          {"body", request.body},
+                                          {"user", request.user}}));
+    }
+    doc::ListBuilder objects;
+    for (const auto& [key, object] : server.objects()) {
+      if (background::MetadataField(object, "namespace") == "shop") objects.Add(object);
+    }
+    if (requests.size() == 0) return;
+    const doc::Value line = MapOf(server.arena(), {{"step", step},
+                                                   {"requests", requests.Build(server.arena())},
+                                                   {"objects", objects.Build(server.arena())}});
+    std::puts(json::ToString(line).c_str());
+  };
+  Actor actor(cluster, history.setup);
+  cluster.StartReplicas();
+  cluster.RunFor(kGracePeriod);
+  print(history.setup.Describe());
+  for (const Step& step : history.steps) {
+    actor.Play(step);
+    print(step.Describe());
+  }
+  return 0;
+}
+
 void PrintHistory(const History& history, const Verdict& verdict) {
   std::printf("  setup:%s\n", history.setup.Describe().c_str());
   for (const Step& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
@@ -54,6 +95,7 @@ int Main(std::vector<std::string> words) {
   if (words == std::vector<std::string>{"--serve"}) return Serve();
   const bool is_verbose = std::erase(words, "--verbose") != 0;
   bool shrinks = std::erase(words, "--no-shrink") == 0;
+  const bool is_transcript = std::erase(words, "--transcript") != 0;
   std::vector<std::uint64_t> numbers;
   for (const std::string& word : words) {
     if (word.find_first_not_of("0123456789") == std::string::npos)
@@ -65,6 +107,7 @@ int Main(std::vector<std::string> words) {
   }
   telemetry::Log quiet(open("/dev/null", O_WRONLY), telemetry::LogFormat::kText);
   telemetry::Log loud(2, telemetry::LogFormat::kText);
+  if (is_transcript) return PrintTranscript(numbers[0], quiet);
   const std::uint64_t first = numbers.size() == 2 ? numbers[1] : 1;
   std::uint64_t failed = 0;
   for (std::uint64_t seed = first; seed != first + numbers[0]; ++seed) {

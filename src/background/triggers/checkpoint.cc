@@ -8,6 +8,12 @@ using doc::Value;
 
 namespace {
 
+// HashOf has 60 bits, so it fits a JSON integer.
+Value HashValue(std::uint64_t hash) { return Value::Int(static_cast<std::int64_t>(hash)); }
+std::uint64_t StoredHash(const Value& value) {
+  return value.is_int() ? static_cast<std::uint64_t>(value.as_int()) : 0;
+}
+
 std::map<std::string, Pairing> ReadPairings(const Value& stored) {
   const auto uids = [](const Value& pairing, std::string_view field) {
     std::set<std::string> out;
@@ -17,9 +23,13 @@ std::map<std::string, Pairing> ReadPairings(const Value& stored) {
     return out;
   };
   std::map<std::string, Pairing> out;
-  for (const auto& [resource, one] : stored.as_map())
-    out[std::string(resource.as_string())] = {IntegerAt(one, {"before"}), uids(one, "except"),
-                                              uids(one, "newest")};
+  for (const auto& [resource, one] : stored.as_map()) {
+    Pairing& pairing = out[std::string(resource.as_string())] = {
+        IntegerAt(one, {"before"}), uids(one, "except"), uids(one, "newest")};
+    if (!FieldAt(one, {"layouts"}).is_list()) continue;
+    std::set<std::uint64_t>& layouts = pairing.layouts.emplace();
+    for (const Value& layout : doc::Items(one, "layouts")) layouts.insert(StoredHash(layout));
+  }
   return out;
 }
 
@@ -30,11 +40,17 @@ Value PairingsValue(const std::map<std::string, Pairing>& pairings, base::Arena&
     for (const std::string& uid : all) out.Add(Value::String(uid));
     return all.empty() ? Value() : out.Build(arena);
   };
+  const auto hashes = [&](const std::set<std::uint64_t>& all) {
+    doc::ListBuilder out;
+    for (const std::uint64_t hash : all) out.Add(HashValue(hash));
+    return out.Build(arena);
+  };
   doc::MapBuilder out;
   for (const auto& [resource, one] : pairings)
     out.Set(resource, MapOf(arena, {{"before", Value::Int(one.before)},
                                     {"except", uids(one.unpaired)},
-                                    {"newest", uids(one.newest)}}));
+                                    {"newest", uids(one.newest)},
+                                    {"layouts", one.layouts ? hashes(*one.layouts) : Value()}}));
   return pairings.empty() ? Value() : out.Build(arena);
 }
 
@@ -65,10 +81,18 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
                                               FlagAt(rule, {"recorded"}),
                                               FlagAt(rule, {"lacksMarks"}),
                                               IntegerAt(rule, {"followedSince"}),
-                                              FlagAt(rule, {"compared"})};
+                                              FlagAt(rule, {"compared"}),
+                                              FlagAt(rule, {"listsObjects"}),
+                                              FlagAt(rule, {"ended"}),
+                                              IntegerAt(rule, {"contentDigest"})};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
+  for (const auto& [path, triggers] : MapAt(root, "recent").as_map()) {
+    if (!triggers.is_map()) continue;
+    for (const auto& [uid, content] : triggers.as_map())
+      out.recent[std::string(path.as_string())][std::string(uid.as_string())] = StoredHash(content);
+  }
   return out;
 }
 
@@ -86,6 +110,8 @@ std::string Checkpoint::ToJson() const {
                           {"since", moment(rule.since)},
                           {"resourceVersion", Value::Int(rule.version)},
                           {"digest", Value::Int(rule.digest)},
+                          {"contentDigest",
+                           rule.content_digest == 0 ? Value() : Value::Int(rule.content_digest)},
                           {"matchDigest", Value::Int(rule.match_digest)},
                           {"targetDigest",
                            rule.target_digest == 0 ? Value() : Value::Int(rule.target_digest)},
@@ -97,14 +123,23 @@ std::string Checkpoint::ToJson() const {
                           {"followedSince",
                            rule.followed_since == 0 ? Value() : Value::Int(rule.followed_since)},
                           {"compared", rule.is_compared ? Value::Bool(true) : Value()},
+                          {"listsObjects", rule.lists_objects ? Value::Bool(true) : Value()},
+                          {"ended", rule.has_ended ? Value::Bool(true) : Value()},
                           {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;
   for (const auto& [name, mark] : handled) marks.Set(name, moment(mark));
+  doc::MapBuilder paths;
+  for (const auto& [path, triggers] : recent) {
+    doc::MapBuilder contents;
+    for (const auto& [uid, content] : triggers) contents.Set(uid, HashValue(content));
+    paths.Set(path, contents.Build(arena));
+  }
   return json::ToString(MapOf(arena, {{"version", Value::Int(1)},
                                       {"start", Value::Int(start)},
                                       {"rules", records.Build(arena)},
-                                      {"handled", marks.Build(arena)}}));
+                                      {"handled", marks.Build(arena)},
+                                      {"recent", recent.empty() ? Value() : paths.Build(arena)}}));
 }
 
 const Moment* Checkpoint::HandledUpTo(const ApiResource& resource) const {

@@ -34,6 +34,10 @@ struct RuleRecord {
   std::int64_t followed_since = 0;
   // Since then, each of its objects has been compared with the rule or has got a mark.
   bool is_compared = false;
+  // It is removed, and its objects were meant to go with it. Those that stay are listed.
+  bool lists_objects = false;
+  bool has_ended = false;           // its grace period is over, and only that list is left of it
+  std::int64_t content_digest = 0;  // of the version that `digest` names; 0: none, or not known
 
   bool operator==(const RuleRecord&) const = default;
 };
@@ -42,6 +46,10 @@ struct Checkpoint {
   std::int64_t start = 0;  // of the first leader; earlier requests were not ours to handle
   std::map<std::string, RuleRecord> rules;  // by RuleId
   std::map<std::string, Moment> handled;    // by collection path: all changes up to here
+  // By collection path and UID: the triggers that are too recent for their timestamps to tell
+  // whether they were handled. Rules without `synchronize` have run for their creation, and for
+  // their updates up to this Trigger::content.
+  std::map<std::string, std::map<std::string, std::uint64_t>> recent;
 
   static base::Result<Checkpoint> Parse(std::string_view text);
   std::string ToJson() const;

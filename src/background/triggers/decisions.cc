@@ -1,6 +1,7 @@
 #include "background/triggers/decisions.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace portcullis::background {
 
@@ -20,11 +21,15 @@ Pairing Pairing::Of(std::vector<Object> objects) {
     if (object.is_paired) out.before = object.created;
     if (!object.is_paired && ++unpaired_count > kMaxListed) break;
   }
+  std::set<std::uint64_t> layouts;
   for (const Object& object : objects) {
+    if (object.is_paired) layouts.insert(object.layout.begin(), object.layout.end());
     if (object.created < out.before && !object.is_paired) out.unpaired.emplace(object.uid);
     if (object.created == out.before && object.is_paired && out.newest.size() < kMaxListed)
       out.newest.emplace(object.uid);
   }
+  layouts.erase(0);
+  if (layouts.size() <= kMaxLayouts) out.layouts = std::move(layouts);
   return out;
 }
 

@@ -4,6 +4,7 @@
 // When to delete, keep, drop and retry. Pure functions: the caller passes the time. Unless a name
 // says otherwise, times are milliseconds of a clock that never jumps.
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -27,16 +28,21 @@ std::uint64_t GraceLeft(std::uint64_t since, std::uint64_t grace, std::uint64_t 
 // This tells the next leader which downstreams of one rule and resource are paired.
 struct Pairing {
   static constexpr std::size_t kMaxListed = 500;  // UIDs in each set
+  static constexpr std::size_t kMaxLayouts = 100;
 
   struct Object {
     std::string_view uid;
     std::int64_t created = 0;  // seconds, by the clock of the API server
     bool is_paired = false;
+    std::array<std::uint64_t, 2> layout = {};  // the parts of its FieldLayout; 0: not known
   };
 
   std::int64_t before = 0;         // all that were created before this second,
   std::set<std::string> unpaired;  // except these,
   std::set<std::string> newest;    // and these of that second
+  // The layouts in which they last agreed with their rule. Nullopt: there are too many, or an
+  // earlier release has written the checkpoint.
+  std::optional<std::set<std::uint64_t>> layouts = {};
 
   bool Covers(const std::string& uid, std::int64_t created) const;
   // For the downstreams that exist now. If the sets would be too large, it covers fewer of them.

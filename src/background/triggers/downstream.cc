@@ -1,6 +1,7 @@
 #include "background/triggers/downstream.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "background/cluster/objects.h"
 #include "go/encoding.h"
@@ -42,17 +43,87 @@ base::Error WithRemedy(base::Error error) {
   return error;
 }
 
-}  // namespace
-
-Fingerprint Fingerprint::Of(const Value& object) {
-  base::Arena arena;
+Value ContentOfPart(const Value& object, ObjectPart part, base::Arena& arena) {
   const Value content = ContentOf(object, arena);
+  if (part == ObjectPart::kBody) return doc::WithoutEntry(arena, content, "metadata");
   doc::MapBuilder labels;
   for (const auto& [key, value] : LabelsOf(content).as_map()) {
     if (!IsLinkLabel(key)) labels.Set(key, value);
   }
-  return {HashOf(doc::WithoutEntry(arena, content, "metadata")),
-          HashOf(doc::WithEntry(arena, MapAt(content, "metadata"), "labels", labels.Build(arena)))};
+  return doc::WithEntry(arena, MapAt(content, "metadata"), "labels", labels.Build(arena));
+}
+
+// The same maps and lists, with `true` in place of each other value.
+Value ShapeOf(const Value& value, base::Arena& arena) {
+  if (value.is_list()) {
+    doc::ListBuilder items;
+    for (const Value& item : value.as_list()) items.Add(ShapeOf(item, arena));
+    return items.Build(arena);
+  }
+  if (!value.is_map()) return value.is_null() ? value : Value::Bool(true);
+  std::vector<doc::MapEntry> fields;
+  for (const auto& [key, member] : value.as_map()) fields.push_back({key, ShapeOf(member, arena)});
+  return doc::MakeMap(arena, fields);
+}
+
+// The entries of managedFields in which others than the controllers have fields of this part.
+std::vector<Value> EntriesOfOthers(const Value& object, ObjectPart part) {
+  const auto is_in_part = [part](const doc::MapEntry& field) {
+    const std::string_view name = field.key.as_string();
+    return name != "f:status" && (name == "f:metadata") == (part == ObjectPart::kMetadata);
+  };
+  std::vector<Value> out;
+  for (const Value& entry : doc::Items(MapAt(object, "metadata"), "managedFields")) {
+    if (!IsControllersManager(entry.StringAt("manager")) &&
+        std::ranges::any_of(MapAt(entry, "fieldsV1").as_map(), is_in_part))
+      out.push_back(entry);
+  }
+  return out;
+}
+
+std::uint64_t LayoutOfPart(const Value& object, ObjectPart part) {
+  base::Arena arena;
+  std::uint64_t out = HashOf(ShapeOf(ContentOfPart(object, part, arena), arena));
+  for (const Value& entry : EntriesOfOthers(object, part)) {
+    const Value fields = doc::WithoutEntry(arena, MapAt(entry, "fieldsV1"), "f:status");
+    out ^= HashOf(MapOf(arena, {{"manager", entry.StringAt("manager")},
+                                {"fields", part == ObjectPart::kMetadata
+                                               ? MapAt(fields, "f:metadata")
+                                               : doc::WithoutEntry(arena, fields, "f:metadata")}}));
+  }
+  return out;
+}
+
+// `field` is "labels" or "annotations".
+bool IsValueEdited(const Value& object, std::string_view field, std::string_view key) {
+  const auto is_link = [](const doc::MapEntry& label) {
+    return label.key.as_string().find(kGeneratePrefix) != std::string_view::npos;
+  };
+  return std::ranges::any_of(
+      EntriesOfOthers(object, ObjectPart::kMetadata), [&](const Value& entry) {
+        const Value owned = MapAt(MapAt(entry, "fieldsV1"), "f:metadata");
+        // Whoever has written the rule's labels too has restored the object from a backup.
+        return std::ranges::none_of(MapAt(owned, "f:labels").as_map(), is_link) &&
+               MapAt(owned, "f:" + std::string(field)).Find("f:" + std::string(key)) != nullptr;
+      });
+}
+
+}  // namespace
+
+FieldLayout FieldLayout::Of(const Value& object) {
+  return {LayoutOfPart(object, ObjectPart::kBody), LayoutOfPart(object, ObjectPart::kMetadata)};
+}
+
+FieldLayout FieldLayout::AsStored(const Pairing* stored) const {
+  if (stored == nullptr || !stored->layouts) return *this;
+  const std::set<std::uint64_t>& known = *stored->layouts;
+  return {known.contains(body) ? body : 0, known.contains(metadata) ? metadata : 0};
+}
+
+Fingerprint Fingerprint::Of(const Value& object) {
+  base::Arena arena;
+  return {HashOf(ContentOfPart(object, ObjectPart::kBody, arena)),
+          HashOf(ContentOfPart(object, ObjectPart::kMetadata, arena)), FieldLayout::Of(object)};
 }
 
 std::string_view GenerateLabel(const Value& object, std::string_view name) {
@@ -101,19 +172,20 @@ bool IsWrittenByOthers(const Value& object) {
 }
 
 bool HasBodyOfOthers(const Value& object) {
-  const auto is_body = [](const doc::MapEntry& field) {
-    return field.key.as_string() != "f:metadata" && field.key.as_string() != "f:status";
-  };
   const std::int64_t since = LastWriteOf(object).of_controllers;
-  return std::ranges::any_of(
-      doc::Items(MapAt(object, "metadata"), "managedFields"), [&](const Value& entry) {
-        return !IsControllersManager(entry.StringAt("manager")) &&
-               SecondsOf(entry.StringAt("time")) >= since &&
-               std::ranges::any_of(MapAt(entry, "fieldsV1").as_map(), is_body);
-      });
+  return std::ranges::any_of(EntriesOfOthers(object, ObjectPart::kBody), [&](const Value& entry) {
+    return SecondsOf(entry.StringAt("time")) >= since;
+  });
 }
 
-Value WithMetadataKeysOf(const Value& live, const Value& wanted, base::Arena& arena) {
+bool CanBeEdited(const Value& live, const Value& wanted, ObjectPart part) {
+  base::Arena arena;
+  return !EntriesOfOthers(live, part).empty() ||
+         !Covers(ShapeOf(ContentOfPart(live, part, arena), arena),
+                 ShapeOf(ContentOfPart(wanted, part, arena), arena));
+}
+
+Value WithMetadataRestored(const Value& live, const Value& wanted, base::Arena& arena) {
   const Value replacement = Replacement(live, wanted, arena);
   Value out = live;
   for (const std::string_view field : {"labels", "annotations"}) {
@@ -121,7 +193,8 @@ Value WithMetadataKeysOf(const Value& live, const Value& wanted, base::Arena& ar
     doc::MapBuilder pairs;
     for (const auto& [key, value] : MapAt(MapAt(replacement, "metadata"), field).as_map()) {
       const Value* kept = present.Find(key.as_string());
-      pairs.Set(key, kept != nullptr ? *kept : value);
+      pairs.Set(key,
+                kept == nullptr || IsValueEdited(live, field, key.as_string()) ? value : *kept);
     }
     out = WithMetadata(out, field, pairs.size() == 0 ? Value() : pairs.Build(arena), arena);
   }

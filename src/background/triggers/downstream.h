@@ -10,17 +10,40 @@
 
 #include "background/catalog.h"
 #include "background/cluster/writer.h"
+#include "background/triggers/decisions.h"
 #include "background/triggers/object_decision.h"
 
 namespace portcullis::background {
 
-// Hashes that tell whether somebody has edited an object. Both are 0 if they are not known.
+// The two parts of a generated object that are compared separately.
+enum class ObjectPart : std::uint8_t {
+  kBody,      // everything outside `metadata` and `status`
+  kMetadata,  // what users write there, without the generate.kyverno.io labels
+};
+
+// For each ObjectPart, a hash of which fields it has, and of which of them others than the
+// controllers have written. No value goes into it, so most objects of a rule have the same layout,
+// and the checkpoint can tell the next leader all of them.
+struct FieldLayout {
+  std::uint64_t body = 0;  // 0 differs from every layout
+  std::uint64_t metadata = 0;
+
+  static FieldLayout Of(const doc::Value& object);
+  // For an object that this leader sees for the first time: 0 for each part that has changed since
+  // the last leader stored its pairing. `stored` is null if there is none, and then nothing has.
+  FieldLayout AsStored(const Pairing* stored) const;
+  bool operator==(const FieldLayout&) const = default;
+};
+
+// Hashes that tell whether somebody has edited an object.
 struct Fingerprint {
-  std::uint64_t body = 0;      // of everything outside `metadata` and `status`
-  std::uint64_t metadata = 0;  // of what users write there, without the generate.kyverno.io labels
+  std::uint64_t body = 0;  // of the values in that ObjectPart; both are 0 if they are not known
+  std::uint64_t metadata = 0;
+  std::optional<FieldLayout> layout = {};
 
   static Fingerprint Of(const doc::Value& object);
   bool is_known() const { return body != 0; }
+  void ForgetValues() { body = metadata = 0; }
 };
 
 // The time that a deletion waits, because its cause may end.
@@ -41,15 +64,15 @@ struct Downstream {
   bool is_paired = false;
   bool is_spared = false;  // it was unpaired on purpose
   bool is_clone = false;
-  bool is_source = false;               // of the rule's other objects, whatever its labels say
-  bool is_read_by_other_rules = false;  // an object of this name may be their source
+  bool is_source = false;  // of the rule's other objects, whatever its labels say
   // This leader has seen its source, and Kyverno would notice a change of that source too.
   bool saw_source = false;
   // Kyverno would not know it as an object of this rule until a request runs the rule again.
   // SyncMarks::doubtful has the doubts that a new leader could not find again.
   bool is_doubtful = false;
   std::int64_t created = 0;
-  Fingerprint synced = {};  // when it last agreed with its rule
+  // When it last agreed with its rule. Until this leader has compared them, it has only a layout.
+  Fingerprint synced = {};
   // Set until the watch shows it: for how many minutes it has been expected.
   std::optional<unsigned> expected_for = {};
   std::optional<GracePeriod> grace = {};
@@ -92,10 +115,14 @@ bool HasController(const doc::Value& object);
 bool IsWrittenByOthers(const doc::Value& object);
 // The same for the fields outside `metadata` and `status`.
 bool HasBodyOfOthers(const doc::Value& object);
+// Whether a new layout of this part can come from an edit: others have written some of its fields,
+// or it lacks some of those in `wanted`.
+bool CanBeEdited(const doc::Value& live, const doc::Value& wanted, ObjectPart part);
 
-// `live` with the label and annotation keys of `wanted`. Keys that both have keep their value,
-// because it may be random.
-doc::Value WithMetadataKeysOf(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);
+// `live` with the labels and annotations of `wanted`. Those that nobody has edited keep their
+// value, because it may be random.
+doc::Value WithMetadataRestored(const doc::Value& live, const doc::Value& wanted,
+                                base::Arena& arena);
 
 // What a rule has made, as the API server would store it: without status, server metadata and
 // stringData.

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "background/triggers/clone_sources.h"
 #include "background/triggers/recorded_update.h"
 #include "background/triggers/rule_evaluation.h"
 #include "background/triggers/rule_life.h"
@@ -237,15 +238,17 @@ class GenerateRun final : public RuleEvaluation {
 
   // Whether somebody has deleted our object and created this one before the rule could restore it,
   // as `kubectl replace --force` does.
-  bool ReplacesOurs(const ObjectRef& ref, const Value& live) const {
-    const auto was_ours = [&](const Downstream& former) {
-      return former.ref.Key() == ref.Key() && former.is_confirmed &&
-             !former.is_read_by_other_rules &&
-             (writer_.own == nullptr || !writer_.own->HasDeleted(former.uid));
-    };
-    return !rule_.is_volatile && OwnerOf(live).rule.empty() && !HasController(live) &&
-           LabelsOf(live).Find("generate.kyverno.io/clone-source") == nullptr &&
-           !lookups_.HasReadByName(live) && std::ranges::any_of(downstreams(), was_ours);
+  base::Result<bool> ReplacesOurs(const ObjectRef& ref, const Value& live) const {
+    const auto former = std::ranges::find_if(downstreams(), [&](const Downstream& one) {
+      return one.ref.Key() == ref.Key() && one.is_confirmed &&
+             (writer_.own == nullptr || !writer_.own->HasDeleted(one.uid));
+    });
+    if (former == downstreams().end() || rule_.is_volatile || !OwnerOf(live).rule.empty() ||
+        HasController(live) || lookups_.HasReadByName(live))
+      return false;
+    PC_ASSIGN(const bool is_source,
+              IsCloneSource(writer_.client, *view_.catalog, rule_, ref, live, former->uid));
+    return !is_source;
   }
 
   // Of an object that has the name of one that the rule generates.
@@ -258,7 +261,9 @@ class GenerateRun final : public RuleEvaluation {
     // An edit may have removed or changed its labels.
     const bool is_relabelled =
         Known(live) != nullptr && (owner.rule != rule_.id || Has(kObjectEdited));
-    if (owner == owner_ || is_relabelled || ReplacesOurs(ref, live)) return Ownership::kOwn;
+    if (owner == owner_ || is_relabelled) return Ownership::kOwn;
+    PC_ASSIGN(const bool is_successor, ReplacesOurs(ref, live));
+    if (is_successor) return Ownership::kOwn;
     if (owner.rule == rule_.id) {
       const bool is_lost =
           owner.trigger_uid.empty() ||
@@ -283,15 +288,6 @@ class GenerateRun final : public RuleEvaluation {
     return known.heir.empty() ? Ownership::kOwn : Ownership::kShared;
   }
 
-  // Whether the source that the labels of a clone name is gone.
-  base::Result<bool> LacksSource(const ObjectRef& ref, const Value& clone) const {
-    const std::string_view ns = GenerateLabel(clone, "source-namespace");
-    PC_ASSIGN(const std::string name,
-              FindByUid(writer_.client, *ref.resource, ns.empty() ? writer_.tenant : ns,
-                        GenerateLabel(clone, "source-uid")));
-    return name.empty();
-  }
-
   base::Result<Source> SourceOfUnwanted(const ObjectRef& ref, const Value& live,
                                         Situation::Event event) const {
     const std::string_view source = GenerateLabel(live, "source-uid");
@@ -305,7 +301,7 @@ class GenerateRun final : public RuleEvaluation {
     if (out_.matched && !rule_.name.empty() && !IsFresh() &&
         std::ranges::none_of(out_.sources, is_read))
       return Source::kOther;
-    PC_ASSIGN(const bool is_missing, LacksSource(ref, live));
+    PC_ASSIGN(const bool is_missing, LacksSource(writer_, ref, live));
     return is_missing ? Source::kMissing : Source::kPresent;
   }
 
@@ -344,8 +340,8 @@ class GenerateRun final : public RuleEvaluation {
     situation.result = Result::kGenerates;
     PC_ASSIGN(situation.owner, OwnershipOfWanted(ref, live, produced.object));
     const bool is_own = situation.owner == Ownership::kOwn;
-    const SyncHistory history =
-        SyncHistory::Of({task_, view_.kyverno_compat, TriggerObject(), live, source, is_own});
+    const SyncHistory history = SyncHistory::Of(
+        {task_, view_.kyverno_compat, TriggerObject(), ref, live, wanted, source, is_own});
     situation.history = history.state;
     situation.keeps_edits = rule_.names_operations || history.is_edit_held;
     if (rule_.is_volatile) {
@@ -382,6 +378,7 @@ class GenerateRun final : public RuleEvaluation {
     out_.objects.push_back({.ref = ref,
                             .uid = std::string(MetadataField(*created, "uid")),
                             .saw_source = !is_restored && !IsGenerated(source),
+                            .created = CreationOf(*created).seconds,
                             .synced = Fingerprint::Of(*created)});
     Written(*created);
     return {};
@@ -395,7 +392,8 @@ class GenerateRun final : public RuleEvaluation {
     return {.ref = ref,
             .uid = std::string(MetadataField(live, "uid")),
             .saw_source = !stays_restored && !IsGenerated(source),
-            .is_doubtful = known != nullptr && known->is_doubtful && !IsFresh()};
+            .is_doubtful = known != nullptr && known->is_doubtful && !IsFresh(),
+            .created = CreationOf(live).seconds};
   }
 
   base::Result<void> SettleWanted(const Situation& situation, const ObjectRef& ref, Value live,
@@ -426,9 +424,9 @@ class GenerateRun final : public RuleEvaluation {
         options.applies = options.applies && is_whole;
         // A later run must not take this write for somebody's edit if its answer is lost.
         if (situation.history != History::kEdited) out_.uncertain.insert(object.uid);
-        PC_ASSIGN(result,
-                  Overwrite(ref, live, is_whole ? wanted : WithMetadataKeysOf(live, wanted, arena_),
-                            options));
+        PC_ASSIGN(result, Overwrite(ref, live,
+                                    is_whole ? wanted : WithMetadataRestored(live, wanted, arena_),
+                                    options));
         out_.uncertain.erase(object.uid);
         // Kyverno would not have taken it over, so it would not delete it either.
         if (view_.kyverno_compat && !is_own && (rule_.name.empty() || !IsRequestedInKyverno()))

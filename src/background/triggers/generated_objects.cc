@@ -67,7 +67,8 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
                 ContentHash(object),
                 CreationOf(object),
                 SourceKey(owner.rule, GenerateLabel(object, "source-uid")),
-                last.of_controllers > last.by_others};
+                last.of_controllers > last.by_others,
+                FieldLayout::Of(object)};
   };
   watched.informer.emplace(env_.client.api(), env_.complaints,
                            kube::WatchTarget{.path = resource->Path(),
@@ -122,24 +123,10 @@ std::vector<ResourcePtr> GeneratedObjects::resources() const {
   return out;
 }
 
-bool GeneratedObjects::IsReadByOtherRules(const std::string& rule, const ObjectRef& ref) const {
-  const auto sources = sources_.find(ref.resource->name());
-  if (sources == sources_.end()) return false;
-  for (const Key& read : {Key(ref.ns, ref.name), Key(ref.ns, {}), Key()}) {
-    const auto found = sources->second.dependents.find(read);
-    // The owners are sorted by rule.
-    if (found != sources->second.dependents.end() && !found->second.empty() &&
-        (found->second.begin()->rule != rule || found->second.rbegin()->rule != rule))
-      return true;
-  }
-  return false;
-}
-
 Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) const {
   const Seen* seen = Find(object.ref);
   object.is_clone = seen != nullptr && seen->source != 0;
   object.is_source = !clones_.empty() && clones_.contains(SourceKey(owner.rule, object.uid));
-  object.is_read_by_other_rules = IsReadByOtherRules(owner.rule, object.ref);
   object.heir.clear();
   const auto found = contenders_.empty() ? contenders_.end() : contenders_.find(object.ref.Key());
   if (found == contenders_.end()) return object;
@@ -220,14 +207,21 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
     if (known == nullptr) {
       known = &state.objects.emplace_back(object);
       known->expected_for = 0;
+      // After a takeover, the next run may come before the watch has shown the new labels.
+      const Seen* seen = Find(object.ref);
+      const Downstream* former =
+          seen == nullptr ? nullptr : states_.Of(seen->owner).Find(object.uid);
+      if (former != nullptr) known->synced = former->synced;
     }
     known->is_confirmed = true;
     known->saw_source = object.saw_source;
     known->is_doubtful = known->is_doubtful && object.is_doubtful;
-    if (object.synced.is_known()) known->synced = object.synced;
+    if (!object.synced.is_known()) continue;
+    if (known->synced.layout != object.synced.layout) has_pairing_changed_ = true;
+    known->synced = object.synced;
   }
   for (Downstream& known : state.objects) {
-    if (outcome.uncertain.contains(known.uid)) known.synced = {};
+    if (outcome.uncertain.contains(known.uid)) known.synced.ForgetValues();
   }
   state.drawn_version = std::max(state.drawn_version, outcome.drawn_version);
   Pair(owner, outcome.objects);
@@ -270,8 +264,9 @@ void GeneratedObjects::NotePairing(const std::string& rule, RuleRecord& record) 
   std::map<std::string, std::vector<Pairing::Object>> objects;  // by ApiResource::name
   for (const auto& [owner, state] : states_.OfRule(rule)) {
     for (const Downstream& one : state.objects) {
-      if (!one.expected_for)
-        objects[one.ref.resource->name()].push_back({one.uid, one.created, one.is_paired});
+      const FieldLayout layout = one.synced.layout.value_or(FieldLayout());
+      objects[one.ref.resource->name()].push_back(
+          {one.uid, one.created, one.is_paired, {layout.body, layout.metadata}});
     }
   }
   for (const auto& [name, watched] : downstreams_) {
@@ -281,14 +276,27 @@ void GeneratedObjects::NotePairing(const std::string& rule, RuleRecord& record) 
   }
 }
 
-bool GeneratedObjects::WasPaired(const ObjectRef& ref, const Seen& seen) const {
+std::map<std::string, Pairing> GeneratedObjects::UnlistedOf(const std::string& rule) const {
+  std::map<std::string, Pairing> out;
+  const auto record = records_.find(rule);
+  if (record == records_.end()) return out;
+  for (const auto& [resource, pairing] : record->second.paired) {
+    const auto watched = downstreams_.find(resource);
+    if (watched == downstreams_.end() || !watched->second.informer->is_synced())
+      out.emplace(resource, pairing);
+  }
+  return out;
+}
+
+const Pairing* GeneratedObjects::StoredPairingOf(const ObjectRef& ref, const Seen& seen) const {
   const std::string resource = ref.resource->name();
   const auto record = records_.find(seen.owner.rule);
   // The checkpoint speaks only of what was there before this leader.
-  if (record == records_.end() || downstreams_.at(resource).informer->is_synced()) return false;
+  if (record == records_.end() || downstreams_.at(resource).informer->is_synced()) return nullptr;
   const auto pairing = record->second.paired.find(resource);
-  return pairing != record->second.paired.end() &&
-         pairing->second.Covers(seen.uid, seen.created.seconds);
+  const bool is_covered = pairing != record->second.paired.end() &&
+                          pairing->second.Covers(seen.uid, seen.created.seconds);
+  return is_covered ? &pairing->second : nullptr;
 }
 
 void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after) {
@@ -319,11 +327,12 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
 void GeneratedObjects::OnWritten(const ObjectRef& ref, const Seen& after) {
   const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), after.created.version);
   if (is_own == true) return;
-  // During a cut-over Kyverno still synchronizes. That is no edit, so its random values stay.
+  // During a cut-over Kyverno still synchronizes. That is no edit, so its random values stay. An
+  // edit that only removes fields looks the same here, but changes the layout.
   const bool is_by_kyverno = env_.paused && after.is_by_controller;
   if (Downstream* known = states_.Edit(after.owner).Find(after.uid);
       known != nullptr && is_by_kyverno)
-    known->synced = {};
+    known->synced.ForgetValues();
   callbacks_.notify(after.owner, is_own == false && !is_by_kyverno ? kObjectEdited : kResync,
                     nullptr);
 }
@@ -337,7 +346,8 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
   if (known == nullptr) known = &state.objects.emplace_back(Downstream{ref, after.uid});
   known->expected_for.reset();
   known->created = after.created.seconds;
-  known->is_paired = known->is_paired || WasPaired(ref, after);
+  const Pairing* stored = StoredPairingOf(ref, after);
+  known->is_paired = known->is_paired || stored != nullptr;
   if (former != nullptr) {
     // Anybody can write the UID of a trigger into the labels, and that trigger may never have
     // existed.
@@ -348,6 +358,7 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
     if (!known->synced.is_known()) known->synced = former->synced;
     callbacks_.moved(before->owner, after.owner, after.uid);
   }
+  if (!known->synced.layout) known->synced.layout = after.layout.AsStored(stored);
   // Its trigger may have changed while this was not known.
   callbacks_.notify(after.owner, kResync, nullptr);
 }

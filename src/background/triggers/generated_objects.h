@@ -69,7 +69,9 @@ class GeneratedObjects {
                        const std::function<void(const Owner&, const ObjectRef&)>& visit) const;
   // Updates RuleRecord::paired, for the resources whose objects are known.
   void NotePairing(const std::string& rule, RuleRecord& record) const;
-  // Whether that may give another result than at the last call of TakePairingChange.
+  // The entries of RuleRecord::paired for the other resources.
+  std::map<std::string, Pairing> UnlistedOf(const std::string& rule) const;
+  // Whether NotePairing may give another result than at the last call of TakePairingChange.
   bool has_pairing_changed() const { return has_pairing_changed_; }
   bool TakePairingChange() { return std::exchange(has_pairing_changed_, false); }
 
@@ -88,6 +90,7 @@ class GeneratedObjects {
     Moment created;                 // with its current resourceVersion
     std::size_t source = 0;         // SourceKey; 0: it is no clone
     bool is_by_controller = false;  // its last write, which may be Kyverno's
+    FieldLayout layout;
   };
   struct Downstreams {
     ResourcePtr resource;
@@ -103,8 +106,8 @@ class GeneratedObjects {
   };
 
   void Watch(const ResourcePtr& resource);
-  bool WasPaired(const ObjectRef& ref, const Seen& seen) const;
-  bool IsReadByOtherRules(const std::string& rule, const ObjectRef& ref) const;
+  // Null: the checkpoint does not say that the object is paired.
+  const Pairing* StoredPairingOf(const ObjectRef& ref, const Seen& seen) const;
   void OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after);
   void OnWritten(const ObjectRef& ref, const Seen& after);
   // `former` is the same object under its last labels, or null.

@@ -179,6 +179,10 @@ void KeptTriggers::Write(const std::string& key) {
                });
 }
 
+bool KeptTriggers::IsSaving() const {
+  return std::ranges::any_of(entries_, [](const auto& item) { return item.second.serial != 0; });
+}
+
 double KeptTriggers::usage() const {
   std::size_t most = 0;
   for (const auto& [shard, bytes] : bytes_) most = std::max(most, bytes);

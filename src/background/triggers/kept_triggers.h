@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_KEPT_TRIGGERS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_KEPT_TRIGGERS_H_
 
-// Stores the triggers that have failed or wait for the end of a pause, so that the next leader has
-// them. They have Secrets of their own and take no room from new requests. Thread of the loop only.
+// Stores the triggers that have failed or wait during a pause or shutdown, so that the next leader
+// has them. They have Secrets of their own and take no room from new requests. Thread of the loop
+// only.
 
 #include <cstddef>
 #include <cstdint>
@@ -41,6 +42,8 @@ class KeptTriggers {
   // has it or it is no longer needed, but never from here.
   bool Keep(const KeptTrigger& trigger, std::function<void()> stored);
   void Remove(const std::string& key);
+  // Whether the journal still lacks a change.
+  bool IsSaving() const;
   // Of the fuller Secret, from 0 to 1.
   double usage() const;
 

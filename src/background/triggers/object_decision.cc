@@ -118,8 +118,13 @@ class Decider : private Situation {
     if (source == Source::kMissing) return DeleteAfterGrace(Reason::kSourceMissing);
     if (is_gone && matches_every_request) return DeleteNow(Reason::kTriggerDeleted);
     if (result == Result::kMissesObject) return {};
-    // An unrelated update of the trigger does not cut a period short.
-    if (HasPeriod() || IsHeld()) return DeleteAfterGrace(Reason::kNoLongerGenerated);
+    // An unrelated update of the trigger does not cut a period short. Without the trigger, nothing
+    // shows whether the cause of the period still holds.
+    if (HasPeriod() && !is_gone) return DeleteAfterGrace(Reason::kNoLongerGenerated);
+    // An earlier leader cannot have held the deletion of what the rule keeps when it stops
+    // matching.
+    if (IsHeld() && (is_gone || matches_every_request || Matches()))
+      return DeleteAfterGrace(Reason::kNoLongerGenerated);
     if (is_gone || !IsObsolete()) return {Action::kLeave, Reason::kKeptByRule};
     // The real cause may be a lookup that is wrong for a moment, or a mistake in the rule.
     if (!IsByTrigger() || rule_change == RuleChange::kEdited ||

@@ -232,6 +232,11 @@ TEST(ObjectDecision, DocumentedCases) {
     s.event = Event::kGone;
     s.matches_every_request = false;
   });
+  expect("and a grace period had begun for another cause", kLeave, kLeave, [](Situation& s) {
+    s.event = Event::kGone;
+    s.matches_every_request = false;
+    s.history = History::kGraceOver;
+  });
   expect("and another trigger generates it", kHandOver, kHandOver, [](Situation& s) {
     s.event = Event::kGone;
     s.owner = Ownership::kShared;
@@ -240,6 +245,13 @@ TEST(ObjectDecision, DocumentedCases) {
     s.event = Event::kRequested;
     s.result = RuleResult::kNoMatch;
   });
+  expect("under an earlier leader, and the rule keeps its objects", kLeave, kLeave,
+         [](Situation& s) {
+           s.form = Form::kCel;
+           s.result = RuleResult::kNoMatch;
+           s.matches_every_request = false;
+           s.history = History::kDeletionHeld;
+         });
   expect("by a lookup", kDeleteAfterGrace, kHoldDeletion, [](Situation& s) {
     s.event = Event::kRequested;
     s.result = RuleResult::kNoMatchByLookup;

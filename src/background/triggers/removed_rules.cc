@@ -11,13 +11,14 @@ namespace {
 
 constexpr std::uint64_t kSlowRemovalRetry = 60'000;
 
-// Whether the rule is loaded unchanged under the name of another policy.
-bool HasTwin(const Catalog& catalog, const std::string& id, const RuleRecord& record) {
+// The same rule under the name of another policy, or null.
+const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const RuleRecord& record) {
   const PolicyKey removed = PolicyKey::OfRule(id);
-  return std::ranges::any_of(catalog.rules(), [&](const TriggerRule& rule) {
+  const auto twin = std::ranges::find_if(catalog.rules(), [&](const TriggerRule& rule) {
     return rule.WorksAs(record.digest) && rule.policy->info->kind == removed.kind &&
            rule.policy->info->ns == removed.ns;
   });
+  return twin == catalog.rules().end() ? nullptr : &*twin;
 }
 
 }  // namespace
@@ -36,18 +37,26 @@ RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& 
       queue_(env.loop(), 4, [] { return true; }, std::bind_front(&RemovedRules::Reconcile, this)) {}
 
 void RemovedRules::OnUnloaded(const std::string& id) {
+  if (records_.at(id).has_ended) return;
   if (removals_.try_emplace(id, std::make_shared<Removal>()).second) queue_.Hurry(id);
 }
 
-void RemovedRules::OnLoaded(const std::string& id) { End(id, /*is_gone=*/false); }
+void RemovedRules::OnLoaded(const std::string& id) {
+  if (records_.contains(id) && records_.at(id).has_ended) records_.erase(id);
+  End(id, /*is_gone=*/false);
+}
 
 void RemovedRules::End(const std::string& id, bool is_gone) {
   removals_.erase(id);
   const auto record = records_.find(id);
-  if (record != records_.end() && is_gone) {
+  if (record != records_.end() && is_gone && record->second.lists_objects) {
+    record->second.has_ended = true;
+    record->second.deletes = false;  // earlier releases do not know that it has ended
+  } else if (record != records_.end() && is_gone) {
     records_.erase(record);
   } else if (record != records_.end() && std::exchange(record->second.is_removed, false)) {
     record->second.digest = record->second.match_digest = 0;  // it begins anew
+    record->second.lists_objects = false;
   }
   if (!confirmed_->contains(id)) return;
   auto others = std::make_shared<RemovedRuleSet>(*confirmed_);
@@ -104,8 +113,11 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   }
   // It could not take over what it cannot evaluate again, such as the downstreams of DELETE
   // requests.
-  if (record.deletes && env_.grace() != 0 && HasTwin(*env_.view->catalog, id, record))
+  if (const TriggerRule* twin = TwinOf(*env_.view->catalog, id, record);
+      twin != nullptr && record.deletes && env_.grace() != 0) {
     record.deletes = false;
+    record.lists_objects = !twin->MatchesEvents();  // those are meant to outlive their triggers
+  }
   if (record.deletes) return Delete(id, record, done);
   End(id, /*is_gone=*/true);
   callbacks_.changed();
@@ -125,7 +137,8 @@ void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, cons
           const bool is_lasting = NoteFailure(id, last.error());
           if (!is_lasting || last.error().code == base::ErrorCode::kForbidden)
             return done({true, is_lasting ? kSlowRemovalRetry : 0});
-          if (std::exchange(removed.deletes, false))
+          removed.lists_objects = std::exchange(removed.deletes, false);
+          if (removed.lists_objects)
             env_.Fail(Controller::kGenerate,
                       "the downstreams of the removed rule " + id + " are kept", last.error());
         } else if (!*last) {
@@ -172,6 +185,23 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
   return out;
 }
 
+std::vector<Hold> RemovedRules::LeftoversOf(const std::string& id, RuleRecord record) const {
+  record.deletes = true;
+  std::vector<Hold> out;
+  for (const auto& [uid, one] : RemnantsOf(id)) {
+    const Decision fate = FateOfRemnant(id, record, one, env_.view->kyverno_compat);
+    if (fate.action != Action::kLeave) out.push_back({one, fate});
+  }
+  return out;
+}
+
+void RemovedRules::ForgetEnded() {
+  if (env_.enabled.generate && !generated_.is_complete()) return;
+  std::erase_if(records_, [this](const auto& item) {
+    return item.second.has_ended && LeftoversOf(item.first, item.second).empty();
+  });
+}
+
 void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const Done& done) {
   const std::weak_ptr weak = removals_.at(id);
   Writer writer = jobs_.LeaderWriter(Controller::kGenerate);
@@ -192,6 +222,7 @@ void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const
           env_.Fail(Controller::kGenerate,
                     "the downstreams of the removed rule " + id + " are kept", deleted.error());
         }
+        if (records_.contains(id)) records_.at(id).lists_objects = deleted.ok();
         End(id, /*is_gone=*/deleted.value_or(true));
         callbacks_.changed();
         done({});
@@ -230,6 +261,16 @@ std::size_t RemovedRules::busy() const {
 }
 
 void RemovedRules::List(Backlog& out) const {
+  for (const auto& [id, record] : records_) {
+    if (!record.lists_objects) continue;
+    for (const Hold& kept : LeftoversOf(id, record)) {
+      if (held_.Has(id, kept.object.ref)) continue;
+      const bool is_held = kept.decision.action == Action::kHoldDeletion;
+      out.Add(is_held ? BacklogState::kHeld : BacklogState::kUnclaimed, id, kept.object.ref,
+              is_held ? DetailOf(kept) : "its rule was removed, and no rule has taken it over",
+              DeleteCommand(kept.object.ref));
+    }
+  }
   for (const auto& item : removals_) {
     const Removal& removal = *item.second;
     const auto record = records_.find(item.first);

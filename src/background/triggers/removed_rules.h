@@ -3,7 +3,8 @@
 
 // Ends the rules that the checkpoint has and that are no longer loaded. The API server must confirm
 // that a rule is gone. Its downstreams then wait for the grace period, during which other rules can
-// take them over, and are deleted if its last version asked for that. Thread of the loop only.
+// take them over, and are deleted if its last version asked for that. Those that must stay all the
+// same are listed for as long as they exist. Thread of the loop only.
 
 #include <array>
 #include <cstddef>
@@ -14,6 +15,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "background/triggers/backlog.h"
 #include "background/triggers/checkpoint.h"
@@ -45,7 +47,11 @@ class RemovedRules {
   void RetryFailed();
   // Called about once a minute, so that the history of a policy can be read when it is deleted.
   void NoteVersions();
+  // Called as often. Forgets the ended rules that have no object left to list.
+  void ForgetEnded();
 
+  // Whether the rule is not loaded, and has not ended yet.
+  bool IsUnderWay(const std::string& id) const { return removals_.contains(id); }
   // Never null.
   const std::shared_ptr<const RemovedRuleSet>& confirmed() const { return confirmed_; }
   // The number of rules that are not just waiting.
@@ -68,9 +74,11 @@ class RemovedRules {
   void Delete(const std::string& id, const RuleRecord& record, const Done& done);
   // The downstreams that the watch shows, by UID.
   std::map<std::string, Remnant> RemnantsOf(const std::string& id) const;
+  // Of a removed rule: the downstreams that were meant to go with it, and why they stay.
+  std::vector<Hold> LeftoversOf(const std::string& id, RuleRecord record) const;
   // Returns whether the quick attempts are used up.
   bool NoteFailure(const std::string& id, const base::Error& error);
-  // Forgets the rule if it `is_gone`, or else only that it seemed to be.
+  // Ends the rule if it `is_gone`, or else forgets that it seemed to be.
   void End(const std::string& id, bool is_gone);
 
   Environment& env_;

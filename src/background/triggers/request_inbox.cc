@@ -233,7 +233,7 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
         return batch;
       },
       [this, key, done](const std::shared_ptr<Batch>& batch) {
-        if (batch->decided.empty()) return done({batch->waits});
+        if (batch->decided.empty() || is_stopped_) return done({batch->waits});
         open_[key] = batch;
         done({});
         Handle(key);

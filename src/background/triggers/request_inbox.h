@@ -35,6 +35,10 @@ class RequestInbox {
   // `guard` must be destroyed together with the inbox.
   RequestInbox(Environment& env, JournalGuard& guard, Handler handler);
   std::size_t size() const { return queue_.size(); }
+  // Hands no further requests over, apart from those of the objects that it has begun with.
+  void Stop() { is_stopped_ = true; }
+  // Whether a request has been handed over, and is still in the journal.
+  bool IsHandling() const { return !open_.empty(); }
   // Of the fullest Secret, from 0 to 1.
   double usage() const;
 
@@ -58,6 +62,7 @@ class RequestInbox {
   JournalWriter journal_;
   std::map<std::size_t, std::size_t> bytes_;            // by shard
   std::map<std::string, std::shared_ptr<Batch>> open_;  // being handled or removed
+  bool is_stopped_ = false;
   Jobs jobs_;
   controllers::WorkQueue queue_;  // by shard and object
 };

@@ -56,6 +56,8 @@ struct RuleTask {
   std::string update = {};   // the same for kUpdateRecorded
   // For a synchronized rule. Its objects include those that were just deleted or lost their labels.
   TriggerState state = {};
+  // By ApiResource::name: what the checkpoint says about objects that no watch could list yet.
+  std::map<std::string, Pairing> unlisted = {};
   bool is_request_inherited = false;     // state.request is that of a removed rule
   std::vector<Downstream> mutated = {};  // targets that an earlier attempt has finished
   // UIDs of triggers that seem to be gone. Others may take their downstreams over.

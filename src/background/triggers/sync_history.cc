@@ -10,11 +10,11 @@ using doc::Value;
 
 bool HasCause(const RuleTask& task, unsigned causes) { return (task.causes & causes) != 0; }
 
-// For an object that this leader has not seen in sync, so that it has no fingerprint to compare.
+// What the object alone shows, if this leader has not seen it in sync.
 bool LooksEdited(const SyncHistory::Inputs& in) {
-  // Without the flag an edit would be undone, and a restart must not draw new values.
-  if (in.task.rule->is_volatile)
-    return (in.kyverno_compat || HasCause(in.task, kObjectEdited)) && HasBodyOfOthers(in.live);
+  // Without the flag an edit would be undone, and an upgrade must not draw new values for an old
+  // one.
+  if (in.task.rule->is_volatile) return in.kyverno_compat && HasBodyOfOthers(in.live);
   if (IsWrittenByOthers(in.live)) return true;
   // If nothing that it is made from is newer, a difference comes from an edit that removed fields.
   constexpr unsigned kChanges =
@@ -25,6 +25,14 @@ bool LooksEdited(const SyncHistory::Inputs& in) {
                        in.task.rule_version});
 }
 
+Fingerprint LastFingerprint(const SyncHistory::Inputs& in, const std::string& uid) {
+  if (const Downstream* known = in.task.state.Find(uid)) return known->synced;
+  const auto stored = in.task.unlisted.find(in.ref.resource->name());
+  if (stored == in.task.unlisted.end() || !stored->second.Covers(uid, CreationOf(in.live).seconds))
+    return {};
+  return {.layout = FieldLayout::Of(in.live).AsStored(&stored->second)};
+}
+
 Situation::History EditOf(const SyncHistory::Inputs& in, const Fingerprint& synced) {
   using enum Situation::History;
   if (synced.is_known()) {
@@ -33,6 +41,13 @@ Situation::History EditOf(const SyncHistory::Inputs& in, const Fingerprint& sync
     if (now.metadata != synced.metadata) return kMetadataEdited;
   } else if (LooksEdited(in)) {
     return kEdited;
+  } else if (synced.layout) {
+    const FieldLayout now = FieldLayout::Of(in.live);
+    if (now.body != synced.layout->body && CanBeEdited(in.live, in.wanted, ObjectPart::kBody))
+      return kEdited;
+    if (now.metadata != synced.layout->metadata &&
+        CanBeEdited(in.live, in.wanted, ObjectPart::kMetadata))
+      return kMetadataEdited;
   }
   return HasCause(in.task, kSourceChanged) ? kSourceEdited : kInSync;
 }
@@ -54,8 +69,7 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   using enum Situation::History;
   if (IsReleased(in.live)) return {kReleased};
   const std::string uid(MetadataField(in.live, "uid"));
-  const Downstream* known = in.is_own ? in.task.state.Find(uid) : nullptr;
-  const Fingerprint synced = known == nullptr ? Fingerprint() : known->synced;
+  const Fingerprint synced = in.is_own ? LastFingerprint(in, uid) : Fingerprint();
   const Situation::History edit = EditOf(in, synced);
   if (!in.kyverno_compat) return {edit};
   const bool is_random = in.task.rule->is_volatile;
@@ -92,9 +106,7 @@ Situation::History HistoryOfUnwanted(const RuleTask& task, bool kyverno_compat,
                                      const Downstream& object, bool is_dropped) {
   using enum Situation::History;
   if (object.grace) return object.grace->is_over ? kGraceOver : kInGrace;
-  if (kyverno_compat && task.state.MayHoldDeletionOf(object) &&
-      !(is_dropped && object.is_confirmed))
-    return kDeletionHeld;
+  if (kyverno_compat && task.state.MayHoldDeletionOf(object) && !is_dropped) return kDeletionHeld;
   return HasCause(task, kSourceChanged) ? kSourceEdited : kInSync;
 }
 

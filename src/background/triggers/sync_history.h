@@ -15,7 +15,9 @@ struct SyncHistory {
     const RuleTask& task;
     bool kyverno_compat;
     const doc::Value& trigger;
+    const ObjectRef& ref;
     const doc::Value& live;
+    const doc::Value& wanted;
     const doc::Value& source;  // null: it is no clone
     bool is_own;               // it belongs to this rule and trigger
   };

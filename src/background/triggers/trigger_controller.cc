@@ -153,7 +153,7 @@ void TriggerController::Update() {
   // starts.
   for (const auto& [id, record] : checkpoint_.rules) {
     if (!rules_.contains(id)) removed_.OnUnloaded(id);
-    synchronizes = synchronizes || record.deletes;
+    synchronizes = synchronizes || record.deletes || record.lists_objects;
   }
   if (synchronizes && env_.enabled.generate && !std::exchange(has_searched_, true))
     generated_.Search();
@@ -223,6 +223,7 @@ void TriggerController::ReconcileRule(const std::string& id,
                   old.match_digest == fresh.match_digest && (!old.is_recorded || fresh.is_recorded);
               record.since = is_known && has_same_triggers ? old.since : *at;
               record.digest = is_known ? old.digest : 0;
+              record.content_digest = is_known ? old.content_digest : 0;
               record.target_digest = is_known ? old.target_digest : 0;
               record.version = at->version;
               if (record.digest == digest && state->digest == 0) record = old;
@@ -236,7 +237,11 @@ void TriggerController::ReconcileRule(const std::string& id,
               // `record.digest` is the version that all triggers have seen, `before` the one that
               // this leader had, and `digest` the new one.
               const std::int64_t before = std::exchange(state->digest, digest);
+              const std::int64_t content = state->rule->content_digest;
+              const std::int64_t content_before = std::exchange(state->content_digest, content);
               if (!state->rule->WorksAs(before)) {
+                state->keeps_values = content != 0 && (before == 0 || content_before == content) &&
+                                      (record.digest == 0 || record.content_digest == content);
                 state->is_new = !state->rule->WorksAs(record.digest) || before != 0;
                 state->is_redefined = state->is_new && (record.digest != 0 || before != 0);
                 state->since = record.since;
@@ -352,6 +357,7 @@ void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downs
   if (state.followed.empty() ||
       (!is_known && (former != nullptr || state.followed.size() != state.resources.size())))
     return;
+  if (former != nullptr) unattended_->OnDeparted(*state.rule, owner, *former);
   TriggerQueue::Item item{found->second, cause};
   if (former != nullptr) item.objects = {*former};
   item.is_sweep = !state.is_compared;  // the watch may have listed the object after the sweep
@@ -412,15 +418,20 @@ void TriggerController::NoteProgress() {
                 std::min(mark->version, item.event.version - 1)};
     }
   });
+  std::set<std::string> marked;
   for (const auto& [path, mark] : marks) {
-    if (mark) checkpoint_.handled[path] = *mark;
+    if (!mark) continue;
+    checkpoint_.handled[path] = *mark;
+    marked.insert(path);
   }
+  NoteRecentTriggers(marked);
   for (const auto& [id, state] : rules_) {
     if (state->digest == 0 || state->swept.size() != state->resources.size() ||
         sweeping.contains(state.get()))
       continue;
     RuleRecord& record = checkpoint_.rules[id];
     record.digest = state->digest;
+    record.content_digest = state->content_digest;
     // A resource that is not served now may have objects when it returns.
     if (!state->rule->synchronizes || (generated_.is_complete() && !state->resources.empty()))
       state->is_compared = record.is_compared = true;
@@ -478,7 +489,7 @@ void TriggerController::Publish() {
   held_.Retain([this](const Owner& owner, const Downstream& object) {
     const auto state = rules_.find(owner.rule);
     if (state == rules_.end())
-      return checkpoint_.rules.contains(owner.rule) && generated_.Shows(owner, object);
+      return removed_.IsUnderWay(owner.rule) && generated_.Shows(owner, object);
     const TriggerRule& rule = *state->second->rule;
     if (rule.synchronizes) return generated_.Shows(owner, object);
     return !rule.generates && triggers_.Find(owner.trigger_uid) != nullptr;
@@ -505,19 +516,24 @@ void TriggerController::Tidy() {
       [&](const Owner& owner) { return rules_.contains(owner.rule) && may_exist(owner); });
   store_->Tidy([&](const Owner& owner) {
     const TriggerState& state = states_.Of(owner);
-    return (rules_.contains(owner.rule) || checkpoint_.rules.contains(owner.rule)) &&
-           (may_exist(owner) || (state.marks.is_behind && !state.objects.empty()));
+    if (!rules_.contains(owner.rule) && !removed_.IsUnderWay(owner.rule))
+      return checkpoint_.rules.contains(owner.rule) && !state.objects.empty();
+    return may_exist(owner) || (state.marks.is_behind && !state.objects.empty());
   });
   states_.DropEmpty();
   removed_.NoteVersions();
+  removed_.ForgetEnded();
   queue_->Tidy();
 }
 
 bool TriggerController::Drain() {
   if (!queue_) return true;
   queue_->Stop();
+  if (inbox_) inbox_->Stop();
   if (queue_->running() == 0) Save();
-  return queue_->running() == 0 && !is_saving_ && !store_->IsSaving();
+  // A request that has run must leave the journal, or the next leader would run it again.
+  return queue_->running() == 0 && !is_saving_ && !store_->IsSaving() && !kept_->IsSaving() &&
+         !(inbox_ && inbox_->IsHandling());
 }
 
 std::size_t TriggerController::queued() const {

@@ -45,10 +45,12 @@ class TriggerController {
 
  private:
   struct RuleState : ActiveRule {
-    std::int64_t digest = 0;  // of the version that `written` belongs to; 0: not known yet
+    std::int64_t digest = 0;          // of the version that `written` belongs to; 0: not known yet
+    std::int64_t content_digest = 0;  // the same
     std::uint64_t exceptions_digest = 0;
     bool is_new = false;             // existing triggers have not seen this version
     bool is_redefined = false;       // but they have seen another
+    bool keeps_values = false;       // and that differs only in settings, so random values stay
     std::set<std::string> swept;     // paths whose existing objects this version has seen
     std::set<std::string> followed;  // paths whose changes reach the rule
   };
@@ -76,6 +78,8 @@ class TriggerController {
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
+  // `paths` are those whose mark in the checkpoint has just been set.
+  void NoteRecentTriggers(const std::set<std::string>& paths);
   Checkpoint StorableCheckpoint() const;
   void Save();
   void Publish();

@@ -264,6 +264,10 @@ void TriggerQueue::OnPauseToggled() {
   queue_.Resume();
 }
 
+void TriggerQueue::Stop() {
+  if (!std::exchange(is_stopped_, true)) OnPauseToggled();
+}
+
 void TriggerQueue::ForEach(const std::function<void(const ObjectRef&, const Item&)>& visit) const {
   for (const auto& [uid, work] : work_) {
     for (const std::vector<Item>* items : {&work.waiting, &work.running, &work.failed}) {
@@ -294,6 +298,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
       task.state.objects.push_back(std::move(former));
   }
   for (Downstream& object : task.state.objects) object = parts_.generated.Completed(owner, object);
+  task.unlisted = parts_.generated.UnlistedOf(active.id);
   task.stores_marks = true;
   task.needs_comparison = !active.is_compared || task.state.marks.needs_comparison;
   task.followed_since = active.followed_since;
@@ -555,7 +560,7 @@ bool TriggerQueue::Keep(const std::string& uid, const ObjectRef& trigger, Item& 
 
 // Later, the API server would have forgotten what shows that they were stored.
 void TriggerQueue::KeepRequests(const std::string& uid, Work& work) {
-  if (!env_.paused) return;
+  if (!env_.paused && !is_stopped_) return;
   // Evidence of updates and deletions must leave room for the requests whose loss would deny other
   // requests.
   constexpr double kRoomForEvidence = 0.5;
@@ -567,7 +572,7 @@ void TriggerQueue::KeepRequests(const std::string& uid, Work& work) {
     if (!item.done) continue;
     if ((item.causes & kUpdateRecorded) == 0 || has_room) {
       Keep(uid, work.trigger, item);
-    } else {
+    } else if (env_.paused) {
       env_.Fail(Controller::kGenerate,
                 "the lost update of " + SubjectOf(item.rule->id, work.trigger, uid),
                 {base::ErrorCode::kUnsupported, "too many requests wait for the end of the pause"});

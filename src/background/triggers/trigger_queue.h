@@ -90,13 +90,17 @@ class TriggerQueue {
   void OnRuleChanged(const std::string& id);
   // Environment::paused has changed.
   void OnPauseToggled();
-  // Starts no more work.
-  void Stop() { is_stopped_ = true; }
+  // Starts no more work, and leaves the requests that wait to the next leader.
+  void Stop();
   // Called about once a minute.
   void Tidy();
 
   // Whether any rule has unfinished work for the trigger.
   bool Has(const std::string& uid) const { return work_.contains(uid); }
+  // The same, without the work that has failed and waits aside.
+  bool IsWorkingOn(const std::string& uid) const {
+    return Has(uid) && !(work_.at(uid).waiting.empty() && work_.at(uid).running.empty());
+  }
   // Visits all unfinished work.
   void ForEach(const std::function<void(const ObjectRef&, const Item&)>& visit) const;
   // Without the triggers that have only failed work.

@@ -30,7 +30,7 @@ struct UpdateHold {
 // The sync state that a new leader could not derive from the cluster. The journal stores it.
 struct SyncMarks {
   // A clone has gone with its source. It returns with the source, even if the trigger is older than
-  // the rule.
+  // the rule. It is also set if an object is deleted that the rule cannot make without its request.
   bool awaits_source = false;
 
   // The rest are set only with --kyverno-compat.

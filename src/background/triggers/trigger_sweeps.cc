@@ -2,6 +2,7 @@
 // or has been edited, and at each resync.
 
 #include <algorithm>
+#include <cstddef>
 #include <string_view>
 #include <utility>
 
@@ -12,6 +13,15 @@ namespace {
 
 // Seconds by which an object's timestamps can precede its being stored.
 constexpr std::int64_t kAdmissionSlack = 35;
+
+// Of kCreated and kUpdated, those that the checkpoint has as handled for a recent trigger.
+unsigned HandledChanges(const Checkpoint& checkpoint, const std::string& path,
+                        const Trigger& trigger) {
+  const auto recent = checkpoint.recent.find(path);
+  if (recent == checkpoint.recent.end() || !recent->second.contains(trigger.uid)) return 0;
+  return recent->second.at(trigger.uid) == trigger.content ? kCreated | kUpdated
+                                                           : unsigned{kCreated};
+}
 
 }  // namespace
 
@@ -107,6 +117,7 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
     const bool may_end_hold = resumes && known.marks.is_behind;
     if (!is_resync && !may_end_hold && (!resumes || trigger.created.version > mark->version))
       item.causes = ChangesSince(trigger, rule, floor);
+    if (resumes && !rule.synchronizes) item.causes &= ~HandledChanges(checkpoint_, path, trigger);
     if (item.causes != 0)
       item.event = {std::max(floor.seconds, trigger.created.seconds), trigger.created.version};
     if (on_existing) item.causes |= kExisting;
@@ -115,13 +126,43 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
       if (has_applied) item.causes &= ~kCreated;  // an earlier leader has seen it
       if (has_applied || state->lost_triggers != nullptr ||
           StandingCauses(trigger, rule, state->since) != 0)
-        item.causes |= state->is_redefined && !is_resync ? kRuleChanged : kResync;
+        item.causes |=
+            state->is_redefined && !state->keeps_values && !is_resync ? kRuleChanged : kResync;
       if (item.causes != 0 && state->is_new && !state->is_redefined && !is_resync)
         item.causes |= kIntroduced;
     }
     item.is_sweep = !is_resync;
     if (item.causes != 0) queue_->Add(trigger.uid, ref, std::move(item));
   });
+}
+
+void TriggerController::NoteRecentTriggers(const std::set<std::string>& paths) {
+  constexpr std::size_t kMaxRecent = 1000;  // of all paths; further triggers may run twice
+  std::set<std::string> needed;
+  for (const auto& [id, state] : rules_) {
+    if (!state->rule->synchronizes && state->rule->follows_watch())
+      needed.insert(state->followed.begin(), state->followed.end());
+  }
+  std::map<std::string, unsigned> unfinished;  // causes, by ObjectRef::Key
+  queue_->ForEach([&](const ObjectRef& ref, const TriggerQueue::Item& item) {
+    if (item.event != Moment() && item.rule->rule != nullptr && !item.rule->rule->synchronizes &&
+        (item.is_kept == nullptr || !*item.is_kept))
+      unfinished[ref.Key()] |= item.causes;
+  });
+  for (const std::string& path : paths) {
+    checkpoint_.recent.erase(path);
+    if (!needed.contains(path)) continue;
+    const std::int64_t since = checkpoint_.handled.at(path).seconds - kAdmissionSlack;
+    std::size_t room = kMaxRecent / needed.size();
+    triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
+      if (room == 0 || std::max(trigger.created.seconds, trigger.written.by_anyone) < since) return;
+      const auto work = unfinished.find(ref.Key());
+      const unsigned causes = work == unfinished.end() ? 0 : work->second;
+      if ((causes & kCreated) != 0) return;
+      checkpoint_.recent[path][trigger.uid] = (causes & kUpdated) != 0 ? 0 : trigger.content;
+      --room;
+    });
+  }
 }
 
 void TriggerController::Resync() {

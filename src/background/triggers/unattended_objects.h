@@ -20,12 +20,16 @@ class UnattendedObjects {
 
   // Also logs those that the last call has not listed. All triggers of `rules` must be known.
   void List(const std::vector<const TriggerRule*>& rules, Backlog& out);
+  // The watch no longer shows `former` as an object of `owner`. If the rule cannot restore it, its
+  // trigger is listed from now on.
+  void OnDeparted(const TriggerRule& rule, const Owner& owner, const Downstream& former);
 
  private:
   using Keys = std::set<std::string>;  // ObjectRef::Key
 
   void ListWithoutTrigger(const TriggerRule& rule, const Keys& logged, Backlog& out);
   void ListWithoutRequest(const TriggerRule& rule, const Keys& logged, Backlog& out);
+  void ListUnrestored(const TriggerRule& rule, Backlog& out) const;
 
   Environment& env_;
   const TriggerQueue::Parts parts_;

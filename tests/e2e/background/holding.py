@@ -324,4 +324,5 @@ def test_objects_that_kyverno_would_not_find(site, ns):
     check("but not its former one", data_of(site, "moved-a", ns) == V1)
     site.remove(account("a", ns))
     site.remove(account("b", ns))
-    becomes("an orphan stays, unless the new rule has run for its trigger", lambda: (list(held(site)), [data_of(site, name, ns) for name in names]), (["kept-a"], [None, None, V1, None]))
+    becomes("an orphan stays, unless the new rule has run for its trigger", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]),
+            (["kept-a", "moved-a"], [None, None, V1, None]))
