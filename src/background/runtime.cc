@@ -242,6 +242,7 @@ void Runtime::Tick() {
     queued += parts.leader->triggers->queued();
   }
   queued_ = queued;
+  ++heartbeats_;
   PublishPolling(env_);
   parts.peak_queued = std::max(parts.peak_queued, queued);
   if (queued == 0 && std::exchange(parts.peak_queued, 0) > 100) base::TrimHeap();
@@ -369,6 +370,10 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
       &Counters::dropped);
   out.Single("portcullis_controller_leader", "gauge", "Whether this replica runs the controllers.",
              env_.leads() ? 1 : 0);
+  out.Single("portcullis_controller_heartbeats_total", "counter",
+             "Updates of portcullis_controller_queued. There are four a second, unless the "
+             "controllers are stuck.",
+             static_cast<double>(heartbeats_.load()));
   out.Single("portcullis_controller_paused", "gauge", "1 if the controllers are paused.",
              env_.shows_pause ? 1 : 0);
   out.Single("portcullis_controller_journal_usage_ratio", "gauge",

@@ -66,6 +66,7 @@ class Runtime {
   std::atomic<bool> released_{false};
   std::atomic<std::size_t> posted_{0};
   std::atomic<std::size_t> queued_{0};
+  std::atomic<std::uint64_t> heartbeats_{0};  // counts the updates of `queued_`
 };
 
 }  // namespace portcullis::background

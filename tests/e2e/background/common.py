@@ -4,7 +4,6 @@ import contextlib
 import json
 import subprocess
 import sys
-import time
 import traceback
 
 import sampling
@@ -51,36 +50,49 @@ def run_tests(*modules):
                 test(site, namespace)
             except (Exception, SystemExit):
                 stage.check(name, False, traceback.format_exc()[-1500:] + site.webhooks[-1].log()[-1500:])
-            site.reset()
+            reset(site)
             # No garbage collector runs, and each resync of a later test would look at these reports again.
             site.api.req("DELETE", f"/apis/wgpolicyk8s.io/v1alpha2/namespaces/{namespace}/policyreports")
-            site.api.req("DELETE", LEASE)
-            for shard in range(10):
-                site.remove(journal(shard))
     stage.finish()
 
 
-def settle(replica, quiet=0.6, patience=180):
-    """Waits until the replica leads and has had nothing to do for `quiet` seconds."""
-    last, since = None, 0
+def reset(site):
+    """As `site.reset`, and the next replica finds neither a leader nor a journal."""
+    site.reset()
+    site.api.req("DELETE", LEASE)
+    for shard in range(10):
+        site.remove(journal(shard))
 
-    def is_idle():
-        nonlocal last, since
-        now = replica.metrics(*(f"portcullis_controller_{name}" for name in ("leader", "queued", "writes_total")), over=connection)
-        if now != last:
-            last, since = now, time.monotonic()
-        time.sleep(0.1)
-        return now[:2] == [1, 0] and time.monotonic() - since > quiet * stage.SLOWDOWN + 0.1
+
+def settle(replica, timers=0, patience=180):
+    """Waits until the replica leads, has got every change that is stored now, and reports after that that nothing is queued.
+
+    That includes what its own writes cause. A grace period and the journal's timers are not queued, so `timers` says how many of the
+    replica's seconds must pass as well. A change of a policy has its own events: `site.wait_ready` and `replica.generation`.
+    """
+    def state():
+        *gauges, heartbeats = replica.metrics(*(f"portcullis_controller_{name}" for name in ("leader", "queued", "writes_total", "heartbeats_total")), over=connection)
+        # Earlier releases have no heartbeat. The same loop polls the Lease, eight times as slowly.
+        return gauges, heartbeats or 8 * replica.proxy.calls.count(("GET", installation.LEASE))
+
+    def is_settled():
+        before = state()[0]
+        if before[:2] != [1, 0] or (replica.proxy and not replica.proxy.has_relayed_all()):
+            return False
+        # The next heartbeat may come before the replica has read the last event.
+        last = state()[1] + 2 + 4 * timers * stage.SLOWDOWN
+        assert eventually(lambda: (now := state())[0][2] != before[2] or now[1] >= last, patience), "the controllers are stuck"
+        return state()[0] == before
 
     with replica.connection() as connection:
-        assert eventually(is_idle, patience), f"the controllers stay busy: {last}"
+        assert eventually(is_settled, patience), f"the controllers stay busy: {state()}"
 
 
 def start(site, *flags):
     """The grace period is one second, unless `flags` name another."""
     grace = [] if any(flag.startswith(GRACE) for flag in flags) else [GRACE + "1s"]
     replica = site.replica(ALL, "--shutdown-delay=0s", *grace, *flags)
-    settle(replica, 0)
+    settle(replica)
     return replica
 
 

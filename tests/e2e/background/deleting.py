@@ -224,7 +224,7 @@ def test_source_is_no_downstream(site, ns):
     site.remove(account("copier", ns))
     settle(replica)
     site.remove(policy)
-    settle(replica, quiet=2.5)
+    settle(replica, timers=2.5)
     check("neither it nor its copy is deleted", not deletions(replica), deletions(replica))
     site.remove(thing("ConfigMap", "copied", "default"))
 
@@ -241,7 +241,7 @@ def test_both_modes_of_kyverno_compat(site, ns):
         for policy in (listed, old, witness):
             site.remove(policy)
         assert eventually(lambda mode=mode: data_of(site, f"{mode}-data-{mode}", ns) is None)
-        settle(replica, quiet=2.5)
+        settle(replica, timers=2.5)
         check(f"{mode}: a cloneList copy", data_of(site, mode, ns) == (None if flags else V1))
         new = generates(mode + "-new", ns, V2, {"names": [mode]}, name=mode + "-kept", generateExisting=True)
         site.enact(new)
@@ -318,7 +318,7 @@ def test_what_kyverno_keeps_is_kept(site, ns):
     site.put(thing("PolicyException", "later", ns, "kyverno.io/v2", spec={"exceptions": [{"policyName": "excepted", "ruleNames": ["r"]}],
                                                                           "match": {"any": [{"resources": {"kinds": ["ServiceAccount"], "names": ["deleted"]}}]}}))
     assert eventually(lambda: replica.generation() > loaded)
-    settle(replica, quiet=1.5)
+    settle(replica, timers=1.5)
     site.remove(account("deleted", ns))
     site.patch(account("changed", ns), account("changed", ns, on="no"))
     kept = ["creates", "excepted", "namespaced", "updates"]
@@ -326,7 +326,7 @@ def test_what_kyverno_keeps_is_kept(site, ns):
     becomes("rules that match the requests delete", lambda: [left("deleted"), left("changed")], [kept, ["creates", "namespaced"]])
     stop(replica)
     replica.start()
-    settle(replica, quiet=2.5)
+    settle(replica, timers=2.5)
     check("the next leader keeps the others too", [left("deleted"), left("changed")] == [kept, ["creates", "namespaced"]], deletions(replica))
     site.put(account("deleted", ns, on="yes"))
     becomes("a new trigger takes them over", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/excepted-deleted"])
@@ -347,7 +347,7 @@ def test_elements_and_selectors_delete_nothing(site, ns):
     becomes("all are generated", left, names)
     site.patch(account("a", ns), account("a", ns, envs="dev.prod", on="no"))
     becomes("a new element generates", lambda: data_of(site, "env-prod", ns), V1)
-    settle(replica, quiet=2.5)
+    settle(replica, timers=2.5)
     check("and nothing is deleted", left() == [*names, "env-prod"], deletions(replica))
     site.remove(account("a", ns))
     becomes("the loop's objects go with the trigger", lambda: [name for name in left() if name.startswith("env-")], [])

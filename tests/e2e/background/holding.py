@@ -28,7 +28,7 @@ def follow_advice(site, item):
 def restart(replica):
     stop(replica)
     replica.start()
-    settle(replica, quiet=2.5)
+    settle(replica, timers=2.5)
 
 
 def test_other_causes_than_the_trigger_delete_nothing(site, ns):
@@ -164,7 +164,7 @@ def test_the_end_of_an_exclusion_repeats_no_trigger(site, ns):
         assert eventually(lambda name=name: site.create(account(name, ns), dry=False).allowed)
         seen += name
         becomes(f"the trigger {name} runs once", lambda: data_of(site, "target", ns), {"seen": seen})
-        settle(replica, quiet=1)  # timestamps have whole seconds, and the trigger must be older than the change
+        settle(replica, timers=1)  # timestamps have whole seconds, and the trigger must be older than the change
         if is_stopped:
             stop(replica)
         loaded = is_stopped or replica.generation()
@@ -215,7 +215,7 @@ def test_objects_that_kyverno_forgets(site, ns):
         return [data_of(site, f"p-{name}", ns) for name in "abc"]
 
     becomes("it generates", made, [V1] * 3)
-    settle(replica, quiet=2.5)
+    settle(replica, timers=2.5)
     restart(replica)
     site.remove(account("a", ns))
     site.patch(thing("ConfigMap", "p-b", ns), {"data": EDITED})

@@ -19,7 +19,7 @@ def test_kinds_beyond_the_watch_limit(site, ns):
 
     # This much memory allows 64 watches, which the wildcard and the TTL controller use up.
     replica = site.replica(ALL, "--shutdown-delay=0s", "--resync-interval=3s", memory="32MiB")
-    settle(replica, 0)
+    settle(replica)
     check("nothing is polled below the limit", replica.metric(POLLED) == 0)
     here = [{"name": "here", "expression": "object.kind == 'Gadget'"}]
     site.put(validating("all", "object.metadata.name != 'bad'", match=rules("*", "*"), validationActions=["Audit"], matchConditions=here))

@@ -192,7 +192,7 @@ def test_an_owed_clone_outlives_failed_writes(site, ns):
 
 
 def check_clone_is_held(site, ns, replica):
-    settle(replica, quiet=2.5)
+    settle(replica, timers=2.5)
     becomes("the next leader holds the clone", lambda: (held(site, ns), data_of(site, "clone", ns)), (["clone"], V1))
 
 

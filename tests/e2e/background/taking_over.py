@@ -163,7 +163,7 @@ def test_a_converted_policy(site, ns):
     for policy in converted:
         policy["spec"]["evaluation"]["generateExisting"] = {"enabled": True}
     site.enact(*converted)
-    settle(site.webhooks[-1], quiet=2)
+    settle(site.webhooks[-1], timers=2)
     check("the objects and their random values stay", identities() == before, (identities(), before))
     site.patch(made[1], {"data": {"v": "edited"}})
     site.patch(source, {"data": {"v": "2"}})

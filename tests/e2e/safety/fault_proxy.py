@@ -10,10 +10,37 @@ import socket
 import ssl
 import threading
 import time
+import urllib.parse
 
 import stage  # finds the modules of tests/record
 
 import server
+
+
+class OpenWatch:
+    """Knows how far the proxy has relayed one watch."""
+
+    def __init__(self, target):
+        self.path, _, query = target.partition("?")
+        options = dict(urllib.parse.parse_qsl(query))
+        self.selectors = {name: value for name, value in options.items() if name.endswith("Selector")}
+        self.first_version, self.last_event = options.get("resourceVersion"), None
+        self.shown = (None, None)  # a resourceVersion, and the objects at that version
+
+    def objects(self, api, **options):
+        """Their UIDs and resourceVersions; None if the resource or that version is no longer served."""
+        status, _, found = api.req("GET", f"{self.path}?{urllib.parse.urlencode(self.selectors | options)}",
+                                   accept="application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1")
+        return {(item["metadata"]["uid"], item["metadata"]["resourceVersion"]) for item in found["items"] or []} if status == 200 else None
+
+    def is_current(self, api):
+        event = self.last_event
+        version = json.loads(event)["object"].get("metadata", {}).get("resourceVersion") if event else self.first_version
+        if not version:  # an error, with which it ends
+            return False
+        if self.shown[0] != version:
+            self.shown = (version, self.objects(api, resourceVersion=version, resourceVersionMatch="Exact"))
+        return self.shown[1] is None or self.objects(api) in (None, self.shown[1])
 
 
 class FaultProxy(http.server.ThreadingHTTPServer):
@@ -33,6 +60,7 @@ class FaultProxy(http.server.ThreadingHTTPServer):
         self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
         self.upstream_trust, self.calls, self.retry_after = stage.probe_trust(), [], 1
         self.watches, self.stalled = {}, set()
+        self.open_watches, self.api = {}, server.Api()
         self.heal()
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
@@ -43,6 +71,10 @@ class FaultProxy(http.server.ThreadingHTTPServer):
 
     def fail(self, part, status):
         self.fault = lambda target: status if part in target else None
+
+    def has_relayed_all(self):
+        """Whether each watch that is open and not stalled has shown the replica the objects as they are now."""
+        return all(watch.is_current(self.api) for port, watch in list(self.open_watches.items()) if port not in self.stalled)
 
     def handle_error(self, *_):
         """Replicas are killed, and cancel their watches."""
@@ -113,12 +145,14 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
         try:
             self.relay(events)
         finally:
+            self.server.open_watches.pop(self.client_address[1], None)
             with contextlib.suppress(OSError):
                 socket.socket.shutdown(source, socket.SHUT_RDWR)  # below TLS, which the other thread is using
 
     def relay(self, events):
         port, client = self.client_address[1], select.poll()
         self.server.watches[port] = self.path
+        watch = self.server.open_watches[port] = OpenWatch(self.path)
         client.register(self.connection, select.POLLRDHUP)
         while (fault := self.server.fault(self.path)) in (None, "hang"):
             # Hundreds of watches of stopped replicas would keep the API server busy.
@@ -131,6 +165,7 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
                 if not line:
                     return
                 self.chunk(line)
+                watch.last_event = line
                 if self.server.cuts(self.path):
                     return
         if fault in (410, 500):
