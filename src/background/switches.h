@@ -42,6 +42,7 @@ class Switches {
   kube::Lease lease_;  // only read
   net::Timer timer_;
   kube::ApiClient::CallId call_ = 0;
+  unsigned refusals_ = 0;  // of the first read
   bool is_known_ = false;
   std::string last_retry_;
 };

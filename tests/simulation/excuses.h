@@ -42,6 +42,12 @@ class Excuses {
     return Has({kCrash, kRestart}, time, now);
   }
 
+  // Whether a new leader may have read a checkpoint that was current from `from` to `to`. If that
+  // says that marks are not stored yet, nothing shows what was held, as after a lost journal.
+  bool MayInherit(std::uint64_t from, std::uint64_t to) const {
+    return Has({kCrash, kRestart}, from - kUnderWay, to);
+  }
+
   // Whether the leader may not have seen somebody delete an object that was created at `time`. A
   // successor then looks like somebody else's object, so the rule refuses it.
   bool MayMissDeletion(std::uint64_t time, std::uint64_t now) const {

@@ -9,6 +9,8 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "background/triggers/checkpoint.h"
+#include "background/triggers/journal.h"
 #include "excuses.h"
 #include "go/encoding.h"
 #include "json/json.h"
@@ -70,6 +72,10 @@ class Judge {
       const bool is_held = !MapAt(write.after, "spec").StringAt("holderIdentity").empty();
       if (is_held) holders_[now_] = write.request.replica;
     }
+    if (write.Key() == "secrets/portcullis/portcullis-journal-0") {
+      const std::string_view packed = MapAt(write.after, "data").StringAt("checkpoint");
+      if (packed != MapAt(write.before, "data").StringAt("checkpoint")) checkpoints_[now_] = packed;
+    }
     if (IsInternal(write)) return;
     if (IsByControllers(write)) {
       Check(write);
@@ -107,8 +113,8 @@ class Judge {
  private:
   // Whether new random values are called for.
   struct Credit {
-    unsigned unused = 0;  // causes that have had no draw
-    std::vector<Write> draws;           // that have not been repeated
+    unsigned unused = 0;       // causes that have had no draw
+    std::vector<Write> draws;  // that have not been repeated
   };
   // What the log shows about one generated object, or one that has taken its name.
   struct Life {
@@ -357,6 +363,21 @@ class Judge {
     });
   }
 
+  bool MayHaveLostMarks(std::string_view rule) const {
+    for (auto at = checkpoints_.begin(); at != checkpoints_.end(); ++at) {
+      const auto next = std::next(at);
+      if (!excuses_.MayInherit(at->first, next == checkpoints_.end() ? now_ : next->first))
+        continue;
+      const auto checkpoint = background::Checkpoint::Parse(
+          *go::GzipDecompress(*go::Base64Decode(at->second), background::kJournalShardBytes));
+      for (const auto& [id, record] : checkpoint->rules) {
+        if (record.lacks_marks && id.find("//" + std::string(rule)) != std::string::npos)
+          return true;
+      }
+    }
+    return false;
+  }
+
   void CheckObject(std::string_view rule, int number, const Listing& listing) {
     const std::string key = ObjectKey(rule, number);
     const Value object = Find(key);
@@ -385,7 +406,8 @@ class Judge {
     }
     if (IsRight(rule, trigger, object)) return;
     if (is_held) {
-      if (!(KeepsEdits(rule) && life.is_edited) && TriggerUidOf(object) == UidOf(trigger))
+      if (!(KeepsEdits(rule) && life.is_edited) && TriggerUidOf(object) == UidOf(trigger) &&
+          !MayHaveLostMarks(rule))
         Break(5, key + " is held, although it has no edit that its rule keeps");
       return;
     }
@@ -440,9 +462,10 @@ class Judge {
   std::map<std::pair<std::string, std::string>, std::uint64_t> unmatched_;
   std::set<std::pair<std::string, std::string>> ended_by_request_;
   std::uint64_t source_missing_ = 0;
-  std::map<std::string, std::string> creators_;     // by the trigger's UID
-  std::set<std::string> deleted_triggers_;          // UIDs
-  std::map<std::uint64_t, int> holders_;            // of the Lease, by time
+  std::map<std::string, std::string> creators_;            // by the trigger's UID
+  std::set<std::string> deleted_triggers_;                 // UIDs
+  std::map<std::uint64_t, std::string_view> checkpoints_;  // packed, by time
+  std::map<std::uint64_t, int> holders_;                   // of the Lease, by time
 };
 
 std::set<std::string> ListedAs(BacklogState state, const Listing& listing) {
