@@ -52,6 +52,7 @@ struct Cluster::Call {
   SeededScheduler::EventId timeout;
   bool has_ended = false;  // for the caller
   bool has_events_due = false;
+  bool polls_for_pause = false;
 
   void End() {
     if (!std::exchange(has_ended, true)) std::exchange(callbacks, {}).on_end(response);
@@ -79,6 +80,10 @@ class Cluster::Transport final : public net::HttpTransport {
       if (header.starts_with("Accept:")) call->request.accept = value;
       if (header.starts_with("Content-Type:")) call->request.content_type = value;
     }
+    // The journal reads that Lease too, before it creates a Secret.
+    call->polls_for_pause =
+        http.url.ends_with("/leases/portcullis") &&
+        cluster_.replicas_[static_cast<std::size_t>(replica_)].journal_missed_at != cluster_.now();
     call->callbacks = std::move(callbacks);
     SeededScheduler& scheduler = cluster_.scheduler_;
     call->timeout = scheduler.After(http.idle_timeout, [call] {
@@ -398,11 +403,9 @@ void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response
     }
     call->response.status = response.status;
     call->response.body = json::ToString(response.object);
-    // The journal reads that Lease too, before it creates a Secret. That is no poll for a pause.
-    std::uint64_t& journal_missed_at = replicas_[replica].journal_missed_at;
-    if (response.status == 404 && call->request.method == "PATCH") journal_missed_at = now();
-    if (response.ok() && call->request.target.ends_with("/leases/portcullis") &&
-        call->request.sent_at != journal_missed_at)
+    if (response.status == 404 && call->request.method == "PATCH")
+      replicas_[replica].journal_missed_at = now();
+    if (response.ok() && call->polls_for_pause)
       observations_.pauses[replica][now()] = kube::PausesControllers(response.object);
     call->End();
   });

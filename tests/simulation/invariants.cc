@@ -123,7 +123,7 @@ class Judge {
     bool has_edit = false;           // of its data, which still stands
     std::uint64_t began = 0;         // when it was created
     std::uint64_t claimed = 0;       // when it got the labels of its rule and trigger
-    bool is_adopted_unseen = false;  // by another trigger, after an edit
+    bool is_adopted_unseen = false;  // by another trigger or rule, after an edit
     std::string predecessor = {};    // the UID of ours, which a user has replaced with this one
   };
 
@@ -277,23 +277,29 @@ class Judge {
     if (!life.is_ours) return Break(1, write.Key() + " is written, although no rule owns it");
     if (write.after.is_null()) return CheckDeletion(write, rule);
     const bool keeps_trigger = TriggerUidOf(write.before) == TriggerUidOf(write.after);
+    const bool is_takeover = !keeps_trigger || PolicyOf(write.before) != PolicyOf(write.after);
     if (ChangesData(write)) {
+      // An edit that only removes a key leaves no trace in the object. A rule that overwrites what
+      // a deleted rule has left behind knows nothing else about it.
+      const bool may_be_hidden =
+          FieldAt(write.before, {"data", "v"}).is_null() && (is_takeover || MayBeUnknown(life));
       if (std::exchange(life.has_edit, false) && KeepsEdits(rule) && keeps_trigger &&
-          !IsReleased(write.before) && !MayHideRemoval(write.before))
+          !IsReleased(write.before) && !may_be_hidden)
         Break(1, write.Key() + " loses an edit that its rule keeps");
       if (rule == "password") UseCredit(write, 3);
     }
-    if (!keeps_trigger || PolicyOf(write.before) != PolicyOf(write.after)) life.claimed = now_;
-    if (!keeps_trigger && life.is_edited && excuses_.MayAdoptUnseen(life.began, now_))
-      life.is_adopted_unseen = true;
+    if (is_takeover) {
+      life.is_adopted_unseen =
+          life.is_edited &&
+          (MayBeUnknown(life) || (!keeps_trigger && excuses_.MayAdoptUnseen(life.began, now_)));
+      life.claimed = now_;
+    }
     life.predecessor.clear();
   }
 
-  // An edit that only removes a key leaves no trace in the object.
-  bool MayHideRemoval(const Value& object) {
-    const Life& life = lives_[UidOf(object)];
-    return FieldAt(object, {"data", "v"}).is_null() &&
-           (life.is_adopted_unseen || excuses_.MayBeUnrecorded(life.claimed, now_));
+  // Whether the leader may not know the object as it was before its edit.
+  bool MayBeUnknown(const Life& life) const {
+    return life.is_adopted_unseen || excuses_.MayBeUnrecorded(life.claimed, now_);
   }
 
   void CheckDeletion(const Write& write, const std::string& rule) {
@@ -412,7 +418,7 @@ class Judge {
       return;
     }
     // Random values cannot be compared with the rule, so only the journal could show the edit.
-    if (rule == "password" && life.is_edited && (is_unrecorded || life.is_adopted_unseen)) return;
+    if (rule == "password" && life.is_ours && life.is_edited && MayBeUnknown(life)) return;
     if (!IsListed(listing, BacklogState::kFailed, rule, trigger))
       return Break(5, key + " is neither right nor listed");
     // After its grace period, no rule takes over what a removed one has left.
