@@ -19,7 +19,7 @@ AREAS = [
     Area("Foundations", "These libraries handle documents and their schemas. They know nothing about policies.", [
         Directory(0, "base", "Has errors, arenas, hashing and UTF-8, and the calls that differ between Linux and macOS."),
         Directory(1, "go", "Formats and parses numbers, times, URLs and regular expressions as Go does, so that results match those of Kubernetes and Kyverno."),
-        Directory(2, "doc", "Defines the document model: values, field paths, source locations, edits and strict decoding."),
+        Directory(2, "doc", "Defines the document model: values, accessors, field paths, source locations, edits and strict decoding."),
         Directory(3, "json", "Reads and writes JSON."),
         Directory(4, "yaml", "Reads and writes YAML."),
         Directory(4, "schema", "Knows the built-in kinds of each Kubernetes version, and reads CRDs, quantities and names."),

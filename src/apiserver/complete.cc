@@ -8,6 +8,7 @@
 
 #include "apiserver/defaulting/rules.h"
 #include "apiserver/defaulting/steps.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 
 namespace portcullis::apiserver {
@@ -23,24 +24,14 @@ std::uint64_t StableHash(std::uint64_t state, std::string_view text) {
   return (state ^ 0xFF) * 0x100000001B3ULL;  // ends the text
 }
 
-doc::Value MemberOf(const doc::Value& object, std::string_view name) {
-  const doc::Value* member = doc::Member(object, name);
-  return member == nullptr ? doc::Value::Null() : *member;
-}
-
 bool SameMember(const doc::Value& a, const doc::Value& b, std::string_view name) {
-  return doc::DataEqual(MemberOf(a, name), MemberOf(b, name));
-}
-
-bool IsTrueOrAbsent(const doc::Value& object, std::string_view name) {
-  const doc::Value value = MemberOf(object, name);
-  return !value.is_bool() || value.as_bool();
+  return doc::DataEqual(doc::FieldAt(a, name), doc::FieldAt(b, name));
 }
 
 bool HasNodePorts(const doc::Value& spec) {
   const std::string_view type = spec.StringAt("type");
   return type == "NodePort" ||
-         (type == "LoadBalancer" && IsTrueOrAbsent(spec, "allocateLoadBalancerNodePorts"));
+         (type == "LoadBalancer" && doc::BoolAt(spec, "allocateLoadBalancerNodePorts", true));
 }
 
 bool HasHealthPort(const doc::Value& spec) {
@@ -49,7 +40,7 @@ bool HasHealthPort(const doc::Value& spec) {
 }
 
 std::int64_t NodePort(const doc::Value& port) {
-  const doc::Value number = MemberOf(port, "nodePort");
+  const doc::Value number = doc::FieldAt(port, "nodePort");
   return number.is_int() ? number.as_int() : 0;
 }
 
@@ -66,9 +57,9 @@ class Update {
     if (kind_.FindSubresource("status") != nullptr) Restore("status");
     if (kind_.group.empty() && kind_.kind == "Service") KeepService(facts);
     if (kind_.group.empty() && kind_.kind == "Namespace") {
-      const doc::Value finalizers = MemberOf(MemberOf(old_, "spec"), "finalizers");
+      const doc::Value finalizers = doc::FieldAt(doc::FieldAt(old_, "spec"), "finalizers");
       if (!finalizers.is_null())
-        Set("spec", With(MemberOf(object_, "spec"), "finalizers", finalizers));
+        Set("spec", With(doc::FieldAt(object_, "spec"), "finalizers", finalizers));
     }
     CountGeneration();
     return object_;
@@ -78,7 +69,7 @@ class Update {
   doc::Value Status() {
     KeepMetadata();
     if (kind_.custom) {
-      const doc::Value status = MemberOf(object_, "status");
+      const doc::Value status = doc::FieldAt(object_, "status");
       object_ = old_;
       if (status.is_null()) {
         object_ = doc::WithoutEntry(arena_, object_, "status");
@@ -88,9 +79,9 @@ class Update {
     } else {
       Restore("spec");
     }
-    const doc::Value quality = MemberOf(MemberOf(old_, "status"), "qosClass");
-    const doc::Value status = MemberOf(object_, "status");
-    if (!quality.is_null() && MemberOf(status, "qosClass").is_null()) {
+    const doc::Value quality = doc::FieldAt(doc::FieldAt(old_, "status"), "qosClass");
+    const doc::Value status = doc::FieldAt(object_, "status");
+    if (!quality.is_null() && doc::FieldAt(status, "qosClass").is_null()) {
       Set("status", With(status, "qosClass", quality));
     }
     return object_;
@@ -98,7 +89,7 @@ class Update {
 
   // `scale` is made anew from what it belongs to: only the number is the client's.
   doc::Value Scale() {
-    const doc::Value spec = MemberOf(object_, "spec");
+    const doc::Value spec = doc::FieldAt(object_, "spec");
     object_ = old_;
     Set("spec", spec);
     return object_;
@@ -106,9 +97,10 @@ class Update {
 
   // `ephemeralcontainers` of a Pod.
   doc::Value EphemeralContainers() {
-    const doc::Value containers = MemberOf(MemberOf(object_, "spec"), "ephemeralContainers");
+    const doc::Value containers =
+        doc::FieldAt(doc::FieldAt(object_, "spec"), "ephemeralContainers");
     object_ = old_;
-    const doc::Value spec = MemberOf(old_, "spec");
+    const doc::Value spec = doc::FieldAt(old_, "spec");
     Set("spec", containers.is_null() ? doc::WithoutEntry(arena_, spec, "ephemeralContainers")
                                      : With(spec, "ephemeralContainers", containers));
     CountGeneration();
@@ -131,8 +123,8 @@ class Update {
   void Restore(std::string_view name) { object_ = Restored(arena_, object_, old_, name); }
 
   void KeepMetadata() {
-    const doc::Value old = MemberOf(old_, "metadata");
-    doc::Value metadata = MemberOf(object_, "metadata");
+    const doc::Value old = doc::FieldAt(old_, "metadata");
+    doc::Value metadata = doc::FieldAt(object_, "metadata");
     if (!metadata.is_map()) metadata = doc::Value::EmptyMap();
     for (const std::string_view name : {"generation", "creationTimestamp", "deletionTimestamp"}) {
       metadata = Restored(arena_, metadata, old, name);
@@ -157,24 +149,25 @@ class Update {
       }
     }
     return kind_.group == "apps" && kind_.kind == "Deployment" &&
-           !SameMember(MemberOf(object_, "metadata"), MemberOf(old_, "metadata"), "annotations");
+           !SameMember(doc::FieldAt(object_, "metadata"), doc::FieldAt(old_, "metadata"),
+                       "annotations");
   }
 
   void CountGeneration() {
-    const doc::Value generation = MemberOf(MemberOf(old_, "metadata"), "generation");
+    const doc::Value generation = doc::FieldAt(doc::FieldAt(old_, "metadata"), "generation");
     if (!generation.is_int() || !AsksForChange()) return;
-    Set("metadata", With(MemberOf(object_, "metadata"), "generation",
+    Set("metadata", With(doc::FieldAt(object_, "metadata"), "generation",
                          doc::Value::Int(generation.as_int() + 1)));
   }
 
   // What a Service was given stays with it, as far as its type still needs it.
   void KeepService(const ServerFacts& facts) {
-    const doc::Value old = MemberOf(old_, "spec");
-    doc::Value spec = MemberOf(object_, "spec");
+    const doc::Value old = doc::FieldAt(old_, "spec");
+    doc::Value spec = doc::FieldAt(object_, "spec");
     if (!old.is_map() || !spec.is_map()) return;
     const auto keep = [&](std::string_view name) {
-      const doc::Value value = MemberOf(old, name);
-      if (!value.is_null() && MemberOf(spec, name).is_null()) spec = With(spec, name, value);
+      const doc::Value value = doc::FieldAt(old, name);
+      if (!value.is_null() && doc::FieldAt(spec, name).is_null()) spec = With(spec, name, value);
     };
     if (old.StringAt("type") != "ExternalName" && spec.StringAt("type") != "ExternalName") {
       for (const std::string_view name :
@@ -182,7 +175,7 @@ class Update {
         keep(name);
       }
     }
-    if (const doc::Value address = MemberOf(spec, "clusterIP");
+    if (const doc::Value address = doc::FieldAt(spec, "clusterIP");
         address.is_string() && !SameMember(spec, old, "clusterIP") &&
         SameMember(spec, old, "clusterIPs")) {
       spec = With(spec, "clusterIPs", doc::MakeList(arena_, {&address, 1}));
@@ -254,7 +247,7 @@ class Update {
 };
 
 std::string_view OfflineUid(const doc::Value& object, base::Arena& arena) {
-  const doc::Value metadata = MemberOf(object, "metadata");
+  const doc::Value metadata = doc::FieldAt(object, "metadata");
   std::uint64_t halves[2] = {0xCBF29CE484222325ULL, 0x84222325CBF29CE4ULL};
   for (std::uint64_t& half : halves) {
     half = StableHash(half, schema::ParseApiVersion(object.StringAt("apiVersion")).group);
@@ -274,17 +267,18 @@ std::string_view OfflineUid(const doc::Value& object, base::Arena& arena) {
 // The old Scale; where only the scaled object is known, what a server makes of it.
 doc::Value ScaleOf(const doc::Value& old, const doc::Value& object, base::Arena& arena) {
   if (old.StringAt("kind") == "Scale") return old;
-  const doc::Value old_metadata = MemberOf(old, "metadata");
+  const doc::Value old_metadata = doc::FieldAt(old, "metadata");
   doc::Value metadata = doc::Value::EmptyMap();
   for (const char* name : {"name", "namespace", "uid", "resourceVersion", "creationTimestamp"}) {
     const doc::Value* value = doc::Member(old_metadata, name);
     if (value != nullptr) metadata = doc::WithEntry(arena, metadata, name, *value);
   }
-  const doc::Value* replicas = doc::Member(MemberOf(old, "status"), "replicas");
+  const doc::Value* replicas = doc::Member(doc::FieldAt(old, "status"), "replicas");
   doc::Value status = doc::WithEntry(arena, doc::Value::EmptyMap(), "replicas",
                                      replicas != nullptr ? *replicas : doc::Value::Int(0));
   std::string selector;
-  const doc::Value labels = MemberOf(MemberOf(MemberOf(old, "spec"), "selector"), "matchLabels");
+  const doc::Value labels =
+      doc::FieldAt(doc::FieldAt(doc::FieldAt(old, "spec"), "selector"), "matchLabels");
   if (labels.is_map()) {
     for (const doc::MapEntry& label : labels.as_map()) {
       if (!selector.empty()) selector += ',';
@@ -302,7 +296,7 @@ doc::Value ScaleOf(const doc::Value& old, const doc::Value& object, base::Arena&
 
 // Every write leaves its manager in the object.
 doc::Value WithManager(const doc::Value& object, const ServerFacts& facts, base::Arena& arena) {
-  const doc::Value metadata = MemberOf(object, "metadata");
+  const doc::Value metadata = doc::FieldAt(object, "metadata");
   if (facts.manager.empty() || !metadata.is_map()) return object;
   const doc::MapEntry entry[] = {
       {doc::Value::String("manager"), doc::MakeString(arena, facts.manager)},
@@ -344,12 +338,12 @@ PluginResult CompleteForMutation(const match::AdmissionRequest& request,
     options.now = now;
     if (!request.ns.empty()) options.namespace_name = request.ns;
     completed.object = Default(request.object, types, arena, options);
-    const doc::Value metadata = MemberOf(completed.object, "metadata");
+    const doc::Value metadata = doc::FieldAt(completed.object, "metadata");
     const doc::Value version =
-        MemberOf(MemberOf(request.old_object, "metadata"), "resourceVersion");
+        doc::FieldAt(doc::FieldAt(request.old_object, "metadata"), "resourceVersion");
     // A client that names no version gets that which is there.
     if (request.operation == match::Operation::kUpdate && !version.is_null() &&
-        MemberOf(metadata, "resourceVersion").is_null()) {
+        doc::FieldAt(metadata, "resourceVersion").is_null()) {
       completed.object = doc::WithEntry(
           arena, completed.object, "metadata",
           doc::WithEntry(arena, metadata.is_map() ? metadata : doc::Value::EmptyMap(),
@@ -370,7 +364,7 @@ doc::Value CompleteForValidation(const match::AdmissionRequest& request,
       return WithManager(ServerFill(request.object, types, arena, facts), facts, arena);
     }
     if (subresource != "token") return request.object;
-    doc::Value metadata = MemberOf(request.object, "metadata");
+    doc::Value metadata = doc::FieldAt(request.object, "metadata");
     if (!metadata.is_map()) metadata = doc::Value::EmptyMap();
     metadata = doc::WithEntry(arena, metadata, "uid", doc::MakeString(arena, facts.uid));
     metadata = doc::WithEntry(arena, metadata, "creationTimestamp",

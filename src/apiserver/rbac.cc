@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "go/text.h"
 
@@ -11,16 +12,6 @@ namespace {
 
 using provider::AuthorizationDecision;
 using provider::AuthorizationRequest;
-
-std::vector<std::string> Strings(const doc::Value& object, std::string_view field) {
-  std::vector<std::string> out;
-  const doc::Value* list = object.Find(field);
-  if (list == nullptr || !list->is_list()) return out;
-  for (const doc::Value& item : list->as_list()) {
-    if (item.is_string()) out.emplace_back(item.as_string());
-  }
-  return out;
-}
 
 bool Has(const std::vector<std::string>& list, std::string_view item) {
   return std::find(list.begin(), list.end(), item) != list.end();
@@ -121,9 +112,10 @@ bool RbacAuthorizer::Add(const doc::Value& object) {
     role.ns = role.cluster ? "" : ns;
     role.labels = doc::DeepCopy(own_.arena, match::LabelsOf(object));
     for (const doc::Value& item : doc::Items(object, "rules")) {
-      role.rules.push_back({Strings(item, "verbs"), Strings(item, "apiGroups"),
-                            Strings(item, "resources"), Strings(item, "resourceNames"),
-                            Strings(item, "nonResourceURLs")});
+      role.rules.push_back({doc::StringsAt(item, "verbs"), doc::StringsAt(item, "apiGroups"),
+                            doc::StringsAt(item, "resources"),
+                            doc::StringsAt(item, "resourceNames"),
+                            doc::StringsAt(item, "nonResourceURLs")});
     }
     if (const doc::Value* aggregation = doc::Member(object, "aggregationRule")) {
       for (const doc::Value& selector : doc::Items(*aggregation, "clusterRoleSelectors")) {

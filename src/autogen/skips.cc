@@ -4,6 +4,7 @@
 #include <array>
 
 #include "autogen/controllers.h"
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "go/text.h"
 
@@ -15,17 +16,10 @@ using Effect = GeneratedRule::Effect;
 constexpr std::array<std::string_view, 2> kDeploymentControllers = {
     "system:serviceaccount:kube-system:deployment-controller", "system:kube-controller-manager"};
 
-doc::Value ValueAt(const doc::Value& object, std::initializer_list<std::string_view> keys) {
-  const doc::Value* found = doc::LookupKeys(object, keys);
-  return found == nullptr ? doc::Value() : *found;
-}
-
 bool IsUnchanged(const match::AdmissionRequest& request,
                  std::initializer_list<std::string_view> keys) {
-  return doc::DataEqual(ValueAt(request.object, keys), ValueAt(request.old_object, keys));
+  return doc::DataEqual(doc::FieldAt(request.object, keys), doc::FieldAt(request.old_object, keys));
 }
-
-bool IsSetTrue(const doc::Value& flag) { return flag.is_bool() && flag.as_bool(); }
 
 bool IsKind(const match::AdmissionRequest& request, std::string_view group, std::string_view kind) {
   return request.kind.kind == kind && request.kind.group == group;
@@ -43,7 +37,7 @@ bool AreEqualExcept(const doc::Value& a, const doc::Value& b,
     return std::ranges::all_of(one.as_map(), [&](const doc::MapEntry& entry) {
       return entry.key.is_string() &&
              (std::ranges::count(keys, entry.key.as_string()) != 0 ||
-              doc::DataEqual(entry.value, ValueAt(other, {entry.key.as_string()})));
+              doc::DataEqual(entry.value, doc::FieldAt(other, {entry.key.as_string()})));
     });
   };
   return a.is_map() && b.is_map() && covers(a, b) && covers(b, a);
@@ -81,21 +75,21 @@ bool IsOwnedReplicaSet(const GeneratedRule& rule, const match::AdmissionRequest&
 
 bool WindsDown(const match::AdmissionRequest& request) {
   if (!IsObjectUpdate(request)) return false;
-  const doc::Value spec = ValueAt(request.object, {"spec"});
-  const doc::Value old_spec = ValueAt(request.old_object, {"spec"});
+  const doc::Value spec = doc::FieldAt(request.object, {"spec"});
+  const doc::Value old_spec = doc::FieldAt(request.old_object, {"spec"});
   // How far the workload runs: its two counts, and 0 if it is suspended.
   const auto level = [](const doc::Value& of) {
     const auto count = [&of](std::string_view key) {
-      const doc::Value value = ValueAt(of, {key});
+      const doc::Value value = doc::FieldAt(of, {key});
       return value.is_int() ? value.as_int() : 1;
     };
     return std::array<std::int64_t, 3>{count("replicas"), count("parallelism"),
-                                       IsSetTrue(ValueAt(of, {"suspend"})) ? 0 : 1};
+                                       doc::BoolAt(of, {"suspend"}) ? 0 : 1};
   };
   const auto now = level(spec);
   const auto before = level(old_spec);
   return (now != before || ChangesFinalizersOrOwners(request) ||
-          !ValueAt(request.old_object, {"metadata", "deletionTimestamp"}).is_null()) &&
+          !doc::FieldAt(request.old_object, {"metadata", "deletionTimestamp"}).is_null()) &&
          std::ranges::equal(now, before, std::less_equal<>()) &&
          AreEqualExcept(spec, old_spec, {"replicas", "parallelism", "suspend"});
 }
@@ -105,9 +99,9 @@ bool WindsDown(const match::AdmissionRequest& request) {
 bool KeepsImmutableJobTemplate(const match::AdmissionRequest& request) {
   if (!IsKind(request, "batch", "Job") || !IsObjectUpdate(request)) return false;
   return KeepsTemplate(request, Group::kDefaults) ||
-         (IsSetTrue(ValueAt(request.old_object, {"spec", "suspend"})) &&
-          AreEqualExcept(ValueAt(request.object, {"spec", "template", "spec"}),
-                         ValueAt(request.old_object, {"spec", "template", "spec"}),
+         (doc::BoolAt(request.old_object, {"spec", "suspend"}) &&
+          AreEqualExcept(doc::FieldAt(request.object, {"spec", "template", "spec"}),
+                         doc::FieldAt(request.old_object, {"spec", "template", "spec"}),
                          {"nodeSelector", "affinity", "tolerations", "schedulingGates"}));
 }
 
@@ -131,7 +125,7 @@ std::string EqualExceptText(std::string_view path, std::string_view keys) {
 }  // namespace
 
 bool SparesControllers(const doc::Value& policy) {
-  return ValueAt(policy, {"metadata", "annotations"}).StringAt(kSparesControllers) == "true";
+  return doc::FieldAt(policy, {"metadata", "annotations"}).StringAt(kSparesControllers) == "true";
 }
 
 Effect MutationEffectOf(const Variant& variant) {
@@ -153,8 +147,8 @@ Effect MutationEffectOf(const Variant& variant) {
 
 bool HasController(const doc::Value& object) {
   return std::ranges::any_of(
-      doc::Items(ValueAt(object, {"metadata"}), "ownerReferences"),
-      [](const doc::Value& owner) { return IsSetTrue(ValueAt(owner, {"controller"})); });
+      doc::Items(doc::FieldAt(object, {"metadata"}), "ownerReferences"),
+      [](const doc::Value& owner) { return doc::BoolAt(owner, {"controller"}); });
 }
 
 std::string_view WhySkipped(const GeneratedRule& rule, const match::AdmissionRequest& request) {

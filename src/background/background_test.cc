@@ -245,10 +245,12 @@ TEST_F(Background, AnUpdateIsRecognisedOnlyOnceItIsStored) {
 
 TEST_F(Background, OnlyAWholeVersionOfTheSameObjectLiesBetween) {
   const auto object = [&](std::string_view version, std::string_view uid = "a") {
-    return MapOf(arena_, {{"apiVersion", "v1"},
-                          {"kind", "ConfigMap"},
-                          {"metadata", MapOf(arena_, {{"uid", uid}, {"resourceVersion", version}})},
-                          {"data", MapOf(arena_, {{"version", version}})}});
+    return MapWithoutUnset(
+        arena_,
+        {{"apiVersion", "v1"},
+         {"kind", "ConfigMap"},
+         {"metadata", MapWithoutUnset(arena_, {{"uid", uid}, {"resourceVersion", version}})},
+         {"data", MapWithoutUnset(arena_, {{"version", version}})}});
   };
   const auto update = [&](const Value& from, std::string_view api_version = "v1") {
     match::AdmissionRequest request;

@@ -29,8 +29,9 @@ std::vector<std::int64_t> EqualDigests(const policy::FollowUp& follow_up, bool i
   const std::string_view section = is_classic ? "generate" : "evaluation";
   std::vector<Value> sections = {doc::WithoutEntry(arena, MapAt(holder, section), kFlag)};
   for (const Value& flag : {Value::Bool(false), Value::Bool(true)})
-    sections.push_back(doc::WithEntry(arena, sections[0], kFlag,
-                                      is_classic ? flag : MapOf(arena, {{"enabled", flag}})));
+    sections.push_back(
+        doc::WithEntry(arena, sections[0], kFlag,
+                       is_classic ? flag : MapWithoutUnset(arena, {{"enabled", flag}})));
   std::vector<std::int64_t> out;
   for (const Value& one : sections) {
     Value definition = doc::WithEntry(arena, holder, section, one);
@@ -94,12 +95,13 @@ bool HasUnsteadyConditions(const Value& rule) {
   doc::ListBuilder lookups;
   for (const Value& entry : doc::Items(rule, "context")) {
     const std::string_view name = entry.StringAt("name");
-    lookups.Add(
-        MapOf(arena, {{"name", name.substr(0, name.find('.'))}, {"apiCall", Value::EmptyMap()}}));
+    lookups.Add(MapWithoutUnset(
+        arena, {{"name", name.substr(0, name.find('.'))}, {"apiCall", Value::EmptyMap()}}));
   }
   const analysis::Rule conditions = analysis::ClassicRule(
-      Value::EmptyMap(), MapOf(arena, {{"context", lookups.Build(arena)},
-                                       {"preconditions", FieldAt(rule, {"preconditions"})}}));
+      Value::EmptyMap(),
+      MapWithoutUnset(arena, {{"context", lookups.Build(arena)},
+                              {"preconditions", FieldAt(rule, {"preconditions"})}}));
   const auto is_steady = [](const auto& entry) {
     const auto& [path, read] = entry;
     if (path == "lookup") return read.places.size() == 1;  // only its definition

@@ -28,9 +28,9 @@ Users UsersNamed(std::string_view name) {
 Users UsersOfConditions(const Value& conditions) {
   if (!conditions.is_list()) return Users::kNobody;
   base::Arena arena;
-  const std::vector<analysis::Rule> rules =
-      analysis::RulesOf(MapOf(arena, {{"kind", "ValidatingAdmissionPolicy"},
-                                      {"spec", MapOf(arena, {{"matchConditions", conditions}})}}));
+  const std::vector<analysis::Rule> rules = analysis::RulesOf(MapWithoutUnset(
+      arena, {{"kind", "ValidatingAdmissionPolicy"},
+              {"spec", MapWithoutUnset(arena, {{"matchConditions", conditions}})}}));
   Users out = Users::kNobody;
   for (const auto& [path, read] : rules.front().reads) {
     if (analysis::IsWithin(path, "authorizer")) return Users::kAnybody;
@@ -66,23 +66,25 @@ bool AlwaysHolds(std::string_view expression, const ApiResource& resource, const
   if (program == nullptr) return false;
   base::Arena arena;
   const auto named = [&](std::string_view field, std::string_view name) {
-    return MapOf(
+    return MapWithoutUnset(
         arena,
         {{"group", Value::String(resource.group)}, {"version", resource.version}, {field, name}});
   };
   const match::AdmissionRequest about = RequestFor(resource, object);
-  const Value user = MapOf(arena, {{"username", "somebody"}, {"groups", Value::List({})}});
+  const Value user =
+      MapWithoutUnset(arena, {{"username", "somebody"}, {"groups", Value::List({})}});
   for (const std::string_view operation : {"CREATE", "UPDATE", "DELETE"}) {
     cel::MapActivation variables;
-    variables.Bind("request", MapOf(arena, {{"operation", operation},
-                                            {"kind", named("kind", resource.kind)},
-                                            {"requestKind", named("kind", resource.kind)},
-                                            {"resource", named("resource", resource.plural)},
-                                            {"requestResource", named("resource", resource.plural)},
-                                            {"name", about.name},
-                                            {"namespace", about.ns},
-                                            {"dryRun", Value::Bool(false)},
-                                            {"userInfo", user}}));
+    variables.Bind("request",
+                   MapWithoutUnset(arena, {{"operation", operation},
+                                           {"kind", named("kind", resource.kind)},
+                                           {"requestKind", named("kind", resource.kind)},
+                                           {"resource", named("resource", resource.plural)},
+                                           {"requestResource", named("resource", resource.plural)},
+                                           {"name", about.name},
+                                           {"namespace", about.ns},
+                                           {"dryRun", Value::Bool(false)},
+                                           {"userInfo", user}}));
     if (!object.is_null()) {
       variables.Bind("object", operation == "DELETE" ? Value() : object);
       if (operation != "UPDATE")

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "doc/fields.h"
 #include "input/document_stream.h"
 #include "yaml/yaml.h"
@@ -73,18 +74,13 @@ std::span<const IdentityKey> KeysOf(Section section) {
   return kHoleKeys;
 }
 
-std::int64_t IntegerAt(const Value& map, std::string_view key, std::int64_t fallback) {
-  const Value* value = map.Find(key);
-  return value != nullptr && value->is_int() ? value->as_int() : fallback;
-}
-
 Entry EntryFrom(const Value& item, Section section, std::int64_t file_version) {
   constexpr std::int64_t kMostAlike = 1'000'000'000;
   Entry entry{.id = {.section = section}};
   for (const auto& [key, member] : KeysOf(section)) entry.id.*member = item.StringAt(key);
   entry.scope = {std::string(item.StringAt("environment")), std::string(item.StringAt("command"))};
-  entry.count = std::clamp<std::int64_t>(IntegerAt(item, "count", 1), 0, kMostAlike);
-  entry.version = IntegerAt(item, "version", file_version);
+  entry.count = std::clamp<std::int64_t>(doc::IntegerAt(item, "count", 1), 0, kMostAlike);
+  entry.version = doc::IntegerAt(item, "version", file_version);
   entry.reason = item.StringAt("reason");
   return entry;
 }
@@ -145,7 +141,7 @@ File Read(const input::InputFile& file, input::Diagnostics& problems) {
     for (const std::string& unknown : found.unknown)
       fail({base::ErrorCode::kUnknownField, "unknown key", unknown});
     for (base::Error& error : found.errors) fail(std::move(error));
-    out.version = IntegerAt(document.root, "version", 1);
+    out.version = doc::IntegerAt(document.root, "version", 1);
     bool is_newer = out.version > kVersion;
     for (const auto& [section, key] : kSections) {
       for (const Value& item : doc::Items(document.root, key)) {

@@ -6,6 +6,7 @@
 
 #include "base/join.h"
 #include "controllers/native/translate.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "go/text.h"
@@ -18,10 +19,9 @@
 namespace portcullis::controllers {
 namespace {
 
+using doc::BoolAt;
 using doc::Value;
-using policy::kyverno::BoolAt;
 using policy::kyverno::IsEnabled;
-using policy::kyverno::ObjectAt;
 
 bool IsLiteralName(std::string_view text) {
   return text.find_first_of("{$*?") == std::string_view::npos;
@@ -33,7 +33,7 @@ class RequirementCollector {
                        const schema::TypeTable& types)
       : policy_(policy),
         spec_(policy::kyverno::SpecOf(policy)),
-        ns_(ObjectAt(policy, "metadata").StringAt("namespace")),
+        ns_(doc::MapAt(policy, "metadata").StringAt("namespace")),
         enabled_(enabled),
         types_(types) {}
 
@@ -87,14 +87,6 @@ class RequirementCollector {
     return out.append(out.empty() ? "" : "/").append(target.StringAt("kind"));
   }
 
-  static std::vector<std::string> StringsAt(const Value& object, std::string_view list) {
-    std::vector<std::string> out;
-    for (const Value& item : doc::Items(object, list)) {
-      if (item.is_string()) out.emplace_back(item.as_string());
-    }
-    return out;
-  }
-
   void AddWatch(const std::string& kind) {
     if (policy::kyverno::classic::KindPattern::Parse(kind).subresource.empty())
       AddKind(kind, {{}, {"get", "list", "watch"}});
@@ -122,8 +114,9 @@ class RequirementCollector {
                                      .field = path + ".mutate.targets"});
     }
     if (!watches) return;
-    for (const Value& filter : FiltersOf(ObjectAt(rule, "match"))) {
-      for (const auto& kind : StringsAt(ObjectAt(filter, "resources"), "kinds")) AddWatch(kind);
+    for (const Value& filter : FiltersOf(doc::MapAt(rule, "match"))) {
+      for (const auto& kind : doc::StringsAt(doc::MapAt(filter, "resources"), "kinds"))
+        AddWatch(kind);
     }
   }
 
@@ -133,7 +126,7 @@ class RequirementCollector {
                           .ns = std::string(target.StringAt("namespace")),
                           .field = field};
     if (!synchronizes) permission.verbs.resize(2);
-    std::vector<std::string> kinds = StringsAt(model::CloneListOf(target), "kinds");
+    std::vector<std::string> kinds = doc::StringsAt(model::CloneListOf(target), "kinds");
     if (kinds.empty()) kinds.push_back(KindOfTarget(target));
     for (const std::string& kind : kinds) {
       AddKind(kind, permission);
@@ -143,11 +136,11 @@ class RequirementCollector {
 
   void AddCleanup() {
     if (!Needs(enabled_.cleanup, "cleanup")) return;
-    for (const Value& filter : FiltersOf(ObjectAt(spec_, "match"))) {
-      const Value resources = ObjectAt(filter, "resources");
-      std::vector<std::string> names = StringsAt(resources, "names");
+    for (const Value& filter : FiltersOf(doc::MapAt(spec_, "match"))) {
+      const Value resources = doc::MapAt(filter, "resources");
+      std::vector<std::string> names = doc::StringsAt(resources, "names");
       if (names.empty() || names.size() > kMaxNames) names = {std::string()};
-      for (const std::string& kind : StringsAt(resources, "kinds")) {
+      for (const std::string& kind : doc::StringsAt(resources, "kinds")) {
         for (const std::string& name : names) {
           AddKind(kind, {.resource = {},
                          .verbs = {"delete", "list"},
@@ -164,11 +157,11 @@ class RequirementCollector {
     const bool deletes = verb == policy::Verb::kDelete && Needs(enabled_.cleanup, "cleanup");
     const bool has_triggers =
         (verb == policy::Verb::kGenerate && Needs(enabled_.generate, "generate")) ||
-        (IsEnabled(ObjectAt(spec_, "evaluation"), "mutateExisting", false) &&
+        (IsEnabled(doc::MapAt(spec_, "evaluation"), "mutateExisting", false) &&
          Needs(enabled_.mutate_existing, "mutate-existing"));
     if (!deletes && !has_triggers) return;
     const auto add = [&](std::string_view field, const std::vector<std::string_view>& verbs) {
-      for (const KindResource& one : policy::kyverno::ResourcesOfRules(ObjectAt(spec_, field))) {
+      for (const KindResource& one : policy::kyverno::ResourcesOfRules(doc::MapAt(spec_, field))) {
         if (!IsLiteralName(one.group + one.resource) || one.resource.find('/') != std::string::npos)
           continue;
         out_.permissions.push_back({one, verbs, ns_, "", one.resource, "", deletes});

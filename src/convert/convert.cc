@@ -17,6 +17,7 @@
 #include "convert/yaml_text.h"
 #include "differences/facts.h"
 #include "differences/table.h"
+#include "doc/accessors.h"
 #include "json/json.h"
 #include "schema/kubernetes_version.h"
 #include "world/policy_sources.h"
@@ -350,12 +351,12 @@ class PolicyConverter {
   }
 
   bool Write(Draft& draft, const Source& source, const std::vector<Value>& exemptions, Job& job) {
-    std::vector<Value> objects{
-        Object(arena_, {{"apiVersion", Value::String(kCelPolicyVersion)},
-                        {"kind", doc::MakeString(arena_, KindOf(draft, source))},
-                        {"metadata", MetadataFor(source.document, draft.name,
-                                                 !source.is_native && !source.ns.empty(), arena_)},
-                        {"spec", draft.spec}})};
+    std::vector<Value> objects{MapWithoutEmptyContainers(
+        arena_, {{"apiVersion", Value::String(kCelPolicyVersion)},
+                 {"kind", doc::MakeString(arena_, KindOf(draft, source))},
+                 {"metadata", MetadataFor(source.document, draft.name,
+                                          !source.is_native && !source.ns.empty(), arena_)},
+                 {"spec", draft.spec}})};
     if (draft.spares_controllers) {
       const doc::Path path{"metadata", "annotations"};
       const Value annotations =
@@ -401,7 +402,7 @@ class PolicyConverter {
            draft.rules[0].path},
           policy_);
     }
-    const Value name = ValueIn(metadata, "name");
+    const Value name = doc::FieldAt(metadata, "name");
     Value policy = form.objects[0];
     Value binding =
         doc::SetAt(arena_, form.objects[1], doc::Path{"spec", "policyName"}, name).value();
@@ -413,10 +414,11 @@ class PolicyConverter {
       policy = doc::SetAt(arena_, policy, doc::Path{"spec", "paramKind"}, *kind).value();
       binding = doc::SetAt(arena_, binding, doc::Path{"spec", "paramRef"}, ref).value();
     }
-    objects = {
-        doc::WithEntry(arena_, policy, "metadata", metadata),
-        doc::WithEntry(arena_, binding, "metadata",
-                       Object(arena_, {{"name", name}, {"labels", ValueIn(metadata, "labels")}}))};
+    objects = {doc::WithEntry(arena_, policy, "metadata", metadata),
+               doc::WithEntry(
+                   arena_, binding, "metadata",
+                   MapWithoutEmptyContainers(
+                       arena_, {{"name", name}, {"labels", doc::FieldAt(metadata, "labels")}}))};
     constexpr int kStableMutations = 36;
     if (draft.kind == "MutatingPolicy" && schema::TargetKubernetes() < kStableMutations) {
       for (Value& object : objects)

@@ -8,6 +8,8 @@
 #include "convert/rules/documents.h"
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "go/text.h"
 #include "json/json.h"
 #include "webhooks/request_filter.h"
@@ -100,7 +102,7 @@ class ExemptionWriter {
         other_terms_.push_back(term);
         continue;
       }
-      for (std::string& name : TextsIn(term, "values")) namespaces_.insert(std::move(name));
+      for (std::string& name : doc::StringsAt(term, "values")) namespaces_.insert(std::move(name));
     }
     for (const Filter& one : filter_.resources()) {
       if (IsWholeNamespace(one)) namespaces_.insert(one.ns);
@@ -127,16 +129,17 @@ class ExemptionWriter {
       Add("installation-" + std::to_string(i + 1), conditions.as_list()[i].StringAt("expression"));
     if (!ns.empty())
       std::erase_if(namespaces_, [&](const std::string& other) { return other != ns; });
-    out_.match_resources = Object(arena_, {{"namespaceSelector", NamespaceSelector()},
-                                           {"objectSelector", ValueIn(hooks_, "objectSelector")}});
+    out_.match_resources = MapWithoutEmptyContainers(
+        arena_, {{"namespaceSelector", NamespaceSelector()},
+                 {"objectSelector", doc::FieldAt(hooks_, "objectSelector")}});
     return out_;
   }
 
  private:
   void Add(std::string_view name, std::string_view expression) {
     out_.conditions.push_back(
-        Object(arena_, {{"name", doc::MakeString(arena_, name)},
-                        {"expression", doc::MakeString(arena_, expression)}}));
+        MapWithoutEmptyContainers(arena_, {{"name", doc::MakeString(arena_, name)},
+                                           {"expression", doc::MakeString(arena_, expression)}}));
   }
 
   void Require(std::string_view name, const Expr& condition) {
@@ -146,14 +149,14 @@ class ExemptionWriter {
   Value NamespaceSelector() const {
     std::vector<Value> terms = other_terms_;
     if (!namespaces_.empty())
-      terms.push_back(Object(
-          arena_,
-          {{"key", Value::String(kNameLabel)},
-           {"operator", Value::String("NotIn")},
-           {"values", TextList(arena_, std::vector(namespaces_.begin(), namespaces_.end()))}}));
-    return Object(arena_,
-                  {{"matchLabels", ValueIn(MapAt(hooks_, "namespaceSelector"), "matchLabels")},
-                   {"matchExpressions", doc::MakeList(arena_, terms)}});
+      terms.push_back(MapWithoutEmptyContainers(
+          arena_, {{"key", Value::String(kNameLabel)},
+                   {"operator", Value::String("NotIn")},
+                   {"values", doc::MakeStringList(
+                                  arena_, std::vector(namespaces_.begin(), namespaces_.end()))}}));
+    return MapWithoutEmptyContainers(
+        arena_, {{"matchLabels", doc::FieldAt(MapAt(hooks_, "namespaceSelector"), "matchLabels")},
+                 {"matchExpressions", doc::MakeList(arena_, terms)}});
   }
 
   base::Arena& arena_;

@@ -9,6 +9,8 @@
 #include "convert/rules/documents.h"
 #include "convert/test_values.h"
 #include "convert/yaml_text.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "engine/manifest.h"
 
 namespace portcullis::convert {
@@ -25,10 +27,11 @@ base::Error Unconvertible(std::string reason, std::string path) {
 std::string_view LastSegment(std::string_view name) { return name.substr(name.rfind('/') + 1); }
 
 Value NamespaceNamed(std::string_view name, const Value& labels, base::Arena& arena) {
-  return Object(arena,
-                {{"apiVersion", Value::String("v1")},
-                 {"kind", Value::String("Namespace")},
-                 {"metadata", Object(arena, {{"name", Value::String(name)}, {"labels", labels}})}});
+  return MapWithoutEmptyContainers(
+      arena, {{"apiVersion", Value::String("v1")},
+              {"kind", Value::String("Namespace")},
+              {"metadata", MapWithoutEmptyContainers(
+                               arena, {{"name", Value::String(name)}, {"labels", labels}})}});
 }
 
 class TestConverter {
@@ -52,18 +55,20 @@ class TestConverter {
       out.Set("kind", Value::String("Test"));
     }
     if (out.Find("metadata") == nullptr && out.Find("name") != nullptr)
-      out.Set("metadata", Object(arena_, {{"name", ValueIn(test_.test, "name")}}));
+      out.Set("metadata",
+              MapWithoutEmptyContainers(arena_, {{"name", doc::FieldAt(test_.test, "name")}}));
     out.Remove("name");
     out.Remove("variables");
     out.Remove("values");
     out.Set("results", doc::MakeList(arena_, results_));
-    const Value values = Object(
+    const Value values = MapWithoutEmptyContainers(
         arena_, {{"globalValues",
-                  Object(arena_, {{kOperationValue, ValueIn(MapAt(test_.values, "globalValues"),
-                                                            kOperationValue)}})},
-                 {"namespaceSelector", ValueIn(test_.values, "namespaceSelector")},
+                  MapWithoutEmptyContainers(
+                      arena_, {{kOperationValue, doc::FieldAt(MapAt(test_.values, "globalValues"),
+                                                              kOperationValue)}})},
+                 {"namespaceSelector", doc::FieldAt(test_.values, "namespaceSelector")},
                  {"namespaces", Namespaces()},
-                 {"subresources", ValueIn(test_.values, "subresources")}});
+                 {"subresources", doc::FieldAt(test_.values, "subresources")}});
     if (values.size() != 0) out.Set("values", values);
     return out.Build(arena_);
   }
@@ -97,7 +102,7 @@ class TestConverter {
     }
     for (const Value& entry : doc::Items(test.values, "namespaceSelector"))
       namespaces[entry.StringAt("name")] =
-          NamespaceNamed(entry.StringAt("name"), ValueIn(entry, "labels"), arena);
+          NamespaceNamed(entry.StringAt("name"), doc::FieldAt(entry, "labels"), arena);
     for (const Value& entry : doc::Items(test.values, "namespaces")) {
       const Value metadata = MapAt(entry, "metadata");
       namespaces[metadata.StringAt("name")] =
@@ -111,11 +116,11 @@ class TestConverter {
 
   // Kyverno's CLI makes up the Namespace of a resource for classic rules only.
   Value Namespaces() const {
-    const bool gives_some = !ValueIn(test_.values, "namespaces").is_null() ||
-                            !ValueIn(test_.values, "namespaceSelector").is_null() ||
+    const bool gives_some = !doc::FieldAt(test_.values, "namespaces").is_null() ||
+                            !doc::FieldAt(test_.values, "namespaceSelector").is_null() ||
                             test_.test.Find("clusterResources") != nullptr ||
                             test_.test.Find("context") != nullptr;
-    if (gives_some || !ReadsNamespace()) return ValueIn(test_.values, "namespaces");
+    if (gives_some || !ReadsNamespace()) return doc::FieldAt(test_.values, "namespaces");
     std::set<std::string_view> names;
     for (const Value& resource : test_.resources) {
       if (resource.StringAt("kind") == "Namespace") return {};
@@ -192,11 +197,12 @@ class TestConverter {
       return doc::DataEqual(doc::WithoutEntry(arena_, other, "resources"), common);
     });
     std::vector<std::string> names =
-        same == results_.end() ? std::vector<std::string>() : TextsIn(*same, "resources");
+        same == results_.end() ? std::vector<std::string>() : doc::StringsAt(*same, "resources");
     if (std::ranges::count(names, name) == 0) names.push_back(name);
     (same == results_.end() ? results_.emplace_back() : *same) =
-        name.empty() ? common
-                     : doc::WithEntry(arena_, common, "resources", TextList(arena_, names));
+        name.empty()
+            ? common
+            : doc::WithEntry(arena_, common, "resources", doc::MakeStringList(arena_, names));
   }
 
   base::Result<void> Add(const Value& result, const std::string& path) {
@@ -216,7 +222,7 @@ class TestConverter {
     });
     if (candidates.empty())
       return Unconvertible("the policy has no rule " + std::string(rule), path + ".rule");
-    std::vector<std::string> names = TextsIn(result, "resources");
+    std::vector<std::string> names = doc::StringsAt(result, "resources");
     if (names.empty()) names.emplace_back(result.StringAt("resource"));
     for (const std::string& name : names) {
       // A rule may have become one policy for each action, or for each group of kinds.
@@ -259,11 +265,13 @@ base::Result<std::vector<ConvertedTest>> ConvertTest(const TestToConvert& test,
                              doc::MakeString(arena, name), {.create_parents = true})
                       .value_or(converted);
     }
-    const Value context = Object(
-        arena, {{"apiVersion", Value::String("cli.kyverno.io/v1alpha1")},
-                {"kind", Value::String("Context")},
-                {"metadata", Object(arena, {{"name", doc::MakeString(arena, name)}})},
-                {"spec", Object(arena, {{"resources", doc::MakeList(arena, part.context)}})}});
+    const Value context = MapWithoutEmptyContainers(
+        arena,
+        {{"apiVersion", Value::String("cli.kyverno.io/v1alpha1")},
+         {"kind", Value::String("Context")},
+         {"metadata", MapWithoutEmptyContainers(arena, {{"name", doc::MakeString(arena, name)}})},
+         {"spec",
+          MapWithoutEmptyContainers(arena, {{"resources", doc::MakeList(arena, part.context)}})}});
     out.push_back({doc::DeepCopy(arena, converted),
                    part.context.empty() ? Value() : doc::DeepCopy(arena, context),
                    converter.failing()});

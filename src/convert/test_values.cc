@@ -6,6 +6,8 @@
 #include <set>
 
 #include "convert/rules/documents.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "doc/path.h"
 #include "engine/manifest.h"
 #include "jmespath/jmespath.h"
@@ -104,7 +106,7 @@ class ValuesConverter {
 
   // Puts each case of the result into the first group whose objects suit it.
   base::Result<void> Add(const Value& result) {
-    std::vector<std::string> names = TextsIn(result, "resources");
+    std::vector<std::string> names = doc::StringsAt(result, "resources");
     if (names.empty() && !result.StringAt("resource").empty())
       names.emplace_back(result.StringAt("resource"));
     if (names.empty()) {
@@ -120,7 +122,7 @@ class ValuesConverter {
       if (group == groups_.end()) group = groups_.emplace(group);
       group->objects.merge(needed);
       group->results.push_back(doc::WithEntry(arena_, doc::WithoutEntry(arena_, result, "resource"),
-                                              "resources", TextList(arena_, {name})));
+                                              "resources", doc::MakeStringList(arena_, {name})));
     }
     return {};
   }
@@ -165,7 +167,7 @@ class ValuesConverter {
   std::string_view Filled(const Value& owner, std::string_view field,
                           variables::Scope& scope) const {
     const variables::Rendered text =
-        variables::Template::Compile(ValueIn(owner, field), {}, arena_).Render(scope, arena_);
+        variables::Template::Compile(doc::FieldAt(owner, field), {}, arena_).Render(scope, arena_);
     return text.ok() && text.value.is_string() ? text.value.as_string() : std::string_view();
   }
 
@@ -216,19 +218,20 @@ class ValuesConverter {
         return one;
     }
     const Value ns = place.ns.empty() ? Value() : doc::MakeString(arena_, place.ns);
-    return Object(
+    return MapWithoutEmptyContainers(
         arena_,
         {{"apiVersion", doc::MakeString(arena_, match::ApiVersionString(kind.group, kind.version))},
          {"kind", doc::MakeString(arena_, kind.kind)},
          {"metadata",
-          Object(arena_, {{"name", doc::MakeString(arena_, place.name)}, {"namespace", ns}})}});
+          MapWithoutEmptyContainers(
+              arena_, {{"name", doc::MakeString(arena_, place.name)}, {"namespace", ns}})}});
   }
 
   Value Overlaid(const Value& below, const Value& above) const {
     if (!below.is_map() || !above.is_map()) return above;
     doc::MapBuilder out(below);
     for (const doc::MapEntry& entry : above.as_map())
-      out.Set(entry.key, Overlaid(ValueIn(below, entry.key.as_string()), entry.value));
+      out.Set(entry.key, Overlaid(doc::FieldAt(below, entry.key.as_string()), entry.value));
     return out.Build(arena_);
   }
 

@@ -9,6 +9,7 @@
 #include "autogen/skips.h"
 #include "base/text.h"
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "go/text.h"
 #include "jmespath/syntax.h"
 #include "json/json.h"
@@ -345,9 +346,7 @@ class FactWriter {
   }
 
   Value Map(std::initializer_list<std::pair<std::string_view, Value>> fields) {
-    doc::MapBuilder out;
-    for (const auto& [name, value] : fields) out.Set(name, value);
-    return out.Build(arena_);
+    return doc::MapWithAll(arena_, fields);
   }
 
   void AddFields(const Value& map, const std::string& path, bool is_classic,

@@ -8,6 +8,7 @@
 #include "cel/check/environments.h"
 #include "differences/facts.h"
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "json/json.h"
 
 namespace portcullis::differences {
@@ -56,12 +57,6 @@ std::string Unordered(const Value& value) {
   std::string out = "(";
   for (const std::string& part : parts) out.append(part).append(",");
   return out + ")";
-}
-
-Value StringList(const std::vector<std::string>& texts, base::Arena& arena) {
-  doc::ListBuilder out;
-  for (const std::string& text : texts) out.Add(doc::MakeString(arena, text));
-  return out.Build(arena);
 }
 
 // The messages and warnings of both answers, a line each.
@@ -162,7 +157,7 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
   const Value ours = FieldOf(FieldOf(mismatch, "ours"), "object");
   std::vector<std::string> changes;
   AddChanges(theirs, ours, "", changes);
-  const Value changed = StringList(changes, arena);
+  const Value changed = doc::MakeStringList(arena, changes);
   const bool is_reordered = !changes.empty() && Unordered(theirs) == Unordered(ours);
   const Value said = doc::MakeString(arena, SaidIn(mismatch));
   const Value request = FieldOf(mismatch, "request");
@@ -178,7 +173,7 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
     cel::MapActivation variables;
     variables.Bind("rule", match.rule);
     variables.Bind("rules", rules);
-    variables.Bind("found", StringList(match.details, arena));
+    variables.Bind("found", doc::MakeStringList(arena, match.details));
     variables.Bind("m", mismatch);
     const bool matched = std::ranges::any_of(doc::Items(match.rule, "resources"), names_resource);
     variables.Bind("matched", Value::Bool(matched));

@@ -11,6 +11,7 @@
 #include "apiserver/stored.h"
 #include "apiserver/warnings/warnings.h"
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "doc/value.h"
 #include "engine/added_defaults.h"
 #include "engine/item_origins.h"
@@ -22,12 +23,6 @@ namespace portcullis::engine {
 namespace {
 
 using doc::Value;
-
-Value TextList(std::span<const std::string> texts, base::Arena& arena) {
-  auto* items = arena.AllocateArray<Value>(texts.size());
-  for (std::size_t i = 0; i < texts.size(); ++i) items[i] = doc::MakeString(arena, texts[i]);
-  return Value::List({items, texts.size()});
-}
 
 char Lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
@@ -192,8 +187,8 @@ base::Result<match::AdmissionRequest> BuildRequest(const Value& object, const Va
   }
   out.user_info = facts.user_info.is_null() ? Value::EmptyMap() : facts.user_info;
   if (!facts.roles.empty() || !facts.cluster_roles.empty()) {
-    out.roles = TextList(facts.roles, arena);
-    out.cluster_roles = TextList(facts.cluster_roles, arena);
+    out.roles = doc::MakeStringList(arena, facts.roles);
+    out.cluster_roles = doc::MakeStringList(arena, facts.cluster_roles);
   }
   const bool removed = facts.operation == match::Operation::kDelete;
   out.object = removed ? Value::Null() : object;

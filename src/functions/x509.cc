@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "doc/literals.h"
 #include "functions/certificate.h"
 #include "go/encoding.h"
 
@@ -28,10 +29,7 @@ class X509Document {
   Value Base64(std::string_view bytes) { return Text(go::Base64Encode(bytes)); }
   static Value Number(std::int64_t number) { return Value::Double(static_cast<double>(number)); }
   Value Object(std::initializer_list<std::pair<std::string_view, Value>> members) {
-    std::vector<MapEntry> entries;
-    entries.reserve(members.size());
-    for (const auto& [name, value] : members) entries.push_back({Value::String(name), value});
-    return doc::MakeMap(arena_, entries);
+    return doc::MapWithAll(arena_, members);
   }
   // Null where Go has a nil slice: for nothing.
   template <typename Items, typename Make>

@@ -8,6 +8,7 @@
 
 #include "base/arena.h"
 #include "base/small_file.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "doc/value.h"
@@ -95,7 +96,7 @@ base::Result<std::vector<std::string>> ActingAs(const Value& user) {
   add("User", user.StringAt("as"));
   add("Uid", user.StringAt("as-uid"));
   add_all("Group", user, "as-groups");
-  const Value extra = SectionOf(user, "as-user-extra");
+  const Value extra = doc::MapAt(user, "as-user-extra");
   for (const doc::MapEntry& entry : extra.as_map()) {
     if (entry.key.is_string())
       add_all("Extra-" + HeaderName(entry.key.as_string()), extra, entry.key.as_string());
@@ -116,7 +117,7 @@ Value ClusterInfo(const Value& cluster, const std::string& authorities, base::Ar
     if (!cluster.StringAt(name).empty()) out.Set(name, *cluster.Find(name));
   }
   for (const char* name : {"insecure-skip-tls-verify", "disable-compression"}) {
-    if (IsSet(cluster, name)) out.Set(name, Value::Bool(true));
+    if (doc::BoolAt(cluster, name)) out.Set(name, Value::Bool(true));
   }
   if (!authorities.empty())
     out.Set("certificate-authority-data", doc::MakeString(arena, go::Base64Encode(authorities)));
@@ -174,7 +175,7 @@ base::Result<void> ReadLogin(const Entry& entry, const Value& cluster_info, std:
   }
   // As in kubectl, a login in the file comes before one that has to be fetched.
   if (has_token || !username.empty()) return {};
-  const Value provider = SectionOf(user, "auth-provider");
+  const Value provider = doc::MapAt(user, "auth-provider");
   if (const Value* exec = user.Find("exec"); exec != nullptr && !exec->is_null()) {
     if (!exec->is_map()) return ConfigError("users[].user.exec is not an object");
     if (provider.size() != 0) return ConfigError("a user cannot have both exec and auth-provider");
@@ -182,7 +183,7 @@ base::Result<void> ReadLogin(const Entry& entry, const Value& cluster_info, std:
     PC_ASSIGN(out.plugin, CredentialPlugin::Read(*exec, entry.folder().string(), cluster_info,
                                                  std::move(authorities), attendance));
   } else if (const std::string name(provider.StringAt("name")); name == "oidc") {
-    PC_ASSIGN(out.plugin, ReadOidcLogin(SectionOf(provider, "config"), entry.path, entry.name));
+    PC_ASSIGN(out.plugin, ReadOidcLogin(doc::MapAt(provider, "config"), entry.path, entry.name));
   } else if (provider.size() != 0) {
     return ConfigError("the auth-provider \"" + name +
                        "\" is not supported, by kubectl either: use the cloud's exec plugin");
@@ -201,7 +202,7 @@ base::Result<ApiServer> ReadContext(const Entry& cluster, const Entry& user,
             cluster.Named(DataOrFile(cluster.fields, "certificate-authority", cluster.folder())));
   base::Arena arena;
   const Value info = ClusterInfo(cluster.fields, authorities, arena);
-  if (IsSet(cluster.fields, "insecure-skip-tls-verify")) {
+  if (doc::BoolAt(cluster.fields, "insecure-skip-tls-verify")) {
     if (!authorities.empty())
       return ConfigError(cluster.path +
                          ": insecure-skip-tls-verify cannot be used with a certificate-authority");
@@ -241,7 +242,7 @@ base::Result<ApiServer> ReadKubeconfigs(const std::vector<std::string>& paths,
   const auto find = [&](std::string_view kind, std::string_view name) {
     for (std::size_t i = 0; i < files.size(); ++i) {
       if (const Value* item = FindNamed(files[i], kind, name))
-        return Entry{std::string(name), SectionOf(*item, kind), paths[i]};
+        return Entry{std::string(name), doc::MapAt(*item, kind), paths[i]};
     }
     return Entry{std::string(name)};
   };

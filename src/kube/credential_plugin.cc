@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/arena.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "go/text.h"
 #include "go/time.h"
@@ -138,7 +139,7 @@ base::Result<std::shared_ptr<CredentialPlugin>> CredentialPlugin::Read(const Val
     SetVariable(out->environment_, std::string(variable.StringAt("name")) + "=" +
                                        std::string(variable.StringAt("value")));
   }
-  const Value* told = IsSet(exec, "provideClusterInfo") ? &cluster : nullptr;
+  const Value* told = doc::BoolAt(exec, "provideClusterInfo") ? &cluster : nullptr;
   SetVariable(out->environment_,
               "KUBERNETES_EXEC_INFO=" + RequestText(out->api_version_, out->is_interactive_, told));
   out->install_hint_ = exec.StringAt("installHint");

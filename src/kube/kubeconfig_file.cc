@@ -31,16 +31,6 @@ const doc::Value* FindNamed(const doc::Value& owner, std::string_view kind, std:
   return nullptr;
 }
 
-doc::Value SectionOf(const doc::Value& owner, std::string_view name) {
-  const doc::Value* section = doc::Member(owner, name);
-  return section != nullptr && section->is_map() ? *section : doc::Value::EmptyMap();
-}
-
-bool IsSet(const doc::Value& owner, std::string_view flag) {
-  const doc::Value* value = doc::Member(owner, flag);
-  return value != nullptr && value->is_bool() && value->as_bool();
-}
-
 base::Result<std::string> DataOrFile(const doc::Value& owner, const std::string& name,
                                      const std::filesystem::path& folder) {
   if (const std::string_view data = owner.StringAt(name + "-data"); !data.empty()) {

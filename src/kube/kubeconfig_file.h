@@ -19,10 +19,6 @@ base::Result<doc::Value> ParseKubeconfig(const std::string& path, base::Arena& a
 // The item of the list `kind`s that has this name, such as one of `users`; null if there is none.
 const doc::Value* FindNamed(const doc::Value& owner, std::string_view kind, std::string_view name);
 
-// The map in the field `name`, or an empty one.
-doc::Value SectionOf(const doc::Value& owner, std::string_view name);
-bool IsSet(const doc::Value& owner, std::string_view flag);
-
 // `NAME-data` in base64, or the file that `NAME` names, relative to `folder`.
 base::Result<std::string> DataOrFile(const doc::Value& owner, const std::string& name,
                                      const std::filesystem::path& folder);

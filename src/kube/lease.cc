@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/arena.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "go/time.h"
@@ -25,11 +26,6 @@ std::string MicroTime(std::int64_t micros) {
   char fraction[16];
   std::snprintf(fraction, sizeof fraction, ".%06dZ", static_cast<int>(micros % kMicro));
   return out + fraction;
-}
-
-std::int64_t IntegerOf(const Value& map, std::string_view name) {
-  const Value* found = map.Find(name);
-  return found != nullptr && found->is_int() ? found->as_int() : 0;
 }
 
 // Who reaches for a switch in an emergency may write `OFF` or `false`.
@@ -75,7 +71,7 @@ void Lease::See(const Value& lease, std::uint64_t now) {
   has_changed_ = existed;
   spec_ = std::move(spec_text);
   holder_ = spec == nullptr ? std::string_view() : spec->StringAt("holderIdentity");
-  const std::int64_t seconds = spec == nullptr ? 0 : IntegerOf(*spec, "leaseDurationSeconds");
+  const std::int64_t seconds = spec == nullptr ? 0 : doc::IntegerAt(*spec, "leaseDurationSeconds");
   ends_ = now + static_cast<std::uint64_t>(seconds) * kMilli;
 }
 
@@ -96,7 +92,7 @@ std::string Lease::Written(const std::string& holder, std::int64_t seconds,
   doc::MapBuilder spec(old == nullptr ? Value::EmptyMap() : *old);
   const std::string time = MicroTime(micros);
   if (!is_mine()) {
-    const std::int64_t changes = old == nullptr ? 0 : IntegerOf(*old, "leaseTransitions");
+    const std::int64_t changes = old == nullptr ? 0 : doc::IntegerAt(*old, "leaseTransitions");
     spec.Set("acquireTime", Value::String(time));
     spec.Set("leaseTransitions", Value::Int(changes + (exists() ? 1 : 0)));
   }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/small_file.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "go/encoding.h"
 #include "json/json.h"
@@ -82,7 +83,7 @@ class OidcLogin final : public CredentialSource {
   }
 
   static doc::Value ConfigOf(const doc::Value& entry) {
-    return SectionOf(SectionOf(SectionOf(entry, "user"), "auth-provider"), "config");
+    return doc::MapAt(doc::MapAt(doc::MapAt(entry, "user"), "auth-provider"), "config");
   }
 
   // Another client may have renewed the tokens, which can use up our refresh token.
@@ -196,10 +197,10 @@ class OidcLogin final : public CredentialSource {
     doc::MapBuilder config(ConfigOf(*entry));
     config.Set("id-token", doc::Value::String(id_token_));
     config.Set("refresh-token", doc::Value::String(refresh_token_));
-    doc::Value user = SectionOf(*entry, "user");
+    doc::Value user = doc::MapAt(*entry, "user");
     user = doc::WithEntry(
         arena, user, "auth-provider",
-        doc::WithEntry(arena, SectionOf(user, "auth-provider"), "config", config.Build(arena)));
+        doc::WithEntry(arena, doc::MapAt(user, "auth-provider"), "config", config.Build(arena)));
     const auto index = static_cast<std::size_t>(entry - doc::Items(file, "users").data());
     const doc::Value users = doc::WithItem(arena, *file.Find("users"), index,
                                            doc::WithEntry(arena, *entry, "user", user));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "go/url.h"
 #include "json/json.h"
@@ -20,17 +21,12 @@ constexpr std::uint64_t kStableWatch = 5'000;  // a watch this long resets the b
 constexpr std::uint64_t kRestart = 5'000;
 constexpr int kGone = 410;
 
-std::int64_t IntegerOr(const doc::Value* value, std::int64_t otherwise) {
-  return value != nullptr && value->is_int() ? value->as_int() : otherwise;
-}
-
 // The failure in the Status of an ERROR event.
 ApiAnswer FailureOf(const doc::Value& status) {
   ApiAnswer out;
-  out.status = static_cast<int>(IntegerOr(status.Find("code"), 500));
+  out.status = static_cast<int>(doc::IntegerAt(status, "code", 500));
   out.problem = status.StringAt("message", "the watch sent an invalid event");
-  const std::int64_t seconds =
-      IntegerOr(doc::LookupKeys(status, {"details", "retryAfterSeconds"}), 0);
+  const std::int64_t seconds = doc::IntegerAt(status, {"details", "retryAfterSeconds"});
   out.retry_after = static_cast<std::uint64_t>(std::clamp<std::int64_t>(seconds, 0, 300)) * 1000;
   return out;
 }
@@ -41,6 +37,8 @@ std::string_view MetadataField(const doc::Value& object, std::string_view name) 
   const doc::Value* metadata = doc::Member(object, "metadata");
   return metadata == nullptr ? std::string_view() : metadata->StringAt(name);
 }
+
+doc::Value LabelsOf(const doc::Value& object) { return doc::MapAt(object, {"metadata", "labels"}); }
 
 bool IsOlder(std::string_view a, std::string_view b) {
   const auto is_number = [](std::string_view text) {

@@ -130,6 +130,8 @@ class Reflector : private WatchLimit::Member {
 
 // A string in the metadata of an object; empty if it is missing.
 std::string_view MetadataField(const doc::Value& object, std::string_view name);
+// An empty map if it has none.
+doc::Value LabelsOf(const doc::Value& object);
 // Compares resourceVersions. Those that are not numbers have no order.
 bool IsOlder(std::string_view a, std::string_view b);
 

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "base/arena.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "doc/path.h"
 #include "json/json.h"
 
@@ -22,15 +24,6 @@ constexpr std::chrono::seconds kRefusedFor(30);
 constexpr std::chrono::seconds kForbiddenFor(60);
 constexpr std::size_t kMaxKeptBytes = std::size_t{4} << 20;
 
-std::vector<std::string> TextsOf(const Value& list) {
-  std::vector<std::string> out;
-  if (!list.is_list()) return out;
-  for (const Value& item : list.as_list()) {
-    if (item.is_string()) out.emplace_back(item.as_string());
-  }
-  return out;
-}
-
 std::string SelectorOf(const Value& resource, std::string_view name) {
   const Value* selector = resource.Find(name);
   return selector == nullptr || !selector->is_map()
@@ -38,54 +31,41 @@ std::string SelectorOf(const Value& resource, std::string_view name) {
              : std::string(selector->StringAt("rawSelector"));
 }
 
-// A map without its empty texts.
-Value Texts(std::initializer_list<std::pair<std::string_view, std::string_view>> texts,
-            base::Arena& arena) {
-  doc::MapBuilder out;
-  for (const auto& [name, text] : texts) {
-    if (!text.empty()) out.Set(name, Value::String(text));
-  }
-  return out.Build(arena);
-}
-
-Value ListOfTexts(const std::vector<std::string>& texts, base::Arena& arena) {
-  std::vector<Value> items;
-  for (const std::string& text : texts) items.push_back(Value::String(text));
-  return doc::MakeList(arena, items);
-}
-
 }  // namespace
 
 std::string AccessReviewText(const AuthorizationRequest& request) {
   base::Arena arena;
-  doc::MapBuilder spec(Texts({{"user", request.user.username}, {"uid", request.user.uid}}, arena));
-  if (!request.user.groups.empty()) spec.Set("groups", ListOfTexts(request.user.groups, arena));
+  doc::MapBuilder spec(
+      doc::MapWithoutUnset(arena, {{"user", request.user.username}, {"uid", request.user.uid}}));
+  if (!request.user.groups.empty())
+    spec.Set("groups", doc::MakeStringList(arena, request.user.groups));
   if (!request.user.extra.empty()) {
     doc::MapBuilder extra;
     for (const auto& [name, values] : request.user.extra) {
-      extra.Set(Value::String(name), ListOfTexts(values, arena));
+      extra.Set(Value::String(name), doc::MakeStringList(arena, values));
     }
     spec.Set("extra", extra.Build(arena));
   }
   if (request.resource_request) {
-    doc::MapBuilder resource(Texts({{"verb", request.verb},
-                                    {"group", request.api_group},
-                                    {"version", request.api_version},
-                                    {"resource", request.resource},
-                                    {"subresource", request.subresource},
-                                    {"namespace", request.ns},
-                                    {"name", request.name}},
-                                   arena));
+    doc::MapBuilder resource(doc::MapWithoutUnset(arena, {{"verb", request.verb},
+                                                          {"group", request.api_group},
+                                                          {"version", request.api_version},
+                                                          {"resource", request.resource},
+                                                          {"subresource", request.subresource},
+                                                          {"namespace", request.ns},
+                                                          {"name", request.name}}));
     if (!request.field_selector.empty()) {
-      resource.Set("fieldSelector", Texts({{"rawSelector", request.field_selector}}, arena));
+      resource.Set("fieldSelector",
+                   doc::MapWithoutUnset(arena, {{"rawSelector", request.field_selector}}));
     }
     if (!request.label_selector.empty()) {
-      resource.Set("labelSelector", Texts({{"rawSelector", request.label_selector}}, arena));
+      resource.Set("labelSelector",
+                   doc::MapWithoutUnset(arena, {{"rawSelector", request.label_selector}}));
     }
     spec.Set("resourceAttributes", resource.Build(arena));
   } else {
     spec.Set("nonResourceAttributes",
-             Texts({{"verb", request.verb}, {"path", request.path}}, arena));
+             doc::MapWithoutUnset(arena, {{"verb", request.verb}, {"path", request.path}}));
   }
   doc::MapBuilder review;
   review.Set("apiVersion", Value::String("authorization.k8s.io/v1"));
@@ -128,11 +108,11 @@ Lookup AnswerAccessReview(const Value& review, const provider::Authorizer& autho
   provider::AuthorizationRequest request;
   request.user.username = spec->StringAt("user");
   request.user.uid = spec->StringAt("uid");
-  if (const Value* groups = spec->Find("groups")) request.user.groups = TextsOf(*groups);
+  if (const Value* groups = spec->Find("groups")) request.user.groups = doc::StringsOf(*groups);
   if (const Value* extra = spec->Find("extra"); extra != nullptr && extra->is_map()) {
     for (const doc::MapEntry& entry : extra->as_map()) {
       if (!entry.key.is_string()) continue;
-      request.user.extra.emplace_back(entry.key.as_string(), TextsOf(entry.value));
+      request.user.extra.emplace_back(entry.key.as_string(), doc::StringsOf(entry.value));
     }
   }
   request.verb = attributes->StringAt("verb");

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "registry/service.h"
@@ -14,7 +15,6 @@ namespace {
 using doc::Value;
 using provider::ImageCheck;
 using provider::Lookup;
-using registry::ObjectField;
 using TaskState = TaskAnswer::State;
 
 constexpr TaskAnswer kSucceeded{TaskState::kDone, {}};
@@ -78,7 +78,7 @@ TaskAnswer RemoteImages::LoadCredentials(const registry::ImageName& image, const
   const bool is_trusted = runner_.tenant().empty();
   // A tenant must neither enable the server's cloud identity nor expose its logins over HTTP.
   out.allow_insecure =
-      options.allow_insecure || (is_trusted && registry::IsTrue(given, "allowInsecureRegistry"));
+      options.allow_insecure || (is_trusted && doc::BoolAt(given, "allowInsecureRegistry"));
   if (is_trusted) out.providers = StringsIn(given, "providers");
   if (out.providers.empty()) out.providers = options.providers;
   TaskAnswer result = kSucceeded;
@@ -108,8 +108,8 @@ TaskAnswer RemoteImages::LoadCredentials(const registry::ImageName& image, const
 
 TaskAnswer RemoteImages::LoadKey(Value& attestor) const {
   constexpr std::string_view kScheme = "k8s://";
-  const Value cosign = ObjectField(attestor, "cosign");
-  Value key = ObjectField(cosign, "key");
+  const Value cosign = doc::MapAt(attestor, "cosign");
+  Value key = doc::MapAt(cosign, "key");
   const std::string_view reference = key.StringAt(key.StringAt("data").empty() ? "kms" : "data");
   if (!reference.starts_with(kScheme)) return kSucceeded;
   base::Arena& arena = runner_.arena();
@@ -145,7 +145,7 @@ TaskAnswer RemoteImages::Ask(const registry::ImageName& image,
   }
   std::optional<TaskAnswer> answer = runner_.FindTask(*key);
   if (!answer && is_cached &&
-      (credentials.Find("useCache") == nullptr || registry::IsTrue(credentials, "useCache"))) {
+      (credentials.Find("useCache") == nullptr || doc::BoolAt(credentials, "useCache"))) {
     if (const auto kept = service.FindCached(*key))
       return {kept->is_refusal ? TaskState::kRefused : TaskState::kDone,
               runner_.arena().CopyString(kept->text)};
@@ -186,22 +186,22 @@ TaskAnswer RemoteImages::Verify(registry::ImageName image, const Value& attestat
   if (!attestor.is_map()) return Refused("the attestor is not an object");
   if (const TaskAnswer key = LoadKey(attestor); !key.is_done()) return key;
   base::Arena& arena = runner_.arena();
-  const Value cosign = ObjectField(attestor, "cosign");
+  const Value cosign = doc::MapAt(attestor, "cosign");
   if (!runner_.tenant().empty() &&
-      !ObjectField(ObjectField(cosign, "tuf"), "root").StringAt("path").empty()) {
+      !doc::MapAt(doc::MapAt(cosign, "tuf"), "root").StringAt("path").empty()) {
     return Refused("tuf.root.path is not allowed in namespaced policies");
   }
   const auto is_plain = [&](std::string_view object, std::string_view field) {
-    const std::string_view url = ObjectField(cosign, object).StringAt(field);
+    const std::string_view url = doc::MapAt(cosign, object).StringAt(field);
     return !url.empty() && !url.starts_with("https://");
   };
   if (!runner_.tenant().empty() && !runner_.service()->options().allow_insecure &&
       (is_plain("tuf", "mirror") ||
        (is_plain("ctlog", "url") &&
-        !registry::IsTrue(ObjectField(cosign, "ctlog"), "insecureIgnoreTlog")))) {
+        !doc::BoolAt(doc::MapAt(cosign, "ctlog"), "insecureIgnoreTlog")))) {
     return Refused("Rekor and TUF URLs must use HTTPS in namespaced policies");
   }
-  const Value source = ObjectField(cosign, "source");
+  const Value source = doc::MapAt(cosign, "source");
   if (const std::string_view repository = source.StringAt("repository"); !repository.empty()) {
     auto parsed = registry::ParseImageName(repository);
     if (!parsed.ok()) return Refused("invalid signature repository: " + parsed.error().message);

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "doc/path.h"
 
 namespace portcullis::lookup {
@@ -21,14 +22,6 @@ bool IsForKyvernoAdmission(const doc::Value& role) {
           labels->StringAt("app.kubernetes.io/part-of") == "kyverno");
 }
 
-std::vector<std::string_view> WordsOf(const doc::Value& rule, std::string_view field) {
-  std::vector<std::string_view> out;
-  for (const doc::Value& word : doc::Items(rule, field)) {
-    if (word.is_string()) out.push_back(word.as_string());
-  }
-  return out;
-}
-
 }  // namespace
 
 std::vector<AllowedLookUp> LookUpsOfRoles(const CachedKind& cluster_roles) {
@@ -39,9 +32,9 @@ std::vector<AllowedLookUp> LookUpsOfRoles(const CachedKind& cluster_roles) {
   for (const auto& role : cluster_roles.objects) {
     if (!IsForKyvernoAdmission(role->value)) continue;
     for (const doc::Value& rule : doc::Items(role->value, "rules")) {
-      if (std::ranges::none_of(WordsOf(rule, "verbs"), reads)) continue;
-      for (const std::string_view group : WordsOf(rule, "apiGroups")) {
-        for (const std::string_view resource : WordsOf(rule, "resources"))
+      if (std::ranges::none_of(doc::StringViewsAt(rule, "verbs"), reads)) continue;
+      for (const std::string_view group : doc::StringViewsAt(rule, "apiGroups")) {
+        for (const std::string_view resource : doc::StringViewsAt(rule, "resources"))
           named.emplace(group, resource);
       }
     }

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "doc/literals.h"
 #include "engine/manifest.h"
 #include "match/match_resources.h"
 #include "report/findings.h"
@@ -29,10 +30,10 @@ base::Result<std::vector<Value>> ChartObjects(const std::vector<std::string>& ma
       doc::MapBuilder metadata(MapAt(pod, "metadata"));
       for (const std::string_view field : {"name", "namespace"})
         metadata.Set(field, FieldAt(object, {"metadata", field}));
-      out.push_back(MapOf(arena, {{"apiVersion", "v1"},
-                                  {"kind", "Pod"},
-                                  {"metadata", metadata.Build(arena)},
-                                  {"spec", MapAt(pod, "spec")}}));
+      out.push_back(MapWithoutUnset(arena, {{"apiVersion", "v1"},
+                                            {"kind", "Pod"},
+                                            {"metadata", metadata.Build(arena)},
+                                            {"spec", MapAt(pod, "spec")}}));
     }
   }
   return out;
@@ -101,19 +102,20 @@ base::Result<void> CheckChartAdmission(const Survey& survey,
   PC_ASSIGN(const Value stored, survey.client.Get("/api/v1/namespaces/" + ns, arena));
   if (stored.is_null()) {
     // As `helm --create-namespace` makes it.
-    const Value labels = MapOf(arena, {{"name", ns}, {"kubernetes.io/metadata.name", ns}});
-    objects.push_back(
-        MapOf(arena, {{"apiVersion", "v1"},
-                      {"kind", "Namespace"},
-                      {"metadata", MapOf(arena, {{"name", ns}, {"labels", labels}})}}));
+    const Value labels =
+        MapWithoutUnset(arena, {{"name", ns}, {"kubernetes.io/metadata.name", ns}});
+    objects.push_back(MapWithoutUnset(
+        arena, {{"apiVersion", "v1"},
+                {"kind", "Namespace"},
+                {"metadata", MapWithoutUnset(arena, {{"name", ns}, {"labels", labels}})}}));
     view.cache = CacheWith(view.cache.get(), objects.back());
     // Evaluator::IsExempt would ask the API server for its labels.
     Value& selector = view.selectors.namespace_selector;
     if (selector.is_map() && match::LabelSelector::Compile(selector).Matches(labels)) selector = {};
   }
-  const Value user = MapOf(
-      arena,
-      {{"username", "installer"}, {"groups", TextList(arena, CommaItems("system:authenticated"))}});
+  const Value user = MapWithoutUnset(
+      arena, {{"username", "installer"},
+              {"groups", doc::MakeStringList(arena, CommaItems("system:authenticated"))}});
   background::Evaluator evaluator(survey.client, view, background::Evaluator::Use::kReport);
   for (const Value& object : objects) PC_TRY(CheckChartObject(evaluator, object, user, findings));
   return {};

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "background/cluster/objects.h"
 #include "background/plan.h"
 #include "background/reports/results.h"
 #include "background/triggers/downstream.h"

@@ -179,16 +179,17 @@ std::vector<Value> Grants::CopyBindings(base::Arena& arena, Findings& findings) 
     }
     doc::ListBuilder subjects;
     for (const std::string_view account : accounts)
-      subjects.Add(MapOf(
+      subjects.Add(MapWithoutUnset(
           arena,
           {{"kind", "ServiceAccount"}, {"name", account}, {"namespace", found_.portcullis.ns}}));
-    const Value metadata = MapOf(arena, {{"name", "portcullis:" + NameOf(binding)},
-                                         {"namespace", MetadataField(binding, "namespace")}});
-    out.push_back(MapOf(arena, {{"apiVersion", binding.StringAt("apiVersion")},
-                                {"kind", binding.StringAt("kind")},
-                                {"metadata", metadata},
-                                {"roleRef", role},
-                                {"subjects", subjects.Build(arena)}}));
+    const Value metadata =
+        MapWithoutUnset(arena, {{"name", "portcullis:" + NameOf(binding)},
+                                {"namespace", MetadataField(binding, "namespace")}});
+    out.push_back(MapWithoutUnset(arena, {{"apiVersion", binding.StringAt("apiVersion")},
+                                          {"kind", binding.StringAt("kind")},
+                                          {"metadata", metadata},
+                                          {"roleRef", role},
+                                          {"subjects", subjects.Build(arena)}}));
     findings.Note("binding-copied",
                   std::string(role.StringAt("kind")).append(" ").append(role.StringAt("name")),
                   "it is bound to Kyverno by name; rbac.yaml binds it to " + base::Join(accounts),

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "go/text.h"
 
 namespace portcullis::migrate {
@@ -144,16 +145,15 @@ std::int64_t Deployment::UsualReplicas() const {
 }
 
 bool Deployment::IsAvailable() const {
-  return replicas() != 0 && background::IntegerAt(object, {"status", "availableReplicas"}) != 0;
+  return replicas() != 0 && doc::IntegerAt(object, {"status", "availableReplicas"}) != 0;
 }
 
 bool Deployment::IsRolledOut() const {
   const auto status = [this](std::string_view field) {
-    return background::IntegerAt(object, {"status", field});
+    return doc::IntegerAt(object, {"status", field});
   };
   return IsAvailable() &&
-         status("observedGeneration") >=
-             background::IntegerAt(object, {"metadata", "generation"}) &&
+         status("observedGeneration") >= doc::IntegerAt(object, {"metadata", "generation"}) &&
          status("updatedReplicas") >= replicas() &&
          status("replicas") == status("updatedReplicas") &&
          status("availableReplicas") >= replicas();

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "migrate/reading.h"
 
 namespace portcullis::migrate {
@@ -57,7 +58,7 @@ struct Deployment {
   std::string account() const {
     return std::string(pod().StringAt("serviceAccountName", "default"));
   }
-  std::int64_t replicas() const { return background::IntegerAt(object, {"spec", "replicas"}); }
+  std::int64_t replicas() const { return doc::IntegerAt(object, {"spec", "replicas"}); }
   // The number that a rollback restores.
   std::int64_t UsualReplicas() const;
   bool IsAvailable() const;

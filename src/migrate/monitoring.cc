@@ -6,6 +6,7 @@
 
 #include "background/kyverno_metrics.h"
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "json/json.h"
 #include "match/match_resources.h"
 
@@ -92,9 +93,10 @@ class MonitoringChooser {
     if (!monitor_.is_null()) out.Set("serviceMonitor", monitor_);
     if (!dashboard_.is_null()) out.Set("grafanaDashboard", dashboard_);
     if (!rules_.empty())
-      out.Set("prometheusRule", MapOf(arena_, {{"enabled", Value::Bool(true)},
-                                               {"labels", rule_labels_},
-                                               {"extraRules", doc::MakeList(arena_, rules_)}}));
+      out.Set("prometheusRule",
+              MapWithoutUnset(arena_, {{"enabled", Value::Bool(true)},
+                                       {"labels", rule_labels_},
+                                       {"extraRules", doc::MakeList(arena_, rules_)}}));
     return out.Build(arena_);
   }
 
@@ -129,7 +131,7 @@ class MonitoringChooser {
     std::vector<std::string> names = StringsAt(places, "matchNames");
     if (names.empty()) names.emplace_back(MetadataField(monitor, "namespace"));
     const match::LabelSelector selector = match::LabelSelector::Compile(MapAt(spec, "selector"));
-    return (background::FlagAt(places, {"any"}) || std::ranges::count(names, kyverno_.ns) != 0) &&
+    return (doc::BoolAt(places, {"any"}) || std::ranges::count(names, kyverno_.ns) != 0) &&
            std::ranges::any_of(labels, [&](const Value& one) { return selector.Matches(one); });
   }
 
@@ -139,11 +141,11 @@ class MonitoringChooser {
     const Value endpoint =
         endpoints.empty() ? Value::EmptyMap() : doc::DeepCopy(arena_, endpoints.front());
     const Value planned =
-        MapOf(arena_, {{"enabled", Value::Bool(true)},
-                       {"labels", SelectingLabels(monitor)},
-                       {"interval", endpoint.StringAt("interval")},
-                       {"relabelings", FieldAt(endpoint, {"relabelings"})},
-                       {"metricRelabelings", FieldAt(endpoint, {"metricRelabelings"})}});
+        MapWithoutUnset(arena_, {{"enabled", Value::Bool(true)},
+                                 {"labels", SelectingLabels(monitor)},
+                                 {"interval", endpoint.StringAt("interval")},
+                                 {"relabelings", FieldAt(endpoint, {"relabelings"})},
+                                 {"metricRelabelings", FieldAt(endpoint, {"metricRelabelings"})}});
     if (monitor_.is_null()) monitor_ = planned;
     const auto tell = [&](std::string message) {
       findings_.Attention("monitoring", "ServiceMonitors", std::move(message), Describe(monitor));
@@ -209,9 +211,10 @@ class MonitoringChooser {
                    "values.yaml puts the dashboard of Portcullis beside them",
                    Describe(config_map));
     const std::string_view label = LabelsOf(config_map).StringAt("grafana_dashboard");
-    dashboard_ = MapOf(arena_, {{"enabled", Value::Bool(true)},
-                                {"namespace", MetadataField(config_map, "namespace")},
-                                {"labels", MapOf(arena_, {{"grafana_dashboard", label}})}});
+    dashboard_ = MapWithoutUnset(
+        arena_, {{"enabled", Value::Bool(true)},
+                 {"namespace", MetadataField(config_map, "namespace")},
+                 {"labels", MapWithoutUnset(arena_, {{"grafana_dashboard", label}})}});
   }
 
   const Survey& survey_;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "analysis/effects.h"
+#include "background/cluster/objects.h"
 #include "base/join.h"
 #include "migrate/policy_findings.h"
 

@@ -5,6 +5,7 @@
 #include "analysis/analysis.h"
 #include "base/join.h"
 #include "controllers/permissions.h"
+#include "doc/literals.h"
 #include "lookup/look_ups.h"
 
 namespace portcullis::migrate {
@@ -61,9 +62,9 @@ void AddUnknownLookUps(const Survey& survey, const std::vector<std::string>& rea
 
 Value RuleFor(base::Arena& arena, std::string_view group, const std::vector<std::string>& resources,
               const std::vector<std::string_view>& verbs) {
-  return MapOf(arena, {{"apiGroups", TextList(arena, std::array{group})},
-                       {"resources", TextList(arena, resources)},
-                       {"verbs", TextList(arena, verbs)}});
+  return MapWithoutUnset(arena, {{"apiGroups", doc::MakeStringList(arena, std::array{group})},
+                                 {"resources", doc::MakeStringList(arena, resources)},
+                                 {"verbs", doc::MakeStringList(arena, verbs)}});
 }
 
 class RuleChooser {

@@ -88,8 +88,8 @@ class NameCheck {
     }
     base::Arena arena;
     const Value conditions = json::Parse(data.StringAt("matchConditions"), arena).value_or({});
-    const Value document =
-        MapOf(arena, {{"spec", MapOf(arena, {{"matchConditions", conditions}})}});
+    const Value document = MapWithoutUnset(
+        arena, {{"spec", MapWithoutUnset(arena, {{"matchConditions", conditions}})}});
     for (const analysis::Rule& rule : analysis::RulesOf(document)) AddRule(rule);
   }
 

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "go/encoding.h"
 #include "go/url.h"
 #include "json/json.h"
@@ -79,7 +80,7 @@ base::Result<std::vector<Value>> ReadDefinitions(background::ClusterClient& clie
                        !name.ends_with(".openreports.io"))
                      return;
                    const Value metadata = doc::DeepCopy(arena, MapAt(definition, "metadata"));
-                   out.push_back(MapOf(
+                   out.push_back(MapWithoutUnset(
                        arena, {{"kind", "CustomResourceDefinition"}, {"metadata", metadata}}));
                  }));
   return out;
@@ -146,7 +147,7 @@ base::Result<Value> ReadRelease(background::ClusterClient& client, const std::st
                                                         name + ": " + release.error().message);
     if (release->StringAt("namespace") == ns &&
         (newest.is_null() ||
-         background::IntegerAt(*release, {"version"}) > background::IntegerAt(newest, {"version"})))
+         doc::IntegerAt(*release, {"version"}) > doc::IntegerAt(newest, {"version"})))
       newest = *release;
   }
   return newest;
@@ -236,8 +237,9 @@ std::string RemovalAdvice(const Value& application) {
            "webhooksCleanup.enabled: false to Kyverno's values, and then remove it from Git";
   }
   base::Arena arena;
-  const Value patch =
-      MapOf(arena, {{"metadata", MapOf(arena, {{"finalizers", doc::MakeList(arena, others)}})}});
+  const Value patch = MapWithoutUnset(
+      arena,
+      {{"metadata", MapWithoutUnset(arena, {{"finalizers", doc::MakeList(arena, others)}})}});
   return Describe(application) +
          " waits for Kyverno's deletion hooks, which can no longer run; skip them with: kubectl " +
          "--namespace " + std::string(MetadataField(application, "namespace")) +
@@ -250,7 +252,7 @@ base::Result<void> CheckArgo(background::ClusterClient& client, const Value& con
   return ListAll(client, "argoproj.io", "applications", {}, [&](const Value& application) {
     bool prunes = false;
     for (const Value& one : doc::Items(MapAt(application, "status"), "resources")) {
-      const bool is_wanted = !background::FlagAt(one, {"requiresPruning"});
+      const bool is_wanted = !doc::BoolAt(one, {"requiresPruning"});
       if (is_wanted && one.StringAt("kind") == "ConfigMap" &&
           one.StringAt("name") == MetadataField(config, "name") &&
           one.StringAt("namespace") == MetadataField(config, "namespace"))

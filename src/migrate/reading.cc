@@ -18,14 +18,6 @@ std::string_view AnnotationOf(const Value& object, std::string_view name) {
   return MapAt(MapAt(object, "metadata"), "annotations").StringAt(name);
 }
 
-std::vector<std::string> StringsAt(const Value& object, std::string_view list) {
-  std::vector<std::string> out;
-  for (const Value& item : doc::Items(object, list)) {
-    if (item.is_string()) out.emplace_back(item.as_string());
-  }
-  return out;
-}
-
 std::vector<std::string> CommaItems(std::string_view text) {
   std::vector<std::string> out;
   for (std::size_t at = 0; at < text.size();) {

@@ -9,16 +9,19 @@
 #include <vector>
 
 #include "background/cluster/cluster_client.h"
-#include "background/cluster/objects.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
+#include "kube/reflector.h"
 
 namespace portcullis::migrate {
 
-using background::FieldAt;
-using background::LabelsOf;
-using background::MapAt;
-using background::MapOf;
-using background::MetadataField;
+using doc::FieldAt;
+using doc::MapAt;
+using doc::MapWithoutUnset;
+using doc::StringsAt;
 using doc::Value;
+using kube::LabelsOf;
+using kube::MetadataField;
 
 inline constexpr std::string_view kRbacGroup = "rbac.authorization.k8s.io";
 
@@ -26,7 +29,6 @@ std::string NameOf(const Value& object);
 // "Deployment shop/web".
 std::string Describe(const Value& object);
 std::string_view AnnotationOf(const Value& object, std::string_view name);
-std::vector<std::string> StringsAt(const Value& object, std::string_view list);
 // The items of "a, b", without empty ones.
 std::vector<std::string> CommaItems(std::string_view text);
 // Whether the item is one of those.
@@ -39,16 +41,10 @@ inline bool Contains(std::string_view text, std::string_view part) {
 using MemberVisit = std::function<void(std::string_view key, const Value& value)>;
 void ForEachMember(const Value& value, const MemberVisit& visit, std::string_view key = {});
 
-template <typename Texts>
-Value TextList(base::Arena& arena, const Texts& texts) {
-  doc::ListBuilder out;
-  for (const auto& text : texts) out.Add(doc::MakeString(arena, text));
-  return out.Build(arena);
-}
-// The same, but null if there are none, so that MapOf leaves it out.
+// Null if there are no texts, so that MapWithoutUnset leaves the list out.
 template <typename Texts>
 Value TextListOrNull(base::Arena& arena, const Texts& texts) {
-  return texts.empty() ? Value() : TextList(arena, texts);
+  return texts.empty() ? Value() : doc::MakeStringList(arena, texts);
 }
 
 // Lists a resource in its preferred version. One that is not served has no objects. Blocks.

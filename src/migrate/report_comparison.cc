@@ -4,6 +4,7 @@
 
 #include "autogen/skips.h"
 #include "controllers/native/translate.h"
+#include "doc/accessors.h"
 #include "migrate/reading.h"
 
 namespace portcullis::migrate {
@@ -45,7 +46,7 @@ void ReportComparison::AddReport(const Value& report) {
         stored->subject = std::move(subject);
         if (scope.size() != 0) stored->results.reserve(doc::Items(report, "results").size());
       }
-      const std::int64_t time = background::IntegerAt(result, {"timestamp", "seconds"});
+      const std::int64_t time = doc::IntegerAt(result, {"timestamp", "seconds"});
       stored->results.push_back({*number, static_cast<std::uint32_t>(time)});
     }
   }

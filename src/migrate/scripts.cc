@@ -78,7 +78,7 @@ std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,
   std::vector<PlanFile> out = {
       {"values.yaml", notice + yaml_of(values.values)},
       {"controllers.yaml", notice + yaml_of(values.controllers)},
-      {"settings.yaml", yaml_of(MapOf(arena, {{"kyvernoSettings", values.settings}}))}};
+      {"settings.yaml", yaml_of(MapWithoutUnset(arena, {{"kyvernoSettings", values.settings}}))}};
   for (const Stage stage : kStages)
     out.push_back({std::string(FileOf(stage)), yaml_of(StageValues(values, stage, arena))});
   const Assignments variables = ScriptVariables(survey, leftovers, options);

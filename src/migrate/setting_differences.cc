@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "background/cluster/objects.h"
 #include "background/excluded_users.h"
 #include "go/text.h"
 #include "migrate/differences.h"
@@ -130,7 +131,9 @@ base::Result<bool> KyvernoExempts(const Survey& survey, const std::string& ns) {
   base::Arena arena;
   const background::ApiResource pods{"", "v1", "pods", "Pod", true};
   const Value pod = pods.Typed(
-      MapOf(arena, {{"metadata", MapOf(arena, {{"name", "any"}, {"namespace", ns}})}}), arena);
+      MapWithoutUnset(arena,
+                      {{"metadata", MapWithoutUnset(arena, {{"name", "any"}, {"namespace", ns}})}}),
+      arena);
   return background::Evaluator(survey.client, view, background::Evaluator::Use::kReport)
       .IsExempt(background::RequestFor(pods, pod));
 }

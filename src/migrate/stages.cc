@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "doc/literals.h"
+
 namespace portcullis::migrate {
 namespace {
 
@@ -13,10 +15,11 @@ Value ExtraBinding(const Value& binding, base::Arena& arena) {
   for (const Value& subject : doc::Items(binding, "subjects"))
     accounts.push_back(subject.StringAt("name"));
   const std::string_view name = MetadataField(binding, "name");
-  return MapOf(arena, {{"name", name.substr(name.find(':') + 1)},
-                       {"namespace", MetadataField(binding, "namespace")},
-                       {"roleRef", doc::WithoutEntry(arena, MapAt(binding, "roleRef"), "apiGroup")},
-                       {"accounts", TextList(arena, accounts)}});
+  return MapWithoutUnset(
+      arena, {{"name", name.substr(name.find(':') + 1)},
+              {"namespace", MetadataField(binding, "namespace")},
+              {"roleRef", doc::WithoutEntry(arena, MapAt(binding, "roleRef"), "apiGroup")},
+              {"accounts", doc::MakeStringList(arena, accounts)}});
 }
 
 }  // namespace

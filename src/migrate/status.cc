@@ -4,7 +4,9 @@
 #include <set>
 #include <utility>
 
+#include "background/cluster/objects.h"
 #include "controllers/kyverno_watch.h"
+#include "doc/accessors.h"
 #include "kube/lease.h"
 #include "migrate/protection.h"
 #include "migrate/stages.h"
@@ -21,7 +23,7 @@ bool DeletesWithRule(const Value& request) {
   return !doc::Items(MapAt(request, "status"), "generatedResources").empty() &&
          std::ranges::any_of(
              doc::Items(MapAt(request, "spec"), "ruleContext"),
-             [](const Value& entry) { return background::FlagAt(entry, {"deleteDownstream"}); });
+             [](const Value& entry) { return doc::BoolAt(entry, {"deleteDownstream"}); });
 }
 
 class StatusReader {

@@ -6,6 +6,8 @@
 
 #include "analysis/analysis.h"
 #include "base/join.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "go/encoding.h"
 #include "go/text.h"
 #include "go/time.h"
@@ -48,28 +50,29 @@ class ValueChooser {
     const LookUps look_ups = ChooseLookUps(survey_, findings_);
     const std::string config = kyverno_.ns + "/" + kyverno_.ConfigMapName();
     const Value pod = kyverno_.admission().pod();
-    const bool host_network = background::FlagAt(pod, {"hostNetwork"});
+    const bool host_network = doc::BoolAt(pod, {"hostNetwork"});
     // Both engines may run on one node.
     constexpr std::int64_t kOtherPort = 9445;
     const Value affinity = UnlessEmpty(MapAt(MapAt(pod, "affinity"), "nodeAffinity"));
-    return MapOf(
+    return MapWithoutUnset(
         arena_, {{"image", image},
                  {"kyvernoCompat", Value::Bool(true)},
                  {"kyvernoConfig", config == "kyverno/kyverno" ? std::string() : config},
-                 {"lookUp", TextList(arena_, look_ups.granted)},
+                 {"lookUp", doc::MakeStringList(arena_, look_ups.granted)},
                  {"parameters", TextListOrNull(arena_, look_ups.parameters)},
-                 {"exceptionNamespaces", TextList(arena_, survey_.exception_namespaces)},
+                 {"exceptionNamespaces", doc::MakeStringList(arena_, survey_.exception_namespaces)},
                  {"userRoles", TrueOrNull(survey_.grants.HasUserRoles())},
                  {"registry", Registry()},
                  {"allowHTTP", TextListOrNull(arena_, uses_.hosts)},
                  {"allowHTTPInNamespacedPolicies", TrueOrNull(AllowsTenantsHttp())},
                  {"extraArgs", TextListOrNull(arena_, Arguments(look_ups))},
                  {"extraEnv", ProxyVariables()},
-                 {"serviceAccount", UnlessEmpty(MapOf(arena_, {{"annotations", CloudIdentity()}}))},
-                 {"podLabels", UnlessEmpty(MapOf(arena_, {{kAzureLabel, AzureLabel()}}))},
+                 {"serviceAccount",
+                  UnlessEmpty(MapWithoutUnset(arena_, {{"annotations", CloudIdentity()}}))},
+                 {"podLabels", UnlessEmpty(MapWithoutUnset(arena_, {{kAzureLabel, AzureLabel()}}))},
                  {"nodeSelector", UnlessEmpty(MapAt(pod, "nodeSelector"))},
                  {"tolerations", UnlessEmpty(FieldAt(pod, {"tolerations"}))},
-                 {"affinity", UnlessEmpty(MapOf(arena_, {{"nodeAffinity", affinity}}))},
+                 {"affinity", UnlessEmpty(MapWithoutUnset(arena_, {{"nodeAffinity", affinity}}))},
                  {"podSecurityContext", survey_.IsOpenShift() ? AssignedUser() : Value()},
                  {"networkPolicy", NetworkPolicy()},
                  {"hostNetwork", TrueOrNull(host_network)},
@@ -82,8 +85,8 @@ class ValueChooser {
       const std::vector<Value> rules = is_enabled && source
                                            ? ChooseRules(survey_, *source, arena_, findings_)
                                            : std::vector<Value>();
-      return MapOf(arena_, {{"enabled", Value::Bool(is_enabled)},
-                            {"rules", UnlessEmpty(doc::MakeList(arena_, rules))}});
+      return MapWithoutUnset(arena_, {{"enabled", Value::Bool(is_enabled)},
+                                      {"rules", UnlessEmpty(doc::MakeList(arena_, rules))}});
     };
     const bool cleans = enabled.cleanup && !kyverno_.ProtectsManagedResources(Component::kCleanup);
     if (cleans != enabled.cleanup)
@@ -94,17 +97,17 @@ class ValueChooser {
           "Exclude that label in your cleanup and deleting policies, and set "
           "controllers.cleanup.enabled in controllers.yaml");
     // Controllers that share an account share its rules.
-    const Value all =
-        MapOf(arena_, {{"reports", one(enabled.reports, Component::kReports)},
-                       {"events", one(enabled.events)},
-                       {"generate", one(enabled.generate, Component::kBackground)},
-                       {"mutateExisting", one(enabled.mutate_existing)},
-                       {"cleanup", one(cleans, Component::kCleanup)},
-                       {"ttl", cleans ? one(enabled.ttl) : one(enabled.ttl, Component::kCleanup)},
-                       {"nativePolicies", one(enabled.native_policies)},
-                       {"deployment", one(true)},
-                       {"updateRequestsFrom", enabled.generate ? kyverno_.ns : std::string()}});
-    return MapOf(arena_, {{"controllers", all}});
+    const Value all = MapWithoutUnset(
+        arena_, {{"reports", one(enabled.reports, Component::kReports)},
+                 {"events", one(enabled.events)},
+                 {"generate", one(enabled.generate, Component::kBackground)},
+                 {"mutateExisting", one(enabled.mutate_existing)},
+                 {"cleanup", one(cleans, Component::kCleanup)},
+                 {"ttl", cleans ? one(enabled.ttl) : one(enabled.ttl, Component::kCleanup)},
+                 {"nativePolicies", one(enabled.native_policies)},
+                 {"deployment", one(true)},
+                 {"updateRequestsFrom", enabled.generate ? kyverno_.ns : std::string()}});
+    return MapWithoutUnset(arena_, {{"controllers", all}});
   }
 
   const std::set<std::string>& called_hosts() const { return uses_.hosts; }
@@ -128,8 +131,9 @@ class ValueChooser {
 
   // Without a user ID, which OpenShift assigns.
   Value AssignedUser() {
-    return MapOf(arena_, {{"runAsNonRoot", Value::Bool(true)},
-                          {"seccompProfile", MapOf(arena_, {{"type", "RuntimeDefault"}})}});
+    return MapWithoutUnset(
+        arena_, {{"runAsNonRoot", Value::Bool(true)},
+                 {"seccompProfile", MapWithoutUnset(arena_, {{"type", "RuntimeDefault"}})}});
   }
 
   // No policy tells the ports of all registries, or those of the Pods behind a Service. A blocked
@@ -139,7 +143,8 @@ class ValueChooser {
     findings_.Note("egress", "NetworkPolicy",
                    "policies contact registries or services, so values.yaml allows all outgoing "
                    "connections; narrow networkPolicy.extraEgress if you know their ports");
-    return MapOf(arena_, {{"extraEgress", doc::MakeList(arena_, std::vector{Value::EmptyMap()})}});
+    return MapWithoutUnset(
+        arena_, {{"extraEgress", doc::MakeList(arena_, std::vector{Value::EmptyMap()})}});
   }
 
   void CheckCloudRegistries(const Value& document) {
@@ -187,15 +192,15 @@ class ValueChooser {
     std::string ttl = admission_.Flag("imageVerifyCacheTTLDuration");
     if (!IsDuration(ttl)) ttl.clear();
     if (!admission_.Switch("imageVerifyCacheEnabled", true)) ttl = "0s";
-    return MapOf(arena_,
-                 {{"secretNamespace", kyverno_.ns},
-                  {"pullSecrets", TextListOrNull(arena_, pull_secrets)},
-                  {"secrets", TextListOrNull(arena_, uses_.secrets)},
-                  {"providers", TextListOrNull(arena_, providers)},
-                  {"allowInsecure", TrueOrNull(admission_.Switch("allowInsecureRegistry", false))},
-                  {"cacheTTL", ttl},
-                  {"tufMirror", has_tuf ? admission_.Flag("tufMirror") : std::string()},
-                  {"tufRoot", root}});
+    return MapWithoutUnset(
+        arena_, {{"secretNamespace", kyverno_.ns},
+                 {"pullSecrets", TextListOrNull(arena_, pull_secrets)},
+                 {"secrets", TextListOrNull(arena_, uses_.secrets)},
+                 {"providers", TextListOrNull(arena_, providers)},
+                 {"allowInsecure", TrueOrNull(admission_.Switch("allowInsecureRegistry", false))},
+                 {"cacheTTL", ttl},
+                 {"tufMirror", has_tuf ? admission_.Flag("tufMirror") : std::string()},
+                 {"tufRoot", root}});
   }
 
   std::vector<std::string> Arguments(const LookUps& look_ups) const {
@@ -278,7 +283,7 @@ ChartValues ChooseValues(const Survey& survey, const std::string& image, base::A
 Value SettingsOf(const Value& config, base::Arena& arena) {
   // An empty map would leave Kyverno's ConfigMap in use.
   const Value data = MapAt(config, "data");
-  return data.size() != 0 ? data : MapOf(arena, {{"resourceFilters", Value::String("")}});
+  return data.size() != 0 ? data : MapWithoutUnset(arena, {{"resourceFilters", Value::String("")}});
 }
 
 std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& installed) {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "policy/kyverno/classic/match.h"
 
 namespace portcullis::mistakes {
@@ -25,14 +26,6 @@ const schema::Kind* KindOf(std::string_view group, std::string_view version,
   return part == nullptr ? nullptr : types.FindKind(part->group, part->version, part->kind);
 }
 
-std::vector<std::string_view> Texts(const Value& object, std::string_view name) {
-  std::vector<std::string_view> out;
-  for (const Value& item : doc::Items(object, name)) {
-    if (item.is_string()) out.push_back(item.as_string());
-  }
-  return out;
-}
-
 // Null stands for what is not known.
 Kinds KindsOfConstraints(const Value& spec, const schema::TypeTable& types) {
   Kinds out;
@@ -41,13 +34,14 @@ Kinds KindsOfConstraints(const Value& spec, const schema::TypeTable& types) {
   for (const Value& rule : doc::Items(*constraints, "resourceRules")) {
     if (!rule.is_map()) continue;
     constexpr std::size_t kMaxCombinations = 2048;
-    if (Texts(rule, "apiGroups").size() * Texts(rule, "apiVersions").size() *
-            Texts(rule, "resources").size() >
+    if (doc::StringViewsAt(rule, "apiGroups").size() *
+            doc::StringViewsAt(rule, "apiVersions").size() *
+            doc::StringViewsAt(rule, "resources").size() >
         kMaxCombinations)
       return {};
-    for (const std::string_view group : Texts(rule, "apiGroups")) {
-      for (const std::string_view version : Texts(rule, "apiVersions")) {
-        for (const std::string_view resource : Texts(rule, "resources")) {
+    for (const std::string_view group : doc::StringViewsAt(rule, "apiGroups")) {
+      for (const std::string_view version : doc::StringViewsAt(rule, "apiVersions")) {
+        for (const std::string_view resource : doc::StringViewsAt(rule, "resources")) {
           out.push_back(KindOf(group, version, resource, types));
         }
       }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "go/encoding.h"
 #include "go/text.h"
 #include "json/json.h"
@@ -105,9 +106,9 @@ std::string HelperFor(const doc::Value& config, const ImageName& image) {
 }
 
 std::string SecretValue(const doc::Value& secret, std::string_view key) {
-  const std::string_view plain = ObjectField(secret, "stringData").StringAt(key);
+  const std::string_view plain = doc::MapAt(secret, "stringData").StringAt(key);
   if (!plain.empty()) return std::string(plain);
-  return go::Base64Decode(ObjectField(secret, "data").StringAt(key)).value_or("");
+  return go::Base64Decode(doc::MapAt(secret, "data").StringAt(key)).value_or("");
 }
 
 }  // namespace portcullis::registry

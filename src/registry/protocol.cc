@@ -115,14 +115,4 @@ std::string DescribeFailure(int status, std::string_view body) {
   return code + ": " + words;
 }
 
-doc::Value ObjectField(const doc::Value& object, std::string_view name) {
-  const doc::Value* field = doc::Member(object, name);
-  return field != nullptr && field->is_map() ? *field : doc::Value::EmptyMap();
-}
-
-bool IsTrue(const doc::Value& object, std::string_view name) {
-  const doc::Value* field = doc::Member(object, name);
-  return field != nullptr && field->is_bool() && field->as_bool();
-}
-
 }  // namespace portcullis::registry

@@ -47,10 +47,6 @@ std::string NextLink(std::string_view headers);
 // Describes an error response by its status and error code. The rest may echo credentials.
 std::string DescribeFailure(int status, std::string_view body);
 
-// The object field `name`, or an empty object.
-doc::Value ObjectField(const doc::Value& object, std::string_view name);
-bool IsTrue(const doc::Value& object, std::string_view name);
-
 }  // namespace portcullis::registry
 
 #endif  // PORTCULLIS_REGISTRY_PROTOCOL_H_

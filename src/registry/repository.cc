@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "go/encoding.h"
 #include "json/json.h"
@@ -31,7 +32,7 @@ base::Result<std::string> CheckedDigest(std::string_view digest) {
 }
 
 bool IsDefaultPlatform(const doc::Value& descriptor) {
-  const doc::Value platform = ObjectField(descriptor, "platform");
+  const doc::Value platform = doc::MapAt(descriptor, "platform");
   return platform.StringAt("os", "linux") == "linux" &&
          platform.StringAt("architecture", "amd64") == "amd64";
 }
@@ -178,7 +179,7 @@ base::Result<std::string> Repository::GetMetadata(std::string_view written) {
     PC_ASSIGN(manifest, GetChild(*child));
   }
   PC_ASSIGN(const std::string text,
-            GetBlob(ObjectField(manifest.document, "config").StringAt("digest")));
+            GetBlob(doc::MapAt(manifest.document, "config").StringAt("digest")));
   PC_ASSIGN(const doc::Value config, Parse(text, "the image configuration"));
   out.Set("manifest", manifest.document);
   out.Set("config", config);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/small_file.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "go/encoding.h"
 #include "go/time.h"
@@ -64,32 +65,32 @@ std::string_view PredicateType(std::string_view name) {
 
 // What to look for, without the verifier.
 base::Result<Search> PlanSearch(const doc::Value& attestor, const doc::Value& attestation) {
-  const doc::Value cosign = ObjectField(attestor, "cosign");
+  const doc::Value cosign = doc::MapAt(attestor, "cosign");
   const doc::Value* classic = doc::Member(attestor, "classic");
   const bool is_notary = doc::Member(attestor, "notary") != nullptr;
   Search out;
-  out.tag_prefix = ObjectField(cosign, "source").StringAt("tagPrefix");
+  out.tag_prefix = doc::MapAt(cosign, "source").StringAt("tagPrefix");
   if (is_notary) {
     out.formats = {Format::kNotary};
   } else if (classic == nullptr) {
     out.formats = {Format::kBundle};
     // An attestation under a tag has no signed annotations.
-    if (attestation.is_null() || ObjectField(cosign, "annotations").size() == 0)
+    if (attestation.is_null() || doc::MapAt(cosign, "annotations").size() == 0)
       out.formats.push_back(Format::kCosignTag);
   } else {
     out.formats = {classic->StringAt("type") == "SigstoreBundle" ? Format::kBundle
                                                                  : Format::kCosignTag};
-    if (attestation.is_null() && IsTrue(*classic, "cosignOCI11") &&
+    if (attestation.is_null() && doc::BoolAt(*classic, "cosignOCI11") &&
         out.formats[0] == Format::kCosignTag)
       out.formats.push_back(Format::kCosignReferrer);
   }
   if (attestation.is_null() || doc::Member(attestation, "blob") != nullptr) return out;
-  if (out.formats[0] == Format::kCosignTag && ObjectField(cosign, "annotations").size() != 0) {
+  if (out.formats[0] == Format::kCosignTag && doc::MapAt(cosign, "annotations").size() != 0) {
     return base::Error(base::ErrorCode::kRefused,
                        "annotations mismatch: attestations under cosign tags have no annotations");
   }
   const std::string field = is_notary ? "referrer" : "intoto";
-  const std::string_view type = ObjectField(attestation, field).StringAt("type");
+  const std::string_view type = doc::MapAt(attestation, field).StringAt("type");
   if (type.empty())
     return base::Error(base::ErrorCode::kRefused,
                        "this attestor needs an attestation with " + field + ".type");
@@ -219,15 +220,15 @@ net::TaskResult Service::RunVerification(const Verification& verification,
   PC_ASSIGN(const doc::Value attestation, json::Parse(verification.attestation, arena));
   PC_ASSIGN(Search search, PlanSearch(attestor, attestation));
   Repository repository(client_, verification.image, verification.credentials, budget);
-  const doc::Value cosign = ObjectField(attestor, "cosign");
+  const doc::Value cosign = doc::MapAt(attestor, "cosign");
   search.digest = verification.image.digest;
   search.environment = {UnixTime(), [&] { return roots_.Find(cosign, budget); },
                         client_.Fetcher(repository.guard(), budget)};
 
   if (const doc::Value* notary = doc::Member(attestor, "notary")) {
     const auto create = [&] {
-      return signature::NotaryVerifier::Create(ObjectField(*notary, "certs").StringAt("value"),
-                                               ObjectField(*notary, "tsaCerts").StringAt("value"));
+      return signature::NotaryVerifier::Create(doc::MapAt(*notary, "certs").StringAt("value"),
+                                               doc::MapAt(*notary, "tsaCerts").StringAt("value"));
     };
     PC_ASSIGN(const auto verifier, Compiled(notary_verifiers_, verification.attestor, create));
     search.notary = &verifier;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "go/time.h"
 
 namespace portcullis::registry {
@@ -34,7 +35,7 @@ bool IsUntyped(std::string_view artifact_type) {
 
 std::string_view ArtifactTypeOf(const doc::Value& manifest) {
   const std::string_view type =
-      manifest.StringAt("artifactType", ObjectField(manifest, "config").StringAt("mediaType"));
+      manifest.StringAt("artifactType", doc::MapAt(manifest, "config").StringAt("mediaType"));
   const auto layers = doc::Items(manifest, "layers");
   return IsUntyped(type) && !layers.empty() ? layers.front().StringAt("mediaType") : type;
 }
@@ -42,14 +43,14 @@ std::string_view ArtifactTypeOf(const doc::Value& manifest) {
 // The predicate type in the annotations of a descriptor, manifest or layer; empty if there is none.
 // It is not signed, but whoever can forge it can also delete the attestation.
 std::string_view DeclaredType(const doc::Value& object) {
-  const doc::Value notes = ObjectField(object, "annotations");
+  const doc::Value notes = doc::MapAt(object, "annotations");
   return notes.StringAt("dev.sigstore.bundle.predicateType", notes.StringAt("predicateType"));
 }
 
 // In seconds since 1970, if the manifest tells.
 std::optional<std::int64_t> CreationTime(const doc::Value& manifest) {
   const auto time = go::ParseRfc3339(
-      ObjectField(manifest, "annotations").StringAt("org.opencontainers.image.created"),
+      doc::MapAt(manifest, "annotations").StringAt("org.opencontainers.image.created"),
       go::TimeRules::kLenient);
   return time ? std::optional(time->seconds) : std::nullopt;
 }
@@ -289,7 +290,7 @@ class Searcher {
   base::Result<void> VisitNotaryAttestation(const Manifest& artifact) {
     const auto layers = doc::Items(artifact.document, "layers");
     if (layers.empty() ||
-        ObjectField(artifact.document, "subject").StringAt("digest") != search_.digest) {
+        doc::MapAt(artifact.document, "subject").StringAt("digest") != search_.digest) {
       NoteRejected({base::ErrorCode::kInvalid,
                     "the attestation " + artifact.digest + " is not about this image"});
       return {};
@@ -382,7 +383,7 @@ class Searcher {
                                      static_cast<std::int64_t>(target.size)},
                                     environment);
     }
-    const doc::Value notes = ObjectField(layer, "annotations");
+    const doc::Value notes = doc::MapAt(layer, "annotations");
     const signature::CosignLayer signed_layer{
         content,
         notes.StringAt("dev.cosignproject.cosign/signature"),

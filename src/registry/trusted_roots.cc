@@ -9,6 +9,7 @@
 
 #include "base/platform.h"
 #include "base/small_file.h"
+#include "doc/accessors.h"
 #include "go/encoding.h"
 #include "signature/tuf.h"
 
@@ -53,11 +54,11 @@ struct TrustedRoots::Mirror {
 
 base::Result<TrustedRoots::Root> TrustedRoots::Find(const doc::Value& cosign,
                                                     net::TaskBudget& budget) {
-  const doc::Value given = ObjectField(cosign, "trustedRoot");
+  const doc::Value given = doc::MapAt(cosign, "trustedRoot");
   // An expression that yields nothing must not fall back to the public root.
   if (given.size() != 0)
     return OfField("trustedRoot", FromText(std::string(given.StringAt("value"))));
-  const doc::Value tuf = ObjectField(cosign, "tuf");
+  const doc::Value tuf = doc::MapAt(cosign, "tuf");
   if (tuf.size() == 0 && !options_.trusted_root.empty()) return FromFile(options_.trusted_root);
   return FromTuf(tuf, budget);
 }
@@ -111,7 +112,7 @@ base::Result<TrustedRoots::Root> TrustedRoots::FromTuf(const doc::Value& tuf,
   if (url.empty()) url = options_.tuf_mirror;
   if (url.empty()) url = signature::kSigstoreMirror;
   PC_ASSIGN(const net::Endpoint endpoint, OfField("tuf.mirror", net::ParseEndpoint(url)));
-  const doc::Value first_root = ObjectField(tuf, "root");
+  const doc::Value first_root = doc::MapAt(tuf, "root");
   PC_ASSIGN(const std::string initial, InitialTufRoot(first_root));
   const std::string path(first_root.StringAt("path"));
   const bool is_of_policy =

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "schema/schema.h"
 
@@ -47,11 +48,6 @@ std::uint16_t RankOf(std::string_view version) {
 
 void Require(std::string_view value, const char* path, base::ErrorList& errors) {
   if (value.empty()) errors.emplace_back(base::ErrorCode::kRequired, "Required value", path);
-}
-
-bool IsTrue(const doc::Value& map, std::string_view name) {
-  const doc::Value* value = map.Find(name);
-  return value != nullptr && value->is_bool() && value->as_bool();
 }
 
 std::string_view ShortNames(const doc::Value& names, base::Arena& arena) {
@@ -142,9 +138,9 @@ base::ErrorList TypeTable::AddCrd(const doc::Value& crd) {
     Kind* kind = arena_.New<Kind>(shared);
     kind->version = name;
     kind->order = static_cast<std::uint16_t>(i);
-    kind->served = IsTrue(version, "served");
+    kind->served = doc::BoolAt(version, "served");
     kind->rank = RankOf(name);
-    kind->storage = IsTrue(version, "storage");
+    kind->storage = doc::BoolAt(version, "storage");
     AddSubresources(version, *kind, arena_);
     const doc::Value* wrapper = version.Find("schema");
     const doc::Value* schema = wrapper == nullptr ? nullptr : wrapper->Find("openAPIV3Schema");
@@ -159,7 +155,7 @@ base::ErrorList TypeTable::AddCrd(const doc::Value& crd) {
       continue;
     }
     kind->schema =
-        IsTrue(*spec, "preserveUnknownFields")
+        doc::BoolAt(*spec, "preserveUnknownFields")
             ? AnyCustomSchema(arena_)
             : BuildCustomSchema(*schema, path + ".schema.openAPIV3Schema", arena_, errors);
     added.push_back(kind);
@@ -227,12 +223,12 @@ class Builder {
     const auto set = [&](bool on, std::uint16_t flag) {
       if (on) node.flags = static_cast<std::uint16_t>(node.flags | flag);
     };
-    set(IsTrue(schema, "nullable"), Schema::kNullable);
+    set(doc::BoolAt(schema, "nullable"), Schema::kNullable);
     set(schema.StringAt("type").empty(), Schema::kUntyped);
-    set(IsTrue(schema, "x-kubernetes-preserve-unknown-fields"), Schema::kPreserveUnknown);
-    set(IsTrue(schema, "x-kubernetes-embedded-resource"), Schema::kEmbedded);
+    set(doc::BoolAt(schema, "x-kubernetes-preserve-unknown-fields"), Schema::kPreserveUnknown);
+    set(doc::BoolAt(schema, "x-kubernetes-embedded-resource"), Schema::kEmbedded);
     set(schema.StringAt("x-kubernetes-map-type") == "atomic", Schema::kAtomicMap);
-    if (IsTrue(schema, "x-kubernetes-int-or-string")) node.kind = NodeKind::kIntOrString;
+    if (doc::BoolAt(schema, "x-kubernetes-int-or-string")) node.kind = NodeKind::kIntOrString;
     const std::string_view list = schema.StringAt("x-kubernetes-list-type");
     node.list_type = list == "atomic" ? ListType::kAtomic
                      : list == "set"  ? ListType::kSet
@@ -342,7 +338,7 @@ class Builder {
         kept.Set(arena_.CopyString(name), doc::DeepCopy(arena_, entry.value));
       }
     }
-    if (IsTrue(schema, "additionalProperties"))
+    if (doc::BoolAt(schema, "additionalProperties"))
       kept.Set("additionalProperties", doc::Value::Bool(true));
     if (whole_object) {  // these fields get no nodes of their own
       doc::MapBuilder own;

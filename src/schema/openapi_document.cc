@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "go/url.h"
 #include "json/json.h"
@@ -18,11 +19,6 @@ namespace {
 std::string_view ReferenceOf(const doc::Value& definition) {
   const std::span<const doc::Value> all_of = doc::Items(definition, "allOf");
   return (all_of.size() == 1 ? all_of.front() : definition).StringAt("$ref");
-}
-
-bool HasKeyword(const doc::Value& definition, std::string_view name) {
-  const doc::Value* value = doc::Member(definition, name);
-  return value != nullptr && value->is_bool() && value->as_bool();
 }
 
 // Most nodes are scalars, so they share these.
@@ -126,8 +122,8 @@ class OpenApiReader {
     if (element != nullptr && element->is_map()) node.element = Node(*element, depth + 1);
     if (is_list) return SetListType(node, definition);
     if (definition.StringAt("x-kubernetes-map-type") == "atomic") node.flags |= Schema::kAtomicMap;
-    if (HasKeyword(definition, "x-kubernetes-preserve-unknown-fields") ||
-        HasKeyword(definition, "additionalProperties"))
+    if (doc::BoolAt(definition, "x-kubernetes-preserve-unknown-fields") ||
+        doc::BoolAt(definition, "additionalProperties"))
       node.flags |= Schema::kPreserveUnknown;
     const doc::Value* properties = definition.Find("properties");
     if (properties != nullptr && properties->is_map()) SetFields(node, *properties, depth);

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "policy/kyverno/common/objects.h"
+#include "doc/accessors.h"
 #include "webhooks/reach.h"
 #include "world/policy_notes.h"
 
@@ -20,7 +20,7 @@ bool OnlyControllersRun(std::string_view kind_name, const policy::PolicyFacts& f
 // Whether an exception of either API group names the policy.
 bool NamesPolicy(const doc::Value& exception, const policy::kyverno::ExceptionScope& scope,
                  const policy::PolicyInfo& policy) {
-  const doc::Value spec = policy::kyverno::MapAt(exception, "spec");
+  const doc::Value spec = doc::MapAt(exception, "spec");
   const auto name_in = [&](const doc::Value& entry, std::string_view field) {
     policy::FieldErrors told_by_loader;
     return ReferredName(scope, entry.StringAt(field), {}, told_by_loader);

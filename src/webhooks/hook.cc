@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "apiserver/webhook_client.h"
+#include "doc/accessors.h"
 #include "match/match_resources.h"
 #include "policy/native/common/validate.h"
 #include "policy/native/common/webhook_configuration.h"
@@ -18,11 +19,6 @@ namespace native = policy::native;
 constexpr std::string_view kGroupPrefix = "admissionregistration.k8s.io/";
 constexpr std::string_view kMutatingKind = "MutatingWebhookConfiguration";
 constexpr std::string_view kValidatingKind = "ValidatingWebhookConfiguration";
-
-std::int64_t IntegerAt(const Value& object, std::string_view name, std::int64_t otherwise) {
-  const Value* value = doc::Member(object, name);
-  return value == nullptr || !value->is_int() ? otherwise : value->as_int();
-}
 
 // A path as the API server calls it: from the root, without empty segments.
 std::string CleanPath(std::string_view path) {
@@ -48,7 +44,7 @@ void ReadClient(const Value& client, Hook& hook) {
   hook.service_name = service->StringAt("name");
   hook.service_namespace = service->StringAt("namespace");
   hook.url = "https://" + hook.service_name + "." + hook.service_namespace +
-             ".svc:" + std::to_string(IntegerAt(*service, "port", 443)) +
+             ".svc:" + std::to_string(doc::IntegerAt(*service, "port", 443)) +
              CleanPath(service->StringAt("path"));
 }
 
@@ -61,7 +57,8 @@ void ReadHook(const Value& value, Hook& hook) {
   }
   hook.core.fail = value.StringAt("failurePolicy") != "Ignore";
   hook.core.info.fails_open = !hook.core.fail;
-  hook.timeout_seconds = static_cast<int>(IntegerAt(value, "timeoutSeconds", hook.timeout_seconds));
+  hook.timeout_seconds =
+      static_cast<int>(doc::IntegerAt(value, "timeoutSeconds", hook.timeout_seconds));
   hook.reinvoke_if_needed = value.StringAt("reinvocationPolicy") == "IfNeeded";
   ReadClient(*doc::Member(value, "clientConfig"), hook);
   const auto versions = doc::Items(value, "admissionReviewVersions");

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "doc/literals.h"
 #include "webhooks/risks.h"
 
 namespace portcullis::webhooks {
@@ -55,12 +56,6 @@ std::vector<Rule> Reduced(std::vector<Rule> rules) {
     if (!covered) out.push_back(all[i]);
   }
   return out;
-}
-
-Value List(const Texts& texts, base::Arena& arena) {
-  std::vector<Value> out;
-  for (const std::string& text : texts) out.push_back(doc::MakeString(arena, text));
-  return doc::MakeList(arena, out);
 }
 
 Value Operations(std::uint8_t operations, base::Arena& arena) {
@@ -177,11 +172,12 @@ Value MergedRules(std::span<const Rule> rules, const schema::TypeTable& types, b
   std::vector<Value> out;
   for (const auto& [key, list] : resources) {
     const auto& [group, version_list, scope, operations] = key;
-    const doc::MapEntry entries[] = {{Value::String("apiGroups"), List({group}, arena)},
-                                     {Value::String("apiVersions"), List(version_list, arena)},
-                                     {Value::String("resources"), List(list, arena)},
-                                     {Value::String("operations"), Operations(operations, arena)},
-                                     {Value::String("scope"), Value::String(ScopeText(scope))}};
+    const doc::MapEntry entries[] = {
+        {Value::String("apiGroups"), doc::MakeStringList(arena, {group})},
+        {Value::String("apiVersions"), doc::MakeStringList(arena, version_list)},
+        {Value::String("resources"), doc::MakeStringList(arena, list)},
+        {Value::String("operations"), Operations(operations, arena)},
+        {Value::String("scope"), Value::String(ScopeText(scope))}};
     out.push_back(doc::MakeMap(arena, entries));
   }
   return doc::MakeList(arena, out);

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/fields.h"
 #include "go/encoding.h"
@@ -13,16 +14,6 @@ namespace portcullis::webhooks {
 namespace {
 
 using doc::Value;
-
-bool IsTrue(const Value& object, std::string_view name) {
-  const Value* value = doc::Member(object, name);
-  return value != nullptr && value->is_bool() && value->as_bool();
-}
-
-std::int64_t NumberAt(const Value& object, std::string_view name, std::int64_t otherwise) {
-  const Value* value = doc::Member(object, name);
-  return value != nullptr && value->is_int() ? value->as_int() : otherwise;
-}
 
 void LayOver(const Value* over, doc::MapBuilder& out) {
   if (over == nullptr || !over->is_map()) return;
@@ -58,7 +49,7 @@ std::string BodyOf(const Value& answer, const HookCall& call) {
   doc::MapBuilder review;
   review.Set("apiVersion", Value::String(call.review.StringAt("apiVersion")));
   review.Set("kind", Value::String("AdmissionReview"));
-  if (!IsTrue(answer, "noResponse")) review.Set("response", response.Build(arena));
+  if (!doc::BoolAt(answer, "noResponse")) review.Set("response", response.Build(arena));
   LayOver(doc::Member(answer, "review"), review);
   return json::ToString(review.Build(arena));
 }
@@ -139,7 +130,7 @@ Value SimulatedHooks::AnswerOf(const HookCall& call, std::size_t earlier) {
 }
 
 std::string SimulatedHooks::Unreachable(const HookCall& call, const Value& answer) {
-  if (!IsTrue(answer, "down") && down_ != &call.hook) return {};
+  if (!doc::BoolAt(answer, "down") && down_ != &call.hook) return {};
   const std::string_view url = call.hook.url;
   const std::string_view address = url.substr(url.find("://") + 3);
   return "dial tcp " + std::string(address.substr(0, address.find('/'))) +
@@ -154,11 +145,11 @@ HookReply SimulatedHooks::Post(const HookCall& call) {
   ++counts_[call.hook.url];
   calls_made_.push_back({&call.hook, std::string(call.url), call.review, call.round});
   reply.body = BodyOf(answer, call);
-  reply.http_status = static_cast<int>(NumberAt(answer, "httpStatus", reply.http_status));
+  reply.http_status = static_cast<int>(doc::IntegerAt(answer, "httpStatus", reply.http_status));
   if (const std::string_view type = answer.StringAt("contentType"); !type.empty()) {
     reply.content_type = type;
   }
-  reply.milliseconds = NumberAt(answer, "delayMs", 0);
+  reply.milliseconds = doc::IntegerAt(answer, "delayMs", 0);
   return reply;
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "engine/policy_set.h"
 #include "policy/common/field_errors.h"
@@ -48,23 +49,22 @@ void CheckConditionNames(const Value& spec, base::Arena& arena, policy::FieldErr
 // Of a document that loads. The classic loader checks such fields itself.
 base::ErrorList WebhookFieldErrors(const Value& object, base::Arena& arena) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(object.StringAt("kind"));
-  using policy::kyverno::ObjectAt;
   if (object.StringAt("kind") == "PolicyException") {
     policy::FieldErrors errors;
-    CheckConditionNames(ObjectAt(object, "spec"), arena, errors);
+    CheckConditionNames(doc::MapAt(object, "spec"), arena, errors);
     return errors.list();
   }
   if (kind == nullptr || kind->family != policy::Family::kKyvernoCel) return {};
   constexpr std::string_view kPath = "spec.matchConstraints";
-  const Value spec = ObjectAt(object, "spec");
-  const Value constraints = ObjectAt(spec, "matchConstraints");
+  const Value spec = doc::MapAt(object, "spec");
+  const Value constraints = doc::MapAt(spec, "matchConstraints");
   policy::FieldErrors errors;
   for (const std::string_view name : {"namespaceSelector", "objectSelector"}) {
-    policy::native::ValidateLabelSelector(ObjectAt(constraints, name), policy::Child(kPath, name),
+    policy::native::ValidateLabelSelector(doc::MapAt(constraints, name), policy::Child(kPath, name),
                                           errors);
   }
   const bool has_webhook = kind->verb != policy::Verb::kDelete &&
-                           policy::kyverno::IsEnabled(ObjectAt(spec, "evaluation"), "admission");
+                           policy::kyverno::IsEnabled(doc::MapAt(spec, "evaluation"), "admission");
   if (!has_webhook) return errors.list();
   const auto rules = doc::Items(constraints, "resourceRules");
   for (std::size_t i = 0; i < rules.size(); ++i) {

@@ -2,16 +2,12 @@
 
 #include <algorithm>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "match/request.h"
 
 namespace portcullis::world {
 namespace {
-
-doc::Value MapAt(const doc::Value& object, std::string_view name) {
-  const doc::Value* member = object.Find(name);
-  return member != nullptr && member->is_map() ? *member : doc::Value::EmptyMap();
-}
 
 // One that nobody finds in a file is meant to take the place of what is there.
 void AddTo(HeldChain& chain, const doc::Value& object, const base::SourceSpan& span,
@@ -44,7 +40,7 @@ void DocumentNamespaces::Add(const doc::Value& object, const base::SourceSpan& s
     typed = doc::WithEntry(arena, typed, "apiVersion", doc::Value::String("v1"));
     typed = doc::WithEntry(arena, typed, "kind", doc::Value::String("Namespace"));
   }
-  AddTo(objects_[std::string(MapAt(object, "metadata").StringAt("name"))], typed, span, held_);
+  AddTo(objects_[std::string(doc::MapAt(object, "metadata").StringAt("name"))], typed, span, held_);
 }
 
 provider::Lookup DocumentNamespaces::Find(std::string_view name) const {
@@ -60,7 +56,7 @@ DocumentParams::Key DocumentParams::KeyOf(std::string_view api_version, std::str
 }
 
 void DocumentParams::Add(const doc::Value& object, const base::SourceSpan& span) {
-  const doc::Value metadata = MapAt(object, "metadata");
+  const doc::Value metadata = doc::MapAt(object, "metadata");
   auto& objects = objects_[KeyOf(object.StringAt("apiVersion"), object.StringAt("kind"))];
   const auto [entry, is_new] = objects.try_emplace(
       {std::string(metadata.StringAt("namespace")), std::string(metadata.StringAt("name"))});

@@ -6,10 +6,13 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "go/encoding.h"
 #include "go/time.h"
 #include "go/url.h"
 #include "json/json.h"
+#include "kube/reflector.h"
 #include "managed_fields.h"
 #include "patch/json_patch.h"
 #include "seeded_scheduler.h"
@@ -18,13 +21,13 @@ namespace portcullis::simulation {
 namespace {
 
 using background::ApiResource;
-using background::FieldAt;
-using background::IntegerAt;
-using background::MapAt;
-using background::MapOf;
-using background::MetadataField;
 using background::WithMetadata;
+using doc::FieldAt;
+using doc::IntegerAt;
+using doc::MapAt;
+using doc::MapWithoutUnset;
 using doc::Value;
+using kube::MetadataField;
 
 constexpr std::size_t kMaxSecretBytes = std::size_t{1} << 20;
 
@@ -60,7 +63,7 @@ bool ApiServer::Selection::Has(const Value& object) const {
     return false;
   if (label.empty()) return true;
   const std::size_t equals = label.find('=');
-  const Value* value = background::LabelsOf(object).Find(label.substr(0, equals));
+  const Value* value = kube::LabelsOf(object).Find(label.substr(0, equals));
   return value != nullptr &&
          (equals == std::string::npos || value->as_string() == label.substr(equals + 1));
 }
@@ -195,33 +198,35 @@ Value ApiServer::Discovery(bool is_core) {
 }
 
 Response ApiServer::Failure(int status, std::string_view reason, std::string_view name) {
-  const Value cause = MapOf(arena_, {{"reason", reason}});
-  const Value details = MapOf(
+  const Value cause = MapWithoutUnset(arena_, {{"reason", reason}});
+  const Value details = MapWithoutUnset(
       arena_,
       {{"name", name}, {"causes", status == 422 ? doc::MakeList(arena_, {&cause, 1}) : Value()}});
-  return {status, MapOf(arena_, {{"kind", "Status"},
-                                 {"message", reason},
-                                 {"reason", status == 422 ? std::string_view("Invalid") : reason},
-                                 {"code", Value::Int(status)},
-                                 {"details", details}})};
+  return {status,
+          MapWithoutUnset(arena_, {{"kind", "Status"},
+                                   {"message", reason},
+                                   {"reason", status == 422 ? std::string_view("Invalid") : reason},
+                                   {"code", Value::Int(status)},
+                                   {"details", details}})};
 }
 
 Value ApiServer::Shown(const Selection& selection, const Value& object) {
   if (selection.subresource == "scale") return ScaleOf(object);
   if (!selection.is_metadata_only) return object;
-  return MapOf(arena_,
-               {{"kind", "PartialObjectMetadata"}, {"metadata", MapAt(object, "metadata")}});
+  return MapWithoutUnset(
+      arena_, {{"kind", "PartialObjectMetadata"}, {"metadata", MapAt(object, "metadata")}});
 }
 
 Value ApiServer::ScaleOf(const Value& object) {
   doc::MapBuilder metadata;
   for (const std::string_view field : {"name", "namespace", "uid", "resourceVersion"})
     metadata.Set(field, FieldAt(object, {"metadata", field}));
-  return MapOf(arena_,
-               {{"apiVersion", "autoscaling/v1"},
-                {"kind", "Scale"},
-                {"metadata", metadata.Build(arena_)},
-                {"spec", MapOf(arena_, {{"replicas", FieldAt(object, {"spec", "replicas"})}})}});
+  return MapWithoutUnset(
+      arena_,
+      {{"apiVersion", "autoscaling/v1"},
+       {"kind", "Scale"},
+       {"metadata", metadata.Build(arena_)},
+       {"spec", MapWithoutUnset(arena_, {{"replicas", FieldAt(object, {"spec", "replicas"})}})}});
 }
 
 Response ApiServer::Handle(const Request& request) {
@@ -266,10 +271,10 @@ Response ApiServer::List(const Selection& selection) {
     items.resize(most);
   }
   const Value metadata =
-      MapOf(arena_, {{"resourceVersion", std::to_string(version)}, {"continue", next}});
-  return {200, MapOf(arena_, {{"kind", selection.resource->kind + "List"},
-                              {"metadata", metadata},
-                              {"items", doc::MakeList(arena_, items)}})};
+      MapWithoutUnset(arena_, {{"resourceVersion", std::to_string(version)}, {"continue", next}});
+  return {200, MapWithoutUnset(arena_, {{"kind", selection.resource->kind + "List"},
+                                        {"metadata", metadata},
+                                        {"items", doc::MakeList(arena_, items)}})};
 }
 
 std::optional<ApiServer::Watch> ApiServer::WatchOf(const Request& request) const {
@@ -282,7 +287,7 @@ std::optional<ApiServer::Watch> ApiServer::WatchOf(const Request& request) const
 std::string ApiServer::Events(Watch& watch) {
   std::string out;
   const auto add = [&](std::string_view type, const Value& object) {
-    out += json::ToString(MapOf(arena_, {{"type", type}, {"object", object}})) + "\n";
+    out += json::ToString(MapWithoutUnset(arena_, {{"type", type}, {"object", object}})) + "\n";
   };
   if (watch.version < oldest_version_) {
     add("ERROR", Failure(410, "Expired").object);
@@ -343,13 +348,14 @@ bool ApiServer::Admits(const Request& request, const Selection& selection, const
   review.operation = before.is_null()  ? match::Operation::kCreate
                      : after.is_null() ? match::Operation::kDelete
                                        : match::Operation::kUpdate;
-  review.user_info = MapOf(arena_, {{"username", request.user}});
+  review.user_info = MapWithoutUnset(arena_, {{"username", request.user}});
   review.object = is_scale ? ScaleOf(after) : after;
   review.old_object = is_scale ? ScaleOf(before) : before;
   review.dry_run = selection.query.contains("dryRun");
-  review.options = options.is_null()
-                       ? MapOf(arena_, {{"fieldManager", selection.Option("fieldManager")}})
-                       : options;
+  review.options =
+      options.is_null()
+          ? MapWithoutUnset(arena_, {{"fieldManager", selection.Option("fieldManager")}})
+          : options;
   return admit(review);
 }
 
@@ -493,7 +499,7 @@ void ControllerManager::Patch(const Value& object, const std::string& subresourc
   const Value guarded =
       doc::WithEntry(server_.arena(), metadata, "uid", FieldAt(object, {"metadata", "uid"}));
   server_.Handle({"PATCH", server_.PathOf(object) + subresource,
-                  json::ToString(MapOf(server_.arena(), {{"metadata", guarded}})),
+                  json::ToString(MapWithoutUnset(server_.arena(), {{"metadata", guarded}})),
                   "kube-controller-manager"});
 }
 
@@ -507,7 +513,8 @@ void ControllerManager::OrphanDependentsOf(const Value& owner) {
   for (const Value& one : doc::Items(MapAt(owner, "metadata"), "finalizers")) {
     if (one.as_string() != "orphan") others.Add(one);
   }
-  Patch(owner, "", MapOf(server_.arena(), {{"finalizers", others.Build(server_.arena())}}));
+  Patch(owner, "",
+        MapWithoutUnset(server_.arena(), {{"finalizers", others.Build(server_.arena())}}));
 }
 
 void ControllerManager::Reconcile() {
@@ -533,7 +540,9 @@ void ControllerManager::Reconcile() {
           std::stoi(std::string(MapAt(metadata, "annotations").StringAt(kRevision, "0")));
       base::Arena& arena = server_.arena();
       Patch(object, "/status",
-            MapOf(arena, {{"annotations", MapOf(arena, {{kRevision, std::to_string(last + 1)}})}}));
+            MapWithoutUnset(arena,
+                            {{"annotations",
+                              MapWithoutUnset(arena, {{kRevision, std::to_string(last + 1)}})}}));
     }
   }
 }

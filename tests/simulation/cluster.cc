@@ -6,16 +6,18 @@
 #include "background/cluster/objects.h"
 #include "background/excluded_users.h"
 #include "background/triggers/journal.h"
+#include "doc/accessors.h"
 #include "go/encoding.h"
 #include "input/document_stream.h"
 #include "json/json.h"
 #include "kube/lease.h"
+#include "kube/reflector.h"
 
 namespace portcullis::simulation {
 namespace {
 
-using background::MetadataField;
 using doc::Value;
+using kube::MetadataField;
 using Kind = Disruption::Kind;
 
 constexpr const char* kSwitchesKey = "leases/portcullis/portcullis";
@@ -232,8 +234,8 @@ void Cluster::ExpireHistory() {
 }
 
 std::vector<background::Backlog::Item> Cluster::Listed() const {
-  const Value packed = background::FieldAt(server_.Find("secrets/portcullis/portcullis-journal-0"),
-                                           {"data", background::kBacklogKey});
+  const Value packed = doc::FieldAt(server_.Find("secrets/portcullis/portcullis-journal-0"),
+                                    {"data", background::kBacklogKey});
   if (packed.is_null()) return {};
   const std::string text =
       *go::GzipDecompress(*go::Base64Decode(packed.as_string()), background::kJournalShardBytes);
@@ -290,7 +292,7 @@ void Cluster::OnWrite(const Write& write) {
       SendEvents(call);
   }
   if (write.Key() == kLeaderKey &&
-      !background::MapAt(write.after, "spec").StringAt("holderIdentity").empty())
+      !doc::MapAt(write.after, "spec").StringAt("holderIdentity").empty())
     leader_ = write.request.replica;
   if (MetadataField(write.object(), "namespace") == "portcullis") return;
   if (IsPolicy(write.object()) && write.subresource.empty()) {

@@ -1,10 +1,12 @@
 #include "history.h"
+#include "doc/accessors.h"
 
 #include <array>
 #include <utility>
 
 #include "background/cluster/objects.h"
 #include "json/json.h"
+#include "kube/reflector.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -320,10 +322,9 @@ void Actor::PlayOnTrigger(const Step& step) {
   const std::string key = TriggerKey(step.trigger);
   const doc::Value now = cluster_.server().Find(key);
   const std::string label = Fill(R"({"metadata":{"labels":{"v":"v%1"}}})", {Next()});
-  const std::string replicas =
-      Fill(R"({"spec":{"replicas":%1}})",
-           {background::IntegerAt(now, {"spec", "replicas"}) > 1 ? "1" : "3"});
-  const bool is_selected = background::LabelsOf(now).StringAt("selected") == "yes";
+  const std::string replicas = Fill(R"({"spec":{"replicas":%1}})",
+                                    {doc::IntegerAt(now, {"spec", "replicas"}) > 1 ? "1" : "3"});
+  const bool is_selected = kube::LabelsOf(now).StringAt("selected") == "yes";
   if (step.action == kCreate)
     cluster_.Create(Fill(R"({"kind":"Deployment","metadata":{"namespace":"shop","name":"web-%1",
         "labels":{"selected":"yes","v":"v%2"}},"spec":{"replicas":3,"selector":{"matchLabels":{"a":"b"}},
@@ -360,10 +361,10 @@ void Actor::PlayOnObject(const Step& step) {
     cluster_.Patch(key, Fill(R"({"metadata":{"labels":{"tier":"t%1"}}})", {Next()}));
   if (step.action == kDeleteObject || step.action == kReplace) cluster_.Delete(key);
   if (step.action == kReplace)
-    cluster_.Create(Thing(kind, "shop", background::MetadataField(now, "name"), edit));
+    cluster_.Create(Thing(kind, "shop", kube::MetadataField(now, "name"), edit));
   if (step.action == kRelease)
     cluster_.Patch(key, R"({"metadata":{"annotations":{"portcullis/overwrite":"true"}}})");
-  const doc::Value labels = background::LabelsOf(now);
+  const doc::Value labels = kube::LabelsOf(now);
   if (step.action == kRestoreCopy && labels.size() != 0) {
     const doc::Value copied =
         doc::WithEntry(cluster_.server().arena(), labels, "generate.kyverno.io/trigger-uid",

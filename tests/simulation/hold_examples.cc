@@ -13,10 +13,12 @@
 #include "background/cluster/objects.h"
 #include "background/triggers/journal.h"
 #include "background/triggers/sync_state_store.h"
+#include "doc/accessors.h"
 #include "go/encoding.h"
 #include "history.h"
 #include "input/files.h"
 #include "json/json.h"
+#include "kube/reflector.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -85,7 +87,7 @@ class Example {
   // Its key `v`; "gone" if there is no such object.
   std::string ValueOf(const std::string& key) {
     const doc::Value object = cluster_->server().Find(key);
-    const std::string value(background::MapAt(object, "data").StringAt("v"));
+    const std::string value(doc::MapAt(object, "data").StringAt("v"));
     if (object.is_null()) return "gone";
     return object.StringAt("kind") == "Secret" ? *go::Base64Decode(value) : value;
   }
@@ -248,9 +250,8 @@ void WithoutTheFlagEditsOfPasswordsInAnOutageAreUndone(Example& e) {
   Expect(e.ValueOf("password", 0).size() == labelled.size());
   Expect(!e.IsEdited("password", 1));
   Expect(e.ValueOf("password", 2) == labelled);
-  Expect(
-      background::LabelsOf(e.cluster().server().Find(ObjectKey("password", 2))).StringAt("tier") ==
-      "gold");
+  Expect(kube::LabelsOf(e.cluster().server().Find(ObjectKey("password", 2))).StringAt("tier") ==
+         "gold");
 }
 
 void ASuccessorThatIsACloneSourceIsRefused(Example& e) {
@@ -268,10 +269,10 @@ void ASuccessorThatIsACloneSourceIsRefused(Example& e) {
 void AWriteInAnOutageDoesNotRepeatACreation(Example& e) {
   e.BeginAsGiven({.restart = true});
   const auto pods = [&] {
-    return background::FieldAt(e.cluster().server().Find(TriggerKey(1)), {"spec", "template"});
+    return doc::FieldAt(e.cluster().server().Find(TriggerKey(1)), {"spec", "template"});
   };
   const doc::Value before = pods();
-  Expect(!background::FieldAt(before, {"metadata", "annotations"}).is_null());
+  Expect(!doc::FieldAt(before, {"metadata", "annotations"}).is_null());
   e.cluster().StopReplicas();
   e.Do(kScale, 1);
   e.Start();
@@ -360,9 +361,9 @@ void ARollbackFindsTheMarksThatItWrote() {
   std::map<std::string_view, std::string> uids;
   const doc::Value recording = Recording(arena);
   for (const doc::Value& object : doc::Items(recording, "objects")) {
-    uids[background::MetadataField(object, "name")] = background::MetadataField(object, "uid");
+    uids[kube::MetadataField(object, "name")] = kube::MetadataField(object, "uid");
     if (object.StringAt("kind") != "Secret") continue;
-    const doc::Value data = background::MapAt(object, "data");
+    const doc::Value data = doc::MapAt(object, "data");
     for (const auto& [key, value] : data.as_map())
       entries.emplace(key.as_string(), *go::GzipDecompress(*go::Base64Decode(value.as_string()),
                                                            background::kJournalShardBytes));
@@ -381,9 +382,8 @@ void ARollbackFindsTheMarksThatItWrote() {
 void AnUpgradeChangesNoObjectAndEndsNoHold() {
   base::Arena arena;
   const doc::Value recording = Recording(arena);
-  Cluster cluster(
-      1, {.kyverno_compat = true, .start = background::IntegerAt(recording, {"time"}) + 10},
-      QuietLog());
+  Cluster cluster(1, {.kyverno_compat = true, .start = doc::IntegerAt(recording, {"time"}) + 10},
+                  QuietLog());
   for (const doc::Value& object : doc::Items(recording, "objects")) cluster.server().Load(object);
   Names held;
   for (const doc::Value& name : doc::Items(recording, "held")) held.emplace(name.as_string());

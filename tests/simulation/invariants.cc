@@ -1,4 +1,5 @@
 #include "invariants.h"
+#include "doc/accessors.h"
 
 #include <algorithm>
 #include <array>
@@ -14,16 +15,17 @@
 #include "excuses.h"
 #include "go/encoding.h"
 #include "json/json.h"
+#include "kube/reflector.h"
 
 namespace portcullis::simulation {
 namespace {
 
 using background::BacklogState;
-using background::FieldAt;
-using background::LabelsOf;
-using background::MapAt;
-using background::MetadataField;
+using doc::FieldAt;
+using doc::MapAt;
 using doc::Value;
+using kube::LabelsOf;
+using kube::MetadataField;
 using Listing = std::vector<background::Backlog::Item>;
 
 constexpr std::array<std::string_view, 6> kSynchronizedRules = {"data",   "password", "clone",
@@ -156,7 +158,7 @@ class Judge {
   }
   static bool Matches(std::string_view rule, const Value& trigger) {
     if (trigger.is_null()) return false;
-    if (rule == "budget") return background::IntegerAt(trigger, {"spec", "replicas"}) > 1;
+    if (rule == "budget") return doc::IntegerAt(trigger, {"spec", "replicas"}) > 1;
     return (rule != "data" && rule != "shared") || LabelsOf(trigger).StringAt("selected") == "yes";
   }
   bool IsWanted(std::string_view rule, const Value& trigger) const {

@@ -12,8 +12,10 @@
 #include <vector>
 
 #include "background/cluster/objects.h"
+#include "doc/literals.h"
 #include "invariants.h"
 #include "json/json.h"
+#include "kube/reflector.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -36,7 +38,7 @@ int Serve() {
     std::optional<ApiServer::Watch> watch = server.WatchOf(request);
     const Response response = watch ? Response() : server.Handle(request);
     const std::string body = watch ? server.Events(*watch) : json::ToString(response.object);
-    std::cout << json::ToString(background::MapOf(
+    std::cout << json::ToString(doc::MapWithoutUnset(
                      server.arena(),
                      {{"status", doc::Value::Int(response.status)}, {"body", body}}))
               << std::endl;
@@ -48,7 +50,7 @@ int Serve() {
 // Prints a line of JSON for the setup and for each step: the requests of users that were stored,
 // and the objects in the namespace shop once the cluster is at rest.
 int PrintTranscript(std::uint64_t seed, telemetry::Log& log) {
-  using background::MapOf;
+  using doc::MapWithoutUnset;
   const History history = History::Draw(seed).WithoutRaces();
   Cluster cluster(seed, history.setup.settings, log);
   ApiServer& server = cluster.server();
@@ -58,19 +60,20 @@ int PrintTranscript(std::uint64_t seed, telemetry::Log& log) {
     for (; seen < server.log().size(); ++seen) {
       const Request& request = server.log()[seen].request;
       if (request.replica >= 0 || request.user == "kube-controller-manager") continue;
-      requests.Add(MapOf(server.arena(), {{"method", request.method},
-                                          {"target", request.target},
-                                          {"body", request.body},
-                                          {"user", request.user}}));
+      requests.Add(MapWithoutUnset(server.arena(), {{"method", request.method},
+                                                    {"target", request.target},
+                                                    {"body", request.body},
+                                                    {"user", request.user}}));
     }
     doc::ListBuilder objects;
     for (const auto& [key, object] : server.objects()) {
-      if (background::MetadataField(object, "namespace") == "shop") objects.Add(object);
+      if (kube::MetadataField(object, "namespace") == "shop") objects.Add(object);
     }
     if (requests.size() == 0) return;
-    const doc::Value line = MapOf(server.arena(), {{"step", step},
-                                                   {"requests", requests.Build(server.arena())},
-                                                   {"objects", objects.Build(server.arena())}});
+    const doc::Value line =
+        MapWithoutUnset(server.arena(), {{"step", step},
+                                         {"requests", requests.Build(server.arena())},
+                                         {"objects", objects.Build(server.arena())}});
     std::puts(json::ToString(line).c_str());
   };
   Actor actor(cluster, history.setup);

@@ -1,4 +1,6 @@
 #include "managed_fields.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 
 #include "background/cluster/objects.h"
 #include "patch/json_patch.h"
@@ -6,9 +8,9 @@
 namespace portcullis::simulation {
 namespace {
 
-using background::FieldAt;
-using background::MapAt;
-using background::MapOf;
+using doc::FieldAt;
+using doc::MapAt;
+using doc::MapWithoutUnset;
 using doc::Value;
 
 // What can have an owner.
@@ -74,11 +76,11 @@ Value ManagedFieldsAfter(const Value& before, const Value& after, std::string_vi
     }
   }
   if (has_changed) {
-    out.Add(MapOf(arena, {{"manager", manager},
-                          {"operation", "Update"},
-                          {"time", subresource == "scale" ? std::string_view() : time},
-                          {"fieldsV1", own},
-                          {"subresource", subresource}}));
+    out.Add(MapWithoutUnset(arena, {{"manager", manager},
+                                    {"operation", "Update"},
+                                    {"time", subresource == "scale" ? std::string_view() : time},
+                                    {"fieldsV1", own},
+                                    {"subresource", subresource}}));
   }
   return out.size() == 0 ? Value() : out.Build(arena);
 }

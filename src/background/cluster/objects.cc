@@ -14,32 +14,6 @@ namespace portcullis::background {
 
 using doc::Value;
 
-Value MapOf(base::Arena& arena, std::initializer_list<MapField> fields) {
-  std::vector<doc::MapEntry> out;
-  out.reserve(fields.size());
-  for (const auto& [name, value] : fields) {
-    if (!value.is_null())
-      out.push_back({Value::String(name),
-                     value.is_string() ? doc::MakeString(arena, value.as_string()) : value});
-  }
-  return doc::MakeMap(arena, out);
-}
-
-Value FieldAt(const Value& object, std::initializer_list<std::string_view> keys) {
-  const Value* found = doc::LookupKeys(object, keys);
-  return found == nullptr ? Value() : *found;
-}
-
-bool FlagAt(const Value& object, std::initializer_list<std::string_view> keys, bool otherwise) {
-  const Value found = FieldAt(object, keys);
-  return found.is_bool() ? found.as_bool() : otherwise;
-}
-
-std::int64_t IntegerAt(const Value& object, std::initializer_list<std::string_view> keys) {
-  const Value found = FieldAt(object, keys);
-  return found.is_int() ? found.as_int() : 0;
-}
-
 Value WithMetadata(const Value& object, std::string_view field, const Value& value,
                    base::Arena& arena) {
   const Value metadata = MapAt(object, "metadata");

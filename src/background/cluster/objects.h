@@ -7,42 +7,27 @@
 #include <string_view>
 
 #include "base/arena.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "doc/path.h"
 #include "doc/value.h"
 #include "kube/reflector.h"
-#include "policy/kyverno/common/objects.h"
 
 namespace portcullis::background {
 
+using doc::BoolAt;
+using doc::FieldAt;
+using doc::IntegerAt;
+using doc::MapAt;
+using doc::MapWithoutUnset;
+using kube::LabelsOf;
 using kube::MetadataField;
-using policy::kyverno::MapAt;
 
 inline constexpr std::string_view kManagedByLabel = "app.kubernetes.io/managed-by";
 inline constexpr std::string_view kPolicyNameLabel = "generate.kyverno.io/policy-name";
 inline constexpr std::string_view kFieldManager = "portcullis";
 
-// A field for MapOf. A null value and an empty string are left out.
-struct MapField {
-  MapField(std::string_view the_name, const doc::Value& the_value)
-      : name(the_name), value(the_value) {}
-  MapField(std::string_view the_name, std::string_view text)
-      : name(the_name), value(text.empty() ? doc::Value() : doc::Value::String(text)) {}
-
-  std::string_view name;
-  doc::Value value;
-};
-// Copies the strings among the values, but not the names.
-doc::Value MapOf(base::Arena& arena, std::initializer_list<MapField> fields);
-
-// Null if it is missing.
-doc::Value FieldAt(const doc::Value& object, std::initializer_list<std::string_view> keys);
-bool FlagAt(const doc::Value& object, std::initializer_list<std::string_view> keys,
-            bool otherwise = false);
-std::int64_t IntegerAt(const doc::Value& object, std::initializer_list<std::string_view> keys);
-inline doc::Value LabelsOf(const doc::Value& object) {
-  return MapAt(MapAt(object, "metadata"), "labels");
-}
 inline bool IsTerminating(const doc::Value& object) {
   return !MetadataField(object, "deletionTimestamp").empty();
 }

@@ -22,7 +22,7 @@ base::Result<bool> IsAllowed(ClusterClient& client, std::string_view user, std::
   const kube::ApiAnswer answer =
       client.Call({.target = review.target, .method = "POST", .body = review.body}, arena);
   if (!answer.ok()) return ErrorOf("check permissions", answer);
-  return FlagAt(answer.object, {"status", "allowed"});
+  return BoolAt(answer.object, {"status", "allowed"});
 }
 
 base::Result<std::vector<ResourcePtr>> DeletableResources(ClusterClient& client) {

@@ -137,10 +137,10 @@ base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
   if (own != nullptr) own->NoteDeletion(MetadataField(live, "uid"));
   base::Arena arena;
   const Value preconditions =
-      MapOf(arena, {{"uid", Value::String(MetadataField(live, "uid"))},
-                    {"resourceVersion", MetadataField(live, "resourceVersion")}});
-  const std::string body = json::ToString(
-      MapOf(arena, {{"preconditions", preconditions}, {"propagationPolicy", options.propagation}}));
+      MapWithoutUnset(arena, {{"uid", Value::String(MetadataField(live, "uid"))},
+                              {"resourceVersion", MetadataField(live, "resourceVersion")}});
+  const std::string body = json::ToString(MapWithoutUnset(
+      arena, {{"preconditions", preconditions}, {"propagationPolicy", options.propagation}}));
   const kube::ApiAnswer answer = client.Call(
       {.target = ref.Path(), .method = "DELETE", .body = body, .silence = kWriteTimeout}, arena,
       may_write);

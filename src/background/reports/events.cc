@@ -78,29 +78,30 @@ void EventRecorder::Send(const std::string& key, const controllers::WorkQueue::D
   base::Arena arena;
   std::string now = go::FormatRfc3339({NowSeconds(), 0, 0});
   now.insert(now.size() - 1, ".000000");
-  const Value repeats =
-      series.count < 2
-          ? Value()
-          : MapOf(arena, {{"count", Value::Int(series.count)}, {"lastObservedTime", now}});
+  const Value repeats = series.count < 2
+                            ? Value()
+                            : MapWithoutUnset(arena, {{"count", Value::Int(series.count)},
+                                                      {"lastObservedTime", now}});
   const bool is_new = series.name.empty();
   const std::string name =
       is_new ? "portcullis." + std::to_string(functions::RandomSource()()) : series.name;
   const bool warns = event.reason == "PolicyViolation" || event.reason == "PolicyError";
   const Value body =
       !is_new
-          ? MapOf(arena, {{"series", repeats}})
-          : MapOf(arena, {{"metadata", MapOf(arena, {{"name", name}})},
-                          {"eventTime", now},
-                          {"series", repeats},
-                          {"reportingController", event.component},
-                          {"reportingInstance", env_.name},
-                          {"type", warns ? "Warning" : "Normal"},
-                          {"reason", event.reason},
-                          {"action", event.action},
-                          {"note", event.note},
-                          {"regarding", event.regarding.ToValue(arena)},
-                          {"related",
-                           event.related.kind.empty() ? Value() : event.related.ToValue(arena)}});
+          ? MapWithoutUnset(arena, {{"series", repeats}})
+          : MapWithoutUnset(
+                arena,
+                {{"metadata", MapWithoutUnset(arena, {{"name", name}})},
+                 {"eventTime", now},
+                 {"series", repeats},
+                 {"reportingController", event.component},
+                 {"reportingInstance", env_.name},
+                 {"type", warns ? "Warning" : "Normal"},
+                 {"reason", event.reason},
+                 {"action", event.action},
+                 {"note", event.note},
+                 {"regarding", event.regarding.ToValue(arena)},
+                 {"related", event.related.kind.empty() ? Value() : event.related.ToValue(arena)}});
   const std::string path = kube::CollectionPath(
       "events.k8s.io", "v1", "events", event.regarding.ns.empty() ? "default" : event.regarding.ns);
   const auto on_answer = [this, key, name, done,

@@ -38,7 +38,7 @@ Value ReportOf(const ObjectRef& ref, const Value& stored, const Value& object,
   }
   const Value scope = Subject::Of(object).ToValue(arena);
   const Value owner = doc::WithoutEntry(arena, scope, "namespace");
-  const Value metadata = MapOf(
+  const Value metadata = MapWithoutUnset(
       arena, {{"name", ref.name},
               {"namespace", ref.ns},
               {"labels",
@@ -46,10 +46,10 @@ Value ReportOf(const ObjectRef& ref, const Value& stored, const Value& object,
               {"annotations", FieldAt(stored, {"metadata", "annotations"})},
               {"finalizers", FieldAt(stored, {"metadata", "finalizers"})},
               {"ownerReferences", doc::MakeList(arena, {&owner, 1})}});
-  return ref.resource->Typed(MapOf(arena, {{"metadata", metadata},
-                                           {"scope", scope},
-                                           {"results", doc::MakeList(arena, results)},
-                                           {"summary", summary.Build(arena)}}),
+  return ref.resource->Typed(MapWithoutUnset(arena, {{"metadata", metadata},
+                                                     {"scope", scope},
+                                                     {"results", doc::MakeList(arena, results)},
+                                                     {"summary", summary.Build(arena)}}),
                              arena);
 }
 
@@ -211,7 +211,8 @@ base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
   // A later change or scan tries again.
   if (!stored.is_null() && writer_.BacksOff(write, stored)) return std::vector<Finding>();
 
-  const Value now = MapOf(arena, {{"seconds", Value::Int(NowSeconds())}, {"nanos", Value::Int(0)}});
+  const Value now =
+      MapWithoutUnset(arena, {{"seconds", Value::Int(NowSeconds())}, {"nanos", Value::Int(0)}});
   for (Value& result : results) {
     const auto known = timestamped.find(ResultsDigest({&result, 1}));
     result = known != timestamped.end() ? known->second

@@ -30,11 +30,11 @@ Subject Subject::Of(const PolicyEntry& policy) {
 }
 
 Value Subject::ToValue(base::Arena& arena) const {
-  return MapOf(arena, {{"apiVersion", api_version},
-                       {"kind", kind},
-                       {"namespace", ns},
-                       {"name", name},
-                       {"uid", uid}});
+  return MapWithoutUnset(arena, {{"apiVersion", api_version},
+                                 {"kind", kind},
+                                 {"namespace", ns},
+                                 {"name", name},
+                                 {"uid", uid}});
 }
 
 Finding Finding::Of(const PolicyEntry& policy, const policy::ResultRow& row,
@@ -77,15 +77,16 @@ Value Finding::ToValue(base::Arena& arena) const {
   constexpr std::string_view kSeverities[] = {"critical", "high", "medium", "low", "info"};
   const std::string_view severity =
       std::ranges::count(kSeverities, info.severity) != 0 ? info.severity : std::string_view();
-  return MapOf(arena, {{"source", info.type->source},
-                       {"policy", policy->Name()},
-                       {"rule", rule},
-                       {"result", policy::OutcomeName(outcome)},
-                       {"message", message},
-                       {"scored", info.scored ? Value::Bool(true) : Value()},
-                       {"category", base::Shortened(info.category, 1024)},
-                       {"severity", severity},
-                       {"properties", properties.empty() ? Value() : pairs.Build(arena)}});
+  return MapWithoutUnset(arena,
+                         {{"source", info.type->source},
+                          {"policy", policy->Name()},
+                          {"rule", rule},
+                          {"result", policy::OutcomeName(outcome)},
+                          {"message", message},
+                          {"scored", info.scored ? Value::Bool(true) : Value()},
+                          {"category", base::Shortened(info.category, 1024)},
+                          {"severity", severity},
+                          {"properties", properties.empty() ? Value() : pairs.Build(arena)}});
 }
 
 bool IsReported(const PolicyEntry& policy, RuleType type, const controllers::Tuning& tuning) {

@@ -59,15 +59,16 @@ std::string Backlog::ToJson() const {
     counts.Set(kBacklogStates[i], Value::Int(static_cast<std::int64_t>(totals_[i])));
   doc::ListBuilder listed;
   for (const Item& item : items_) {
-    listed.Add(MapOf(arena, {{"state", kBacklogStates[static_cast<std::size_t>(item.state)]},
-                             {"rule", item.rule},
-                             {"object", item.object},
-                             {"detail", item.detail},
-                             {"command", item.command}}));
+    listed.Add(
+        MapWithoutUnset(arena, {{"state", kBacklogStates[static_cast<std::size_t>(item.state)]},
+                                {"rule", item.rule},
+                                {"object", item.object},
+                                {"detail", item.detail},
+                                {"command", item.command}}));
   }
-  return json::ToString(MapOf(arena, {{"version", Value::Int(1)},
-                                      {"totals", counts.Build(arena)},
-                                      {"items", listed.Build(arena)}}));
+  return json::ToString(MapWithoutUnset(arena, {{"version", Value::Int(1)},
+                                                {"totals", counts.Build(arena)},
+                                                {"items", listed.Build(arena)}}));
 }
 
 base::Result<Backlog> Backlog::Parse(std::string_view text) {

@@ -27,11 +27,12 @@ std::optional<Value> StatusWithFailure(const Value& policy, const std::string& m
   if (old.StringAt("message") == message) return std::nullopt;
   const std::string now = go::FormatRfc3339({now_seconds, 0, 0});
   if (!message.empty()) {
-    conditions.Add(MapOf(arena, {{"type", policy::kyverno::kTriggersCondition},
-                                 {"status", "False"},
-                                 {"reason", "Failed"},
-                                 {"message", message},
-                                 {"lastTransitionTime", old.StringAt("lastTransitionTime", now)}}));
+    conditions.Add(
+        MapWithoutUnset(arena, {{"type", policy::kyverno::kTriggersCondition},
+                                {"status", "False"},
+                                {"reason", "Failed"},
+                                {"message", message},
+                                {"lastTransitionTime", old.StringAt("lastTransitionTime", now)}}));
   }
   const Value changed = doc::WithEntry(arena, holder, "conditions", conditions.Build(arena));
   return is_classic ? changed : doc::WithEntry(arena, status, "conditionStatus", changed);

@@ -47,7 +47,8 @@ Value PairingsValue(const std::map<std::string, Pairing>& pairings, base::Arena&
   };
   doc::MapBuilder out;
   for (const auto& [resource, one] : pairings)
-    out.Set(resource, MapOf(arena, {{"before", Value::Int(one.before)},
+    out.Set(resource,
+            MapWithoutUnset(arena, {{"before", Value::Int(one.before)},
                                     {"except", uids(one.unpaired)},
                                     {"newest", uids(one.newest)},
                                     {"layouts", one.layouts ? hashes(*one.layouts) : Value()}}));
@@ -72,18 +73,18 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
                                               IntegerAt(rule, {"resourceVersion"}),
                                               IntegerAt(rule, {"digest"}),
                                               IntegerAt(rule, {"matchDigest"}),
-                                              FlagAt(rule, {"deletes"}),
-                                              FlagAt(rule, {"clonesList"}),
+                                              BoolAt(rule, {"deletes"}),
+                                              BoolAt(rule, {"clonesList"}),
                                               std::string(rule.StringAt("uid")),
-                                              FlagAt(rule, {"removed"}),
+                                              BoolAt(rule, {"removed"}),
                                               ReadPairings(MapAt(rule, "paired")),
                                               IntegerAt(rule, {"targetDigest"}),
-                                              FlagAt(rule, {"recorded"}),
-                                              FlagAt(rule, {"lacksMarks"}),
+                                              BoolAt(rule, {"recorded"}),
+                                              BoolAt(rule, {"lacksMarks"}),
                                               IntegerAt(rule, {"followedSince"}),
-                                              FlagAt(rule, {"compared"}),
-                                              FlagAt(rule, {"listsObjects"}),
-                                              FlagAt(rule, {"ended"}),
+                                              BoolAt(rule, {"compared"}),
+                                              BoolAt(rule, {"listsObjects"}),
+                                              BoolAt(rule, {"ended"}),
                                               IntegerAt(rule, {"contentDigest"})};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
@@ -99,33 +100,34 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
 std::string Checkpoint::ToJson() const {
   base::Arena arena;
   const auto moment = [&](const Moment& at) {
-    return MapOf(arena,
-                 {{"time", Value::Int(at.seconds)}, {"resourceVersion", Value::Int(at.version)}});
+    return MapWithoutUnset(
+        arena, {{"time", Value::Int(at.seconds)}, {"resourceVersion", Value::Int(at.version)}});
   };
   doc::MapBuilder records;
   for (const auto& [id, rule] : rules) {
     records.Set(
-        id, MapOf(arena, {{"apiVersion", rule.api_version},
-                          {"uid", rule.policy_uid},
-                          {"since", moment(rule.since)},
-                          {"resourceVersion", Value::Int(rule.version)},
-                          {"digest", Value::Int(rule.digest)},
-                          {"contentDigest",
-                           rule.content_digest == 0 ? Value() : Value::Int(rule.content_digest)},
-                          {"matchDigest", Value::Int(rule.match_digest)},
-                          {"targetDigest",
-                           rule.target_digest == 0 ? Value() : Value::Int(rule.target_digest)},
-                          {"deletes", Value::Bool(rule.deletes)},
-                          {"clonesList", Value::Bool(rule.clones_list)},
-                          {"removed", rule.is_removed ? Value::Bool(true) : Value()},
-                          {"recorded", rule.is_recorded ? Value::Bool(true) : Value()},
-                          {"lacksMarks", rule.lacks_marks ? Value::Bool(true) : Value()},
-                          {"followedSince",
-                           rule.followed_since == 0 ? Value() : Value::Int(rule.followed_since)},
-                          {"compared", rule.is_compared ? Value::Bool(true) : Value()},
-                          {"listsObjects", rule.lists_objects ? Value::Bool(true) : Value()},
-                          {"ended", rule.has_ended ? Value::Bool(true) : Value()},
-                          {"paired", PairingsValue(rule.paired, arena)}}));
+        id, MapWithoutUnset(arena,
+                            {{"apiVersion", rule.api_version},
+                             {"uid", rule.policy_uid},
+                             {"since", moment(rule.since)},
+                             {"resourceVersion", Value::Int(rule.version)},
+                             {"digest", Value::Int(rule.digest)},
+                             {"contentDigest",
+                              rule.content_digest == 0 ? Value() : Value::Int(rule.content_digest)},
+                             {"matchDigest", Value::Int(rule.match_digest)},
+                             {"targetDigest",
+                              rule.target_digest == 0 ? Value() : Value::Int(rule.target_digest)},
+                             {"deletes", Value::Bool(rule.deletes)},
+                             {"clonesList", Value::Bool(rule.clones_list)},
+                             {"removed", rule.is_removed ? Value::Bool(true) : Value()},
+                             {"recorded", rule.is_recorded ? Value::Bool(true) : Value()},
+                             {"lacksMarks", rule.lacks_marks ? Value::Bool(true) : Value()},
+                             {"followedSince",
+                              rule.followed_since == 0 ? Value() : Value::Int(rule.followed_since)},
+                             {"compared", rule.is_compared ? Value::Bool(true) : Value()},
+                             {"listsObjects", rule.lists_objects ? Value::Bool(true) : Value()},
+                             {"ended", rule.has_ended ? Value::Bool(true) : Value()},
+                             {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;
   for (const auto& [name, mark] : handled) marks.Set(name, moment(mark));
@@ -135,11 +137,12 @@ std::string Checkpoint::ToJson() const {
     for (const auto& [uid, content] : triggers) contents.Set(uid, HashValue(content));
     paths.Set(path, contents.Build(arena));
   }
-  return json::ToString(MapOf(arena, {{"version", Value::Int(1)},
-                                      {"start", Value::Int(start)},
-                                      {"rules", records.Build(arena)},
-                                      {"handled", marks.Build(arena)},
-                                      {"recent", recent.empty() ? Value() : paths.Build(arena)}}));
+  return json::ToString(
+      MapWithoutUnset(arena, {{"version", Value::Int(1)},
+                              {"start", Value::Int(start)},
+                              {"rules", records.Build(arena)},
+                              {"handled", marks.Build(arena)},
+                              {"recent", recent.empty() ? Value() : paths.Build(arena)}}));
 }
 
 const Moment* Checkpoint::HandledUpTo(const ApiResource& resource) const {

@@ -86,7 +86,8 @@ std::uint64_t LayoutOfPart(const Value& object, ObjectPart part) {
   std::uint64_t out = HashOf(ShapeOf(ContentOfPart(object, part, arena), arena));
   for (const Value& entry : EntriesOfOthers(object, part)) {
     const Value fields = doc::WithoutEntry(arena, MapAt(entry, "fieldsV1"), "f:status");
-    out ^= HashOf(MapOf(arena, {{"manager", entry.StringAt("manager")},
+    out ^= HashOf(
+        MapWithoutUnset(arena, {{"manager", entry.StringAt("manager")},
                                 {"fields", part == ObjectPart::kMetadata
                                                ? MapAt(fields, "f:metadata")
                                                : doc::WithoutEntry(arena, fields, "f:metadata")}}));
@@ -163,7 +164,7 @@ bool IsOriginal(const Value& object) {
 
 bool HasController(const Value& object) {
   return std::ranges::any_of(doc::Items(MapAt(object, "metadata"), "ownerReferences"),
-                             [](const Value& owner) { return FlagAt(owner, {"controller"}); });
+                             [](const Value& owner) { return BoolAt(owner, {"controller"}); });
 }
 
 bool IsWrittenByOthers(const Value& object) {

@@ -96,11 +96,12 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
   }
   const std::string name = JournalName(env_, shard);
   const std::string path = kube::CollectionPath("", "v1", "secrets", env_.ns);
-  const Value metadata = MapOf(
+  const Value metadata = MapWithoutUnset(
       arena,
       {{"name", name},
-       {"labels", creates ? MapOf(arena, {{"app.kubernetes.io/part-of", "portcullis"}}) : Value()},
-       {"annotations", MapOf(arena, {{kJournalMark, "written"}})}});
+       {"labels",
+        creates ? MapWithoutUnset(arena, {{"app.kubernetes.io/part-of", "portcullis"}}) : Value()},
+       {"annotations", MapWithoutUnset(arena, {{kJournalMark, "written"}})}});
   const auto finish = [this, shard, name](bool is_stored, const std::string& problem) {
     env_.complaints.Tell("write the Secret " + name, problem);
     // A failure is a lasting problem only while it recurs.
@@ -131,7 +132,8 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
        .method = creates ? "POST" : "PATCH",
        .accept = kube::kMetadataOnly,
        .content_type = creates ? "application/json" : "application/merge-patch+json",
-       .body = json::ToString(MapOf(arena, {{"metadata", metadata}, {"data", data.Build(arena)}})),
+       .body = json::ToString(
+           MapWithoutUnset(arena, {{"metadata", metadata}, {"data", data.Build(arena)}})),
        .silence = 5'000},
       on_answer);
 }

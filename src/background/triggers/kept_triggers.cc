@@ -76,22 +76,22 @@ std::string KeptTrigger::ToJson() const {
   const ApiResource resource = trigger.resource == nullptr ? ApiResource() : *trigger.resource;
   doc::ListBuilder targets;
   for (const std::string& target : finished) targets.Add(Value::String(target));
-  const Value object = MapOf(arena, {{"group", resource.group},
-                                     {"version", resource.version},
-                                     {"resource", resource.plural},
-                                     {"kind", resource.kind},
-                                     {"namespace", trigger.ns},
-                                     {"name", trigger.name},
-                                     {"uid", uid}});
-  return json::ToString(MapOf(arena, {{"version", Value::Int(1)},
-                                      {"rule", rule},
-                                      {"policyUID", policy_uid},
-                                      {"trigger", object},
-                                      {"causes", Value::Int(causes)},
-                                      {"request", request},
-                                      {"order", Value::Int(order)},
-                                      {"finished", targets.Build(arena)},
-                                      {"lastState", last_state}}));
+  const Value object = MapWithoutUnset(arena, {{"group", resource.group},
+                                               {"version", resource.version},
+                                               {"resource", resource.plural},
+                                               {"kind", resource.kind},
+                                               {"namespace", trigger.ns},
+                                               {"name", trigger.name},
+                                               {"uid", uid}});
+  return json::ToString(MapWithoutUnset(arena, {{"version", Value::Int(1)},
+                                                {"rule", rule},
+                                                {"policyUID", policy_uid},
+                                                {"trigger", object},
+                                                {"causes", Value::Int(causes)},
+                                                {"request", request},
+                                                {"order", Value::Int(order)},
+                                                {"finished", targets.Build(arena)},
+                                                {"lastState", last_state}}));
 }
 
 std::string KeptTrigger::Key() const {

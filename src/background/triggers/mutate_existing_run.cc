@@ -106,11 +106,12 @@ class MutateExistingRun final : public RuleEvaluation {
       // It has the UID and resourceVersion of what the rule has read.
       if (!writer_.plan) live = object;
       if (!writer_.plan && produced.subresource == "scale") {
-        object = MapOf(
+        object = MapWithoutUnset(
             arena, {{"apiVersion", "autoscaling/v1"},
                     {"kind", "Scale"},
-                    {"metadata", MapOf(arena, {{"name", target.ref.name}})},
-                    {"spec", MapOf(arena, {{"replicas", FieldAt(object, {"spec", "replicas"})}})}});
+                    {"metadata", MapWithoutUnset(arena, {{"name", target.ref.name}})},
+                    {"spec", MapWithoutUnset(
+                                 arena, {{"replicas", FieldAt(object, {"spec", "replicas"})}})}});
       }
       PC_TRY(writer_.Update(
           target.ref, live, object,

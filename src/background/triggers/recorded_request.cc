@@ -61,9 +61,9 @@ Value WithoutManagedFields(const Value& object, base::Arena& arena) {
 
 // What identifies an old version, and what rules select it by.
 Value WithoutContent(const Value& object, base::Arena& arena) {
-  return MapOf(arena, {{"apiVersion", object.StringAt("apiVersion")},
-                       {"kind", object.StringAt("kind")},
-                       {"metadata", MapAt(object, "metadata")}});
+  return MapWithoutUnset(arena, {{"apiVersion", object.StringAt("apiVersion")},
+                                 {"kind", object.StringAt("kind")},
+                                 {"metadata", MapAt(object, "metadata")}});
 }
 
 // Whether it has more than the three fields that WithoutContent leaves.
@@ -85,31 +85,32 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
       request.name.empty()
           ? MetadataField(request.object.is_null() ? request.old_object : request.object, "name")
           : request.name;
-  const Value kind = MapOf(arena, {{"group", Value::String(request.kind.group)},
-                                   {"version", request.kind.version},
-                                   {"kind", request.kind.kind}});
-  const Value resource = MapOf(arena, {{"group", Value::String(request.resource.group)},
-                                       {"version", request.resource.version},
-                                       {"resource", request.resource.resource}});
-  const Value recorded = MapOf(arena, {{"uid", request.uid},
-                                       {"kind", kind},
-                                       {"resource", resource},
-                                       {"subResource", request.sub_resource},
-                                       {"name", name},
-                                       {"namespace", request.ns},
-                                       {"operation", match::OperationName(request.operation)},
-                                       {"userInfo", request.user_info},
-                                       {"options", request.options},
-                                       {"object", after},
-                                       {"oldObject", undo.is_null() ? before : Value()}});
+  const Value kind = MapWithoutUnset(arena, {{"group", Value::String(request.kind.group)},
+                                             {"version", request.kind.version},
+                                             {"kind", request.kind.kind}});
+  const Value resource = MapWithoutUnset(arena, {{"group", Value::String(request.resource.group)},
+                                                 {"version", request.resource.version},
+                                                 {"resource", request.resource.resource}});
+  const Value recorded =
+      MapWithoutUnset(arena, {{"uid", request.uid},
+                              {"kind", kind},
+                              {"resource", resource},
+                              {"subResource", request.sub_resource},
+                              {"name", name},
+                              {"namespace", request.ns},
+                              {"operation", match::OperationName(request.operation)},
+                              {"userInfo", request.user_info},
+                              {"options", request.options},
+                              {"object", after},
+                              {"oldObject", undo.is_null() ? before : Value()}});
   doc::ListBuilder ids;
   for (const TriggerRule* rule : rules) ids.Add(Value::String(rule->id));
-  const std::string text =
-      json::ToString(MapOf(arena, {{"version", Value::Int(undo.is_null() ? 1 : 2)},
-                                   {"undo", undo},
-                                   {"time", Value::Int(NowSeconds())},
-                                   {is_excluded ? "excludedFrom" : "rules", ids.Build(arena)},
-                                   {"request", recorded}}));
+  const std::string text = json::ToString(
+      MapWithoutUnset(arena, {{"version", Value::Int(undo.is_null() ? 1 : 2)},
+                              {"undo", undo},
+                              {"time", Value::Int(NowSeconds())},
+                              {is_excluded ? "excludedFrom" : "rules", ids.Build(arena)},
+                              {"request", recorded}}));
   const std::string object =
       webhooks::ShortDigest(arena.Join({request.resource.group, "/", request.resource.resource, "/",
                                         request.ns, "/", name}),

@@ -33,9 +33,9 @@ std::string EncodeBehind(const SyncMarks& marks) {
                  : stale.Set(uid, Value::Int(static_cast<std::int64_t>(hold.source)));
   }
   return json::ToString(
-      MapOf(arena, {{"compared", marks.needs_comparison ? Value() : Value::Bool(true)},
-                    {"edited", edited.size() == 0 ? Value() : edited.Build(arena)},
-                    {"stale", stale.size() == 0 ? Value() : stale.Build(arena)}}));
+      MapWithoutUnset(arena, {{"compared", marks.needs_comparison ? Value() : Value::Bool(true)},
+                              {"edited", edited.size() == 0 ? Value() : edited.Build(arena)},
+                              {"stale", stale.size() == 0 ? Value() : stale.Build(arena)}}));
 }
 
 }  // namespace
@@ -58,7 +58,7 @@ std::string EncodeJournalPart(const TriggerState& state, JournalPart part) {
   base::Arena arena;
   doc::ListBuilder uids;
   for (const std::string& uid : state.marks.doubtful) uids.Add(Value::String(uid));
-  return json::ToString(MapOf(arena, {{"uids", uids.Build(arena)}}));
+  return json::ToString(MapWithoutUnset(arena, {{"uids", uids.Build(arena)}}));
 }
 
 void DecodeJournalPart(const std::string& text, JournalPart part, TriggerState& state) {
@@ -77,7 +77,7 @@ void DecodeJournalPart(const std::string& text, JournalPart part, TriggerState& 
       break;
     case JournalPart::kBehind:
       marks.is_behind = true;
-      marks.needs_comparison = !FlagAt(entry, {"compared"});
+      marks.needs_comparison = !BoolAt(entry, {"compared"});
       for (const Value& uid : doc::Items(entry, "edited")) {
         if (uid.is_string()) marks.held_updates[std::string(uid.as_string())] = {true, 0};
       }

@@ -54,8 +54,8 @@ base::Result<std::vector<RequestedWork>> WorkWithoutRequest(ClusterClient& clien
   std::vector<RequestedWork> out;
   const Value trigger = MapAt(entry, "trigger");
   const std::string uid(trigger.StringAt("uid"));
-  if (!rule.synchronizes || uid.empty() || FlagAt(entry, {"deleteDownstream"}) ||
-      FlagAt(entry, {"cacheRestore"}))
+  if (!rule.synchronizes || uid.empty() || BoolAt(entry, {"deleteDownstream"}) ||
+      BoolAt(entry, {"cacheRestore"}))
     return out;
   PC_ASSIGN(const ResourcePtr resource,
             client.ResourceOf(trigger.StringAt("apiVersion"), trigger.StringAt("kind")));

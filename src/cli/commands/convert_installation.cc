@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "base/join.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "go/url.h"
 #include "migrate/installation.h"
 
@@ -14,7 +16,7 @@ base::Result<doc::Value> ConfigMapData(background::ClusterClient& client, const 
   PC_ASSIGN(const doc::Value config, client.Get("/api/v1/namespaces/" + go::PathEscape(ns) +
                                                     "/configmaps/" + go::PathEscape(name),
                                                 arena));
-  return migrate::MapAt(config, "data");
+  return doc::MapAt(config, "data");
 }
 
 base::Result<ConvertInstallation> InstallationOfKyverno(background::ClusterClient& client,
@@ -44,11 +46,11 @@ base::Result<ConvertInstallation> InstallationOfPortcullis(background::ClusterCl
     out.exemptions.namespaces.push_back(std::move(ns));
   out.exception_namespaces = migrate::CommaItems(joined("exception-namespace"));
   out.exemptions.flags =
-      migrate::MapOf(arena, {{"resourceFilters", joined("resource-filters")},
-                             {"excludeUsernames", joined("exclude-usernames")},
-                             {"excludeGroups", joined("exclude-groups")},
-                             {"excludeRoles", joined("exclude-roles")},
-                             {"excludeClusterRoles", joined("exclude-cluster-roles")}});
+      doc::MapWithoutUnset(arena, {{"resourceFilters", joined("resource-filters")},
+                                   {"excludeUsernames", joined("exclude-usernames")},
+                                   {"excludeGroups", joined("exclude-groups")},
+                                   {"excludeRoles", joined("exclude-roles")},
+                                   {"excludeClusterRoles", joined("exclude-cluster-roles")}});
   if (!program.Switch("kyverno-compat", false)) return out;
   const std::string config = program.Flag("kyverno-config", "kyverno/kyverno");
   const std::size_t slash = config.find('/');

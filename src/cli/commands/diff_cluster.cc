@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "background/cluster/objects.h"
 #include "cli/commands/diff_side.h"
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/cluster/workloads.h"

@@ -13,6 +13,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/migrate_findings.h"
 #include "differences/facts.h"
+#include "doc/literals.h"
 #include "json/json.h"
 #include "migrate/policy_findings.h"
 #include "pipeline/inputs/inputs.h"
@@ -41,12 +42,12 @@ base::Result<differences::Table> TableOf(const MigrateArgs& args) {
 doc::Value JudgementDocument(const differences::Judgement& judgement, base::Arena& arena) {
   doc::ListBuilder rows;
   for (const differences::Match& match : judgement.covering)
-    rows.Add(migrate::MapOf(arena, {{"id", match.row->id}, {"subject", match.subject()}}));
+    rows.Add(doc::MapWithoutUnset(arena, {{"id", match.row->id}, {"subject", match.subject()}}));
   std::set<std::string> announced;
   for (const differences::Match& match : judgement.announced) announced.insert(match.row->id);
-  return migrate::MapOf(arena, {{"rows", rows.Build(arena)},
-                                {"announced", migrate::TextList(arena, announced)},
-                                {"errors", migrate::TextList(arena, judgement.errors)}});
+  return doc::MapWithoutUnset(arena, {{"rows", rows.Build(arena)},
+                                      {"announced", doc::MakeStringList(arena, announced)},
+                                      {"errors", doc::MakeStringList(arena, judgement.errors)}});
 }
 
 base::Result<int> JudgeMismatches(const differences::Finder& finder, const std::string& path) {
@@ -128,7 +129,7 @@ void PrintUndetected(std::span<const differences::Row* const> rows) {
 doc::Value UndetectedDocument(std::span<const differences::Row* const> rows, base::Arena& arena) {
   doc::ListBuilder out;
   for (const differences::Row* row : rows)
-    out.Add(migrate::MapOf(
+    out.Add(doc::MapWithoutUnset(
         arena, {{"difference", row->id}, {"subject", row->subject}, {"reason", row->undetected}}));
   return out.Build(arena);
 }
@@ -175,15 +176,15 @@ base::Result<int> CheckPolicyFiles(const Args& args, const differences::Table& t
     PrintUndetected(undetected);
   } else {
     const auto number = [](std::size_t n) { return doc::Value::Int(static_cast<std::int64_t>(n)); };
-    const doc::Value summary = migrate::MapOf(arena, {{"documents", number(sources.size())},
-                                                      {"attention", number(attention)},
-                                                      {"notes", number(notes)},
-                                                      {"errors", number(sink.errors())}});
+    const doc::Value summary = doc::MapWithoutUnset(arena, {{"documents", number(sources.size())},
+                                                            {"attention", number(attention)},
+                                                            {"notes", number(notes)},
+                                                            {"errors", number(sink.errors())}});
     PrintMachineDocument(
-        args, migrate::MapOf(arena, {{"schema", "portcullis/migration-check/v1"},
-                                     {"findings", FindingsDocument(findings, arena)},
-                                     {"notLookedFor", UndetectedDocument(undetected, arena)},
-                                     {"summary", summary}}));
+        args, doc::MapWithoutUnset(arena, {{"schema", "portcullis/migration-check/v1"},
+                                           {"findings", FindingsDocument(findings, arena)},
+                                           {"notLookedFor", UndetectedDocument(undetected, arena)},
+                                           {"summary", summary}}));
   }
   if (sink.errors() != 0) return kExitInput;
   if (sources.empty()) return kExitNothing;

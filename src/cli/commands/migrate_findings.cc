@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <string>
 
+#include "doc/literals.h"
 #include "migrate/reading.h"
 #include "report/output.h"
 
@@ -33,16 +34,16 @@ doc::Value FindingsDocument(const migrate::Findings& findings, base::Arena& aren
   doc::ListBuilder out;
   for (const auto& [finding, objects] : findings.all()) {
     const differences::Row* row = finding.row;
-    out.Add(migrate::MapOf(
+    out.Add(doc::MapWithoutUnset(
         arena, {{"code", finding.code},
                 {"level", finding.level == migrate::Level::kNote ? "note" : "attention"},
                 {"subject", finding.subject},
                 {"message", finding.message},
                 {"count", doc::Value::Int(static_cast<std::int64_t>(objects.count))},
-                {"objects", migrate::TextList(arena, objects.first)},
+                {"objects", doc::MakeStringList(arena, objects.first)},
                 {"difference", row == nullptr ? std::string_view() : row->id},
                 {"directions",
-                 row == nullptr ? doc::Value() : migrate::TextList(arena, row->directions)}}));
+                 row == nullptr ? doc::Value() : doc::MakeStringList(arena, row->directions)}}));
   }
   return out.Build(arena);
 }

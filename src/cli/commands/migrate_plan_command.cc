@@ -14,6 +14,8 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/migrate_findings.h"
 #include "cli/commands/migration_site.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "migrate/chart_admission.h"
 #include "migrate/controller_changes.h"
 #include "migrate/inventory.h"
@@ -167,27 +169,28 @@ class MigrationPlanner {
   }
 
   doc::Value Document() {
-    using migrate::MapOf;
+    using doc::MapWithoutUnset;
     const auto number = [](std::size_t n) { return doc::Value::Int(static_cast<std::int64_t>(n)); };
     doc::MapBuilder summary;
     for (const auto& [name, count] : Summary()) summary.Set(name, number(count));
     const migrate::Kyverno& kyverno = survey_.kyverno;
-    return MapOf(
+    return MapWithoutUnset(
         arena_,
         {{"schema", "portcullis/migration-plan/v1"},
-         {"kyverno", MapOf(arena_, {{"namespace", kyverno.ns},
-                                    {"release", kyverno.Release()},
-                                    {"version", kyverno.Version()},
-                                    {"configMap", kyverno.ConfigMapName()}})},
+         {"kyverno", MapWithoutUnset(arena_, {{"namespace", kyverno.ns},
+                                              {"release", kyverno.Release()},
+                                              {"version", kyverno.Version()},
+                                              {"configMap", kyverno.ConfigMapName()}})},
          {"values", values_.values},
-         {"controllers", migrate::MapAt(values_.controllers, "controllers")},
-         {"files", migrate::TextList(arena_, files_)},
-         {"protected", migrate::TextList(arena_, leftovers_.kept)},
+         {"controllers", doc::MapAt(values_.controllers, "controllers")},
+         {"files", doc::MakeStringList(arena_, files_)},
+         {"protected", doc::MakeStringList(arena_, leftovers_.kept)},
          {"findings", FindingsDocument(findings_, arena_)},
-         {"coverage", MapOf(arena_, {{"results", number(coverage_.compared + coverage_.uncompared)},
-                                     {"comparedResults", number(coverage_.compared)},
-                                     {"policies", number(coverage_.policies)},
-                                     {"comparedPolicies", number(coverage_.compared_policies)}})},
+         {"coverage",
+          MapWithoutUnset(arena_, {{"results", number(coverage_.compared + coverage_.uncompared)},
+                                   {"comparedResults", number(coverage_.compared)},
+                                   {"policies", number(coverage_.policies)},
+                                   {"comparedPolicies", number(coverage_.compared_policies)}})},
          {"summary", summary.Build(arena_)}});
   }
 

@@ -13,6 +13,8 @@
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/migration_site.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "go/time.h"
 #include "go/url.h"
 #include "migrate/controller_changes.h"
@@ -35,9 +37,9 @@ struct MigrationVerdict {
 
 // The plan's objects that must stay. Without a plan, only Kyverno's namespace can be known.
 std::vector<std::string> KeptObjects(const Args& args, const doc::Value& plan) {
-  std::vector<std::string> out = migrate::StringsAt(plan, "protected");
+  std::vector<std::string> out = doc::StringsAt(plan, "protected");
   const std::string_view ns =
-      migrate::MapAt(plan, "kyverno").StringAt("namespace", args.migrate.kyverno_namespace);
+      doc::MapAt(plan, "kyverno").StringAt("namespace", args.migrate.kyverno_namespace);
   if (!ns.empty()) out.push_back(migrate::LeftoverEntry({}, "namespaces", ns));
   return out;
 }
@@ -58,7 +60,7 @@ base::Result<bool> HasOutdatedSettings(const Args& args, MigrationSite& site,
                                         arena));
   // If it is gone, the copy is all that is left.
   return !config.is_null() && !doc::DataEqual(migrate::SettingsOf(config, arena),
-                                              migrate::MapAt(planned, "kyvernoSettings"));
+                                              doc::MapAt(planned, "kyvernoSettings"));
 }
 
 base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& site,
@@ -84,18 +86,17 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
   const bool is_last = out.step == migrate::Step::kFinish;
   background::ClusterClient& client = site.cluster().client();
   PC_ASSIGN(const std::vector<std::string> dangers,
-            is_last ? migrate::FinishObstacles(client, migrate::MapAt(plan, "kyverno"))
+            is_last ? migrate::FinishObstacles(client, doc::MapAt(plan, "kyverno"))
                     : migrate::RemovalObstacles(client, KeptObjects(args, plan)));
   out.obstacles.insert(out.obstacles.end(), dangers.begin(), dangers.end());
   // The plans of earlier releases lack the file.
   if (!is_last && !out.status.keeps_policies &&
-      std::ranges::count(migrate::StringsAt(plan, "files"), "keep-policies.yaml") != 0)
+      std::ranges::count(doc::StringsAt(plan, "files"), "keep-policies.yaml") != 0)
     out.obstacles.emplace_back("policies could be pruned; apply keep-policies.yaml of the plan");
   return out;
 }
 
 void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
-  using migrate::TextList;
   const migrate::Status& status = verdict.status;
   const std::string step(migrate::kStepNames[static_cast<std::size_t>(verdict.step)]);
   const std::string script(migrate::ScriptOf(verdict.step));
@@ -104,21 +105,22 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
   if (args.format != "text") {
     base::Arena arena;
     const doc::Value next =
-        migrate::MapOf(arena, {{"step", step},
-                               {"script", script},
-                               {"inGit", migrate::CommitOf(verdict.step)},
-                               {"safe", doc::Value::Bool(verdict.obstacles.empty())},
-                               {"reasons", TextList(arena, verdict.obstacles)}});
+        doc::MapWithoutUnset(arena, {{"step", step},
+                                     {"script", script},
+                                     {"inGit", migrate::CommitOf(verdict.step)},
+                                     {"safe", doc::Value::Bool(verdict.obstacles.empty())},
+                                     {"reasons", doc::MakeStringList(arena, verdict.obstacles)}});
     const auto pending = static_cast<std::int64_t>(status.pending_requests);
     return PrintMachineDocument(
-        args, migrate::MapOf(arena, {{"schema", "portcullis/migration-status/v1"},
-                                     {"phase", status.Phase()},
-                                     {"enforcing", TextList(arena, status.Enforcing())},
-                                     {"controllers", TextList(arena, status.RunningControllers())},
-                                     {"pendingUpdateRequests", doc::Value::Int(pending)},
-                                     {"synchronizer", synchronizer},
-                                     {"next", next},
-                                     {"problems", TextList(arena, status.Problems())}}));
+        args, doc::MapWithoutUnset(
+                  arena, {{"schema", "portcullis/migration-status/v1"},
+                          {"phase", status.Phase()},
+                          {"enforcing", doc::MakeStringList(arena, status.Enforcing())},
+                          {"controllers", doc::MakeStringList(arena, status.RunningControllers())},
+                          {"pendingUpdateRequests", doc::Value::Int(pending)},
+                          {"synchronizer", synchronizer},
+                          {"next", next},
+                          {"problems", doc::MakeStringList(arena, status.Problems())}}));
   }
   const auto line = [](const char* label, const std::string& text) {
     std::printf("%-13s%s\n", label, text.empty() ? "none" : report::PrintableLine(text).c_str());

@@ -5,10 +5,10 @@
 #include <functional>
 #include <string>
 
-#include "background/cluster/objects.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/output/item_output.h"
+#include "doc/literals.h"
 #include "pipeline/cluster/compare_reports.h"
 #include "pipeline/inputs/registry_notice.h"
 #include "pipeline/session/session.h"
@@ -30,13 +30,13 @@ void PrintReportDifference(const Args& args,
   if (!args.quiet && !difference.message.empty())
     text += "    " + report::PrintableLine(difference.message) + "\n";
   base::Arena arena;
-  output.Add(text, background::MapOf(arena, {{"resource", difference.subject.ToValue(arena)},
-                                             {"source", check.source},
-                                             {"policy", check.policy},
-                                             {"rule", check.rule},
-                                             {"report", reported},
-                                             {"portcullis", ours},
-                                             {"message", difference.message}}));
+  output.Add(text, doc::MapWithoutUnset(arena, {{"resource", difference.subject.ToValue(arena)},
+                                                {"source", check.source},
+                                                {"policy", check.policy},
+                                                {"rule", check.rule},
+                                                {"report", reported},
+                                                {"portcullis", ours},
+                                                {"message", difference.message}}));
 }
 
 }  // namespace

@@ -6,11 +6,12 @@
 #include <string_view>
 #include <vector>
 
-#include "background/cluster/objects.h"
 #include "background/plan.h"
 #include "background/triggers/held_objects.h"
 #include "cli/commands/commands.h"
 #include "cli/output/item_output.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "pipeline/changes/text_diff.h"
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/session/session.h"
@@ -24,8 +25,8 @@ constexpr std::string_view kPlanVerbs[] = {"create", "update", "delete"};
 
 // Masking alone would hide which values of a Secret change.
 Value MarkChangedData(Value masked, const background::Change& change, base::Arena& arena) {
-  const Value before = background::MapAt(change.before, "data");
-  const Value after = background::MapAt(change.after, "data");
+  const Value before = doc::MapAt(change.before, "data");
+  const Value after = doc::MapAt(change.after, "data");
   for (const auto& [key, value] : after.as_map()) {
     const Value* old = before.Find(key.as_string());
     if (old == nullptr || doc::DataEqual(*old, value)) continue;
@@ -37,10 +38,10 @@ Value MarkChangedData(Value masked, const background::Change& change, base::Aren
 }
 
 Value ResourceOfChange(const background::ObjectRef& ref, base::Arena& arena) {
-  return background::MapOf(arena, {{"apiVersion", ref.resource->api_version()},
-                                   {"kind", ref.resource->kind},
-                                   {"namespace", ref.ns},
-                                   {"name", ref.name}});
+  return doc::MapWithoutUnset(arena, {{"apiVersion", ref.resource->api_version()},
+                                      {"kind", ref.resource->kind},
+                                      {"namespace", ref.ns},
+                                      {"name", ref.name}});
 }
 
 void PrintHold(const std::string& cause, const background::Hold& hold, ItemOutput& output) {
@@ -49,11 +50,11 @@ void PrintHold(const std::string& cause, const background::Hold& hold, ItemOutpu
   const std::string command = CommandFor(hold);
   output.Add("hold " + hold.object.ref.Describe() + " (" + cause + "): " + reason + "\n    " +
                  command + "\n",
-             background::MapOf(arena, {{"action", "hold"},
-                                       {"resource", ResourceOfChange(hold.object.ref, arena)},
-                                       {"cause", cause},
-                                       {"reason", reason},
-                                       {"command", command}}));
+             doc::MapWithoutUnset(arena, {{"action", "hold"},
+                                          {"resource", ResourceOfChange(hold.object.ref, arena)},
+                                          {"cause", cause},
+                                          {"reason", reason},
+                                          {"command", command}}));
 }
 
 void PrintChange(const Args& args, const std::string& cause, const background::Change& change,
@@ -80,12 +81,12 @@ void PrintChange(const Args& args, const std::string& cause, const background::C
         pipeline::StoredPath(*ref.resource, ref.ns, ref.name), old_text,
         pipeline::LineEdits(old_text, after.is_map() ? pipeline::StoredYaml(after) : ""));
   }
-  output.Add(text, background::MapOf(arena, {{"action", verb},
-                                             {"resource", ResourceOfChange(ref, arena)},
-                                             {"cause", cause},
-                                             {"reason", change.reason},
-                                             {"before", before},
-                                             {"after", after}}));
+  output.Add(text, doc::MapWithoutUnset(arena, {{"action", verb},
+                                                {"resource", ResourceOfChange(ref, arena)},
+                                                {"cause", cause},
+                                                {"reason", change.reason},
+                                                {"before", before},
+                                                {"after", after}}));
 }
 
 }  // namespace

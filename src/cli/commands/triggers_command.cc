@@ -13,6 +13,8 @@
 #include "background/triggers/backlog.h"
 #include "cli/commands/commands.h"
 #include "cli/output/item_output.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "json/json.h"
 #include "kube/lease.h"
 #include "pipeline/cluster/kubeconfig.h"
@@ -21,7 +23,7 @@
 namespace portcullis::cli {
 namespace {
 
-using background::MapOf;
+using doc::MapWithoutUnset;
 
 // Returns whether any trigger has failed.
 bool PrintBacklog(const Args& args, const background::Backlog& backlog) {
@@ -34,12 +36,12 @@ bool PrintBacklog(const Args& args, const background::Backlog& backlog) {
     output.Add(state + " " + item.object + " (" + policy + (rule.empty() ? "" : ", rule " + rule) +
                    ")" + (item.detail.empty() ? "" : ": " + item.detail) + "\n" +
                    (item.command.empty() ? "" : "    " + item.command + "\n"),
-               MapOf(arena, {{"state", state},
-                             {"object", item.object},
-                             {"policy", policy},
-                             {"rule", rule},
-                             {"detail", item.detail},
-                             {"command", item.command}}));
+               MapWithoutUnset(arena, {{"state", state},
+                                       {"object", item.object},
+                                       {"policy", policy},
+                                       {"rule", rule},
+                                       {"detail", item.detail},
+                                       {"command", item.command}}));
   }
   const auto total = [&](background::BacklogState state) {
     const auto index = static_cast<std::size_t>(state);
@@ -56,9 +58,9 @@ base::Result<void> RequestRetry(background::ClusterClient& client, const std::st
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   const doc::Value annotations =
-      MapOf(arena, {{background::kRetryAnnotation, std::to_string(now.count())}});
-  const std::string patch =
-      json::ToString(MapOf(arena, {{"metadata", MapOf(arena, {{"annotations", annotations}})}}));
+      MapWithoutUnset(arena, {{background::kRetryAnnotation, std::to_string(now.count())}});
+  const std::string patch = json::ToString(MapWithoutUnset(
+      arena, {{"metadata", MapWithoutUnset(arena, {{"annotations", annotations}})}}));
   const kube::ApiAnswer answer = client.Call({.target = lease,
                                               .method = "PATCH",
                                               .content_type = "application/merge-patch+json",
@@ -83,14 +85,13 @@ base::Result<int> RunTriggersIn(const Args& args, const webhooks::WebhookTarget&
                        "there is no Lease " + ns + "/" + target.service_name +
                            "-controllers; enable a controller, or check --service");
   PC_ASSIGN(const doc::Value lease, client.Get(path, arena));
-  const doc::Value told =
-      background::MapAt(background::MapAt(controllers, "metadata"), "annotations");
+  const doc::Value told = doc::MapAt(doc::MapAt(controllers, "metadata"), "annotations");
   if (kube::PausesControllers(lease) || told.StringAt(background::kPausedAnnotation) == "true")
     std::fputs("warning: the controllers are paused\n", stderr);
   constexpr std::int64_t kLongestSilence = 60;
   const std::int64_t renewed =
-      background::SecondsOf(background::MapAt(controllers, "spec").StringAt("renewTime"));
-  if (background::MapAt(controllers, "spec").StringAt("holderIdentity").empty() ||
+      background::SecondsOf(doc::MapAt(controllers, "spec").StringAt("renewTime"));
+  if (doc::MapAt(controllers, "spec").StringAt("holderIdentity").empty() ||
       background::NowSeconds() - renewed > kLongestSilence)
     std::fputs("warning: no replica runs the controllers, so the backlog may be out of date\n",
                stderr);

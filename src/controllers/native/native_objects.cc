@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "net/backoff.h"
@@ -12,7 +13,6 @@ namespace portcullis::controllers {
 namespace {
 
 using doc::Value;
-using policy::kyverno::ObjectAt;
 
 constexpr std::string_view kNativeGroup = "admissionregistration.k8s.io";
 constexpr std::string_view kNativeResources[] = {
@@ -43,7 +43,7 @@ Value WithoutDefaults(const Value& value, base::Arena& arena) {
 }
 
 Value PolicyOwner(const Value& object) {
-  for (const Value& owner : doc::Items(ObjectAt(object, "metadata"), "ownerReferences")) {
+  for (const Value& owner : doc::Items(doc::MapAt(object, "metadata"), "ownerReferences")) {
     const std::string_view version = owner.StringAt("apiVersion");
     if (version.starts_with("kyverno.io/") || version.starts_with("policies.kyverno.io/"))
       return owner;
@@ -67,7 +67,7 @@ std::string ServedPath(const Value& group, std::string_view resource) {
 std::string NativeEssence(const Value& object) {
   base::Arena arena;
   return std::string(PolicyOwner(object).StringAt("uid")) +
-         json::ToString(WithoutDefaults(ObjectAt(object, "spec"), arena), {.sort_keys = true});
+         json::ToString(WithoutDefaults(doc::MapAt(object, "spec"), arena), {.sort_keys = true});
 }
 
 NativeObjects::NativeObjects(kube::ApiClient& client, telemetry::Log& log,

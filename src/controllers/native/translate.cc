@@ -13,6 +13,7 @@
 #include "autogen/native.h"
 #include "base/text.h"
 #include "controllers/classic_kinds.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "policy/kyverno/cel/load.h"
@@ -23,10 +24,9 @@
 namespace portcullis::controllers {
 namespace {
 
+using doc::BoolAt;
 using doc::Value;
-using policy::kyverno::BoolAt;
 using policy::kyverno::IsEnabled;
-using policy::kyverno::ObjectAt;
 using policy::kyverno::SpecOf;
 using FieldNames = std::initializer_list<std::string_view>;
 
@@ -59,7 +59,7 @@ class OwnedObjects : policy::kyverno::DocumentLiterals {
       return out;
     }
     const std::string name =
-        NativeName(owner_.StringAt("kind"), ObjectAt(owner_, "metadata").StringAt("name"));
+        NativeName(owner_.StringAt("kind"), doc::MapAt(owner_, "metadata").StringAt("name"));
     doc::MapBuilder spec(WithoutHousekeeping(SpecOf(form.objects[0])));
     spec.Set("failurePolicy", Text(SpecOf(source).StringAt("failurePolicy", "Fail")));
     CopyFields(cel, {"paramKind"}, spec);
@@ -74,7 +74,7 @@ class OwnedObjects : policy::kyverno::DocumentLiterals {
   // The API server enforces the policy, so it must leave alone what our server never denies.
   Value WithoutHousekeeping(const Value& spec) const {
     std::vector<match::Rule> rules;
-    for (const Value& rule : doc::Items(ObjectAt(spec, "matchConstraints"), "resourceRules"))
+    for (const Value& rule : doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules"))
       rules.push_back(match::Rule::FromValue(rule));
     doc::ListBuilder conditions(Value::List(doc::Items(spec, "matchConditions")));
     if (const std::string spared = webhooks::NeverDeniedAmong(rules).condition; !spared.empty()) {
@@ -86,7 +86,7 @@ class OwnedObjects : policy::kyverno::DocumentLiterals {
 
   std::string Document(std::string_view name, const doc::MapBuilder& spec) const {
     const bool is_classic = owner_.StringAt("kind") == "ClusterPolicy";
-    const Value own = ObjectAt(owner_, "metadata");
+    const Value own = doc::MapAt(owner_, "metadata");
     const Value owner =
         Object({{"apiVersion", Text(is_classic ? "kyverno.io/v1" : "policies.kyverno.io/v1beta1")},
                 {"kind", Text(owner_.StringAt("kind"))},
@@ -110,18 +110,18 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
       : DocumentLiterals(arena),
         policy_(policy),
         source_(SpecOf(policy)),
-        name_(ObjectAt(policy, "metadata").StringAt("name")),
+        name_(doc::MapAt(policy, "metadata").StringAt("name")),
         types_(types),
         rule_(doc::Items(source_, "rules").front()) {}
 
   NativeForm Run(std::span<const Value> attached) {
-    const Value cel = ObjectAt(ObjectAt(rule_, "validate"), "cel");
-    const Value webhook = ObjectAt(source_, "webhookConfiguration");
+    const Value cel = doc::MapAt(doc::MapAt(rule_, "validate"), "cel");
+    const Value webhook = doc::MapAt(source_, "webhookConfiguration");
     CheckFields();
     AddConditions(doc::Items(rule_, "celPreconditions"));
     AddConditions(doc::Items(webhook, "matchConditions"));
     AddMatch();
-    AddExclusions(ObjectAt(rule_, "exclude"), "exclude");
+    AddExclusions(doc::MapAt(rule_, "exclude"), "exclude");
     for (const Value& document : attached) {
       if (document.StringAt("kind") == "PolicyException") AddException(SpecOf(document));
     }
@@ -144,7 +144,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
                                    : List({Text("Deny")})}}));
     CopyFields(cel, {"variables", "auditAnnotations"}, spec);
     const Value restated = Object({{"kind", Text("ValidatingPolicy")},
-                                   {"metadata", ObjectAt(policy_, "metadata")},
+                                   {"metadata", doc::MapAt(policy_, "metadata")},
                                    {"spec", spec.Build(arena())}});
     out = OwnedObjects(policy_, arena()).Translate(restated, {}, cel);
     out.is_partial = autogen::ClassicRules(policy_, arena()).rules.size() > 1;
@@ -178,7 +178,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
   }
 
   void CheckFields() {
-    const Value validate = ObjectAt(rule_, "validate");
+    const Value validate = doc::MapAt(rule_, "validate");
     if (doc::Items(source_, "rules").size() != 1) Refuse("several rules");
     RefuseAllBut(source_,
                  {"rules", "applyRules", "admission", "background", "failurePolicy",
@@ -186,7 +186,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
                   "emitWarning", "schemaValidation", "useServerSideApply", "generateExisting",
                   "generateExistingOnPolicyUpdate", "mutateExistingOnPolicyUpdate"},
                  "spec");
-    RefuseAllBut(ObjectAt(source_, "webhookConfiguration"),
+    RefuseAllBut(doc::MapAt(source_, "webhookConfiguration"),
                  {"failurePolicy", "matchConditions", "timeoutSeconds"}, "webhookConfiguration");
     RefuseAllBut(rule_,
                  {"name", "match", "exclude", "celPreconditions", "validate", "reportProperties",
@@ -195,7 +195,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
     RefuseAllBut(validate, {"cel", "message", "failureAction", "allowExistingViolations"},
                  "validate");
     RefuseAllBut(
-        ObjectAt(validate, "cel"),
+        doc::MapAt(validate, "cel"),
         {"generate", "expressions", "variables", "auditAnnotations", "paramKind", "paramRef"},
         "validate.cel");
   }
@@ -217,7 +217,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
     std::vector<Value> out;
     for (const Value& filter : FiltersOf(block)) {
       RefuseAllBut(filter, {"any", "all", "resources"}, where);
-      const Value resources = ObjectAt(filter, "resources");
+      const Value resources = doc::MapAt(filter, "resources");
       RefuseAllBut(
           resources,
           {"kinds", "name", "names", "namespaces", "operations", "selector", "namespaceSelector"},
@@ -233,11 +233,11 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
 
   void AddMatch() {
     std::optional<Value> shared;
-    for (const Value& resources : Alternatives(ObjectAt(rule_, "match"), "match")) {
+    for (const Value& resources : Alternatives(doc::MapAt(rule_, "match"), "match")) {
       if (!HasContent(resources, "kinds")) Refuse("a match without kinds");
       AddRules(resources, matched_);
       const Value selectors = Object({{"namespaceSelector", NamespaceSelector(resources)},
-                                      {"objectSelector", ObjectAt(resources, "selector")}});
+                                      {"objectSelector", doc::MapAt(resources, "selector")}});
       if (shared) {
         RefuseFields(resources, {"namespaceSelector", "selector"}, "one of several matches");
         if (!doc::DataEqual(*shared, selectors)) Refuse("matches with different selectors");
@@ -248,7 +248,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
   }
 
   Value NamespaceSelector(const Value& resources) const {
-    const Value selector = ObjectAt(resources, "namespaceSelector");
+    const Value selector = doc::MapAt(resources, "namespaceSelector");
     if (!HasContent(resources, "namespaces")) return selector;
     doc::ListBuilder all(Value::List(doc::Items(selector, "matchExpressions")));
     all.Add(Object({{"key", Text("kubernetes.io/metadata.name")},
@@ -295,7 +295,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
     RefuseAllBut(exception, {"exceptions", "match", "background"}, "a PolicyException");
     for (const Value& entry : doc::Items(exception, "exceptions"))
       RefuseAllBut(entry, {"policyName", "ruleNames"}, "a PolicyException");
-    AddExclusions(ObjectAt(exception, "match"), "a PolicyException");
+    AddExclusions(doc::MapAt(exception, "match"), "a PolicyException");
   }
 
   Value Operations(const Value& resources) const {
@@ -366,18 +366,18 @@ std::string NativeName(std::string_view kind, std::string_view name) {
 std::string LeftInForce(const Value& policy) {
   return "a native policy that was generated earlier is not updated, and stays in force until you "
          "delete its binding " +
-         NativeName(policy.StringAt("kind"), ObjectAt(policy, "metadata").StringAt("name")) +
+         NativeName(policy.StringAt("kind"), doc::MapAt(policy, "metadata").StringAt("name")) +
          "-binding";
 }
 
 bool AsksForNativePolicy(const Value& policy) {
   const std::string_view kind = policy.StringAt("kind");
-  const Value settings = ObjectAt(SpecOf(policy), "autogen");
+  const Value settings = doc::MapAt(SpecOf(policy), "autogen");
   if (kind == "ValidatingPolicy") return IsEnabled(settings, "validatingAdmissionPolicy", false);
   if (kind == "MutatingPolicy") return IsEnabled(settings, "mutatingAdmissionPolicy", false);
   return kind == "ClusterPolicy" &&
          std::ranges::any_of(doc::Items(SpecOf(policy), "rules"), [](const Value& rule) {
-           return BoolAt(ObjectAt(ObjectAt(rule, "validate"), "cel"), "generate", false);
+           return BoolAt(doc::MapAt(doc::MapAt(rule, "validate"), "cel"), "generate", false);
          });
 }
 

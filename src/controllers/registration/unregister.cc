@@ -9,6 +9,7 @@
 #include "base/arena.h"
 #include "controllers/registration/own_webhooks.h"
 #include "controllers/status/kyverno_webhooks.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "go/url.h"
@@ -36,15 +37,11 @@ bool HasOurStatus(const Value& policy) {
 // A JSON Patch; empty if the policy needs none.
 std::string NotReadyPatch(const Value& policy) {
   if (!HasOurStatus(policy)) return {};
-  const auto is_true = [](const Value* value) {
-    return value != nullptr && value->is_bool() && value->as_bool();
-  };
   policy::kyverno::StatusFacts facts{
       "Portcullis was uninstalled: no webhook enforces this policy.", {}, std::time(nullptr)};
   // A generated native policy stays.
-  facts.generated =
-      is_true(doc::LookupKeys(policy, {"status", "generated"})) ||
-      is_true(doc::LookupKeys(policy, {"status", "validatingadmissionpolicy", "generated"}));
+  facts.generated = doc::BoolAt(policy, {"status", "generated"}) ||
+                    doc::BoolAt(policy, {"status", "validatingadmissionpolicy", "generated"});
   const std::string status = policy::kyverno::WantedStatus(policy, facts);
   return status.empty() ? "" : R"([{"op":"add","path":"/status","value":)" + status + "}]";
 }

@@ -9,6 +9,7 @@
 #include "convert/rules/documents.h"
 #include "convert/rules/loops.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
 #include "variables/scan.h"
 
 namespace portcullis::convert {
@@ -40,8 +41,9 @@ Expr MessageOf(std::string_view text, const Scope& scope) {
 // The rule's message, and those of the conditions that hold.
 Expr DenialMessage(const Value& deny, std::string_view text, const Scope& scope) {
   Expr out = MessageOf(text, scope);
-  const Value conditions = ValueIn(deny, "conditions");
-  for (const Value& list : {conditions, ValueIn(conditions, "any"), ValueIn(conditions, "all")}) {
+  const Value conditions = doc::FieldAt(deny, "conditions");
+  for (const Value& list :
+       {conditions, doc::FieldAt(conditions, "any"), doc::FieldAt(conditions, "all")}) {
     for (std::size_t i = 0; list.is_list() && i < list.size() && out != nullptr; ++i) {
       const Value& condition = list.as_list()[i];
       const Expr own = MessageOf(condition.StringAt("message"), scope);
@@ -101,7 +103,8 @@ std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
                               std::string_view text, const Scope& outer) {
   const Value& loop = owner.value;
   const Cases value = outer.Query(loop.StringAt("list"));
-  if (HasVariables(ValueIn(loop, "list"))) outer.job().Decline("the list has a variable in braces");
+  if (HasVariables(doc::FieldAt(loop, "list")))
+    outer.job().Decline("the list has a variable in braces");
   std::vector<Check> out;
   for (const Case& list : ListOf(value)) {
     if (Same(list.value, List({}))) continue;

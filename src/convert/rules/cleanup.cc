@@ -4,6 +4,7 @@
 #include "convert/rules/documents.h"
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
 
 namespace portcullis::convert {
 
@@ -44,8 +45,8 @@ void ConvertCleanup(const Source& source, Job& job, Drafts& out) {
       conditions.push_back(writer.Named(name, writer.Write(test, Type::kBool)));
   }
   const SpecWriter::Members head{
-      {"schedule", ValueIn(source.spec, "schedule")},
-      {"deletionPropagationPolicy", ValueIn(source.spec, "deletionPropagationPolicy")}};
+      {"schedule", doc::FieldAt(source.spec, "schedule")},
+      {"deletionPropagationPolicy", doc::FieldAt(source.spec, "deletionPropagationPolicy")}};
   out.push_back(writer.MakeDraft(
       "DeletingPolicy", "", {rule},
       writer.Finish({}, head, {{"conditions", doc::MakeList(arena, conditions)}})));

@@ -12,6 +12,7 @@
 #include "convert/rules/documents.h"
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/exempt_containers.h"
 #include "policy/kyverno/common/ttl.h"
@@ -27,7 +28,7 @@ std::vector<std::string> RuleNamesFor(const Value& spec, const std::string& pref
   std::vector<std::string> out;
   for (const Value& entry : doc::Items(spec, "exceptions")) {
     if (entry.StringAt("policyName") != key) continue;
-    for (const std::string& name : TextsIn(entry, "ruleNames")) out.push_back(name);
+    for (const std::string& name : doc::StringsAt(entry, "ruleNames")) out.push_back(name);
   }
   return out;
 }
@@ -170,9 +171,9 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
     auto group = std::ranges::find_if(
         groups, [&](const Group& g) { return doc::DataEqual(g.conditions, conditions); });
     if (group == groups.end()) group = groups.insert(group, {conditions, {}});
-    group->references.push_back(
-        Object(arena, {{"name", doc::MakeString(arena, prefix + draft.name)},
-                       {"kind", doc::MakeString(arena, KindOf(draft, source))}}));
+    group->references.push_back(MapWithoutEmptyContainers(
+        arena, {{"name", doc::MakeString(arena, prefix + draft.name)},
+                {"kind", doc::MakeString(arena, KindOf(draft, source))}}));
   }
   if (!groups.empty() && !BoolAt(spec, "background", true) &&
       BoolAt(source.spec, "background", true))
@@ -187,12 +188,13 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
     if (!is_alone && !source.ns.empty()) name.append("-").append(source.ns);
     if (!is_alone)
       name.append("-").append(group.references[0].StringAt("name").substr(prefix.size()));
-    out.push_back(Object(
+    out.push_back(MapWithoutEmptyContainers(
         arena, {{"apiVersion", Value::String(kCelPolicyVersion)},
                 {"kind", Value::String("PolicyException")},
                 {"metadata", MetadataFor(exception, name, true, arena)},
-                {"spec", Object(arena, {{"policyRefs", doc::MakeList(arena, group.references)},
-                                        {"matchConditions", group.conditions}})}}));
+                {"spec", MapWithoutEmptyContainers(
+                             arena, {{"policyRefs", doc::MakeList(arena, group.references)},
+                                     {"matchConditions", group.conditions}})}}));
     out.back() = WithSameEnd(out.back(), exception, job);
   }
   return out;

@@ -13,6 +13,7 @@
 #include "convert/rules/loops.h"
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
 #include "json/json.h"
 #include "model/field_names.h"
 #include "policy/kyverno/classic/match.h"
@@ -40,7 +41,7 @@ std::string GeneratedResources(const model::Generation& generate) {
   std::set<std::string> names;
   for (const model::Generation& one : generate.parts()) {
     const Value& part = one.value;
-    std::vector<std::string> kinds = TextsIn(one.clone_list.value, "kinds");
+    std::vector<std::string> kinds = doc::StringsAt(one.clone_list.value, "kinds");
     if (kinds.empty())
       kinds = {std::string(part.StringAt("apiVersion")) + "/" + std::string(part.StringAt("kind"))};
     for (const std::string& text : kinds) {
@@ -65,7 +66,7 @@ class GenerationTranslator {
   Expr Error() const {
     Exprs causes;
     for (const std::string_view name : model::field::kOfGeneratedObjects)
-      causes.push_back(WhenUnfilled(ValueIn(spec_, name), scope_));
+      causes.push_back(WhenUnfilled(doc::FieldAt(spec_, name), scope_));
     return Or(causes);
   }
 
@@ -92,17 +93,17 @@ class GenerationTranslator {
 
   Expr Data() const {
     base::Arena& arena = job_.arena();
-    if (!ValueIn(spec_, "data").is_null() && !ValueIn(spec_, "data").is_map())
+    if (!doc::FieldAt(spec_, "data").is_null() && !doc::FieldAt(spec_, "data").is_map())
       job_.Decline("the data is computed");
     const Value data = WithoutReferences(MapAt(spec_, "data"), job_);
-    if (ValueIn(data, "metadata").is_string()) job_.Decline("the metadata is computed");
+    if (doc::FieldAt(data, "metadata").is_string()) job_.Decline("the metadata is computed");
     doc::MapBuilder metadata(MapAt(data, "metadata"));
-    metadata.Set("name", ValueIn(spec_, "name"));
+    metadata.Set("name", doc::FieldAt(spec_, "name"));
     metadata.Remove("namespace");
     doc::MapBuilder object;
-    object.Set("apiVersion", ValueIn(spec_, "apiVersion"));
-    object.Set("kind",
-               data.StringAt("kind").empty() ? ValueIn(spec_, "kind") : ValueIn(data, "kind"));
+    object.Set("apiVersion", doc::FieldAt(spec_, "apiVersion"));
+    object.Set("kind", data.StringAt("kind").empty() ? doc::FieldAt(spec_, "kind")
+                                                     : doc::FieldAt(data, "kind"));
     object.Set("metadata", metadata.Build(arena));
     for (const doc::MapEntry& entry : data.as_map()) {
       if (object.Find(entry.key.as_string()) == nullptr) object.Set(entry.key, entry.value);
@@ -169,7 +170,7 @@ class GenerationTranslator {
     if (!doc::Items(selector, "matchExpressions").empty())
       job_.Decline("resource.List selects only by exact labels");
     Exprs lists;
-    for (const std::string& kind : TextsIn(list, "kinds")) {
+    for (const std::string& kind : doc::StringsAt(list, "kinds")) {
       Exprs args = Where(kind, list);
       if (MapAt(selector, "matchLabels").size() != 0)
         args.push_back(ValueOf(scope_.Fill(MapAt(selector, "matchLabels"))));
@@ -281,7 +282,7 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
   if (!IsTrue(rest)) writer.RequireOfEngine("applies", rest);
   std::vector<Value> generations;
   for (const Expr& generation : GenerationsOf(rule.decoded.generate, source, scope)) {
-    generations.push_back(Object(
+    generations.push_back(MapWithoutEmptyContainers(
         arena,
         {{"expression", writer.Write(FailingIf(preconditions.error, generation), Type::kBool)}}));
   }
@@ -293,7 +294,7 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
                     BoolAt(source.spec, "generateExistingOnPolicyUpdate", false)));
   // A classic rule never deletes its clones with the policy.
   const bool has_clones = std::ranges::any_of(rule.decoded.generate.parts(), IsClone);
-  const Value evaluation = Object(
+  const Value evaluation = MapWithoutEmptyContainers(
       arena, {{"admission", Switch(arena, BoolAt(source.spec, "admission", true), true)},
               {"synchronize", Switch(arena, synchronizes, false)},
               {"generateExisting", Switch(arena, is_retroactive, false)},
@@ -303,7 +304,7 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
                BoolAt(rule.body, "skipBackgroundRequests", true) ? Value() : Value::Bool(false)}});
   const SpecWriter::Members head{
       {"evaluation", evaluation},
-      {"useServerSideApply", ValueIn(source.spec, "useServerSideApply")}};
+      {"useServerSideApply", doc::FieldAt(source.spec, "useServerSideApply")}};
   out.push_back(writer.MakeDraft("GeneratingPolicy", "", {rule},
                                  writer.Finish(MapAt(rule.body, "match"), head,
                                                {{"generate", doc::MakeList(arena, generations)}})));

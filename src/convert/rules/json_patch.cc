@@ -5,6 +5,7 @@
 #include "convert/rules/documents.h"
 #include "convert/rules/patches.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
 #include "go/text.h"
 #include "model/field_names.h"
 #include "policy/kyverno/classic/mutate.h"
@@ -70,7 +71,7 @@ class JsonPatchTranslator {
       return;
     }
     if (op == "replace") out_.error = Or(out_.error, Not(is_present));
-    const Expr filled = Filled(ValueIn(operation, "value"), ShapeOf(value));
+    const Expr filled = Filled(doc::FieldAt(operation, "value"), ShapeOf(value));
     out_.steps.push_back({Operation(op, path, filled), false});
     if (keys.back()->type != Type::kInt) Remember(path, Always(filled));
   }

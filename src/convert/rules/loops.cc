@@ -2,6 +2,7 @@
 
 #include "convert/language/conditions.h"
 #include "convert/rules/documents.h"
+#include "doc/accessors.h"
 
 namespace portcullis::convert {
 
@@ -14,7 +15,8 @@ Cases ListOf(const Cases& value) {
 }
 
 ForEachLoop LoopOf(const doc::Value& loop, const Scope& outer) {
-  if (HasVariables(ValueIn(loop, "list"))) outer.job().Decline("the list has a variable in braces");
+  if (HasVariables(doc::FieldAt(loop, "list")))
+    outer.job().Decline("the list has a variable in braces");
   const Cases value = outer.Query(loop.StringAt("list"));
   const Cases lists = ListOf(value);
   const Case list{Bool(true), State::kValue, ValueOf(lists), ShapeOf(lists)};

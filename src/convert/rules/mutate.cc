@@ -13,6 +13,7 @@
 #include "convert/rules/patches.h"
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
 #include "json/json.h"
 #include "match/request.h"
 
@@ -112,8 +113,9 @@ patch::MergePlace PlaceOf(const Resource& resource, base::Arena& arena) {
       resource.known != nullptr
           ? match::ApiVersionString(resource.known->group, resource.known->version)
           : "";
-  return patch::MergePlace::Of(Object(arena, {{"apiVersion", doc::MakeString(arena, version)},
-                                              {"kind", doc::MakeString(arena, resource.kind)}}));
+  return patch::MergePlace::Of(
+      MapWithoutEmptyContainers(arena, {{"apiVersion", doc::MakeString(arena, version)},
+                                        {"kind", doc::MakeString(arena, resource.kind)}}));
 }
 
 bool MayHavePodSpec(const Resource& resource) {
@@ -202,10 +204,10 @@ class MutationWriter {
   }
 
   void Append(std::string_view type, std::string_view field, const Expr& expression) {
-    mutations_.push_back(
-        Object(job_.arena(),
-               {{"patchType", Value::String(type)},
-                {field, Object(job_.arena(), {{"expression", writer_.Write(expression)}})}}));
+    mutations_.push_back(MapWithoutEmptyContainers(
+        job_.arena(), {{"patchType", Value::String(type)},
+                       {field, MapWithoutEmptyContainers(
+                                   job_.arena(), {{"expression", writer_.Write(expression)}})}}));
   }
 
   SpecWriter& writer_;
@@ -264,7 +266,7 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
   if (job.refusal()) return;
   const auto same_in_all = [&](std::string_view field) {
     return std::ranges::all_of(rules, [&](const Rule& rule) {
-      return doc::DataEqual(ValueIn(rule.body, field), ValueIn(rules[0].body, field));
+      return doc::DataEqual(doc::FieldAt(rule.body, field), doc::FieldAt(rules[0].body, field));
     });
   };
   // Earlier mutations can change the labels and annotations by which a later rule selects.
@@ -379,7 +381,8 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
           doc::WithEntry(arena, head.back().second, "skipBackgroundRequests", Value::Bool(false));
     }
     const SpecWriter::Members body{
-        {"targetMatchConstraints", Object(arena, {{"resourceRules", ResourceRules(changed, job)}})},
+        {"targetMatchConstraints",
+         MapWithoutEmptyContainers(arena, {{"resourceRules", ResourceRules(changed, job)}})},
         {"targetMatchConditions", doc::MakeList(arena, conditions)},
         {"mutations", mutations.Take()}};
     out.push_back(writer.MakeDraft("MutatingPolicy",

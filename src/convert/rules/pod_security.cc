@@ -7,6 +7,7 @@
 #include "convert/rules/authored_cel.h"
 #include "convert/rules/checks.h"
 #include "convert/rules/documents.h"
+#include "doc/accessors.h"
 #include "podsecurity/policies.h"
 #include "yaml/yaml.h"
 
@@ -145,7 +146,7 @@ std::vector<Check> PodSecurityChecks(const Value& settings, View view, Job& job)
         job.Decline("exclusions of single fields and values are not converted");
       if (control == std::end(kControlNames) || entry.StringAt("controlName") != control->second)
         continue;
-      const std::vector<std::string> own = TextsIn(entry, "images");
+      const std::vector<std::string> own = doc::StringsAt(entry, "images");
       images.insert(images.end(), own.begin(), own.end());
       covers_pod = covers_pod || own.empty();
     }

@@ -7,6 +7,7 @@
 #include "convert/language/conditions.h"
 #include "convert/rules/documents.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
 
 namespace portcullis::convert {
 namespace {
@@ -15,7 +16,7 @@ using doc::Value;
 
 // Whether the rule's `kinds` name nothing but Pods, so that its generated rules say the same.
 bool NamesOnlyPods(const Value& part, Job& job) {
-  for (const std::string& kind : TextsIn(MapAt(part, "resources"), "kinds")) {
+  for (const std::string& kind : doc::StringsAt(MapAt(part, "resources"), "kinds")) {
     for (const Resource& resource : ResourcesOf(kind, job)) {
       if (resource.kind != "Pod" || !resource.subresource.empty()) return false;
     }
@@ -282,10 +283,11 @@ Value MetadataFor(const Value& document, std::string_view name, bool keeps_names
   doc::MapBuilder annotations(MapAt(metadata, "annotations"));
   annotations.Remove("kubectl.kubernetes.io/last-applied-configuration");
   annotations.Remove("pod-policies.kyverno.io/autogen-controllers");
-  return Object(arena, {{"name", doc::MakeString(arena, name)},
-                        {"namespace", keeps_namespace ? ValueIn(metadata, "namespace") : Value()},
-                        {"labels", ValueIn(metadata, "labels")},
-                        {"annotations", annotations.Build(arena)}});
+  return MapWithoutEmptyContainers(
+      arena, {{"name", doc::MakeString(arena, name)},
+              {"namespace", keeps_namespace ? doc::FieldAt(metadata, "namespace") : Value()},
+              {"labels", doc::FieldAt(metadata, "labels")},
+              {"annotations", annotations.Build(arena)}});
 }
 
 std::string KindOf(const Draft& draft, const Source& source) {

@@ -6,6 +6,8 @@
 #include "convert/language/text_tests.h"
 #include "convert/rules/documents.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "json/json.h"
 #include "policy/kyverno/classic/match.h"
 
@@ -86,14 +88,14 @@ class FilterTranslator {
     const Value resources = MapAt(filter, "resources");
     if (HasVariables(filter)) job_.Decline("variables in match and exclude are not converted");
     Exprs tests;
-    if (const auto kinds = TextsIn(resources, "kinds"); !kinds.empty())
+    if (const auto kinds = doc::StringsAt(resources, "kinds"); !kinds.empty())
       tests.push_back(Kinds(kinds));
-    if (const auto operations = TextsIn(resources, "operations"); !operations.empty()) {
+    if (const auto operations = doc::StringsAt(resources, "operations"); !operations.empty()) {
       tests.push_back(reading_.operation == nullptr
                           ? Bool(true)
                           : MatchesAnyWildcard(reading_.operation, operations));
     }
-    std::vector<std::string> names = TextsIn(resources, "names");
+    std::vector<std::string> names = doc::StringsAt(resources, "names");
     if (!resources.StringAt("name").empty()) names.emplace_back(resources.StringAt("name"));
     if (!names.empty()) tests.push_back(MatchesAnyWildcard(ObjectName(), names));
     for (const doc::MapEntry& entry : MapAt(resources, "annotations").as_map()) {
@@ -121,7 +123,7 @@ class FilterTranslator {
                          ? OptionalText(Name("request"), "namespace", !all_have_one)
                          : OptionalText(metadata_, "namespace", !all_have_one);
     Expr out = Bool(true);
-    if (const auto names = TextsIn(filter, "namespaces"); !names.empty())
+    if (const auto names = doc::StringsAt(filter, "namespaces"); !names.empty())
       out =
           MatchesAnyWildcard(If(is_namespace, OptionalText(metadata_, "name", false), own), names);
     const Value* selector = doc::Member(filter, "namespaceSelector");
@@ -255,7 +257,8 @@ bool IsStreaming(std::string_view subresource) {
 
 bool NamesOperation(const Value& block, std::string_view operation) {
   return std::ranges::any_of(FiltersOf(block).all, [&](const Value& filter) {
-    return std::ranges::count(TextsIn(MapAt(filter, "resources"), "operations"), operation) != 0;
+    return std::ranges::count(doc::StringsAt(MapAt(filter, "resources"), "operations"),
+                              operation) != 0;
   });
 }
 
@@ -328,7 +331,7 @@ std::vector<Resource> ResourcesOf(std::string_view kind, Job& job) {
 std::vector<std::string> KindsWithoutGroup(const Value& match, Job& job) {
   std::vector<std::string> out;
   for (const Value& filter : FiltersOf(match).all) {
-    for (const std::string& text : TextsIn(MapAt(filter, "resources"), "kinds")) {
+    for (const std::string& text : doc::StringsAt(MapAt(filter, "resources"), "kinds")) {
       if (KindPattern::Parse(text).group != "*") continue;
       const std::vector<Resource> resources = ResourcesOf(text, job);
       for (const Resource& resource : resources) {
@@ -382,7 +385,7 @@ std::vector<Resource> ResourcesOf(const Value& match, Job& job) {
   const Filters filters = FiltersOf(match);
   Selection out;
   for (const Value& filter : filters.all) {
-    std::vector<std::string> kinds = TextsIn(MapAt(filter, "resources"), "kinds");
+    std::vector<std::string> kinds = doc::StringsAt(MapAt(filter, "resources"), "kinds");
     if (kinds.empty() && !filters.needs_all) kinds = {"*"};
     // With `all`, the first kinds are enough: the others become conditions.
     if (filters.needs_all && !out.resources.empty()) break;
@@ -492,10 +495,11 @@ Value ResourceRules(const Selection& selection, Job& job, bool keeps_any_version
   std::vector<Value> out;
   out.reserve(rows.size());
   for (const Row& row : rows) {
-    out.push_back(Object(arena, {{"apiGroups", TextList(arena, {row.group})},
-                                 {"apiVersions", TextList(arena, row.versions)},
-                                 {"operations", TextList(arena, row.operations)},
-                                 {"resources", TextList(arena, row.names)}}));
+    out.push_back(MapWithoutEmptyContainers(
+        arena, {{"apiGroups", doc::MakeStringList(arena, {row.group})},
+                {"apiVersions", doc::MakeStringList(arena, row.versions)},
+                {"operations", doc::MakeStringList(arena, row.operations)},
+                {"resources", doc::MakeStringList(arena, row.names)}}));
   }
   return doc::MakeList(arena, out);
 }

@@ -8,6 +8,8 @@
 #include "convert/rules/documents.h"
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "schema/kubernetes_version.h"
 
 namespace portcullis::convert {
@@ -199,8 +201,8 @@ Value SpecWriter::WriteInline(const Expr& e, Type type) {
 }
 
 Value SpecWriter::Named(std::string_view name, const Value& expression) {
-  return Object(job_.arena(),
-                {{"name", doc::MakeString(job_.arena(), name)}, {"expression", expression}});
+  return MapWithoutEmptyContainers(
+      job_.arena(), {{"name", doc::MakeString(job_.arena(), name)}, {"expression", expression}});
 }
 
 void SpecWriter::Declare(std::string_view name, const Expr& definition) {
@@ -290,16 +292,17 @@ void SpecWriter::SkipPodReleases() {
 SpecWriter::Members SpecWriter::Settings(bool has_background) const {
   base::Arena& arena = job_.arena();
   const Value& spec = source_.spec;
-  Value timeout = ValueIn(MapAt(spec, "webhookConfiguration"), "timeoutSeconds");
-  if (timeout.is_null()) timeout = ValueIn(spec, "webhookTimeoutSeconds");
+  Value timeout = doc::FieldAt(MapAt(spec, "webhookConfiguration"), "timeoutSeconds");
+  if (timeout.is_null()) timeout = doc::FieldAt(spec, "webhookTimeoutSeconds");
   const bool scans = !has_background || BoolAt(spec, "background", true);
   return {{"failurePolicy", source_.settings.ignores_errors ? Value::String("Ignore")
                             : source_.is_native             ? Value::String("Fail")
                                                             : Value()},
-          {"webhookConfiguration", Object(arena, {{"timeoutSeconds", timeout}})},
+          {"webhookConfiguration", MapWithoutEmptyContainers(arena, {{"timeoutSeconds", timeout}})},
           {"evaluation",
-           Object(arena, {{"admission", Switch(arena, BoolAt(spec, "admission", true), true)},
-                          {"background", Switch(arena, scans, true)}})}};
+           MapWithoutEmptyContainers(
+               arena, {{"admission", Switch(arena, BoolAt(spec, "admission", true), true)},
+                       {"background", Switch(arena, scans, true)}})}};
 }
 
 Value SpecWriter::Finish(const Value& match, const Members& first, const Members& last) {
@@ -311,21 +314,22 @@ Value SpecWriter::Finish(const Value& match, const Members& first, const Members
   Members all = first;
   all.emplace_back(
       "matchConstraints",
-      Object(arena, {{"namespaceSelector",
-                      match.is_null() ? match : SharedNamespaceSelector(match, selection_)},
-                     {"resourceRules", ResourceRules(selection_, job_, reads_version_)}}));
+      MapWithoutEmptyContainers(
+          arena, {{"namespaceSelector",
+                   match.is_null() ? match : SharedNamespaceSelector(match, selection_)},
+                  {"resourceRules", ResourceRules(selection_, job_, reads_version_)}}));
   // A CEL policy for Pods alone would get rules for their controllers.
   if (selection_.resources.size() == 1 && selection_.resources[0].kind == "Pod" &&
       selection_.resources[0].subresource.empty() &&
       std::ranges::any_of(first,
                           [](const auto& member) { return member.first == "failurePolicy"; })) {
     const Value none = doc::WithEntry(arena, Value::EmptyMap(), "controllers", Value::List({}));
-    all.emplace_back("autogen", Object(arena, {{"podControllers", none}}));
+    all.emplace_back("autogen", MapWithoutEmptyContainers(arena, {{"podControllers", none}}));
   }
   all.emplace_back("matchConditions", doc::MakeList(arena, conditions_));
   all.emplace_back("variables", doc::MakeList(arena, variables_));
   all.insert(all.end(), last.begin(), last.end());
-  return Object(arena, all);
+  return MapWithoutEmptyContainers(arena, all);
 }
 
 void SpecWriter::Note(std::string text) {
@@ -374,9 +378,9 @@ std::vector<ActionChoice> ActionsOf(const Rule& rule, const Source& source, cons
 }
 
 Value ValidationActions(bool enforces, const Source& source, base::Arena& arena) {
-  if (enforces) return TextList(arena, {"Deny"});
-  return BoolAt(source.spec, "emitWarning", false) ? TextList(arena, {"Audit", "Warn"})
-                                                   : TextList(arena, {"Audit"});
+  if (enforces) return doc::MakeStringList(arena, {"Deny"});
+  return BoolAt(source.spec, "emitWarning", false) ? doc::MakeStringList(arena, {"Audit", "Warn"})
+                                                   : doc::MakeStringList(arena, {"Audit"});
 }
 
 }  // namespace portcullis::convert

@@ -12,6 +12,7 @@
 #include "convert/rules/tolerance.h"
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
 
 namespace portcullis::convert {
 namespace {
@@ -146,7 +147,7 @@ class ValidateConverter {
       const Value expression =
           writer.Write(Or(Not(guard), Simplify(is_fine, is_reached)), Type::kBool);
       const bool is_computed = check.message != nullptr;
-      validations.push_back(Object(
+      validations.push_back(MapWithoutEmptyContainers(
           arena_,
           {{"expression", expression},
            {"message", is_computed && !source_.is_native ? Value() : MessageText(check.text)},
@@ -240,17 +241,17 @@ class ValidateConverter {
                                               true)));
       const std::string text =
           OneLine(item.StringAt("message", validate_.value.StringAt("message")));
-      validations.push_back(
-          Object(arena_, {{"expression", writer.Write(holds, Type::kBool)},
-                          {"message", MessageText(text)},
-                          {"messageExpression", written(item, "messageExpression")},
-                          {"reason", ValueIn(item, "reason")}}));
+      validations.push_back(MapWithoutEmptyContainers(
+          arena_, {{"expression", writer.Write(holds, Type::kBool)},
+                   {"message", MessageText(text)},
+                   {"messageExpression", written(item, "messageExpression")},
+                   {"reason", doc::FieldAt(item, "reason")}}));
     }
     std::vector<Value> annotations;
     for (const Value& item : doc::Items(cel, "auditAnnotations")) {
-      annotations.push_back(Object(
-          arena_,
-          {{"key", ValueIn(item, "key")}, {"valueExpression", written(item, "valueExpression")}}));
+      annotations.push_back(MapWithoutEmptyContainers(
+          arena_, {{"key", doc::FieldAt(item, "key")},
+                   {"valueExpression", written(item, "valueExpression")}}));
     }
     return {{"validations", doc::MakeList(arena_, validations)},
             {"auditAnnotations", doc::MakeList(arena_, annotations)}};

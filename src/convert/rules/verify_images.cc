@@ -9,6 +9,8 @@
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
+#include "doc/literals.h"
 #include "json/json.h"
 #include "policy/kyverno/classic/attestors.h"
 #include "policy/kyverno/common/images.h"
@@ -79,7 +81,7 @@ class ImageEntryConverter {
       // Kyverno has no such group.
       images = Plus(images,
                     OrValue(Select(Name("images"), "imageVolumes", true, Type::kList), List({})));
-      validations.push_back(Object(
+      validations.push_back(MapWithoutEmptyContainers(
           arena_, {{"expression", writer_.Write(Loop("all", images, image, Or(is_skipped, test)))},
                    {"message", doc::MakeString(arena_, message)}}));
     };
@@ -94,9 +96,10 @@ class ImageEntryConverter {
       const std::string name = "attestation" + std::to_string(attestations.size() + 1);
       const std::string_view type =
           attestation.StringAt("type", attestation.StringAt("predicateType"));
-      attestations.push_back(Object(arena_, {{"name", doc::MakeString(arena_, name)},
-                                             {IsNotary() ? "referrer" : "intoto",
-                                              Object(arena_, {{"type", Value::String(type)}})}}));
+      attestations.push_back(MapWithoutEmptyContainers(
+          arena_, {{"name", doc::MakeString(arena_, name)},
+                   {IsNotary() ? "referrer" : "intoto",
+                    MapWithoutEmptyContainers(arena_, {{"type", Value::String(type)}})}}));
       require(IsSigned(attestation, "verifyAttestationSignatures",
                        {image, Select(Name("attestations"), name)}),
               "the attestation " + std::string(type) + " of an image cannot be verified");
@@ -105,22 +108,23 @@ class ImageEntryConverter {
     const auto flag = [&](std::string_view name) {
       return Value::Bool(BoolAt(entry_, name, true));
     };
-    return {{"matchImageReferences", References()},
-            {"credentials", ValueIn(entry_, "imageRegistryCredentials")},
-            {"validationConfigurations",
-             Object(arena_,
-                    {{"mutateDigest", flag("mutateDigest")},
-                     {"verifyDigest", flag("verifyDigest")},
-                     {"required", IsFalse(is_skipped) ? flag("required") : Value::Bool(false)}})},
-            {"attestors", doc::MakeList(arena_, attestors_)},
-            {"attestations", doc::MakeList(arena_, attestations)},
-            {"validations", doc::MakeList(arena_, validations)}};
+    return {
+        {"matchImageReferences", References()},
+        {"credentials", doc::FieldAt(entry_, "imageRegistryCredentials")},
+        {"validationConfigurations",
+         MapWithoutEmptyContainers(
+             arena_, {{"mutateDigest", flag("mutateDigest")},
+                      {"verifyDigest", flag("verifyDigest")},
+                      {"required", IsFalse(is_skipped) ? flag("required") : Value::Bool(false)}})},
+        {"attestors", doc::MakeList(arena_, attestors_)},
+        {"attestations", doc::MakeList(arena_, attestations)},
+        {"validations", doc::MakeList(arena_, validations)}};
   }
 
  private:
   bool IsNotary() const { return entry_.StringAt("type") == "Notary"; }
 
-  std::vector<std::string> Skipped() const { return TextsIn(entry_, "skipImageReferences"); }
+  std::vector<std::string> Skipped() const { return doc::StringsAt(entry_, "skipImageReferences"); }
 
   // A classic rule skips only the signatures: it still asks such an image for its digest.
   bool ChecksSkippedImages() const {
@@ -128,23 +132,25 @@ class ImageEntryConverter {
   }
 
   Value References() {
-    std::vector<std::string> patterns = TextsIn(entry_, "imageReferences");
+    std::vector<std::string> patterns = doc::StringsAt(entry_, "imageReferences");
     if (!entry_.StringAt("image").empty()) patterns.emplace_back(entry_.StringAt("image"));
     std::vector<std::string> skipped = Skipped();
-    if (HasVariables(TextList(arena_, patterns)) || HasVariables(TextList(arena_, skipped)))
+    if (HasVariables(doc::MakeStringList(arena_, patterns)) ||
+        HasVariables(doc::MakeStringList(arena_, skipped)))
       job_.Decline("variables in image references are not converted");
     if (ChecksSkippedImages()) skipped.clear();
     std::vector<Value> out;
     if (skipped.empty() && std::ranges::all_of(patterns, IsSameAsGlob)) {
       for (const std::string& pattern : patterns)
-        out.push_back(Object(arena_, {{"glob", doc::MakeString(arena_, pattern)}}));
+        out.push_back(
+            MapWithoutEmptyContainers(arena_, {{"glob", doc::MakeString(arena_, pattern)}}));
       return doc::MakeList(arena_, out);
     }
     // Pinning a tag must not take the image out of the patterns.
     const Expr ref = Name("ref");
     const Expr test =
         And(IsImageAmong(ref, patterns, true), Not(IsImageAmong(ref, skipped, false)));
-    out.push_back(Object(arena_, {{"expression", writer_.WriteInline(test)}}));
+    out.push_back(MapWithoutEmptyContainers(arena_, {{"expression", writer_.WriteInline(test)}}));
     return doc::MakeList(arena_, out);
   }
 
@@ -171,7 +177,7 @@ class ImageEntryConverter {
 
   Value Finished(Value attestor) {
     const Value key = MapAt(MapAt(attestor, "cosign"), "key");
-    if (HasVariables(ValueIn(key, "kms"))) {
+    if (HasVariables(doc::FieldAt(key, "kms"))) {
       const Value expression =
           writer_.Write(ValueOf(scope_.FillText(key.StringAt("kms"))), Type::kString);
       const Value computed =
@@ -199,7 +205,7 @@ class ImageEntryConverter {
     classic::AttestorDefaults defaults;
     defaults.notary = IsNotary();
     defaults.repository = entry_.StringAt("repository");
-    defaults.annotations = ValueIn(entry_, "annotations");
+    defaults.annotations = doc::FieldAt(entry_, "annotations");
     Exprs tests;
     for (const Value& set : doc::Items(owner, "attestors")) {
       if (std::ranges::any_of(doc::Items(set, "entries"),
@@ -266,7 +272,7 @@ void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Dr
       out.push_back(writer.MakeDraft("ImageValidatingPolicy", suffix, {rule},
                                      writer.Finish(MapAt(rule.body, "match"), head, body)));
       out.back().leaves_unpinned = BoolAt(entries[i].value, "mutateDigest", true) &&
-                                   !TextsIn(entries[i].value, "skipImageReferences").empty();
+                                   !doc::StringsAt(entries[i].value, "skipImageReferences").empty();
       if (out.back().leaves_unpinned)
         out.back().notes.emplace_back(
             "Unlike the classic rule, this policy does not pin skipped images.");

@@ -14,8 +14,10 @@
 
 #include "background/cluster/objects.h"
 #include "base/count_text.h"
+#include "doc/accessors.h"
 #include "go/url.h"
 #include "json/json.h"
+#include "kube/reflector.h"
 #include "lookup/blocking_runner.h"
 #include "pipeline/cluster/cluster_version.h"
 #include "pipeline/cluster/kubeconfig.h"
@@ -239,7 +241,7 @@ void LiveCluster::LoadSettings() {
                                         "/configmaps/" + go::PathEscape(name.substr(slash + 1)),
                                     arena_);
     if (config.ok()) {
-      data = json::ToString(background::MapAt(*config, "data"));
+      data = json::ToString(doc::MapAt(*config, "data"));
     } else {
       sink_.Error(config.error());
     }

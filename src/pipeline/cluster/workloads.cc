@@ -2,13 +2,14 @@
 
 #include <algorithm>
 
-#include "background/cluster/objects.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
+#include "kube/reflector.h"
 
 namespace portcullis::pipeline {
 namespace {
 
-using background::MapAt;
+using doc::MapAt;
 using doc::Value;
 
 const WorkloadKind* WorkloadKindOf(const Value& object) {

@@ -2,16 +2,16 @@
 
 #include <string>
 
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "go/unix_time.h"
 #include "policy/kyverno/common/exception_scope.h"
-#include "policy/kyverno/common/objects.h"
 #include "policy/kyverno/common/ttl.h"
 
 namespace portcullis::pipeline {
 
 std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::int64_t now_ns) {
-  using policy::kyverno::MapAt;
+  using doc::MapAt;
   constexpr std::int64_t kDay = std::int64_t{24} * 60 * 60;
   constexpr std::int64_t kSoon = 14 * kDay;
   if (exception.role != input::DocumentRole::kException) return std::nullopt;

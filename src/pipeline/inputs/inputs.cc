@@ -8,6 +8,7 @@
 
 #include "base/count_text.h"
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "input/files.h"
 #include "pipeline/inputs/parallel_read.h"
 #include "report/findings.h"
@@ -201,9 +202,9 @@ std::vector<input::Document> Inputs::ReadAs(std::span<const std::string> paths, 
     given_namespaces_.emplace(
         document.role == DocumentRole::kNamespace ? document.name() : document.namespace_name());
     if (document.role != DocumentRole::kCrd) continue;
-    const Value spec = project::FieldAt(document.root, {"spec"});
+    const Value spec = doc::FieldAt(document.root, {"spec"});
     given_crds_.try_emplace({std::string(spec.StringAt("group")),
-                             std::string(project::FieldAt(spec, {"names"}).StringAt("kind"))},
+                             std::string(doc::FieldAt(spec, {"names"}).StringAt("kind"))},
                             document.Locate({}));
   }
   TakeProblems(stream->diagnostics(), nullptr, use);

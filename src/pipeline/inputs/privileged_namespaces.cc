@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "doc/accessors.h"
 #include "input/source_names.h"
 #include "project/gitops/gitops_index.h"
 #include "validation/deployment_rules.h"
@@ -12,7 +13,7 @@
 namespace portcullis::pipeline {
 
 void PrivilegedNamespaces::Add(std::string_view file, const doc::Value& object) {
-  definitions_[std::string(project::FieldAt(object, {"metadata"}).StringAt("name"))].push_back(
+  definitions_[std::string(doc::FieldAt(object, {"metadata"}).StringAt("name"))].push_back(
       {std::string(file), validation::EnforcedLevel(object) == podsecurity::Level::kPrivileged});
 }
 

@@ -17,6 +17,7 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "engine/manifest.h"
 #include "go/text.h"
 #include "json/json.h"
@@ -205,33 +206,26 @@ SchemaSearches KindsWithoutSchema(const schema::TypeTable& types,
   return searches;
 }
 
-Value MapOf(std::initializer_list<std::pair<std::string_view, Value>> members, base::Arena& arena) {
-  doc::MapBuilder map;
-  for (const auto& [key, value] : members) map.Set(key, value);
-  return map.Build(arena);
-}
-
 // Adds the version to those of its kind that `versions` already holds.
 base::ErrorList Define(SchemaSearch& search, doc::ListBuilder& versions, schema::TypeTable& types) {
   base::Arena& arena = search.arena;
   const schema::GroupVersion name = schema::ParseApiVersion(search.api_version);
-  versions.Add(MapOf({{"name", Value::String(name.version)},
-                      {"served", Value::Bool(true)},
-                      {"storage", Value::Bool(versions.size() == 0)},
-                      {"schema", MapOf({{"openAPIV3Schema", search.schema}}, arena)}},
-                     arena));
-  const Value names = MapOf({{"kind", Value::String(search.kind)},
-                             {"plural", doc::MakeString(arena, engine::GuessPlural(search.kind))}},
-                            arena);
-  const Value spec = MapOf({{"group", Value::String(name.group)},
-                            {"scope", Value::String("Namespaced")},
-                            {"names", names},
-                            {"versions", versions.Build(arena)}},
-                           arena);
-  return types.AddCrd(MapOf({{"apiVersion", Value::String("apiextensions.k8s.io/v1")},
-                             {"kind", Value::String("CustomResourceDefinition")},
-                             {"spec", spec}},
-                            arena));
+  versions.Add(doc::MapWithAll(
+      arena, {{"name", Value::String(name.version)},
+              {"served", Value::Bool(true)},
+              {"storage", Value::Bool(versions.size() == 0)},
+              {"schema", doc::MapWithAll(arena, {{"openAPIV3Schema", search.schema}})}}));
+  const Value names = doc::MapWithAll(
+      arena, {{"kind", Value::String(search.kind)},
+              {"plural", doc::MakeString(arena, engine::GuessPlural(search.kind))}});
+  const Value spec = doc::MapWithAll(arena, {{"group", Value::String(name.group)},
+                                             {"scope", Value::String("Namespaced")},
+                                             {"names", names},
+                                             {"versions", versions.Build(arena)}});
+  return types.AddCrd(
+      doc::MapWithAll(arena, {{"apiVersion", Value::String("apiextensions.k8s.io/v1")},
+                              {"kind", Value::String("CustomResourceDefinition")},
+                              {"spec", spec}}));
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "validation/builtin/older_versions.h"
 #include "validation/deployment_rules.h"
 
@@ -163,7 +164,7 @@ std::string_view PrivilegedNamespaceOf(const Deployment& deployment,
     return {};
   const doc::Value namespace_object = NamespaceObjectOf(deployment, answer.object);
   if (validation::EnforcedLevel(namespace_object) != podsecurity::Level::kPrivileged) return {};
-  return project::FieldAt(namespace_object, {"metadata"}).StringAt("name");
+  return doc::FieldAt(namespace_object, {"metadata"}).StringAt("name");
 }
 
 void ExcusePrivileged(engine::ManifestResult& result, base::Arena& arena) {

@@ -10,6 +10,7 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "baseline/digests.h"
+#include "doc/accessors.h"
 #include "pipeline/cluster/cluster_kinds.h"
 #include "pipeline/inputs/pod_security.h"
 #include "pipeline/session/deployment_checks.h"
@@ -221,7 +222,7 @@ void Session::NoteForeignWorkload(Visit& visit) {
   if (!PodSecurityOf(options_) || document.role != input::DocumentRole::kResource ||
       project::IsRelease(document.api_version, document.kind) ||
       schema::TypeTable::Builtin().FindKindOf(document.root) != nullptr ||
-      !DescribesPods(project::FieldAt(document.root, {"spec"})))
+      !DescribesPods(doc::FieldAt(document.root, {"spec"})))
     return;
   visit.has_foreign_pods = true;
   inputs_.reader().found().AddUncheckedRelease(

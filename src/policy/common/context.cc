@@ -6,22 +6,11 @@
 #include <algorithm>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "policy/common/family.h"
 #include "policy/common/verdict.h"
 
 namespace portcullis::policy {
-namespace {
-
-std::vector<std::string> Strings(const doc::Value* list) {
-  std::vector<std::string> out;
-  if (list == nullptr || !list->is_list()) return out;
-  for (const doc::Value& item : list->as_list()) {
-    if (item.is_string()) out.emplace_back(item.as_string());
-  }
-  return out;
-}
-
-}  // namespace
 
 const provider::UserInfo* RequestContext::user() {
   if (outer_ != nullptr) return outer_->user();
@@ -30,11 +19,11 @@ const provider::UserInfo* RequestContext::user() {
     const doc::Value& info = request.user_info;
     user_.username = info.StringAt("username");
     user_.uid = info.StringAt("uid");
-    user_.groups = Strings(info.Find("groups"));
+    user_.groups = doc::StringsAt(info, "groups");
     if (const doc::Value* extra = info.Find("extra"); extra != nullptr && extra->is_map()) {
       for (const doc::MapEntry& entry : extra->as_map()) {
         if (entry.key.is_string()) {
-          user_.extra.emplace_back(entry.key.as_string(), Strings(&entry.value));
+          user_.extra.emplace_back(entry.key.as_string(), doc::StringsOf(entry.value));
         }
       }
     }

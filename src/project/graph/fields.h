@@ -3,19 +3,13 @@
 
 // Reads fields that may be absent. Pure functions.
 
-#include <initializer_list>
-#include <string_view>
-
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "doc/value.h"
 
 namespace portcullis::project {
 
-// The value at a chain of keys, or null.
-inline doc::Value FieldAt(const doc::Value& object, std::initializer_list<std::string_view> keys) {
-  const doc::Value* found = doc::LookupKeys(object, keys);
-  return found == nullptr ? doc::Value::Null() : *found;
-}
+using doc::FieldAt;
 
 // Whether the value is null, false, or an empty string, list or map.
 inline bool IsEmptyField(const doc::Value& value) {

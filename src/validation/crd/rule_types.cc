@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "cel/check/schema_types.h"
+#include "doc/accessors.h"
 #include "doc/path.h"
 
 namespace portcullis::validation {
@@ -18,13 +19,8 @@ std::optional<std::uint64_t> DeclaredLimit(const doc::Value& schema, std::string
   return static_cast<std::uint64_t>(std::max<std::int64_t>(limit->as_int(), 0));
 }
 
-bool HasFlag(const doc::Value& schema, std::string_view keyword) {
-  const doc::Value* flag = doc::Member(schema, keyword);
-  return flag != nullptr && flag->is_bool() && flag->as_bool();
-}
-
 bool IsEmbedded(const doc::Value& schema) {
-  return HasFlag(schema, "x-kubernetes-embedded-resource");
+  return doc::BoolAt(schema, "x-kubernetes-embedded-resource");
 }
 
 RuleType StringType(const doc::Value& schema) {
@@ -44,7 +40,7 @@ RuleType StringType(const doc::Value& schema) {
 }
 
 std::optional<RuleType> ScalarType(const doc::Value& schema) {
-  if (HasFlag(schema, "x-kubernetes-int-or-string")) {
+  if (doc::BoolAt(schema, "x-kubernetes-int-or-string")) {
     const auto length = DeclaredLimit(schema, "maxLength");
     return RuleType{&cel::types::kDyn, length ? *length * kBytesPerCharacter : kLongestString, 1};
   }

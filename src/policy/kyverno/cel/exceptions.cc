@@ -10,6 +10,7 @@
 #include "cel/kyverno/libraries.h"
 #include "cel/syntax/ast.h"
 #include "cel/syntax/lexer.h"
+#include "doc/accessors.h"
 #include "go/text.h"
 #include "go/time.h"
 #include "policy/kyverno/cel/evaluate.h"
@@ -80,14 +81,6 @@ void ExceptionLists::AddThoseOf(const Expression& expression) {
 namespace {
 
 using doc::Value;
-
-std::vector<std::string> Strings(const Value& object, std::string_view name) {
-  std::vector<std::string> out;
-  for (const Value& item : doc::Items(object, name)) {
-    if (item.is_string()) out.emplace_back(item.as_string());
-  }
-  return out;
-}
 
 enum class ExceptionPart : std::uint8_t { kCondition, kControl };
 
@@ -320,8 +313,8 @@ PolicyException LoadException(const Value& object, FieldErrors& errors,
   const Value spec = member != nullptr && member->is_map() ? *member : Value::EmptyMap();
   LoadRefs(spec, out, errors);
   out.form = LoadForm(spec, out.scope, errors, warnings);
-  out.images = Strings(spec, "images");
-  out.allowed_values = Strings(spec, "allowedValues");
+  out.images = doc::StringsAt(spec, "images");
+  out.allowed_values = doc::StringsAt(spec, "allowedValues");
   LoadExpiry(spec, out, errors);
   if (const Value* properties = spec.Find("properties");
       properties != nullptr && properties->is_map()) {

@@ -1,5 +1,6 @@
 #include "policy/kyverno/cel/facts.h"
 
+#include "doc/accessors.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/load.h"
 
@@ -21,8 +22,8 @@ void ReadTriggerOperations(const doc::Value& constraints, FollowUpRule& out) {
 
 PolicyFacts FactsOf(const doc::Value& document, const Reads& reads) {
   const doc::Value spec = SpecOf(document);
-  const doc::Value evaluation = ObjectAt(spec, "evaluation");
-  const doc::Value targets = ObjectAt(spec, "targetMatchConstraints");
+  const doc::Value evaluation = doc::MapAt(spec, "evaluation");
+  const doc::Value targets = doc::MapAt(spec, "targetMatchConstraints");
   const bool computes_targets = !targets.StringAt("expression").empty();
   PolicyFacts out;
   out.has_targets = computes_targets || !doc::Items(targets, "resourceRules").empty();
@@ -35,7 +36,7 @@ PolicyFacts FactsOf(const doc::Value& document, const Reads& reads) {
   if (!generates && !IsEnabled(evaluation, "mutateExisting", false)) return out;
   FollowUp& follow_up = out.follow_ups.emplace_back();
   follow_up.definition = spec;
-  follow_up.match = ObjectAt(spec, "matchConstraints");
+  follow_up.match = doc::MapAt(spec, "matchConstraints");
   FollowUpRule& rule = follow_up.rule;
   rule.generates = rule.has_sources = generates;
   rule.synchronizes = IsEnabled(evaluation, "synchronize", false);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "guide/cel_trees.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/deleting.h"
@@ -41,7 +42,7 @@ void AddErrors(const base::ErrorList& errors, const SourceDocument& document, Lo
 // An operation that there is not: the API server stores it, and the rule never fires with it.
 void NoteOperations(const doc::Value& policy, LoadReport& report) {
   constexpr std::string_view kOperations[] = {"CREATE", "UPDATE", "DELETE", "CONNECT", "*"};
-  const doc::Value constraints = ObjectAt(SpecOf(policy), "matchConstraints");
+  const doc::Value constraints = doc::MapAt(SpecOf(policy), "matchConstraints");
   for (const std::string_view list : {"resourceRules", "excludeResourceRules"}) {
     const auto rules = doc::Items(constraints, list);
     for (std::size_t i = 0; i < rules.size(); ++i) {

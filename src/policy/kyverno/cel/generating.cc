@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "cel/kyverno/contexts.h"
+#include "doc/accessors.h"
 #include "go/text.h"
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
@@ -94,7 +95,7 @@ class GeneratingLoader final : public KindLoader {
     if (errors.enough()) return policy;
     const doc::Value spec = SpecOf(object);
     policy->skip_background_requests =
-        BoolAt(ObjectAt(spec, "evaluation"), "skipBackgroundRequests", true);
+        BoolAt(doc::MapAt(spec, "evaluation"), "skipBackgroundRequests", true);
     CompileSections(spec, arena, *policy, errors);
     if (!errors.enough()) RequireRules(*policy, errors);
     return policy;

@@ -1,5 +1,6 @@
 // Decodes, checks and compiles an ImageValidatingPolicy.
 
+#include "doc/accessors.h"
 #include "policy/kyverno/cel/image_validating.h"
 
 #include <array>
@@ -71,12 +72,12 @@ constexpr Place kPlaces[] = {
 void LoadAttestorExpressions(const doc::Value& item, const std::string& path, const Scope& scope,
                              Attestor& attestor, FieldErrors& errors) {
   for (const Place& place : kPlaces) {
-    doc::Value at = ObjectAt(item, place.kind);
+    doc::Value at = doc::MapAt(item, place.kind);
     std::string where = Child(path, place.kind);
     std::vector<std::string> member = {std::string(place.kind)};
     for (const std::string_view step : place.member) {
       if (step.empty()) continue;
-      at = ObjectAt(at, step);
+      at = doc::MapAt(at, step);
       where = Child(where, step);
       member.emplace_back(step);
     }
@@ -86,7 +87,8 @@ void LoadAttestorExpressions(const doc::Value& item, const std::string& path, co
         {std::string(place.what), std::move(member),
          scope.Compile(source, ResultType::kString, Child(where, "expression"), errors)});
   }
-  const auto identities = doc::Items(ObjectAt(ObjectAt(item, "cosign"), "keyless"), "identities");
+  const auto identities =
+      doc::Items(doc::MapAt(doc::MapAt(item, "cosign"), "keyless"), "identities");
   for (std::size_t i = 0; i < identities.size(); ++i) {
     const std::string_view source = identities[i].StringAt("subjectExpression");
     if (source.empty()) continue;
@@ -113,7 +115,7 @@ void LoadAttestors(const doc::Value& spec, const Scope& scope, ImageValidatingPo
     if (cosign == notary) {
       errors.Invalid(path, attestor.name, "exactly one of cosign and notary must be set");
     }
-    const doc::Value key = ObjectAt(ObjectAt(items[i], "cosign"), "key");
+    const doc::Value key = doc::MapAt(doc::MapAt(items[i], "cosign"), "key");
     for (const char* field : {"kms", "data"})
       CheckKeyReference(key.StringAt(field), path + ".cosign.key." + field, errors);
     LoadAttestorExpressions(items[i], path, scope, attestor, errors);
@@ -131,7 +133,7 @@ void LoadAttestations(const doc::Value& spec, ImageValidatingPolicy& policy, Fie
     const bool referrer = doc::Member(items[i], "referrer") != nullptr;
     if (intoto == referrer) {
       errors.Invalid(path, name, "exactly one of intoto and referrer must be set");
-    } else if (ObjectAt(items[i], intoto ? "intoto" : "referrer").StringAt("type").empty()) {
+    } else if (doc::MapAt(items[i], intoto ? "intoto" : "referrer").StringAt("type").empty()) {
       errors.Required(Child(Child(path, intoto ? "intoto" : "referrer"), "type"), "");
     }
     policy.images.attestations.push_back({std::string(name), items[i]});
@@ -139,11 +141,11 @@ void LoadAttestations(const doc::Value& spec, ImageValidatingPolicy& policy, Fie
 }
 
 void LoadSwitches(const doc::Value& spec, ImageValidatingPolicy& policy) {
-  const doc::Value switches = ObjectAt(spec, "validationConfigurations");
+  const doc::Value switches = doc::MapAt(spec, "validationConfigurations");
   policy.mutate_digest = BoolAt(switches, "mutateDigest", true);
   policy.verify_digest = BoolAt(switches, "verifyDigest", true);
   policy.required = BoolAt(switches, "required", true);
-  policy.images.credentials = ObjectAt(spec, "credentials");
+  policy.images.credentials = doc::MapAt(spec, "credentials");
 }
 
 // Section by section; behind one with problems that are enough, nothing more is looked at.

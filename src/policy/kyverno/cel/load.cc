@@ -4,6 +4,7 @@
 
 #include "cel/syntax/ast.h"
 #include "cel/syntax/parser.h"
+#include "doc/accessors.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/report_annotations.h"
 
@@ -87,15 +88,10 @@ void Scope::Declare(std::string_view name, const Expression& expression) {
   variables_->Declare(name, expression ? &expression.program->result_type() : &cel::types::kDyn);
 }
 
-doc::Value ObjectAt(const doc::Value& object, std::string_view name) {
-  const doc::Value* part = doc::Member(object, name);
-  return part == nullptr || !part->is_map() ? doc::Value::EmptyMap() : *part;
-}
-
-doc::Value SpecOf(const doc::Value& object) { return ObjectAt(object, "spec"); }
+doc::Value SpecOf(const doc::Value& object) { return doc::MapAt(object, "spec"); }
 
 bool IsEnabled(const doc::Value& evaluation, std::string_view name, bool otherwise) {
-  return BoolAt(ObjectAt(evaluation, name), "enabled", otherwise);
+  return BoolAt(doc::MapAt(evaluation, name), "enabled", otherwise);
 }
 
 void LoadCommon(const doc::Value& object, PolicyCommon& policy, FieldErrors& errors) {

@@ -76,8 +76,6 @@ void RequireRules(const PolicyCommon& policy, FieldErrors& errors);
 // compiler. Requires !errors.empty().
 Status RefusalOf(const FieldErrors& errors, std::string_view compiler, base::Arena& arena);
 
-// A member that is an object; an empty one when there is none.
-doc::Value ObjectAt(const doc::Value& object, std::string_view name);
 // `evaluation.NAME.enabled`, which is true when absent.
 bool IsEnabled(const doc::Value& evaluation, std::string_view name, bool otherwise = true);
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "apiserver/convert.h"
+#include "doc/accessors.h"
 #include "doc/value.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/load.h"
@@ -64,7 +65,7 @@ void LoadTargets(const doc::Value& spec, const Scope& scope, MutatingPolicy& pol
 }
 
 void CheckConditions(const doc::Value& spec, const MutatingPolicy& policy, FieldErrors& errors) {
-  if (!IsEnabled(ObjectAt(spec, "autogen"), "mutatingAdmissionPolicy", false)) return;
+  if (!IsEnabled(doc::MapAt(spec, "autogen"), "mutatingAdmissionPolicy", false)) return;
   for (std::size_t i = 0; i < policy.match_conditions.size(); ++i) {
     const Expression& condition = policy.match_conditions[i].expression;
     if (!condition) continue;
@@ -105,7 +106,7 @@ class MutatingLoader final : public KindLoader {
     policy->deny = false;  // the kind has no validationActions
     if (errors.enough()) return policy;
     const doc::Value spec = SpecOf(object);
-    const doc::Value evaluation = ObjectAt(spec, "evaluation");
+    const doc::Value evaluation = doc::MapAt(spec, "evaluation");
     policy->replace_atomics = BoolAt(evaluation, "useServerSideApply", false);
     policy->reinvoke_if_needed = spec.StringAt("reinvocationPolicy") == "IfNeeded";
     policy->skip_background_requests = BoolAt(evaluation, "skipBackgroundRequests", true);

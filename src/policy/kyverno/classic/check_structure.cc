@@ -5,6 +5,7 @@
 #include <initializer_list>
 
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "doc/value.h"
 #include "go/text.h"
 #include "match/match_resources.h"
@@ -75,8 +76,8 @@ void CheckSettings(const CheckedPolicy& policy, FieldErrors& errors) {
   const std::vector<model::Rule>& rules = policy.decoded.rules;
   for (std::size_t i = 0; i < rules.size(); ++i) {
     if (!rules[i].mutate || !rules[i].targets.empty()) continue;
-    const bool of_policy = IsOn(spec, "mutateExistingOnPolicyUpdate");
-    if (!of_policy && !IsOn(rules[i].mutate.value, "mutateExistingOnPolicyUpdate")) continue;
+    const bool of_policy = doc::BoolAt(spec, "mutateExistingOnPolicyUpdate");
+    if (!of_policy && !doc::BoolAt(rules[i].mutate.value, "mutateExistingOnPolicyUpdate")) continue;
     errors.Forbidden("spec.mutateExistingOnPolicyUpdate",
                      Index("rules", i) +
                          ".mutate.targets has to be specified when mutateExistingOnPolicyUpdate is "
@@ -317,11 +318,6 @@ void CheckPodSecurity(const Value& standard, const Place& place, FieldErrors& er
 }
 
 }  // namespace
-
-bool IsOn(const Value& object, std::string_view name) {
-  const Value* member = doc::Member(object, name);
-  return member != nullptr && member->is_bool() && member->as_bool();
-}
 
 Place Place::Child(std::string_view name) const {
   return {policy::Child(path, name), policy::Child(said, name)};

@@ -4,6 +4,7 @@
 
 #include "base/join.h"
 #include "cel/kyverno/values.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "pattern/operators.h"
 #include "policy/kyverno/classic/facts.h"
@@ -13,22 +14,6 @@ namespace portcullis::policy::kyverno::classic {
 namespace {
 
 using doc::Value;
-
-std::vector<std::string> Texts(const Value& object, std::string_view name) {
-  std::vector<std::string> out;
-  for (const Value& item : doc::Items(object, name)) {
-    if (item.is_string()) out.emplace_back(item.as_string());
-  }
-  return out;
-}
-
-std::vector<std::string_view> Views(const Value& object, std::string_view name) {
-  std::vector<std::string_view> out;
-  for (const Value& item : doc::Items(object, name)) {
-    if (item.is_string()) out.push_back(item.as_string());
-  }
-  return out;
-}
 
 }  // namespace
 
@@ -46,9 +31,9 @@ std::vector<podsecurity::Exclusion> ReadControls(std::span<const Value> items) {
   for (const Value& item : items) {
     podsecurity::Exclusion control;
     control.control = item.StringAt("controlName");
-    control.images = Views(item, "images");
+    control.images = doc::StringViewsAt(item, "images");
     control.field = item.StringAt("restrictedField");
-    control.values = Views(item, "values");
+    control.values = doc::StringViewsAt(item, "values");
     out.push_back(std::move(control));
   }
   return out;
@@ -67,7 +52,7 @@ std::shared_ptr<Exception> LoadException(const Value& object, base::Arena& arena
   for (const Value& ref : doc::Items(*spec, "exceptions")) {
     const std::string path = Index("spec.exceptions", out->refs.size()) + ".policyName";
     out->refs.push_back({ReferredName(out->scope, ref.StringAt("policyName"), path, errors),
-                         Texts(ref, "ruleNames")});
+                         doc::StringsAt(ref, "ruleNames")});
   }
   if (const Value* match = doc::Member(*spec, "match")) out->match = Block::Compile(*match);
   if (const Value* conditions = doc::Member(*spec, "conditions")) {

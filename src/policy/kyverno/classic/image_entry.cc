@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "pattern/operators.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/validate.h"
@@ -16,14 +17,6 @@ namespace {
 using doc::Value;
 using provider::ImageCheck;
 using variables::Template;
-
-std::vector<std::string> Wildcards(const Value& entry, std::string_view name) {
-  std::vector<std::string> out;
-  for (const Value& item : doc::Items(entry, name)) {
-    if (item.is_string()) out.emplace_back(item.as_string());
-  }
-  return out;
-}
 
 bool IsAmong(const std::vector<std::string>& wildcards, std::string_view image) {
   return std::any_of(wildcards.begin(), wildcards.end(), [&](const std::string& wildcard) {
@@ -113,8 +106,8 @@ ImageCheck UnlessSuperseded(ImageCheck check, RuleRun& run, std::string_view ima
 
 ImageEntry::ImageEntry(const Value& entry, const std::string& path, base::Arena& arena)
     : path_(path),
-      references_(Wildcards(entry, "imageReferences")),
-      skipped_(Wildcards(entry, "skipImageReferences")) {
+      references_(doc::StringsAt(entry, "imageReferences")),
+      skipped_(doc::StringsAt(entry, "skipImageReferences")) {
   if (const std::string_view image = entry.StringAt("image"); !image.empty()) {
     references_.emplace_back(image);
   }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "policy/common/report_annotations.h"
 #include "policy/kyverno/classic/facts.h"
@@ -14,11 +15,6 @@ namespace portcullis::policy::kyverno::classic {
 namespace {
 
 using doc::Value;
-
-bool Flag(const Value& object, std::string_view name, bool otherwise) {
-  const Value* member = doc::Member(object, name);
-  return member != nullptr && member->is_bool() ? member->as_bool() : otherwise;
-}
 
 std::vector<ActionOverride> ReadOverrides(const model::Actions& actions) {
   std::vector<ActionOverride> out;
@@ -57,10 +53,10 @@ void ReadMetadata(const Value& document, Policy& policy) {
 
 void ReadSettings(const Value& spec, Policy& policy) {
   policy.apply_one = spec.StringAt("applyRules") == "One";
-  policy.admission = Flag(spec, "admission", true);
+  policy.admission = doc::BoolAt(spec, "admission", true);
   policy.info.background_only = !policy.admission;
-  policy.background = Flag(spec, "background", true);
-  policy.emit_warning = Flag(spec, "emitWarning", false);
+  policy.background = doc::BoolAt(spec, "background", true);
+  policy.emit_warning = doc::BoolAt(spec, "emitWarning", false);
   const model::Settings settings = model::DecodeSettings(spec);
   policy.action = settings.actions.action();
   policy.overrides = ReadOverrides(settings.actions);
@@ -113,7 +109,7 @@ std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed, b
   if (const Value* properties = doc::Member(rule, "reportProperties")) {
     out->report_properties = variables::Template::Compile(*properties, {.path = {}}, arena);
   }
-  out->skip_background_requests = Flag(rule, "skipBackgroundRequests", true);
+  out->skip_background_requests = doc::BoolAt(rule, "skipBackgroundRequests", true);
   out->has_action = static_cast<bool>(decoded.actions.declared);
   out->action = decoded.actions.action();
   out->overrides = ReadOverrides(decoded.actions);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "pattern/operators.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -11,14 +12,6 @@ namespace {
 using doc::Value;
 using pattern::HasWildcard;
 using pattern::MatchWildcard;
-
-std::vector<std::string> Strings(const Value& object, std::string_view name) {
-  std::vector<std::string> out;
-  for (const Value& item : doc::Items(object, name)) {
-    if (item.is_string()) out.emplace_back(item.as_string());
-  }
-  return out;
-}
 
 // "v1", "v1beta1" or "*".
 bool IsVersion(std::string_view text) {
@@ -161,20 +154,20 @@ bool Filter::names_resources() const {
 namespace {
 
 void ReadResources(const Value& resources, Filter& filter) {
-  for (const std::string& name : Strings(resources, "operations")) {
+  for (const std::string& name : doc::StringsAt(resources, "operations")) {
     // An operation that does not exist never happens.
     if (const auto operation = match::ParseOperation(name)) {
       filter.operations.push_back(*operation);
     }
   }
-  for (const std::string& kind : Strings(resources, "kinds")) {
+  for (const std::string& kind : doc::StringsAt(resources, "kinds")) {
     filter.kinds.push_back(KindPattern::Parse(kind));
   }
-  filter.names = Strings(resources, "names");
+  filter.names = doc::StringsAt(resources, "names");
   if (const std::string_view name = resources.StringAt("name"); !name.empty()) {
     filter.names.emplace_back(name);
   }
-  filter.namespaces = Strings(resources, "namespaces");
+  filter.namespaces = doc::StringsAt(resources, "namespaces");
   if (const Value* annotations = doc::Member(resources, "annotations");
       annotations != nullptr && annotations->is_map()) {
     for (const doc::MapEntry& entry : annotations->as_map()) {
@@ -195,8 +188,8 @@ void ReadResources(const Value& resources, Filter& filter) {
 Filter ReadFilter(const Value& entry) {
   Filter filter;
   if (const Value* resources = doc::Member(entry, "resources")) ReadResources(*resources, filter);
-  filter.roles = Strings(entry, "roles");
-  filter.cluster_roles = Strings(entry, "clusterRoles");
+  filter.roles = doc::StringsAt(entry, "roles");
+  filter.cluster_roles = doc::StringsAt(entry, "clusterRoles");
   for (const Value& subject : doc::Items(entry, "subjects")) {
     std::string name(subject.StringAt("name"));
     const std::string_view kind = subject.StringAt("kind");

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "model/field_names.h"
 #include "policy/kyverno/classic/policy_checks.h"
@@ -18,11 +19,6 @@ bool IsEnforce(std::string_view action) {
   return model::ParseAction(action) == model::Action::kEnforce;
 }
 bool IsOldAction(std::string_view action) { return action == "enforce" || action == "audit"; }
-
-bool IsOff(const Value& spec, std::string_view name) {
-  const Value* member = doc::Member(spec, name);
-  return member != nullptr && member->is_bool() && !member->as_bool();
-}
 
 // ---- actions ------------------------------------------------------------------------------------
 
@@ -124,7 +120,7 @@ void CheckActions(const CheckedPolicy& policy, FieldErrors& errors) {
 // ---- where a policy is used ---------------------------------------------------------------------
 
 void CheckUse(const CheckedPolicy& policy, FieldErrors& errors) {
-  if (!IsOff(policy.spec, "admission")) return;
+  if (doc::BoolAt(policy.spec, "admission", true)) return;
   if (!policy.background) {
     return errors.Refused("spec.background",
                           "disabling both admission and background processing is not allowed");
@@ -227,7 +223,7 @@ void ValidatePolicy(const Value& document, const Surroundings& surroundings, bas
                              namespaced,
                              ns.empty() ? "default" : ns,
                              KnownKinds(surroundings),
-                             !IsOff(*spec, "background"),
+                             doc::BoolAt(*spec, "background", true),
                              model::DecodePolicy(*spec)};
   WarnOfActions(policy.decoded, warnings);
   CheckVariables(policy, arena, errors);

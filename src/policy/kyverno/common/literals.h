@@ -11,6 +11,7 @@
 
 #include "base/arena.h"
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "doc/value.h"
 
 namespace portcullis::policy::kyverno {
@@ -25,9 +26,7 @@ class DocumentLiterals {
   doc::Value Text(std::string_view text) const { return doc::MakeString(arena_, text); }
 
   doc::Value Texts(std::span<const std::string_view> texts) const {
-    doc::ListBuilder out;
-    for (const std::string_view text : texts) out.Add(Text(text));
-    return out.Build(arena_);
+    return doc::MakeStringList(arena_, texts);
   }
 
   doc::Value List(std::initializer_list<doc::Value> items) const {
@@ -35,9 +34,7 @@ class DocumentLiterals {
   }
 
   doc::Value Object(std::initializer_list<std::pair<std::string_view, doc::Value>> fields) const {
-    doc::MapBuilder out;
-    for (const auto& [name, value] : fields) out.Set(name, value);
-    return out.Build(arena_);
+    return doc::MapWithAll(arena_, fields);
   }
 
  private:

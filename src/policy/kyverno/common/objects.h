@@ -10,20 +10,13 @@
 #include <utility>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "doc/value.h"
 
 namespace portcullis::policy::kyverno {
 
-// A member that is a map; without one, an empty map.
-inline doc::Value MapAt(const doc::Value& object, std::string_view name) {
-  const doc::Value* member = doc::Member(object, name);
-  return member != nullptr && member->is_map() ? *member : doc::Value::EmptyMap();
-}
-
-inline bool BoolAt(const doc::Value& object, std::string_view name, bool otherwise) {
-  const doc::Value* value = doc::Member(object, name);
-  return value == nullptr || !value->is_bool() ? otherwise : value->as_bool();
-}
+using doc::BoolAt;
+using doc::MapAt;
 
 // Puts policies or exceptions into the order of their namespaces and names, in which Kyverno lists
 // them. A later object of the same name replaces the earlier one, as an apply does. `key` gives

@@ -8,6 +8,7 @@
 #include "autogen/generate.h"
 #include "base/join.h"
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "go/time.h"
 #include "json/json.h"
@@ -39,7 +40,7 @@ const PolicyKind* KindWithStatus(const Value& policy) {
   return policy.StringAt("apiVersion").starts_with(group) ? kind : nullptr;
 }
 
-Value EvaluationOf(const Value& policy) { return ObjectAt(SpecOf(policy), "evaluation"); }
+Value EvaluationOf(const Value& policy) { return doc::MapAt(SpecOf(policy), "evaluation"); }
 
 bool EvaluatesKubernetesObjects(const Value& policy) {
   const std::string_view mode = EvaluationOf(policy).StringAt("mode");
@@ -84,7 +85,7 @@ class PolicyStatusBuilder : DocumentLiterals {
       : DocumentLiterals(arena), policy_(policy), facts_(facts), enforced_(facts.error.empty()) {}
 
   Value Classic() {
-    const Value stored = ObjectAt(policy_, "status");
+    const Value stored = doc::MapAt(policy_, "status");
     doc::ListBuilder conditions;
     conditions.Add(Condition(stored, "Ready", enforced_, enforced_ ? "Ready" : facts_.error));
     AddProblems(stored, conditions);
@@ -157,7 +158,7 @@ class PolicyStatusBuilder : DocumentLiterals {
   }
 
   Value ConditionStatus() {
-    const Value stored = ObjectAt(ObjectAt(policy_, "status"), "conditionStatus");
+    const Value stored = doc::MapAt(doc::MapAt(policy_, "status"), "conditionStatus");
     const Value evaluation = EvaluationOf(policy_);
     doc::ListBuilder conditions;
     if (IsEnabled(evaluation, "admission") && EvaluatesKubernetesObjects(policy_)) {
@@ -200,8 +201,8 @@ class PolicyStatusBuilder : DocumentLiterals {
     for (const autogen::ComputedRule& computed : autogen::ClassicRules(policy_, arena()).rules) {
       if (!computed.generated) continue;
       // Kyverno writes `match.resources` even when it is empty.
-      Value match = ObjectAt(computed.rule, "match");
-      match = doc::WithEntry(arena(), match, "resources", ObjectAt(match, "resources"));
+      Value match = doc::MapAt(computed.rule, "match");
+      match = doc::WithEntry(arena(), match, "resources", doc::MapAt(match, "resources"));
       rules.Add(doc::WithEntry(arena(), computed.rule, "match", match));
     }
     return rules.Build(arena());
@@ -238,7 +239,7 @@ std::vector<ReportedResource> ReportedResources(const doc::Value& policy) {
       !IsEnabled(EvaluationOf(policy), "background") || !EvaluatesKubernetesObjects(policy)) {
     return {};
   }
-  return ResourcesOfRules(ObjectAt(SpecOf(policy), "matchConstraints"));
+  return ResourcesOfRules(doc::MapAt(SpecOf(policy), "matchConstraints"));
 }
 
 std::vector<ReportedResource> ResourcesOfRules(const Value& constraints) {
