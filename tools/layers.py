@@ -57,7 +57,7 @@ AREAS = [
         Directory(7, "net", "Has the event loop and the HTTP client."),
         Directory(7, "cloud", "Turns a cloud's workload identity into a registry login."),
         Directory(8, "registry", "Fetches images' manifests from registries, and searches for their signatures."),
-        Directory(11, "kube", "Is the Kubernetes client, with kubeconfig files, watches and leader election."),
+        Directory(11, "kube", "Is the Kubernetes client, with kubeconfig files, discovery, watches and leader election."),
     ]),
     Area("In a cluster", "These libraries make up `portcullis serve`, the long-running process.", [
         Directory(12, "lookup", "Answers policies' lookups from a cluster or the network."),

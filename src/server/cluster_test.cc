@@ -26,7 +26,7 @@ std::string Paths(const std::string& discovery, bool native) {
   base::Arena arena;
   std::string out;
   for (const lookup::ClusterResource& resource :
-       WantedResources(*json::Parse(discovery, arena), native)) {
+       WantedResources(kube::ApiDiscovery(*json::Parse(discovery, arena)), native)) {
     out += resource.path + "\n";
   }
   return out;

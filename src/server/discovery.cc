@@ -5,15 +5,13 @@
 #include <string_view>
 #include <utility>
 
-#include "doc/path.h"
 #include "engine/policy_set.h"
 #include "net/backoff.h"
 
 namespace portcullis::server {
 
-using doc::Value;
-
-std::vector<lookup::ClusterResource> WantedResources(const Value& discovery, bool native) {
+std::vector<lookup::ClusterResource> WantedResources(const kube::ApiDiscovery& discovery,
+                                                     bool native) {
   std::vector<lookup::ClusterResource> out = {
       {"v1", "Namespace", "/api/v1/namespaces", /*required=*/true, /*is_data=*/true}};
   const engine::PolicySetBuilder families;
@@ -24,28 +22,16 @@ std::vector<lookup::ClusterResource> WantedResources(const Value& discovery, boo
     if (group == "admissionregistration.k8s.io" && !native) return false;
     return families.Handles(api_version, kind);
   };
-  for (const Value& group : doc::Items(discovery, "items")) {
-    const Value* metadata = group.is_map() ? group.Find("metadata") : nullptr;
-    if (metadata == nullptr || !metadata->is_map()) continue;
-    const std::string_view name = metadata->StringAt("name");
-    // A kind may be served in several versions, the best first.
-    std::set<std::string_view> seen;
-    for (const Value& version : doc::Items(group, "versions")) {
-      const std::string api_version =
-          std::string(name) + "/" + std::string(version.StringAt("version"));
-      for (const Value& resource : doc::Items(version, "resources")) {
-        const Value* kind = resource.is_map() ? resource.Find("responseKind") : nullptr;
-        if (kind == nullptr || !kind->is_map()) continue;
-        const std::string_view kind_name = kind->StringAt("kind");
-        if (!is_wanted(name, api_version, kind_name) || !seen.insert(kind_name).second) continue;
-        out.push_back(
-            {api_version, std::string(kind_name),
-             "/apis/" + api_version + "/" + std::string(resource.StringAt("resource")),
-             // Entries only hold what some policies read.
-             families.Handles(api_version, kind_name) && kind_name != "GlobalContextEntry",
-             /*is_data=*/name == "rbac.authorization.k8s.io"});
-      }
-    }
+  std::set<std::pair<std::string_view, std::string_view>> seen;  // groups and kinds
+  for (const kube::DiscoveredResource& one : discovery.resources()) {
+    if (one.group.empty() || one.kind.empty()) continue;
+    const std::string api_version = one.group + "/" + one.version;
+    if (!is_wanted(one.group, api_version, one.kind) || !seen.emplace(one.group, one.kind).second)
+      continue;
+    out.push_back({api_version, one.kind, one.Path(),
+                   // Entries only hold what some policies read.
+                   families.Handles(api_version, one.kind) && one.kind != "GlobalContextEntry",
+                   /*is_data=*/one.group == "rbac.authorization.k8s.io"});
   }
   return out;
 }
@@ -86,10 +72,11 @@ void Discovery::Send() {
     complaints_.Tell("discovery", "");
     failures_ = 0;
     epoch_ = epoch;
+    const kube::ApiDiscovery discovery(answer.object);
     resources_.clear();
-    for (const lookup::ClusterResource& resource : WantedResources(answer.object, native_))
+    for (const lookup::ClusterResource& resource : WantedResources(discovery, native_))
       resources_[QualifiedName(resource)] = resource;
-    served_ = ServedKindsOf(answer.object, served_);
+    served_ = ServedKindsOf(discovery, served_);
     timer_.Start(epoch_ == wanted_epoch_ ? net::Jitter(kPeriod) : 0);
     found_();
   };

@@ -10,14 +10,16 @@
 #include <vector>
 
 #include "kube/api_client.h"
+#include "kube/discovery.h"
 #include "lookup/look_ups.h"
 #include "server/served_kinds.h"
 #include "telemetry/complaints.h"
 
 namespace portcullis::server {
 
-// What to watch, from the response to GET /apis as an APIGroupDiscoveryList. Pure function.
-std::vector<lookup::ClusterResource> WantedResources(const doc::Value& discovery, bool native);
+// What to watch, each kind in the best version that can be loaded. Pure function.
+std::vector<lookup::ClusterResource> WantedResources(const kube::ApiDiscovery& discovery,
+                                                     bool native);
 
 // "clusterpolicies.kyverno.io": the same for all versions, and the name of the CRD.
 std::string QualifiedName(const lookup::ClusterResource& resource);

@@ -10,16 +10,16 @@
 #include <string>
 
 #include "controllers/loaded_state.h"
-#include "doc/value.h"
+#include "kube/discovery.h"
 
 namespace portcullis::server {
 
 // By "plural.group", each as a CustomResourceDefinition without a schema.
 using ServedKinds = std::map<std::string, std::shared_ptr<const controllers::ClusterObject>>;
 
-// Every kind of an APIGroupDiscoveryList that is not built in. An unchanged kind keeps its object
+// Every served kind that is not built in. An unchanged kind keeps its object
 // from `previous`, and so do the kinds of a group whose API server does not answer.
-ServedKinds ServedKindsOf(const doc::Value& discovery, const ServedKinds& previous);
+ServedKinds ServedKindsOf(const kube::ApiDiscovery& discovery, const ServedKinds& previous);
 
 }  // namespace portcullis::server
 

@@ -13,12 +13,12 @@ namespace {
 TEST(ServedKinds, GiveTheScopeOfEveryKindThatIsNotBuiltIn) {
   base::Arena arena;
   const auto discovery = [&](const std::string& calico_version) {
-    return *json::Parse(R"({"items":[
+    return kube::ApiDiscovery(*json::Parse(R"({"items":[
       {"metadata":{"name":"apps"},"versions":[{"version":"v1","resources":[
         {"resource":"deployments","responseKind":{"kind":"Deployment"},"scope":"Namespaced"}]}]},
       {"metadata":{"name":"projectcalico.org"},"versions":[)" +
-                            calico_version + "]}]}",
-                        arena);
+                                               calico_version + "]}]}",
+                                           arena));
   };
   const std::string current = R"({"version":"v3","freshness":"Current","resources":[
       {"resource":"ippools","responseKind":{"kind":"IPPool"},"scope":"Cluster"},

@@ -48,32 +48,20 @@ bool ObjectRef::is_valid() const {
 }
 
 void ApiResources::Add(const Value& discovery) {
-  for (const Value& group : doc::Items(discovery, "items")) {
-    std::set<std::string> seen;
-    for (const Value& version : doc::Items(group, "versions")) {
-      if (version.StringAt("freshness") == "Stale") stale_.emplace(MetadataField(group, "name"));
-      for (const Value& item : doc::Items(version, "resources")) {
-        const auto allows = [&](std::string_view verb) {
-          return std::ranges::any_of(doc::Items(item, "verbs"), [verb](const Value& one) {
-            return one.is_string() && one.as_string() == verb;
-          });
-        };
-        auto resource = std::make_shared<ApiResource>();
-        resource->group = MetadataField(group, "name");
-        resource->version = version.StringAt("version");
-        resource->plural = item.StringAt("resource");
-        resource->kind = MapAt(item, "responseKind").StringAt("kind");
-        resource->namespaced = item.StringAt("scope") == "Namespaced";
-        resource->is_stored = allows("list") && allows("watch");
-        resource->is_listable = allows("list");
-        resource->is_deletable = allows("delete");
-        resource->is_preferred = seen.insert(resource->plural).second;
-        resource->has_status = std::ranges::any_of(
-            doc::Items(item, "subresources"),
-            [](const Value& one) { return one.StringAt("subresource") == "status"; });
-        all_.push_back(std::move(resource));
-      }
-    }
+  discovery_.Add(discovery);
+  for (const kube::DiscoveredResource& one :
+       std::span(discovery_.resources()).subspan(all_.size())) {
+    all_.push_back(std::make_shared<ApiResource>(ApiResource{
+        .group = one.group,
+        .version = one.version,
+        .plural = one.plural,
+        .kind = one.kind,
+        .namespaced = one.namespaced,
+        .is_stored = one.Allows("list") && one.Allows("watch"),
+        .is_deletable = one.Allows("delete"),
+        .is_preferred = one.is_preferred,
+        .has_status = std::ranges::count(one.subresources, std::string_view("status")) != 0,
+        .is_listable = one.Allows("list")}));
   }
 }
 
@@ -127,7 +115,7 @@ std::vector<ResourcePtr> ApiResources::Matching(std::span<const match::Rule> rul
 }
 
 bool ApiResources::operator==(const ApiResources& other) const {
-  return stale_ == other.stale_ &&
+  return discovery_.stale_groups() == other.discovery_.stale_groups() &&
          std::ranges::equal(all_, other.all_,
                             [](const ResourcePtr& a, const ResourcePtr& b) { return *a == *b; });
 }

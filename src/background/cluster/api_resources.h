@@ -4,7 +4,6 @@
 // The resources that an API server serves. Immutable once shared.
 
 #include <memory>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -12,6 +11,7 @@
 
 #include "base/arena.h"
 #include "doc/value.h"
+#include "kube/discovery.h"
 #include "match/request.h"
 
 namespace portcullis::background {
@@ -65,13 +65,14 @@ class ApiResources {
   // Adds the groups of an APIGroupDiscoveryList.
   void Add(const doc::Value& discovery);
 
+  const kube::ApiDiscovery& discovery() const { return discovery_; }
   const std::vector<ResourcePtr>& all() const { return all_; }
   // Null: it is not served. An empty `version` means the preferred one.
   ResourcePtr Find(std::string_view group, std::string_view version, std::string_view plural) const;
   // The resource in the same version, or else in the preferred one. Null: none is served.
   ResourcePtr Served(const ApiResource& resource) const;
   // Whether the server of the group is down, so that its resources may be missing.
-  bool IsStale(const std::string& group) const { return stale_.contains(group); }
+  bool IsStale(const std::string& group) const { return discovery_.stale_groups().contains(group); }
   // An empty `api_version` means any group.
   ResourcePtr FindKind(std::string_view api_version, std::string_view kind) const;
   // The stored resources that the rules name, whatever their operations, each in its best version.
@@ -84,8 +85,8 @@ class ApiResources {
   bool operator==(const ApiResources& other) const;
 
  private:
-  std::vector<ResourcePtr> all_;
-  std::set<std::string> stale_;
+  kube::ApiDiscovery discovery_;
+  std::vector<ResourcePtr> all_;  // one for each resource of discovery_
 };
 
 // Events, Leases and reports.

@@ -51,17 +51,6 @@ Value PolicyOwner(const Value& object) {
   return Value::EmptyMap();
 }
 
-// The collection in the preferred version; empty if the group lacks the resource.
-std::string ServedPath(const Value& group, std::string_view resource) {
-  for (const Value& version : doc::Items(group, "versions")) {
-    for (const Value& one : doc::Items(version, "resources")) {
-      if (one.StringAt("resource") == resource)
-        return kube::CollectionPath(kNativeGroup, version.StringAt("version"), resource);
-    }
-  }
-  return {};
-}
-
 }  // namespace
 
 std::string NativeEssence(const Value& object) {
@@ -99,15 +88,13 @@ void NativeObjects::Discover() {
                  constexpr std::uint64_t kAfterFailure = 5'000;
                  timer_.Start(net::Jitter(answer.ok() ? kPeriod : kAfterFailure));
                  complaints_.Tell("discovery", answer.problem);
-                 for (const Value& group : doc::Items(answer.object, "items")) {
-                   if (kube::MetadataField(group, "name") == kNativeGroup) Watch(group);
-                 }
+                 Watch(kube::ApiDiscovery(answer.object));
                  has_asked_ = true;
                  changed_();
                });
 }
 
-void NativeObjects::Watch(const Value& group) {
+void NativeObjects::Watch(const kube::ApiDiscovery& discovery) {
   const auto keep = [this](const Value& object, const NativeObject* previous) {
     const Value owner = PolicyOwner(object);
     NativeObject out{std::string(kube::MetadataField(object, "uid")), "", NativeEssence(object),
@@ -119,8 +106,9 @@ void NativeObjects::Watch(const Value& group) {
     return out;
   };
   for (std::size_t i = 0; i < caches_.size(); ++i) {
-    const std::string path = ServedPath(group, kNativeResources[i]);
-    if (path.empty()) continue;
+    const kube::DiscoveredResource* served = discovery.Find(kNativeGroup, kNativeResources[i]);
+    if (served == nullptr) continue;
+    const std::string path = served->Path();
     if (!caches_[i]) {
       caches_[i].emplace(
           client_, complaints_,

@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 
+#include "kube/discovery.h"
 #include "kube/informer.h"
 
 namespace portcullis::controllers {
@@ -44,7 +45,7 @@ class NativeObjects {
 
  private:
   void Discover();
-  void Watch(const doc::Value& group);
+  void Watch(const kube::ApiDiscovery& discovery);
 
   kube::ApiClient& client_;
   const std::function<void()> changed_;

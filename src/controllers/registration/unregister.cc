@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <ctime>
-#include <set>
 
 #include "base/arena.h"
 #include "controllers/registration/own_webhooks.h"
@@ -14,6 +13,7 @@
 #include "doc/path.h"
 #include "go/url.h"
 #include "kube/api_client.h"
+#include "kube/discovery.h"
 #include "kube/lease.h"
 #include "kube/reflector.h"
 #include "policy/common/kinds.h"
@@ -97,20 +97,11 @@ class Remover {
     if (Ask(KyvernoWebhooksRequest()).ok()) return {};
     const kube::ApiAnswer groups = Ask({.target = "/apis", .accept = kube::kDiscoveryForm});
     if (!groups.ok()) return Problem("/apis", groups);
-    for (const Value& group : doc::Items(groups.object, "items")) {
-      const std::string_view name = kube::MetadataField(group, "name");
-      if (name != "kyverno.io" && name != "policies.kyverno.io") continue;
-      std::set<std::string_view> seen;
-      for (const Value& version : doc::Items(group, "versions")) {
-        for (const Value& resource : doc::Items(version, "resources")) {
-          const Value* kind = doc::Member(resource, "responseKind");
-          if (kind == nullptr || policy::FindPolicyKind(kind->StringAt("kind")) == nullptr)
-            continue;
-          const std::string_view plural = resource.StringAt("resource");
-          if (seen.insert(plural).second)
-            PC_TRY(MarkNotReady(name, version.StringAt("version"), plural));
-        }
-      }
+    const kube::ApiDiscovery discovery(groups.object);
+    for (const kube::DiscoveredResource& one : discovery.resources()) {
+      if ((one.group == "kyverno.io" || one.group == "policies.kyverno.io") && one.is_preferred &&
+          policy::FindPolicyKind(one.kind) != nullptr)
+        PC_TRY(MarkNotReady(one.group, one.version, one.plural));
     }
     return {};
   }

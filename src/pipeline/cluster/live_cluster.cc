@@ -144,10 +144,6 @@ std::shared_ptr<LiveCluster> LiveCluster::Connect(const Options& options, Diagno
             : "check the cluster with `kubectl cluster-info`, or choose another with --context";
     return fail(error);
   }
-  const kube::ApiAnswer groups =
-      cluster->client_.Call({.target = "/apis", .accept = kube::kDiscoveryForm}, cluster->arena_);
-  if (!groups.ok()) return fail(background::ErrorOf("discover resources", groups));
-  cluster->discovery_ = groups.object;
   if (const auto known = TargetClusterVersion(options, cluster->client_, sink); !known.ok())
     sink.Advice({known.error().code,
                  known.error().message + "; assuming Kubernetes " + schema::KubernetesName()});
@@ -192,7 +188,8 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
   const world::ExceptionSettings& settings = inputs.builder().exceptions();
   const bool is_told = !settings.is_default() || !settings.trusts_by_default;
   std::size_t exceptions = 0;
-  for (const lookup::ClusterResource& kind : server::WantedResources(discovery_, /*native=*/true)) {
+  for (const lookup::ClusterResource& kind :
+       server::WantedResources(client_.resources()->discovery(), /*native=*/true)) {
     const bool is_crd = kind.kind == "CustomResourceDefinition";
     const bool is_exception = kind.kind == "PolicyException";
     if (kind.is_data ||
@@ -298,16 +295,11 @@ std::vector<ResourcePtr> LiveCluster::KindsOf(const PolicyFilter& wanted) {
         sink_.Advice({base::ErrorCode::kNotFound, policy->Describe() + " " + problem});
     }
   }
-  for (const Value& group : doc::Items(discovery_, "items")) {
-    const std::string name(MetadataField(group, "name"));
-    const auto is_stale = [](const Value& version) {
-      return version.StringAt("freshness") == "Stale";
-    };
+  for (const std::string& name : served->discovery().stale_groups()) {
     const auto may_match = [&](const match::Rule& rule) {
       return MayMatchGroup(rule, name, *served);
     };
-    if (std::ranges::any_of(doc::Items(group, "versions"), is_stale) &&
-        std::ranges::any_of(rules, may_match))
+    if (std::ranges::any_of(rules, may_match))
       sink_.Error({base::ErrorCode::kIo,
                    "cannot list the kinds of " + name + ": its API service is unavailable"});
   }

@@ -78,7 +78,6 @@ class LiveCluster : public std::enable_shared_from_this<LiveCluster> {
   telemetry::Log log_;
   background::ClusterClient client_;
   base::Arena arena_;
-  doc::Value discovery_;
   std::optional<server::Settings> settings_;
   background::PolicyView view_;
   std::set<std::string> namespaces_;  // to list; the empty name stands for all

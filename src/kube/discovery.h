@@ -1,0 +1,56 @@
+#ifndef PORTCULLIS_KUBE_DISCOVERY_H_
+#define PORTCULLIS_KUBE_DISCOVERY_H_
+
+// The resources that an API server serves, decoded from its responses to GET /api and GET /apis in
+// kDiscoveryForm. A value type that owns its strings.
+
+#include <functional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "doc/value.h"
+
+namespace portcullis::kube {
+
+// One version of a resource.
+struct DiscoveredResource {
+  std::string group;
+  std::string version;
+  std::string plural;
+  std::string kind;  // empty if only its subresources are served
+  bool namespaced = false;
+  bool is_preferred = false;  // among the versions that serve this resource
+  std::vector<std::string> verbs;
+  std::vector<std::string> subresources;
+
+  bool Allows(std::string_view verb) const;
+  // Of the collection in all namespaces.
+  std::string Path() const;
+};
+
+class ApiDiscovery {
+ public:
+  ApiDiscovery() = default;
+  explicit ApiDiscovery(const doc::Value& list) { Add(list); }
+
+  // Adds the groups of an APIGroupDiscoveryList. Any other document adds nothing.
+  void Add(const doc::Value& list);
+
+  // In the order of the response, which has the preferred version of each group first.
+  const std::vector<DiscoveredResource>& resources() const { return resources_; }
+  // In its preferred version. Null: it is not served.
+  const DiscoveredResource* Find(std::string_view group, std::string_view plural) const;
+  // The groups with a version whose aggregated API server is down. Their resources may be missing
+  // from resources(), which does not mean that they were removed.
+  const std::set<std::string, std::less<>>& stale_groups() const { return stale_groups_; }
+
+ private:
+  std::vector<DiscoveredResource> resources_;
+  std::set<std::string, std::less<>> stale_groups_;
+};
+
+}  // namespace portcullis::kube
+
+#endif  // PORTCULLIS_KUBE_DISCOVERY_H_
