@@ -17,7 +17,7 @@ class Area(NamedTuple):
 # An area may use those before it.
 AREAS = [
     Area("Foundations", "These libraries handle documents and their schemas. They know nothing about policies.", [
-        Directory(0, "base", "Has errors, arenas, hashing and UTF-8, and the calls that differ between Linux and macOS."),
+        Directory(0, "base", "Has errors, arenas, hashing, UTF-8, output files and child processes, and the calls that differ between Linux and macOS."),
         Directory(1, "go", "Formats and parses numbers, times, URLs and regular expressions as Go does, so that results match those of Kubernetes and Kyverno."),
         Directory(2, "doc", "Defines the document model: values, accessors, field paths, source locations, edits and strict decoding."),
         Directory(3, "json", "Reads and writes JSON."),
@@ -81,12 +81,6 @@ AREAS = [
         Directory(17, "exe", "Has `main`."),
     ]),
 ]
-# Includes that run against the order of the areas: the directory, and the header that it includes. Do not add to these.
-AGAINST_THE_AREAS = [
-    ("kube", "project/system/output_file.h"),
-    ("registry", "project/system/process.h"),
-    ("background", "report/findings.h"),
-]
 
 LAYERS = {directory.name: directory.layer for area in AREAS for directory in area.directories}
 AREA_OF = {directory.name: number for number, area in enumerate(AREAS) for directory in area.directories}
@@ -111,5 +105,4 @@ Each directory also has a layer, and may include only directories of a lower lay
     for area in AREAS:
         text += f"\n## {area.name}\n\n{area.purpose}\n\n| Directory | Layer | What it does |\n|---|---|---|\n"
         text += "".join(f"| [`{name}`]({name}) | {layer} | {purpose} |\n" for layer, name, purpose in area.directories)
-    text += "\n## Exceptions\n\nThese includes still run against the arrows. The check allows no others.\n\n| Directory | Includes |\n|---|---|\n"
-    return text + "".join(f"| `{name}` | `{header}` |\n" for name, header in AGAINST_THE_AREAS)
+    return text

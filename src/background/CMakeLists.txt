@@ -1,1 +1,1 @@
-pc_library(background SUBDIRS cluster reports triggers cleanup DEPS pc_controllers pc_lookup pc_report)
+pc_library(background SUBDIRS cluster reports triggers cleanup DEPS pc_controllers pc_lookup)

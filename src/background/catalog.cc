@@ -8,11 +8,11 @@
 #include "background/cluster/objects.h"
 #include "model/field_names.h"
 #include "model/policy.h"
+#include "policy/common/verdict.h"
 #include "policy/kyverno/cel/facts.h"
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/classic/policy.h"
-#include "report/findings.h"
 
 namespace portcullis::background {
 namespace {
@@ -199,7 +199,7 @@ bool DeniesViolations(const policy::PolicyKind& kind, const Value& spec) {
   if (!kind.has_rules) {
     const std::span<const Value> actions = doc::Items(spec, "validationActions");
     return actions.empty() || std::ranges::any_of(actions, [](const Value& action) {
-             return action.is_string() && report::Refuses(action.as_string());
+             return action.is_string() && policy::Refuses(action.as_string());
            });
   }
   const model::Policy decoded = model::DecodePolicy(spec);

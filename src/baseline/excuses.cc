@@ -6,17 +6,17 @@
 
 #include "base/count_text.h"
 #include "base/join.h"
+#include "base/output_file.h"
 #include "baseline/digests.h"
 #include "baseline/file.h"
 #include "baseline/namesakes.h"
-#include "project/system/output_file.h"
 #include "project/system/paths.h"
 #include "report/findings.h"
 
 namespace portcullis::baseline {
 namespace {
 
-using project::OutputError;
+using base::OutputError;
 
 std::size_t CountIn(const std::vector<Entry>& entries, Section section) {
   std::size_t count = 0;
@@ -353,7 +353,7 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
   entries.insert(entries.end(), kept.begin(), kept.end());
   UpdateNamesakes(entries, std::move(met_places_), options_.scope.environment);
   for (Entry& entry : entries) entry.reason = secrets_.Hide(entry.reason, Hiding::kValues);
-  if (auto written = project::WriteWhole(options_.baseline, Write(std::move(entries)));
+  if (auto written = base::WriteWhole(options_.baseline, Write(std::move(entries)));
       !written.ok()) {
     problems.push_back({input::Severity::kError, written.TakeError()});
     return;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/output_file.h"
 #include "base/small_file.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
@@ -17,7 +18,6 @@
 #include "kube/kubeconfig_file.h"
 #include "net/destinations.h"
 #include "net/http_proxy.h"
-#include "project/system/output_file.h"
 #include "transport/trust_store.h"
 #include "yaml/yaml.h"
 
@@ -204,7 +204,7 @@ class OidcLogin final : public CredentialSource {
     const auto index = static_cast<std::size_t>(entry - doc::Items(file, "users").data());
     const doc::Value users = doc::WithItem(arena, *file.Find("users"), index,
                                            doc::WithEntry(arena, *entry, "user", user));
-    return project::WriteWhole(path_, yaml::ToString(doc::WithEntry(arena, file, "users", users)));
+    return base::WriteWhole(path_, yaml::ToString(doc::WithEntry(arena, file, "users", users)));
   }
 
   void End(const base::Result<Credential>& credential) {

@@ -7,7 +7,7 @@
 #include "doc/literals.h"
 #include "engine/manifest.h"
 #include "match/match_resources.h"
-#include "report/findings.h"
+#include "policy/common/verdict.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::migrate {
@@ -73,7 +73,7 @@ base::Result<void> CheckChartObject(background::Evaluator& evaluator, const Valu
   if (answer.allowed) return {};
   bool is_told = false;
   for (const policy::ResultRow& row : answer.rows) {
-    if (row.outcome != policy::Outcome::kFail || !report::Refuses(row.action)) continue;
+    if (row.outcome != policy::Outcome::kFail || !policy::Refuses(row.action)) continue;
     is_told = true;
     const std::string& ns = row.policy->ns;
     findings.Attention("chart-denied",

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/join.h"
+#include "base/output_file.h"
 #include "go/text.h"
 #include "project/coverage/chart_coverage.h"
 #include "project/coverage/flux_paths.h"
@@ -19,7 +20,6 @@
 #include "project/gitops/release_sources.h"
 #include "project/gitops/release_values.h"
 #include "project/graph/build.h"
-#include "project/system/output_file.h"
 
 namespace portcullis::project {
 namespace {
@@ -294,7 +294,7 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted,
     // Policies that are not loaded would let everything pass.
     if (use == InputUse::kPolicies &&
         (reason.gap != Gap::kRelease || reason.code.starts_with("unrendered"))) {
-      problems.push_back({input::Severity::kError, OutputError(source, reason.text)});
+      problems.push_back({input::Severity::kError, base::OutputError(source, reason.text)});
     } else {
       found_.AddUncheckedRelease(source, use, reason);
     }
@@ -370,7 +370,7 @@ PathSet RepositoryReader::AddIncludedFiles(ChangedFiles& changed) {
   std::set<std::string> parts, deployed;
   for (const std::string& file : changed.files()) {
     if (IsKustomizationName(file) || FileNameOf(file) == "Chart.yaml")
-      graph_.CollectParts(FolderOf(file), parts);
+      graph_.CollectParts(base::FolderOf(file), parts);
   }
   const auto has_changed = [&](const auto& file) { return changed.Contains(file.path); };
   for (const std::string& directory : graph_.Kustomizations()) {

@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <optional>
 
+#include "base/process.h"
 #include "base/small_file.h"
 #include "cloud/credentials.h"
 #include "json/json.h"
-#include "project/system/process.h"
 
 namespace portcullis::registry {
 namespace {
@@ -22,11 +22,13 @@ std::string EnvironmentVariable(const char* name) {
 base::Result<Login> RunHelper(const std::string& program, const std::string& host,
                               const net::TaskBudget& budget) {
   const std::string server = host == kDockerHub ? "https://" + host + "/v1/" : host;
-  const auto output = project::RunProgram({program, "get"}, {}, {server, budget.deadline.load()});
-  if (!output.ok() && output.error().code == base::ErrorCode::kNotFound)
+  const auto run = base::RunProgram({program, "get"}, {}, {server, budget.deadline.load()});
+  if (!run.ok() && run.error().code == base::ErrorCode::kNotFound)
     return base::Error(base::ErrorCode::kNotFound, "not installed");
   base::Arena arena;
-  const doc::Value answer = json::Parse(output.value_or(""), arena).value_or({});
+  const std::string_view output =
+      run.ok() && run->exit_status == 0 ? std::string_view(run->output) : "";
+  const doc::Value answer = json::Parse(output, arena).value_or({});
   const std::string username(answer.StringAt("Username"));
   const std::string secret(answer.StringAt("Secret"));
   if (secret.empty()) return base::Error(base::ErrorCode::kNotFound, "returned no login");

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "input/files.h"
 #include "input/source_names.h"
+#include "policy/common/verdict.h"
 #include "report/check_findings.h"
 #include "report/output.h"
 #include "report/validation_errors.h"
@@ -41,10 +42,6 @@ using policy::Outcome;
 
 bool IsFinding(Outcome outcome) { return outcome != Outcome::kPass && outcome != Outcome::kSkip; }
 
-bool Refuses(std::string_view action) {
-  return action.empty() || action == "Enforce" || action.find("Deny") != std::string_view::npos;
-}
-
 namespace {
 
 constexpr std::string_view kSeverities[] = {"critical", "high", "medium", "low", "info"};
@@ -62,7 +59,7 @@ int SeverityRank(std::string_view severity) {
 }
 
 int Rank(const Result& result) {
-  const bool refuses = result.outcome != Outcome::kWarn && Refuses(result.action);
+  const bool refuses = result.outcome != Outcome::kWarn && policy::Refuses(result.action);
   return (refuses ? 0 : kRanks / 2) + SeverityRank(result.info().severity);
 }
 

@@ -44,10 +44,6 @@ std::string_view DefinitionsOf(const policy::ResultRow& row);
 // Fail, warn or error: what a reader must look at.
 bool IsFinding(policy::Outcome outcome);
 
-// Whether the API server would refuse the object for it: a policy that only audits or warns does
-// not. `action` as in ResultRow.
-bool Refuses(std::string_view action);
-
 // 0 for critical, then high, medium, low and info (4). A policy that says nothing is medium.
 int SeverityRank(std::string_view severity);
 // The word of such a rank.

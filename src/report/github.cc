@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "policy/common/verdict.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/writers.h"
@@ -93,7 +94,7 @@ class GithubWriter : public FileWriter {
   void Add(const ResourceResults& results) override {
     for (const Result& result : results.results) {
       if (!Wants(result.outcome)) continue;
-      const bool is_warning = result.outcome == Outcome::kWarn || !Refuses(result.action);
+      const bool is_warning = result.outcome == Outcome::kWarn || !policy::Refuses(result.action);
       Annotations& kind = !IsFinding(result.outcome) ? notices_ : is_warning ? warnings_ : errors_;
       // Another finding of a policy says less than the first one of the next.
       const bool is_first = seen_.insert(RuleName(result)).second;

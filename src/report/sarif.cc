@@ -15,6 +15,7 @@
 #include "base/arena.h"
 #include "functions/crypto.h"
 #include "go/url.h"
+#include "policy/common/verdict.h"
 #include "report/check_findings.h"
 #include "report/findings.h"
 #include "report/output.h"
@@ -163,7 +164,7 @@ class SarifWriter : public FileWriter {
                     result.info().category,
                     result.info().severity,
                     result.texts == nullptr ? PolicyTexts() : *result.texts,
-                    Refuses(result.action)};
+                    policy::Refuses(result.action)};
     }
     // An invalid object is an error, but no security problem.
     if (is_new && result.info().name == kValidationPolicyName) at->second.severity.clear();

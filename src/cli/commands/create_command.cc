@@ -12,6 +12,7 @@
 
 #include "autogen/native.h"
 #include "base/join.h"
+#include "base/output_file.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/create_parts.h"
 #include "doc/edit.h"
@@ -22,7 +23,6 @@
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/exceptions.h"
 #include "policy/kyverno/common/ttl.h"
-#include "project/system/output_file.h"
 #include "report/results.h"
 #include "yaml/yaml.h"
 
@@ -358,7 +358,7 @@ base::Result<void> CheckReplaceable(const std::string& path, const Value& docume
   const bool is_same_kind = old.is_map() && old.StringAt("kind") == document.StringAt("kind");
   if (go::IsBlank(text) || (is_same_kind && (!records || doc::Items(old, "results").empty())))
     return {};
-  return project::OutputError(path, "the file exists already");
+  return base::OutputError(path, "the file exists already");
 }
 
 base::Result<void> WriteScaffold(const Args& all) {
@@ -375,7 +375,7 @@ base::Result<void> WriteScaffold(const Args& all) {
     PC_ASSIGN(document, WithCurrentResults(document, all, arena));
   }
   const std::string text = yaml::ToString(document);
-  if (!args.output.empty()) return project::WriteWhole(args.output, text);
+  if (!args.output.empty()) return base::WriteWhole(args.output, text);
   std::fputs(text.c_str(), stdout);
   return {};
 }

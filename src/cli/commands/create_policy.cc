@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/join.h"
+#include "base/output_file.h"
 #include "cli/commands/create_parts.h"
 #include "go/text.h"
-#include "project/system/output_file.h"
 #include "schema/names.h"
 
 namespace portcullis::cli {
@@ -261,11 +261,11 @@ base::Result<void> WriteExamplePolicy(const CreateArgs& args) {
   std::error_code ignored;  // writing reports it
   for (const auto& [file, text] : files) {
     if (fs::exists(fs::symlink_status(folder / file, ignored)))
-      return project::OutputError((folder / file).string(), "the file exists already");
+      return base::OutputError((folder / file).string(), "the file exists already");
   }
   fs::create_directories(folder, ignored);
   for (const auto& [file, text] : files) {
-    PC_TRY(project::WriteWhole((folder / file).string(), text));
+    PC_TRY(base::WriteWhole((folder / file).string(), text));
     std::printf("wrote %s\n", (folder / file).c_str());
   }
   return {};

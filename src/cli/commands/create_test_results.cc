@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/output_file.h"
 #include "cli/commands/create_parts.h"
 #include "cli/commands/test_inputs.h"
 #include "doc/edit.h"
 #include "policy/common/kinds.h"
-#include "project/system/output_file.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::cli {
@@ -191,14 +191,14 @@ class ResultRecorder {
     std::error_code ignored;  // writing reports it
     for (const auto& [name, objects] : objects_) {
       if (std::filesystem::exists(folder_ / name, ignored))
-        return project::OutputError((folder_ / name).string(), "the file exists already");
+        return base::OutputError((folder_ / name).string(), "the file exists already");
     }
     if (!folder_.empty()) std::filesystem::create_directories(folder_, ignored);
     for (const auto& [name, objects] : objects_) {
       std::string text;
       for (const std::string& object : objects)
         text.append(text.empty() ? "" : "---\n").append(object);
-      PC_TRY(project::WriteWhole((folder_ / name).string(), text));
+      PC_TRY(base::WriteWhole((folder_ / name).string(), text));
     }
     return {};
   }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/join.h"
+#include "base/output_file.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/migrate_findings.h"
 #include "cli/commands/migration_site.h"
@@ -26,7 +27,6 @@
 #include "migrate/stages.h"
 #include "pipeline/cluster/compare_reports.h"
 #include "project/render/render.h"
-#include "project/system/output_file.h"
 #include "report/output.h"
 #include "yaml/yaml.h"
 
@@ -134,20 +134,19 @@ class MigrationPlanner {
     for (const migrate::PlanFile& file : files) names.push_back(file.name);
     for (const std::string& name : names) {
       if (!is_plan && fs::exists(directory / name, error))
-        return project::OutputError(
-            (directory / name).string(),
-            "it exists and is not part of a plan; choose another directory");
+        return base::OutputError((directory / name).string(),
+                                 "it exists and is not part of a plan; choose another directory");
     }
     fs::create_directories(directory, error);
-    if (error) return project::OutputError(directory.string(), "cannot create it", error.value());
+    if (error) return base::OutputError(directory.string(), "cannot create it", error.value());
     for (const migrate::PlanFile& file : files) files_.push_back(file.name);
     const auto write_summary = [&] {
-      return project::WriteWhole(summary, report::JsonText(Document(), 2) + "\n");
+      return base::WriteWhole(summary, report::JsonText(Document(), 2) + "\n");
     };
     PC_TRY(write_summary());
     if (values_.bindings.empty()) fs::remove(directory / "rbac.yaml", error);
     for (const migrate::PlanFile& file : files) {
-      PC_TRY(project::WriteWhole((directory / file.name).string(), file.text));
+      PC_TRY(base::WriteWhole((directory / file.name).string(), file.text));
       if (file.text.starts_with("#!"))
         fs::permissions(directory / file.name, fs::perms::owner_exec, fs::perm_options::add, error);
     }

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/output_file.h"
 #include "go/time.h"
 #include "input/document_stream.h"
 #include "project/graph/kustomization.h"
@@ -72,7 +73,7 @@ std::string_view ReasonToKeep(const std::string& path) {
     if (!is_report) return "the file contains a manifest";
   }
   if (is_report && stream.diagnostics().empty()) return {};
-  if (!IsDataName(path) && !IsDataName(project::ResolveLinks(path).value_or(path))) return {};
+  if (!IsDataName(path) && !IsDataName(base::ResolveLinks(path).value_or(path))) return {};
   const bool is_blank = project::FileText(path).find_first_not_of(" \t\r\n") == std::string::npos;
   return is_blank ? "" : "the file contains something other than a report";
 }
@@ -113,18 +114,18 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
   for (const ResultFile& wanted : args.result_files) {
     if (const std::string input = InputAt(wanted.path, args); !input.empty()) {
       base::Error error =
-          project::OutputError(wanted.path, "the file is an input and was not overwritten");
+          base::OutputError(wanted.path, "the file is an input and was not overwritten");
       problems_.push_back(std::move(error));
       continue;
     }
     if (const std::string_view reason = ReasonToKeep(wanted.path); !reason.empty()) {
       base::Error error =
-          project::OutputError(wanted.path, std::string(reason) + " and was not overwritten");
+          base::OutputError(wanted.path, std::string(reason) + " and was not overwritten");
       error.hint = "choose another file for the results, or delete this one";
       problems_.push_back(std::move(error));
       continue;
     }
-    auto file = std::make_unique<project::OutputFile>(wanted.path);
+    auto file = std::make_unique<base::OutputFile>(wanted.path);
     if (auto opened = file->Open(); !opened.ok()) {
       problems_.push_back(opened.TakeError());
       continue;

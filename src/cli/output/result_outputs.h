@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/output_file.h"
 #include "cli/args/args.h"
 #include "input/secrets.h"
-#include "project/system/output_file.h"
 #include "report/results.h"
 
 namespace portcullis::cli {
@@ -34,7 +34,7 @@ class ResultOutputs {
               const std::function<void()>& before_standard_output);
 
  private:
-  std::vector<std::unique_ptr<project::OutputFile>> files_;
+  std::vector<std::unique_ptr<base::OutputFile>> files_;
   std::vector<std::unique_ptr<report::Writer>> writers_;  // standard output, then the files
   std::unique_ptr<report::Writer> combined_;
   base::ErrorList problems_;

@@ -6,7 +6,7 @@
 
 #include "analysis/analysis.h"
 #include "json/json.h"
-#include "report/findings.h"
+#include "policy/common/verdict.h"
 
 namespace portcullis::pipeline {
 namespace {
@@ -34,7 +34,7 @@ bool AddNames(std::string_view constant, std::set<std::string>& names) {
 
 bool IsDenial(const policy::ResultRow& row) {
   return row.outcome == policy::Outcome::kError ||
-         (row.outcome == policy::Outcome::kFail && report::Refuses(row.action));
+         (row.outcome == policy::Outcome::kFail && policy::Refuses(row.action));
 }
 
 }  // namespace

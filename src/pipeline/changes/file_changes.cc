@@ -5,12 +5,12 @@
 #include <filesystem>
 #include <utility>
 
+#include "base/output_file.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "input/document_stream.h"
 #include "pipeline/inputs/inputs.h"
 #include "project/files/file_kind.h"
-#include "project/system/output_file.h"
 
 namespace portcullis::pipeline {
 namespace {
@@ -43,7 +43,7 @@ class Offsets {
 };
 
 base::Error Refusal(const std::string& file, const char* why) {
-  base::Error error = project::OutputError(file, "the file was not changed: ");
+  base::Error error = base::OutputError(file, "the file was not changed: ");
   error.message += why;
   return error;
 }
@@ -244,7 +244,7 @@ base::ErrorList FileChanges::Write(std::span<const input::InputFile> files) {
     }
     auto changed = Changed(input, *file, *text, EditsOf(*file, *text));
     const base::Result<void> written =
-        changed.ok() ? project::WriteWhole(input.path, std::string(ByteOrderMark(input)) + *changed)
+        changed.ok() ? base::WriteWhole(input.path, std::string(ByteOrderMark(input)) + *changed)
                      : changed.error();
     if (!written.ok()) {
       errors.push_back(written.error());

@@ -11,11 +11,11 @@
 #include <set>
 #include <utility>
 
+#include "base/output_file.h"
 #include "doc/path.h"
 #include "doc/value.h"
 #include "input/document_stream.h"
 #include "json/json.h"
-#include "project/system/output_file.h"
 #include "world/object_checks.h"
 #include "yaml/text_edits.h"
 #include "yaml/yaml.h"
@@ -216,12 +216,12 @@ base::Result<void> MutatedOutput::Check() {
   std::error_code error;
   std::string folder = path_;
   if (is_file_) {
-    auto target = project::ResolveLinks(path_);
+    auto target = base::ResolveLinks(path_);
     if (!target.ok()) return GiveUp(target.TakeError());
     if (fs::exists(*target, error) && ::access(target->c_str(), W_OK) != 0) {
-      return GiveUp(project::OutputError(path_, "cannot write the file", errno));
+      return GiveUp(base::OutputError(path_, "cannot write the file", errno));
     }
-    folder = project::FolderOf(*target);
+    folder = base::FolderOf(*target);
     if (!fs::is_regular_file(*target, error) && fs::exists(*target, error)) return {};
   } else {
     // Folders are made when there is something to put into them.
@@ -231,11 +231,11 @@ base::Result<void> MutatedOutput::Check() {
     if (folder.empty()) folder = ".";
   }
   const char* what = is_file_ ? "cannot write the file" : "cannot write to the directory";
-  if (error) return GiveUp(project::OutputError(path_, what, error.value()));
-  if (!fs::exists(folder, error)) return GiveUp(project::OutputError(path_, what, ENOENT));
-  if (!fs::is_directory(folder, error)) return GiveUp(project::OutputError(path_, what, ENOTDIR));
+  if (error) return GiveUp(base::OutputError(path_, what, error.value()));
+  if (!fs::exists(folder, error)) return GiveUp(base::OutputError(path_, what, ENOENT));
+  if (!fs::is_directory(folder, error)) return GiveUp(base::OutputError(path_, what, ENOTDIR));
   if (::access(folder.c_str(), W_OK | X_OK) != 0) {
-    return GiveUp(project::OutputError(path_, what, errno));
+    return GiveUp(base::OutputError(path_, what, errno));
   }
   return {};
 }
@@ -245,10 +245,9 @@ base::Result<void> MutatedOutput::OpenPending(Pending& pending, bool again) {
     const std::string& name = pending.temporary.empty() ? pending.target : pending.temporary;
     const int descriptor = ::open(name.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC);
     if (descriptor >= 0) file_ = ::fdopen(descriptor, "a");
-    if (file_ == nullptr)
-      return project::OutputError(pending.target, "cannot write the file", errno);
+    if (file_ == nullptr) return base::OutputError(pending.target, "cannot write the file", errno);
   } else {
-    auto opened = project::OpenBeside(pending.target, &pending.temporary);
+    auto opened = base::OpenBeside(pending.target, &pending.temporary);
     if (!opened.ok()) return opened.TakeError();
     file_ = *opened;
   }
@@ -264,7 +263,7 @@ base::Result<void> MutatedOutput::CloseCurrent() {
   const bool written = std::fflush(file) == 0 && std::ferror(file) == 0;
   const int code = errno;
   if (std::fclose(file) != 0 || !written) {
-    return project::OutputError(target, "cannot write the file", written ? errno : code);
+    return base::OutputError(target, "cannot write the file", written ? errno : code);
   }
   return {};
 }
@@ -273,7 +272,7 @@ base::Result<void> MutatedOutput::Write(const std::string& path, std::string_vie
   const auto [it, is_new] = pending_.try_emplace(path);
   Pending& pending = it->second;
   if (is_new) {
-    auto target = project::ResolveLinks(path);
+    auto target = base::ResolveLinks(path);
     if (!target.ok()) return target.TakeError();
     pending.target = *target;
   }
@@ -283,7 +282,7 @@ base::Result<void> MutatedOutput::Write(const std::string& path, std::string_vie
   }
   if (pending.objects++ != 0) std::fputs("---\n", file_);
   if (std::fwrite(text.data(), 1, text.size(), file_) != text.size()) {
-    return project::OutputError(path, "cannot write the file", errno);
+    return base::OutputError(path, "cannot write the file", errno);
   }
   return {};
 }
@@ -297,7 +296,7 @@ base::Result<void> MutatedOutput::Add(std::string_view name, std::string_view su
     std::error_code error;
     fs::create_directories(path_, error);
     if (!fs::is_directory(path_, error)) {
-      return GiveUp(project::OutputError(path_, "cannot create the directory", error.value()));
+      return GiveUp(base::OutputError(path_, "cannot create the directory", error.value()));
     }
     if (!path.ends_with('/')) path += '/';
     // What a policy generates is together in its file, once for each object that made it do so.
@@ -313,7 +312,7 @@ base::Result<void> MutatedOutput::Add(std::string_view name, std::string_view su
   std::string text;
   if (document != nullptr && IsReplaced(*document)) {
     if (world::IsInEncryptedText(*document))
-      return GiveUp(project::OutputError(path_, "not written: the file is encrypted with SOPS"));
+      return GiveUp(base::OutputError(path_, "not written: the file is encrypted with SOPS"));
     text = ChangedText(*document, object);
     if (text.empty() && !loses_comments_ && HasComments(*document)) {
       loses_comments_ = true;
@@ -344,7 +343,7 @@ base::Result<void> MutatedOutput::Pass(const input::Document& document, bool cha
   if (const std::string place = document.Locate({}).ToString();
       is_file_ && std::exchange(last_passed_, place) == place) {
     return GiveUp(
-        project::OutputError(path_, "not written: several environments share the file; use --fix"));
+        base::OutputError(path_, "not written: several environments share the file; use --fix"));
   }
   ++known->second;
   if (changed || !is_file_) return {};
@@ -371,8 +370,8 @@ base::Result<void> MutatedOutput::CheckInputs() const {
   input::Diagnostics ignored;
   for (const input::InputFile& file : input::ExpandPaths(others_, &ignored)) {
     if (!replaced.contains(id_of(NameOnDisk(file)))) continue;
-    return project::OutputError(file.path,
-                                "the file is another input of this run and was not overwritten");
+    return base::OutputError(file.path,
+                             "the file is another input of this run and was not overwritten");
   }
   for (const input::InputFile& file : input::ExpandPaths(policies_, &ignored)) {
     const std::string names[] = {NameOnDisk(file)};
@@ -381,8 +380,8 @@ base::Result<void> MutatedOutput::CheckInputs() const {
     input::Document document;
     while (stream.Next(&document)) {
       if (!input::IsPolicyRole(document.role)) continue;
-      return project::OutputError(file.path,
-                                  "the file contains a policy of this run and was not overwritten");
+      return base::OutputError(file.path,
+                               "the file contains a policy of this run and was not overwritten");
     }
   }
   for (const auto& [file, passed] : passed_) {
@@ -395,7 +394,7 @@ base::Result<void> MutatedOutput::CheckInputs() const {
     std::size_t objects = 0;
     while (stream.Next(&document)) ++objects;
     if (objects <= (is_file_ ? passed : found->second) && stream.diagnostics().empty()) continue;
-    base::Error lost = project::OutputError(
+    base::Error lost = base::OutputError(
         file, "the file is an input that could not be fully evaluated, and was not overwritten");
     lost.hint = "choose another file for the mutated objects";
     return lost;
@@ -423,7 +422,7 @@ base::Result<void> MutatedOutput::Commit() {
   for (auto& [name, pending] : pending_) {
     if (pending.temporary.empty()) continue;
     if (std::rename(pending.temporary.c_str(), pending.target.c_str()) != 0) {
-      return GiveUp(project::OutputError(name, "cannot write the file", errno));
+      return GiveUp(base::OutputError(name, "cannot write the file", errno));
     }
     pending.temporary.clear();
   }

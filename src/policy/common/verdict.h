@@ -79,6 +79,12 @@ struct ResultRow {
   doc::Value object;
 };
 
+// Whether the API server would refuse an object that fails with this ResultRow::action. A policy
+// that only audits or warns does not refuse it.
+inline bool Refuses(std::string_view action) {
+  return action.empty() || action == "Enforce" || action.find("Deny") != std::string_view::npos;
+}
+
 // An object that a policy made, changed or would remove beside the object of the request. The value
 // lives in the arena of the request.
 struct ProducedObject {

@@ -7,6 +7,7 @@
 
 #include "base/count_text.h"
 #include "base/join.h"
+#include "base/output_file.h"
 #include "base/shell_word.h"
 #include "doc/edit.h"
 #include "input/template_names.h"
@@ -16,7 +17,6 @@
 #include "project/files/search.h"
 #include "project/graph/build.h"
 #include "project/graph/changes.h"
-#include "project/system/output_file.h"
 
 namespace portcullis::project {
 namespace {
@@ -38,9 +38,9 @@ base::Error Note(std::string message, std::string hint, const std::string& file 
 
 // The absolute directory `chart` in the form in which the user wrote the path of its file.
 std::string ShownChart(const std::string& path, const std::string& chart) {
-  std::string shown = project::FolderOf(path);
+  std::string shown = base::FolderOf(path);
   while (AbsolutePath(shown) != chart) {
-    std::string parent = project::FolderOf(shown);
+    std::string parent = base::FolderOf(shown);
     if (parent == shown) return chart;  // behind a link the chart is not above the file
     shown = std::move(parent);
   }
@@ -83,7 +83,7 @@ const std::string& FoundFiles::FolderOf(const std::string& path) {
   const std::string_view parent = std::string_view(path).substr(0, path.rfind('/') + 1);
   const auto known = absolute_.find(parent);
   if (known != absolute_.end()) return known->second;
-  return absolute_.emplace(parent, AbsolutePath(project::FolderOf(path))).first->second;
+  return absolute_.emplace(parent, AbsolutePath(base::FolderOf(path))).first->second;
 }
 
 void FoundFiles::AddUnchecked(InputUse use, const std::string& file, const HoleReason& reason) {
@@ -123,7 +123,7 @@ std::set<std::string> FoundFiles::ChooseKustomizations(std::span<const input::In
     if (!options_.render || !is_buildable || candidates.contains(folder)) continue;
     if (std::string reason = KustomizeBuild(graph_, folder, {}).ForbiddenDownload(options_);
         reason.empty()) {
-      candidates.emplace(folder, project::FolderOf(file.path));
+      candidates.emplace(folder, base::FolderOf(file.path));
     } else {
       downloading_.emplace(folder, std::move(reason));
     }
@@ -172,12 +172,12 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
     }
     if (file.from_folder ? !options_.render || downloading_.contains(directory)
                          : IsKustomizationName(name) && !built.contains(directory)) {
-      if (!unbuilt.contains(directory)) unbuilt.emplace(directory, project::FolderOf(file.path));
+      if (!unbuilt.contains(directory)) unbuilt.emplace(directory, base::FolderOf(file.path));
     }
   }
   const auto is_input = [&](const std::string& part) {
     return unbuilt.contains(part) || named.contains(part) ||
-           (input::HasManifestExtension(part) && searched.contains(project::FolderOf(part)) &&
+           (input::HasManifestExtension(part) && searched.contains(base::FolderOf(part)) &&
             !FileNameOf(part).starts_with('.') && Exists(part));
   };
   for (const auto& [directory, shown] : unbuilt) {
@@ -189,8 +189,7 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
     if (is_complete && !graph_.HasPatches(directory) && download == downloading_.end()) continue;
     for (const std::string& part : kustomization->parts) {
       // The whole directory may be a submodule that is not checked out.
-      if (!Exists(part) && Exists(project::FolderOf(part)))
-        sorted.missing.emplace_back(shown, part);
+      if (!Exists(part) && Exists(base::FolderOf(part))) sorted.missing.emplace_back(shown, part);
     }
     accounted_.insert(directory);
     const std::string reason = "kustomization that was not built";

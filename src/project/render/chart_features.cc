@@ -12,11 +12,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/output_file.h"
 #include "doc/edit.h"
 #include "go/encoding.h"
 #include "json/json.h"
 #include "project/render/charts.h"
-#include "project/system/output_file.h"
 #include "schema/schema.h"
 #include "yaml/yaml.h"
 
@@ -105,7 +105,7 @@ base::Result<void> HideApis(const std::string& chart, const std::set<std::string
     if (const std::size_t end = path.find(".tgz.d/"); end != std::string::npos)
       std::filesystem::remove(chart + "/" + path.substr(0, end) + ".tgz", error);
     std::filesystem::create_directories(file.parent_path(), error);
-    PC_TRY(WriteWhole(file.string(), text));
+    PC_TRY(base::WriteWhole(file.string(), text));
   }
   return {};
 }
@@ -116,7 +116,7 @@ base::Result<void> SetBuildMetadata(const std::string& file, const std::string& 
   const std::string_view version = chart.StringAt("version");
   if (version.empty()) return {};
   const std::string_view edited = arena.Join({version.substr(0, version.find('+')), "+", metadata});
-  return WriteWhole(
+  return base::WriteWhole(
       file, json::ToString(doc::WithEntry(arena, chart, "version", doc::Value::String(edited))));
 }
 

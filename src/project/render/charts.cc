@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/output_file.h"
 #include "go/semver.h"
 #include "json/json.h"
-#include "project/system/output_file.h"
 #include "project/system/process.h"
 
 namespace portcullis::project {
@@ -88,12 +88,12 @@ base::Result<void> WriteStandIn(const Value& dependency, const std::string& dire
   std::ranges::replace_if(version, [](char c) { return c == 'x' || c == '*'; }, '0');
   std::error_code error;
   fs::create_directories(directory + "/templates", error);
-  PC_TRY(WriteWhole(
+  PC_TRY(base::WriteWhole(
       directory + "/Chart.yaml",
       "apiVersion: v2\nname: " + json::ToString(Value::String(dependency.StringAt("name"))) +
           "\nversion: " + (IsExactVersion(version) ? version : "0.0.0") + "\n"));
-  return WriteWhole(directory + "/templates/mark.yaml",
-                    "kind: " + std::string(ChartStore::kStandInMark) + "\n");
+  return base::WriteWhole(directory + "/templates/mark.yaml",
+                          "kind: " + std::string(ChartStore::kStandInMark) + "\n");
 }
 
 }  // namespace
@@ -106,7 +106,7 @@ base::Result<void> CopyChart(const std::string& chart, const std::string& copy) 
       fs::copy(at->path(), copy / at->path().filename(), fs::copy_options::recursive, error);
     if (!error) at.increment(error);
   }
-  if (error) return OutputError(chart, "cannot copy the chart: " + error.message());
+  if (error) return base::OutputError(chart, "cannot copy the chart: " + error.message());
   return {};
 }
 
@@ -212,7 +212,7 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
     for (const std::string_view line : Split(rules, '\n')) {
       if (!line.starts_with("charts") && !line.starts_with("/charts")) (kept += line) += '\n';
     }
-    PC_TRY(WriteWhole(copy + "/.helmignore", kept));
+    PC_TRY(base::WriteWhole(copy + "/.helmignore", kept));
   }
   return {};
 }
@@ -224,7 +224,7 @@ base::Result<std::string> ChartStore::Prepare(const std::string& chart,
   PC_ASSIGN(std::string copy, scratch.Path());
   copy += "/" + fs::path(chart).filename().string();
   PC_TRY(CopyWithDependencies(chart, copy, 0, stands_in));
-  if (values) PC_TRY(WriteWhole(copy + "/values.yaml", *values));
+  if (values) PC_TRY(base::WriteWhole(copy + "/values.yaml", *values));
   return copy;
 }
 

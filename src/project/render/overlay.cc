@@ -7,6 +7,7 @@
 #include <string_view>
 #include <system_error>
 
+#include "base/output_file.h"
 #include "doc/edit.h"
 #include "input/document_stream.h"
 #include "input/files.h"
@@ -14,7 +15,6 @@
 #include "project/files/file_kind.h"
 #include "project/graph/build.h"
 #include "project/render/render.h"
-#include "project/system/output_file.h"
 #include "project/system/temporary_directory.h"
 #include "yaml/yaml.h"
 
@@ -45,7 +45,7 @@ base::Result<fs::path> MirrorDirectory(const fs::path& directory, const fs::path
                fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
   }
   if (error)
-    return OutputError(directory.string(), "cannot copy the directory: " + error.message());
+    return base::OutputError(directory.string(), "cannot copy the directory: " + error.message());
   const fs::path repository = RepositoryOf(directory.string());
   for (fs::path at = directory; at != repository && at.has_relative_path(); at = at.parent_path()) {
     // Kustomize reports a missing link if it needs one.
@@ -152,12 +152,13 @@ base::Result<std::string> BuildInPlace(Graph& graph, const std::string& original
   if (KustomizeBuild(graph, original, edits).MergesOnlyCustomResources()) {
     constexpr std::string_view kNoSchemas = ".no-schemas.json";
     fs::remove(directory / kNoSchemas, error);
-    PC_TRY(WriteWhole((directory / kNoSchemas).string(), R"({"definitions": {}})"));
+    PC_TRY(base::WriteWhole((directory / kNoSchemas).string(), R"({"definitions": {}})"));
     kustomization =
         doc::WithEntry(arena, kustomization, "openapi",
                        doc::WithEntry(arena, Value::EmptyMap(), "path", Value::String(kNoSchemas)));
   }
-  PC_TRY(WriteWhole((directory / kKustomizationNames[0]).string(), json::ToString(kustomization)));
+  PC_TRY(base::WriteWhole((directory / kKustomizationNames[0]).string(),
+                          json::ToString(kustomization)));
   return RenderKustomization(directory.string(), flags);
 }
 
@@ -187,7 +188,7 @@ base::Result<std::string> PostRender(Graph& graph, std::string_view manifests,
   }
   TemporaryDirectory scratch;
   PC_ASSIGN(const std::string root, scratch.Path());
-  PC_TRY(WriteWhole(root + "/chart.yaml", others));
+  PC_TRY(base::WriteWhole(root + "/chart.yaml", others));
   PC_ASSIGN(const std::string built, BuildInPlace(graph, {}, root, edits, {}));
   return built + hooks;
 }

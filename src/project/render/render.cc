@@ -4,11 +4,11 @@
 #include <filesystem>
 #include <utility>
 
+#include "base/output_file.h"
 #include "base/text.h"
 #include "input/document.h"
 #include "project/files/file_kind.h"
 #include "project/files/search.h"
-#include "project/system/output_file.h"
 #include "project/system/process.h"
 #include "project/system/temporary_directory.h"
 
@@ -103,7 +103,7 @@ base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
   for (const std::string& values : options.values) {
     PC_ASSIGN(std::string file, scratch.Path());
     file += "/values-" + std::to_string(words.size()) + ".yaml";
-    PC_TRY(WriteWhole(file, values));
+    PC_TRY(base::WriteWhole(file, values));
     words.push_back("--values=" + file);
   }
   words.insert(words.end(), options.flags.begin(), options.flags.end());

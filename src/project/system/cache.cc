@@ -12,11 +12,11 @@
 #include <system_error>
 #include <utility>
 
+#include "base/output_file.h"
 #include "functions/crypto.h"
 #include "functions/encryption.h"
 #include "go/encoding.h"
 #include "input/files.h"
-#include "project/system/output_file.h"
 #include "project/system/process.h"
 
 namespace portcullis::project {
@@ -102,9 +102,10 @@ void Cache::Write(std::string_view key, std::string_view text) {
   const std::string path = PathOf(key);
   if (path.empty()) return;
   if (!is_encrypted_) {
-    static_cast<void>(WriteWhole(path, std::string(functions::Sha256(text).view()).append(text)));
+    static_cast<void>(
+        base::WriteWhole(path, std::string(functions::Sha256(text).view()).append(text)));
   } else if (const auto stored = functions::Encrypt(key, text)) {
-    static_cast<void>(WriteWhole(path, go::Base64Encode(*stored)));
+    static_cast<void>(base::WriteWhole(path, go::Base64Encode(*stored)));
   }
 }
 

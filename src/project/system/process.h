@@ -4,33 +4,22 @@
 // Runs the tools of a repository: git, helm, kubectl. No shell is involved, so that names of files
 // need no quoting. Thread-safe.
 
-#include <chrono>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/error.h"
+#include "base/process.h"
 #include "project/system/paths.h"
 
 namespace portcullis::project {
 
-struct ProgramOptions {
-  std::string input = {};  // standard input, at most 4 KiB
-  std::optional<std::chrono::steady_clock::time_point> deadline = {};  // then it is killed
-};
-
-// What the program prints on standard output. An error holds the last line that it wrote to
-// standard error, or says that there is no such program (kNotFound). `words` begins with the
-// program, which is looked up in PATH. `environment` holds additional NAME=VALUE entries.
-base::Result<std::string> RunProgram(const std::vector<std::string>& words,
-                                     std::vector<std::string> environment = {},
-                                     const ProgramOptions& options = {});
-
-// The same for git, Helm, kubectl or Kustomize. Of their own variables they inherit only those for
-// logins and proxies, and they see no kubeconfig (docs/repository.md, "The same result anywhere").
+// What git, Helm, kubectl or Kustomize prints on standard output. An error holds the last line that
+// it wrote to standard error, or says that there is no such program (kNotFound). The arguments are
+// those of base::RunProgram. Of their own variables the tools inherit only those for logins and
+// proxies, and they see no kubeconfig (docs/repository.md, "The same result anywhere").
 base::Result<std::string> RunTool(const std::vector<std::string>& words,
                                   std::vector<std::string> environment = {},
-                                  const ProgramOptions& options = {});
+                                  base::ProgramOptions options = {});
 
 // Asks git about the repository at this root, whatever the user's own ignore file says.
 base::Result<std::string> RunGit(const std::string& repository, std::vector<std::string> words,

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_SYSTEM_OUTPUT_FILE_H_
-#define PORTCULLIS_PROJECT_SYSTEM_OUTPUT_FILE_H_
+#ifndef PORTCULLIS_BASE_OUTPUT_FILE_H_
+#define PORTCULLIS_BASE_OUTPUT_FILE_H_
 
 // A file that a command writes. What is there stays until all of the new one could be written: that
 // is written beside it, and then takes its place, with its owner and permissions. Pipes and devices
@@ -17,19 +17,19 @@
 
 #include "base/error.h"
 
-namespace portcullis::project {
+namespace portcullis::base {
 
 // An error about a path; `code` is that of errno, if there is one.
-base::Error OutputError(const std::string& path, std::string message, int code = 0);
+Error OutputError(const std::string& path, std::string message, int code = 0);
 
 // Where a path leads: a link stays, and the file that it names is written, also when that file does
 // not exist yet.
-base::Result<std::string> ResolveLinks(const std::string& path);
+Result<std::string> ResolveLinks(const std::string& path);
 std::string FolderOf(const std::string& path);
 
 // Opens what will take the place of `target`, which is no link. The name of the file beside it goes
 // to `temporary`, which stays empty for pipes and devices.
-base::Result<std::FILE*> OpenBeside(const std::string& target, std::string* temporary);
+Result<std::FILE*> OpenBeside(const std::string& target, std::string* temporary);
 
 class OutputFile {
  public:
@@ -39,11 +39,11 @@ class OutputFile {
   OutputFile(const OutputFile&) = delete;
   OutputFile& operator=(const OutputFile&) = delete;
 
-  base::Result<void> Open();
+  Result<void> Open();
   // After Open, until Commit.
   std::FILE* stream() const { return stream_; }
   const std::string& path() const { return path_; }
-  base::Result<void> Commit();
+  Result<void> Commit();
 
  private:
   std::string path_;
@@ -53,8 +53,8 @@ class OutputFile {
 };
 
 // All of it, where the text is known already.
-base::Result<void> WriteWhole(const std::string& path, std::string_view text);
+Result<void> WriteWhole(const std::string& path, std::string_view text);
 
-}  // namespace portcullis::project
+}  // namespace portcullis::base
 
-#endif  // PORTCULLIS_PROJECT_SYSTEM_OUTPUT_FILE_H_
+#endif  // PORTCULLIS_BASE_OUTPUT_FILE_H_

@@ -1,4 +1,4 @@
-#include "project/system/output_file.h"
+#include "base/output_file.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -8,18 +8,18 @@
 #include <filesystem>
 #include <utility>
 
-namespace portcullis::project {
+namespace portcullis::base {
 
 namespace fs = std::filesystem;
 
-base::Error OutputError(const std::string& path, std::string message, int code) {
+Error OutputError(const std::string& path, std::string message, int code) {
   if (code != 0) message += std::string(": ") + std::strerror(code);
-  base::Error error(base::ErrorCode::kIo, std::move(message));
+  Error error(ErrorCode::kIo, std::move(message));
   error.span.file = path;
   return error;
 }
 
-base::Result<std::string> ResolveLinks(const std::string& path) {
+Result<std::string> ResolveLinks(const std::string& path) {
   constexpr int kMaxLinks = 40;
   fs::path out = path;
   std::error_code error;
@@ -37,7 +37,7 @@ std::string FolderOf(const std::string& path) {
   return folder.empty() ? "." : folder;
 }
 
-base::Result<std::FILE*> OpenBeside(const std::string& target, std::string* temporary) {
+Result<std::FILE*> OpenBeside(const std::string& target, std::string* temporary) {
   int descriptor = -1;
   struct stat known = {};
   const bool exists = ::stat(target.c_str(), &known) == 0;
@@ -70,7 +70,7 @@ OutputFile::~OutputFile() {
   if (!temporary_.empty()) ::unlink(temporary_.c_str());
 }
 
-base::Result<void> OutputFile::Open() {
+Result<void> OutputFile::Open() {
   std::error_code error;
   // A link to a pipe, as `>(jq .)` of a shell is one, can be opened and leads to no name.
   const fs::file_type type = fs::status(path_, error).type();
@@ -87,7 +87,7 @@ base::Result<void> OutputFile::Open() {
   return {};
 }
 
-base::Result<void> OutputFile::Commit() {
+Result<void> OutputFile::Commit() {
   if (stream_ == nullptr) return {};
   std::FILE* file = std::exchange(stream_, nullptr);
   const bool written = std::fflush(file) == 0 && std::ferror(file) == 0;
@@ -103,11 +103,11 @@ base::Result<void> OutputFile::Commit() {
   return {};
 }
 
-base::Result<void> WriteWhole(const std::string& path, std::string_view text) {
+Result<void> WriteWhole(const std::string& path, std::string_view text) {
   OutputFile file(path);
   PC_TRY(file.Open());
   std::fwrite(text.data(), 1, text.size(), file.stream());  // Commit tells of failures
   return file.Commit();
 }
 
-}  // namespace portcullis::project
+}  // namespace portcullis::base
