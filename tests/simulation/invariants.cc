@@ -421,10 +421,12 @@ class Judge {
     }
     // Random values cannot be compared with the rule, so only the journal could show the edit.
     if (rule == "password" && life.is_ours && life.is_edited && MayBeUnknown(life)) return;
-    if (!IsListed(listing, BacklogState::kFailed, rule, trigger))
-      return Break(5, key + " is neither right nor listed");
+    const bool has_failed = IsListed(listing, BacklogState::kFailed, rule, trigger);
     // After its grace period, no rule takes over what a removed one has left.
-    if (!PolicyOf(object).empty() && !HasPolicy(PolicyOf(object))) return;
+    if (!PolicyOf(object).empty() && !HasPolicy(PolicyOf(object)) &&
+        (has_failed || IsListed(listing, BacklogState::kUnclaimed, rule, object)))
+      return;
+    if (!has_failed) return Break(5, key + " is neither right nor listed");
     // Only a leader that has seen our object go, while it wanted it, knows a successor as an edit.
     const bool may_be_refused =
         !life.predecessor.empty() &&
