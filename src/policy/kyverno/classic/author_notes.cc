@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "jmespath/jmespath.h"
 #include "model/field_names.h"
 #include "policy/kyverno/classic/match.h"
@@ -156,7 +157,8 @@ class AuthorNotes {
     Object(rule.generate.value, at(rule.generate));
     Kinds(doc::Items(rule.generate.clone_list.value, "kinds"),
           at(rule.generate.clone_list) + ".kinds");
-    if (!is_stored_ && rule.validate.cel && IsOn(rule.validate.value, "allowExistingViolations")) {
+    if (!is_stored_ && rule.validate.cel &&
+        doc::BoolAt(rule.validate.value, "allowExistingViolations")) {
       Say(path + ".validate.allowExistingViolations",
           "allowExistingViolations has no effect on validate.cel rules",
           "compare with oldObject in the expression");

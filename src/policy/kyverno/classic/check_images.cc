@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "doc/accessors.h"
 #include "doc/value.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "policy/kyverno/classic/shown_value.h"
@@ -145,7 +146,7 @@ bool MutatesExtractedImages(const model::Rule& rule) {
   const Value* extractors = doc::Member(rule.written, "imageExtractors");
   if (extractors == nullptr || !extractors->is_map()) return false;
   const auto pins = [](const model::ImageCheck& check) {
-    return IsOn(check.value, "mutateDigest");
+    return doc::BoolAt(check.value, "mutateDigest");
   };
   if (std::ranges::none_of(rule.images, pins)) return false;
   const auto entries = extractors->as_map();

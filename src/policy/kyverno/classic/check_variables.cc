@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "go/regex.h"
 #include "go/text.h"
@@ -290,7 +291,8 @@ bool RunsOnUpdate(const CheckedPolicy& policy) {
   constexpr std::string_view kFlag = "mutateExistingOnPolicyUpdate";
   return std::ranges::any_of(policy.decoded.rules, [&](const model::Rule& rule) {
     const Value& own = rule.mutate.value;
-    return rule.mutate && IsOn(doc::Member(own, kFlag) != nullptr ? own : policy.spec, kFlag);
+    return rule.mutate &&
+           doc::BoolAt(doc::Member(own, kFlag) != nullptr ? own : policy.spec, kFlag);
   });
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "jmespath/jmespath.h"
 #include "model/policy.h"
@@ -107,8 +108,8 @@ RuleType TypeOfRule(const model::Rule& rule) {
 }
 
 void ReadDownstreams(const model::Generation& generate, FollowUpRule& out) {
-  out.synchronizes = IsOn(generate.value, "synchronize");
-  out.orphans = IsOn(generate.value, "orphanDownstreamOnPolicyDelete");
+  out.synchronizes = doc::BoolAt(generate.value, "synchronize");
+  out.orphans = doc::BoolAt(generate.value, "orphanDownstreamOnPolicyDelete");
   for (const model::Generation& part : generate.parts()) {
     out.clones_list = out.clones_list || part.clone_list;
     out.has_sources = out.has_sources || out.clones_list || part.clone;
@@ -125,12 +126,12 @@ FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded, base::Arena& 
   out.name = decoded.name;
   out.generates = decoded.type == model::RuleType::kGenerate;
   ReadDownstreams(decoded.generate, out);
-  out.applies = IsOn(spec, "useServerSideApply");
+  out.applies = doc::BoolAt(spec, "useServerSideApply");
   out.on_existing = out.generates ? BoolAt(decoded.generate.value, "generateExisting",
-                                           IsOn(spec, "generateExisting") ||
-                                               IsOn(spec, "generateExistingOnPolicyUpdate"))
+                                           doc::BoolAt(spec, "generateExisting") ||
+                                               doc::BoolAt(spec, "generateExistingOnPolicyUpdate"))
                                   : BoolAt(decoded.mutate.value, "mutateExistingOnPolicyUpdate",
-                                           IsOn(spec, "mutateExistingOnPolicyUpdate"));
+                                           doc::BoolAt(spec, "mutateExistingOnPolicyUpdate"));
   out.on_requests = BoolAt(spec, "admission", true);
   out.skips_own_requests = BoolAt(rule, "skipBackgroundRequests", true);
 

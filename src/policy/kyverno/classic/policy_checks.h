@@ -72,8 +72,6 @@ struct CheckedPolicy {
 
 // A member that Kyverno's code would find filled: an object with members, a list with items.
 bool IsFilled(const doc::Value& object, std::string_view name);
-// A member that is true.
-bool IsOn(const doc::Value& object, std::string_view name);
 
 // A block of a rule, or an empty map; the `kinds` of a filter.
 doc::Value BlockOf(const doc::Value& rule, std::string_view name);

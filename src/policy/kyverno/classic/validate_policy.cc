@@ -165,7 +165,7 @@ bool CheckUpdate(const model::Policy& policy, const Value& replaced, base::Arena
   const Value* spec = doc::Member(replaced, "spec");
   const model::Policy previous = model::DecodePolicy(spec == nullptr ? Value() : *spec);
   const bool synchronizes = std::ranges::any_of(previous.rules, [](const model::Rule& rule) {
-    return IsOn(rule.generate.value, "synchronize");
+    return doc::BoolAt(rule.generate.value, "synchronize");
   });
   const std::vector<KeptParts> before = PartsOf(previous, synchronizes, arena);
   const std::vector<KeptParts> now = PartsOf(policy, synchronizes, arena);
