@@ -111,19 +111,20 @@
       when: {expect.status.message: "resource * not found in group *"}
       exactly: "allowed"
 - id: absent-object-is-null
-  about: A ValidatingPolicy that compares `oldObject` or `object` with `null`
+  about: A ValidatingPolicy, or an exception for one, that compares `oldObject` or `object` with `null`
   peer: Kyverno uses an empty map in both cases, so a test such as `oldObject == null` is never true there
-  what: In a ValidatingPolicy, Portcullis sets `oldObject` to null on CREATE, and `object` to null on DELETE
+  what: In a ValidatingPolicy and its exceptions, Portcullis sets `oldObject` to null on CREATE and CONNECT, and `object` to null on DELETE
   reason: The documentation of both Kubernetes and Kyverno says that these variables are null
   advice: Test the policy with a creation and a deletion, because its comparison with null can now be true
   directions: [admits-more, denies-more, other-message]
   level: attention
   policy: >-
-    rule.family == 'cel' && rule.type == 'validate' && rule.reads.exists(r, r.nullTest &&
-    (r.path == 'oldObject' && 'CREATE' in rule.operations || r.path == 'object' && 'DELETE' in rule.operations ||
-    r.path in ['object', 'oldObject'] && '*' in rule.operations))
+    rule.family == 'cel' && rule.reads.exists(r, r.nullTest && r.path in ['object', 'oldObject'] && (rule.type == 'exception' ?
+    rule.spec.?policyRefs.orValue([]).exists(p, p.?kind.orValue('').endsWith('ValidatingPolicy')) :
+    rule.type == 'validate' && rule.operations.exists(o, o in (r.path == 'object' ? ['DELETE', '*'] : ['CREATE', 'CONNECT', '*']))))
   request: >-
-    blamed && rule.reads.exists(r, r.nullTest && (r.path == 'oldObject' && m.request.operation in ['CREATE', 'SCAN'] ||
+    (blamed || rules.exists(r, r.subject in rule.exempts && said.contains(r.policy))) &&
+    rule.reads.exists(r, r.nullTest && (r.path == 'oldObject' && m.request.operation in ['CREATE', 'CONNECT', 'SCAN'] ||
     r.path == 'object' && m.request.operation == 'DELETE'))
 - id: user-of-scans
   about: A ValidatingPolicy that reads `request.userInfo` in a background scan

@@ -136,15 +136,16 @@
     rule.fields.exists(f, f.variables && f.path.matches('^validate/(foreach/)*(pattern|anyPattern)'))
   request: blamed && m.request.operation == 'DELETE' && said.contains('variable substitution failed')
 - id: context-of-old-objects
-  about: An update under a classic rule whose `context` reads the object
+  about: An update under a classic rule that reads `images`, or whose `context` reads the object
   peer: Kyverno reuses the values that it computed from the new object, so it can take a new violation for an old one, or the reverse
-  what: A classic rule admits the update of an object that already violated it. To find out whether the old object did, Portcullis computes the rule's `context` variables again from that old object
+  what: A classic rule admits the update of an object that already violated it. To find out whether the old object did, Portcullis computes `images` and the rule's `context` variables again from that old object
   reason: An update must not be able to bypass the rule
   directions: [admits-more, denies-more, other-message]
   policy: >-
     rule.family == 'classic' && rule.type == 'validate' && !has(rule.spec.preconditions) &&
     rule.spec.?validate.?allowExistingViolations.orValue(true) && rule.reads.exists(r, r.at.startsWith('context/') &&
-    r.whole && r.path.startsWith('object/') && !(r.path in ['object/kind', 'object/metadata/name', 'object/metadata/namespace']))
+    r.whole && r.path.startsWith('object/') && !(r.path in ['object/kind', 'object/metadata/name', 'object/metadata/namespace']) ||
+    r.path == 'object/spec/ephemeralContainers/image' && !r.at.contains('attern'))
   request: blamed && m.request.operation == 'UPDATE'
 - id: images-on-delete
   about: A validate rule that reads `images`, when an object is deleted
