@@ -406,7 +406,7 @@
     policies.**.key: ['*elementIndex ==*', '*(elementIndex*']
   answer: 'fail (validation failure: first)'
 - id: not-in-its-only-member
-  what: '`NotIn` with a single string, or `AnyNotIn` with a negated range'
+  what: '`NotIn` with a single string, or `AnyNotIn` with a range that starts below zero'
   why: An operator and its opposite should not both be true
   permissive: true
   kind: conditions

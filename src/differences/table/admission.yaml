@@ -38,7 +38,7 @@
   about: A label or annotation in a pattern that is not a string
   peer: If that pattern has both `metadata` and `spec`, Kyverno accepts or rejects the policy at random
   what: Portcullis accepts a policy whose pattern gives a label or annotation a value that is not a string, such as an unquoted `true`
-  reason: Kyverno may have stored such a policy, and it must keep working after you migrate
+  reason: If Kyverno happened to accept such a policy, the policy must keep working after you migrate
   advice: Put the value in quotes
   directions: [admits-more, kyverno-fails]
   policy: >-
@@ -163,8 +163,8 @@
       answer: "warning: policy "
 - id: ignored-failures
   about: "`--ignore-failures`, and policies that exceed a limit"
-  peer: Kyverno denies a request after an error in a ValidatingPolicy, and has no such limits
-  what: If you start the server with `--ignore-failures`, Portcullis admits a request for which a ValidatingPolicy ends in an error. It also admits a request for which an `Ignore` policy exceeds its [limits on time and memory](server-guarantees.md#5-bounded)
+  peer: Kyverno denies a request after an error in a ValidatingPolicy, and does not have these limits
+  what: "Portcullis admits a request that it cannot judge in two cases. One is that a ValidatingPolicy ends in an error, and you have started the server with `--ignore-failures`. The other is that a policy with `failurePolicy: Ignore` exceeds its [limits on time and memory](server-guarantees.md#5-bounded)"
   reason: "Both `--ignore-failures` and `failurePolicy: Ignore` ask to admit a request that cannot be judged"
   advice: "If nobody may bypass a policy, give it `failurePolicy: Fail`, and do not pass `--ignore-failures`"
   directions: [admits-more]
@@ -175,7 +175,7 @@
   about: Lookups that are throttled or time out
   peer: In Kyverno, a classic rule goes on with the `default` of its `apiCall`, and a ValidatingPolicy denies the request
   what: If a policy reads another object and the API server is too busy to answer in time, Portcullis lets the policy's `failurePolicy` decide
-  reason: Anybody can [put load on the API server](server-lookups.md#under-load). If a slow lookup gave its `default` value, a user could change a policy's verdict that way
+  reason: Anybody can [put load on the API server](server-lookups.md#under-load). If a slow lookup gave its `default` value, a user could overload the API server on purpose to change a policy's verdict
   advice: "Use `failurePolicy: Fail` for policies that nobody may bypass"
   directions: [admits-more, denies-more]
   policy: >-
@@ -194,8 +194,8 @@
   undetected: The command lists the `Ignore` policies that use regular expressions, but cannot know how long a computed expression will be
 - id: no-lock-out
   about: A rule for all kinds, or a rule that protects other policies
-  peer: Kyverno applies a rule for all kinds to policies too, and its chart filters out reviews and Events
-  what: In Portcullis, a rule that matches all kinds with `*` does not see the UPDATE and DELETE of policies. Nor does it see token reviews, access reviews or Events. A rule that names the policy kinds does protect policies, except while Portcullis is down
+  peer: In Kyverno, a rule for `*` also judges changes to policies. Kyverno's chart filters out reviews and Events
+  what: In Portcullis, a rule that matches all kinds with `*` cannot stop anybody from updating or deleting a policy, because it does not see those requests. Nor does it see token reviews, access reviews or Events. A rule that names a policy kind, such as ClusterPolicy, does see updates and deletions of that kind, but cannot block them while Portcullis is down
   reason: You must always be able to [repair or delete a faulty policy](server-guarantees.md#4-no-lock-out)
   advice: To protect policies, name their kinds in the rule, and use RBAC to limit who may change them
   directions: [admits-more]
@@ -205,7 +205,7 @@
     r.matches('^(cluster|(namespaced)?((image)?validating|mutating|generating|deleting)|(cluster)?cleanup|(validating|mutating)admission)?polic(ies|yexceptions|ybindings)$'))
 - id: finished-deletions
   about: The final deletion of a terminating Pod
-  peer: Kyverno denies that deletion to the garbage collector. It denies it to the kubelet too, unless the group `system:nodes` is excluded, as it is in Kyverno's chart
+  peer: In Kyverno, such a policy denies the garbage collector's request. It also denies the kubelet's request, unless you exclude the group `system:nodes`, which Kyverno's chart does by default
   what: Once a Pod is terminating, Portcullis always lets its kubelet or the Pod garbage collector delete it, even if a policy denies deletions
   reason: The Pod's containers have already stopped, so a denial would only [keep a node drain from finishing](server-guarantees.md#kubernetes-can-always-tidy-up)
   advice: If your policy is meant to keep Pods on their nodes, let it match `pods/eviction` as well as DELETE
@@ -215,7 +215,7 @@
     ['DELETE', '*']) || size(rule.operations) == 0 && rule.fields.exists(f, f.path in ['validate/deny', 'validate/cel']))
 - id: health-taints
   about: The taints that record a node's health
-  peer: Kyverno applies policies to such an update, unless a resource filter exempts Nodes, as one does in Kyverno's chart
+  peer: Kyverno applies policies to such an update, unless its `resourceFilters` exempt Nodes, which they do by default in Kyverno's chart
   what: Kubernetes' node controller records a node's health in taints under `node.kubernetes.io/`. Portcullis never denies or mutates an update in which that controller changes only those taints
   reason: If a policy denied the removal of such a taint, a node that has recovered [could never run Pods again](server-guarantees.md#kubernetes-can-always-tidy-up)
   directions: [admits-more, other-object]
@@ -231,11 +231,11 @@
   policy: >-
     rule.type in ['validate', 'mutate'] && rule.family != 'native' && (size(rule.operations) == 0 || rule.operations.exists(o, o in ['UPDATE', '*'])) &&
     rule.reads.exists(r, r.path.matches('^(object|oldObject)/metadata/(finalizers|ownerReferences)'))
-  undetected: The command lists the policies that read finalizers or owners. But under Kyverno, any policy that matches UPDATE can deny these updates, if the object already violates it
+  undetected: The command lists only the policies that read finalizers or owners. Under Kyverno, any other policy that matches UPDATE can deny these updates too, if the object already violates that policy
 - id: housekeeping-in-outages
   about: Requests that Portcullis needs in order to start again
   peer: While Kyverno is down, a `Fail` policy blocks these requests
-  what: While Portcullis is down, [the requests that it needs in order to start](reference/housekeeping.md#admitted-during-an-outage) are admitted, even if a `Fail` policy matches them. They preempt a Pod, register a new node, or repair the permissions of Portcullis
+  what: While Portcullis is down, [the requests that it needs in order to start](reference/housekeeping.md#admitted-during-an-outage) are admitted, even if a `Fail` policy matches them. These are requests that preempt a Pod to make room, register a new node, or repair the permissions of Portcullis
   reason: Without these requests, Portcullis could not come back when all nodes are full or new, or after it has lost its permissions
   directions: [admits-more]
   policy: >-
@@ -273,8 +273,8 @@
       answer: 'says "validation error: '
 - id: override-selectors
   about: "`failureActionOverrides` with a `namespaceSelector`"
-  peer: Kyverno sees the Namespace's labels only if some `match` or `exclude` has a `namespaceSelector` too, so it often just warns where the entry says Enforce
-  what: An entry of `failureActionOverrides` switches a rule to Enforce or Audit in some namespaces. Portcullis applies the entry if the Namespace matches its `namespaceSelector`, and also its `namespaces` if it has both
+  peer: Kyverno looks up the Namespace's labels only if some `match` or `exclude` also has a `namespaceSelector`. Without those labels it misses the entry, and may only warn where the entry says Enforce
+  what: An entry of `failureActionOverrides` switches a rule to Enforce or Audit in some namespaces. Portcullis applies the entry if the Namespace matches the entry's `namespaceSelector`. If the entry also lists `namespaces`, the Namespace must be among them too
   reason: An override should not depend on what other rules contain
   advice: Check that you want the override's action in all the Namespaces that it selects
   directions: [admits-more, denies-more, other-message]
@@ -323,7 +323,7 @@
   directions: [denies-more]
 - id: pod-status
   about: A rule that matches or excludes `Pod/status`
-  peer: In Kyverno, it also stands for adding an ephemeral container with `kubectl debug`, if the policy has a rule for Pods too
+  peer: If the policy also has a rule for Pods, Kyverno takes `Pod/status` to cover the ephemeral containers that `kubectl debug` adds, too
   what: In Portcullis, the kind `Pod/status` in a rule's `match` or `exclude` stands only for updates of a Pod's status
   reason: A rule that excludes `Pod/status` should not exempt debug containers by accident
   advice: If you mean ephemeral containers too, add `Pod/ephemeralcontainers` to the kinds
@@ -387,7 +387,7 @@
   request: matched
 - id: mutation-reads-order
   about: A classic mutation reads a field that another policy sets
-  peer: Kyverno runs them in no defined order, so it may mutate other objects than Portcullis does
+  peer: Kyverno runs them in no defined order, so the two engines may mutate the same object differently
   what: If a classic mutation reads a field that another policy sets, its result depends on which runs first. Portcullis runs policies in the order of their names
   reason: The result should be the same for every request
   advice: To choose the order yourself, put both rules into one policy, where they run from top to bottom

@@ -51,7 +51,7 @@
       answer: "accesses are parsed"
 - id: autogen-mutation-conditions
   about: "`object.metadata.?labels` or `object.?spec` in a MutatingPolicy for Pods"
-  peer: Kyverno reads the controller's own labels and spec, so it may mutate other objects than Portcullis does
+  peer: Kyverno reads the controller's own labels and spec, so one engine may mutate a controller that the other leaves unchanged
   what: A MutatingPolicy for Pods may read `object.metadata.?labels` or `object.?spec`. For a Deployment or another Pod controller, Portcullis reads these fields from the Pod template
   reason: An expression should mean the same with and without `?`
   advice: Run `portcullis apply` on one of your Deployments, and check how its Pod template is mutated
@@ -103,7 +103,7 @@
 - id: autogen-exceptions
   about: "`object.spec` in an exception for a CEL policy"
   peer: In Kyverno, `object.spec` is always the controller's own spec
-  what: When an exception for a CEL policy is tested on a Deployment or another Pod controller, Portcullis takes `object.spec` to mean the spec of the Pod template. It does not do so if the exception's condition also reads `object.kind` or `object.spec.template`
+  what: When an exception for a CEL policy is tested on a Deployment or another Pod controller, Portcullis takes `object.spec` to mean the spec of the Pod template. But if the exception's condition also reads `object.kind` or `object.spec.template`, it is taken to be written for controllers, and `object.spec` is the controller's own spec
   reason: An exception that you write for Pods should also cover the Deployment that creates them
   advice: If you mean the controller's own spec, test `object.kind` in the exception's condition
   directions: [admits-more, denies-more, other-object, other-message]
@@ -142,9 +142,9 @@
       answer: '"mutate":{"targets":['
 - id: autogen-by-action
   about: A classic policy with one rule for Pods and another for a Pod controller
-  peer: Kyverno can also apply it to Deployments if the two rules have different actions, one Enforce and one Audit
-  what: If a classic policy has one rule for Pods and another for Deployments, for example, Portcullis applies the rule for Pods only to Pods
-  reason: Kyverno's own status and reports say that such a policy has no rules for Pod controllers, and Portcullis follows them
+  peer: Kyverno can extend it if one of the two rules has the action Enforce and the other has Audit
+  what: Suppose that a classic policy has one rule for Pods and another for Deployments. Portcullis does not extend the rule for Pods to Deployments or other Pod controllers
+  reason: Kyverno's own status and reports show no rules for Pod controllers for such a policy, so Portcullis generates none
   advice: To make the rule for Pods cover Deployments and other controllers, move it into a policy of its own
   directions: [admits-more, other-message]
   policy: >-
@@ -192,7 +192,7 @@
 - id: immutable-templates
   about: Mutations of the immutable fields of Jobs and Pods
   peer: Kyverno makes these changes, and the API server then rejects the update because the fields are immutable
-  what: When an existing Job is updated, Portcullis does not apply a mutation for Pods to the Job's template. When only the finalizers or owners of a Pod change, it does not mutate the Pod's spec. It also never reorders a list in an existing Pod or Job
+  what: Portcullis leaves out three mutations of immutable fields. It does not apply a mutation for Pods to the template of an existing Job. It does not mutate a Pod's spec in an update that changes only finalizers or owners. And it never reorders a list in an existing Pod or Job
   reason: You must be able to update and delete a Job or Pod that is older than the policy
   directions: [admits-more, other-object, other-message, kyverno-fails]
   policy: >-
@@ -204,8 +204,8 @@
     m.request.object.kind in ['Pod', 'Job'] && m.kyverno.outcome == 'invalid' && rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/')))
 - id: native-translation
   about: A [generated native policy](native-generation.md), or `autogen --target native`
-  peer: Kyverno drops those settings, and exempts an object if any one condition holds
-  what: When Portcullis [generates a native policy](native-generation.md) from yours, it keeps your policy's `failurePolicy`, selectors, resource names and operations. An exception then exempts an object only if all its conditions hold
+  peer: The native policy that Kyverno generates drops those settings, and exempts an object if any one condition of the exception holds
+  what: When Portcullis [generates a native policy](native-generation.md) from yours, the native policy keeps your `failurePolicy`, selectors, resource names and operations. It exempts an object only if all conditions of a PolicyException hold
   reason: The generated policy should decide as your policy does in the webhook
   advice: Compare the output of `portcullis autogen --target native` with the policy that Kyverno has generated
   directions: [admits-more, denies-more]

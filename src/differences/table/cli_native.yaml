@@ -14,10 +14,10 @@
       answer: "nothing"
 - id: native-parameters
   about: Parameters of a native policy
-  peer: Kyverno's CLI evaluates the policy only once, and sets `params` to the whole list or to null
-  what: If a binding selects several parameter objects, Portcullis evaluates the native policy once for each of them. If it selects none, `parameterNotFoundAction` decides
+  peer: Kyverno's CLI evaluates the policy only once. It sets `params` to the list of all selected objects, or to null if there are none
+  what: If a binding selects several parameter objects, Portcullis evaluates the native policy once for each of them. If the binding selects none, its `parameterNotFoundAction` decides
   reason: The API server also evaluates the policy once for each parameter object
-  advice: Write the policy for a single parameter object. Do not read the whole list from `params.items`, which works in Portcullis but not in a cluster
+  advice: "Write the policy for a single parameter object. Do not read the whole list from `params.items`: that works in offline runs of Portcullis, but not in a cluster"
   directions: [admits-more, denies-more]
   scope: offline
   recorded:

@@ -82,9 +82,9 @@
       when: {policies.**.key: ["*elementIndex ==*", "*(elementIndex*"]}
       answer: "fail (validation failure: first)"
 - id: not-in-its-only-member
-  about: "`NotIn` with a single string, or `AnyNotIn` with a negated range"
-  peer: In Kyverno they can be true then. For example, it finds that `["a"]` is both `In` and `NotIn` the value `"a"`
-  what: In Portcullis, `NotIn` and `AnyNotIn` are false if the key is in the set, also when that set is written as a single string or as a range such as `1!-5`
+  about: "`NotIn` with a single string, or `AnyNotIn` with a range that starts below zero"
+  peer: In Kyverno, `NotIn` is true in the first case, although `In` is true as well. In the second case, Kyverno misreads the range because of its leading minus sign
+  what: In Portcullis, `NotIn` is false for the key `["a"]` and the value `"a"`, because the key is in that value. Likewise, `AnyNotIn` is false for the key `[3]` and the range `-5-5`, which means -5 to 5
   reason: An operator and its opposite should not both be true
   advice: Write the value as a list of the members, and use the operator `AnyNotIn` or `AllNotIn`
   directions: [admits-more, denies-more]
@@ -120,7 +120,7 @@
 - id: jmespath-panics
   about: JMESPath expressions on which Kyverno crashes
   peer: Kyverno crashes on these expressions, or misreads them
-  what: Portcullis follows the JMESPath standard when `contains` compares objects or lists, and when `merge` gets an argument that is not an object. It also does so for the unusual syntax `[:::]`, `@(a)` and `'\\'`
+  what: Portcullis evaluates some JMESPath expressions as the standard says, where Kyverno does not. They are a `contains` that compares objects or lists, a `merge` with an argument that is not an object, and the unusual syntax `[:::]`, `@(a)` and `'\\'`
   reason: An expression should be evaluated as written
   directions: [admits-more, denies-more, kyverno-fails]
   policy: >-

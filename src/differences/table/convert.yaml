@@ -2,7 +2,7 @@
 - id: convert-errors
   about: Evaluation errors
   what: A classic rule that cannot be evaluated, for example because a variable has no value, gives the result `error`. The new policy reports another result in that case, and may no longer block a deletion
-  reason: "Usually it fails with its own message, or passes if it has `failurePolicy: Ignore`"
+  reason: "The result is usually `fail`, with the policy's own message, or `pass` if the policy has `failurePolicy: Ignore`"
   directions: [admits-more, other-message]
   scope: conversion
 - id: convert-lookups
@@ -36,13 +36,13 @@
   scope: conversion
 - id: convert-messages
   about: Messages
-  what: A variable in a message is not filled in if it has no translation to CEL. The Pod's name is empty in the message for a Deployment or another Pod controller
-  reason: That is because a Pod template usually has no name
+  what: A variable in a message is not filled in if it has no translation to CEL. Also, a message that names the Pod shows an empty name for a Deployment or another Pod controller
+  reason: That is because the name is read from the Pod template, which usually has none
   directions: [other-message]
 - id: convert-scale-down
   about: Audit policies
-  what: If the policy only audits, it now also reports the scale-down of a workload that violates it
-  reason: The classic rule skips such an update, but `convert` writes the match condition for that only into policies that deny
+  what: A converted policy that only audits can also report a violating workload when it is scaled down
+  reason: The classic rule skips such updates, and so do converted policies that deny
   directions: [other-message]
 - id: convert-pod-releases
   about: Native mutations
@@ -51,12 +51,12 @@
   directions: [other-object]
 - id: convert-order
   about: The order of lists
-  what: A container or `env` entry that the new policy changes keeps its place in the list, unless the classic patch stated an order. Kyverno's classic merge always moves it to the front
-  reason: The classic policy [behaves in the same way](differences.md) as the new one when it runs in Portcullis
+  what: When the new policy changes a container or an `env` entry, that item keeps its place in the list, unless the classic patch stated an order, for example by naming two containers
+  reason: The classic policy [does the same](differences.md#list-order) in Portcullis, but in Kyverno it moves the changed item to the front
   directions: [other-object]
 - id: convert-repeated-items
   about: Repeated items
-  what: Repeated `env` entries, ports and pull secrets in an object all stay. In Kyverno, any `patchStrategicMerge` removes all but the last of them
+  what: If an object has duplicate `env` entries, ports or pull secrets, such as two variables with the same name, the new policy keeps them all. In Kyverno, any `patchStrategicMerge` keeps only the last duplicate
   reason: A CEL mutation changes only the fields that it names
   directions: [other-object]
 - id: convert-nulls
@@ -73,8 +73,8 @@
   scope: conversion
 - id: convert-certificate-timestamps
   about: Keyless bundles
-  what: A keyless signature in a Sigstore bundle now needs a certificate timestamp, which is the receipt of a certificate transparency log
-  reason: An ImageValidatingPolicy has one setting for that check, which covers both of cosign's signature formats
+  what: A keyless signature in a Sigstore bundle (the format of cosign 3) now needs a certificate timestamp, which is the receipt of a certificate transparency log. So the new policy rejects a bundle without that receipt, which the classic rule accepted
+  reason: An ImageValidatingPolicy cannot turn this check off for bundles alone
   directions: [denies-more]
 - id: convert-image-annotation
   about: Image annotations
@@ -104,7 +104,7 @@
   directions: [other-message]
 - id: convert-literal-values
   about: "`--literal-values`"
-  what: With `--literal-values`, a `*` or `?` in the checked object is now a plain character. So a rule that forbids the verb `delete` in a Role now admits the verb `*`
+  what: "With `--literal-values`, a `*` or `?` in the checked object is now a plain character. That can open a gap: a rule that forbids the verb `delete` in a Role used to deny the verb `*` too, and now admits it"
   reason: Review your rules about Roles and added capabilities for such gaps. The flag has no effect on policies with a `context`
   directions: [admits-more, denies-more]
   scope: conversion

@@ -5,7 +5,7 @@
   reason: One faulty exception should not block everything that its policy matches
   advice: Correct the exception
   directions: [admits-more, kyverno-fails]
-  undetected: The command reports the invalid exception itself instead, with the code `exception-broken`
+  undetected: The command does not name this entry. It does report each invalid exception, with the code `exception-broken`
   recorded:
     - id: golden-bad-exceptions
       kind: kyverno-golden
@@ -14,7 +14,7 @@
       answer: ["fail (", "| evaluation | "]
 - id: failing-exceptions
   about: An error in the conditions of an exception
-  peer: In Kyverno, the CEL policy itself can end in an error, depending on the order of its exceptions
+  peer: In Kyverno, a faulty condition in an exception can make the whole CEL policy end in an error, depending on the order of the policy's exceptions
   what: Portcullis rejects an exception whose conditions do not compile. If a condition ends in an error for one request, the exception does not exempt that request, and the policy's result names the exception
   reason: One faulty exception should not block everything that its policy matches
   advice: Correct the exception that the result names
@@ -33,7 +33,7 @@
 - id: exempt-before-conditions
   about: An error in a match condition, for an exempt object
   peer: With Kyverno, that error denies the request
-  what: If an exception covers an object, or the policy leaves the object out by name, Portcullis admits it even if one of the policy's match conditions ends in an error
+  what: Suppose that a policy does not apply to an object, because an exception covers the object or the policy leaves it out by name. Portcullis admits that object even if one of the policy's match conditions ends in an error for it
   reason: The policy does not apply to the object, so its errors should not matter
   directions: [admits-more, other-message, kyverno-fails]
   policy: >-

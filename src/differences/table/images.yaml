@@ -12,7 +12,7 @@
 - id: existing-workloads
   about: Requests that start no container in a workload with an unverified image
   peer: Kyverno verifies the images and adds their digests on every update
-  what: Portcullis lets you delete or scale down an [existing workload](images.md#existing-workloads), or remove its finalizers, even if its image fails verification. It also leaves a tag without a digest if adding one would start a rollout
+  what: Portcullis lets you delete or scale down an [existing workload](images.md#existing-workloads), or remove its finalizers, even if its image fails verification. Nor does Portcullis add a digest to the workload's image tag if that would start a rollout
   reason: You must be able to stop a workload whose image is no longer trusted. Its new Pods are still verified
   directions: [admits-more, other-object]
   policy: rule.type == 'verifyImages' && (size(rule.operations) == 0 || rule.operations.exists(o, o in ['UPDATE', '*']))
@@ -25,7 +25,7 @@
 - id: outages
   about: "A registry or service is unavailable under `failurePolicy: Ignore`"
   peer: Kyverno usually denies the request, because it cannot find the image's digest or because a CEL policy ends in an error
-  what: "If a policy has `failurePolicy: Ignore` and a registry or service that it needs is down, Portcullis admits the request. Images from other registries must still pass"
+  what: "If a policy has `failurePolicy: Ignore` and a registry or service that it needs is down, Portcullis admits the request. If the Pod also has images from registries that are up, those must still pass verification"
   reason: The `failurePolicy` is how you say [what should happen during an outage](images.md#registry-outages)
   advice: "Use `failurePolicy: Fail` if an outage must block unverified images"
   directions: [admits-more]
@@ -33,7 +33,7 @@
 - id: follows-cosign
   about: A signature on which Kyverno and cosign disagree
   peer: Kyverno's checks differ from cosign's in some cases, so it can reject an image that cosign accepts, or the reverse
-  what: Portcullis verifies signatures as the cosign CLI does, and it can log in with the Pod's pull secrets. If the registry's referrers API is empty or denies access, it also reads the [tag that stands in for that API](images.md#where-attestations-come-from)
+  what: Portcullis verifies signatures as the cosign CLI does. It can log in to the registry with the Pod's pull secrets. It asks the registry's referrers API for an image's signatures, and reads a [fallback tag](images.md#where-attestations-come-from) if that API lists none or denies access
   reason: Cosign defines the signature format
   advice: To see whether Portcullis will accept an image, run `cosign verify` on it
   directions: [admits-more, denies-more]
@@ -41,8 +41,8 @@
     rule.type == 'verifyImages' && rule.fields.exists(f, f.key in ['cosign', 'keys', 'keyless', 'key', 'roots', 'certificates', 'subject'])
 - id: older-storages
   about: An image with signatures in both a new and an old format
-  peer: Kyverno and cosign 3 stop at the first place that has any Sigstore bundle, even an unrelated one
-  what: Signatures and attestations can be stored in [three places](images.md#where-attestations-come-from) in a registry. Portcullis goes through them, from the newest format to the oldest, until it finds what the policy asks for
+  peer: Kyverno and cosign 3 stop at the first place that has anything in cosign 3's format (a Sigstore bundle), so they can miss a signature in an older format
+  what: Depending on the tool that wrote them, signatures and attestations are stored in one of [three places](images.md#where-attestations-come-from) in a registry. Portcullis searches these places, from the newest format to the oldest, until it finds what the policy asks for
   reason: Attaching something unrelated to an image, such as an SBOM, must not hide its signature
   advice: Delete old signatures and attestations that should no longer count
   directions: [admits-more]
@@ -51,14 +51,14 @@
 - id: newest-attestation
   about: Several attestations of one type
   peer: Kyverno returns the one that the registry lists last
-  what: If an image has several verified attestations of one type as OCI referrers, such as two vulnerability scans, Portcullis's `extractPayload` returns the one that was created last
+  what: A registry can list several verified attestations of one type, such as two vulnerability scans, as OCI referrers of an image. In Portcullis, the CEL function `extractPayload` then returns the newest one
   reason: Registries list attestations in any order, so an old, clean scan could hide a newer one that failed
   directions: [admits-more, denies-more]
   policy: "'extractPayload' in rule.calls"
 - id: attestations-of-several-attestors
   about: Attestations from several attestors
   peer: Kyverno returns the attestation of the attestor that the policy lists last
-  what: If several of a policy's attestors (its trusted keys or identities) have signed an attestation of one type, Portcullis's `extractPayload` returns the newest. If only some have used cosign 3's storage format, the others do not count
+  what: A policy can trust several keys or identities, called attestors. If more than one of them has signed an attestation of the same type, the CEL function `extractPayload` returns the newest attestation in Portcullis. If some of these attestations are in cosign 3's format and others in cosign 2's, only those of cosign 3 count
   reason: After you rotate a key, an old, clean scan that the retired key signed must not hide a newer one that failed
   directions: [admits-more, denies-more]
   policy: >-
@@ -73,7 +73,7 @@
 - id: attestation-annotations
   about: An attestation with a wrong or missing type annotation
   peer: Cosign downloads every attestation, and reads the type from its content
-  what: An annotation in the registry normally names the type of each attestation. Portcullis trusts it, and skips attestations that are annotated with a type that the policy does not ask for. If an attestation lacks the annotation and is larger than 32 MiB, Portcullis denies the image
+  what: An annotation in the registry normally names the type of each attestation. Portcullis skips an attestation whose annotation names a type that the policy does not ask for, so it misses one that is annotated wrongly. If an attestation lacks the annotation and is larger than 32 MiB, Portcullis denies the image
   reason: Downloading a large attestation that the policy does not need, such as an SBOM, could use up a request's time and memory
   advice: Attach attestations with a tool that annotates their type correctly
   directions: [admits-more, denies-more]

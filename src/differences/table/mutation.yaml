@@ -1,9 +1,9 @@
 - id: list-order
   about: The order of list items after a `patchStrategicMerge`
-  peer: Kyverno also moves the changed items to the front of the list
-  what: If a `patchStrategicMerge` changes an item of a list such as `containers`, `initContainers` or `env`, Portcullis leaves that item where it is, unless the patch states an order. New items go first
+  peer: Kyverno moves every changed item to the front of the list
+  what: If a `patchStrategicMerge` changes an item of a list such as `containers`, `initContainers` or `env`, Portcullis leaves that item where it is, and adds new items at the front. Existing items move only if the patch states an order, for example by naming two containers
   reason: The order of these lists matters. For example, init containers run in that order, and an `env` entry can refer only to earlier entries
-  advice: To put items at the front of the list in a certain order, name them in that order in the patch. This needs at least two items, or a single item that has nothing but its `name`
+  advice: To put items at the front of the list in a certain order, name them in that order in the patch. To move just one item to the front, write it with nothing but its `name`
   directions: [admits-more, other-object]
   common: 2
   policy: >-
@@ -177,7 +177,7 @@
       when: {policies.**.patchStrategicMerge: "*:{}*"}
       answer: '"emptyDir":{}'
 - id: meaningful-empty-maps
-  about: "Any other empty map in a `patchStrategicMerge`, such as `podSelector: {}`"
+  about: "An empty map that has a meaning in a `patchStrategicMerge`, such as `podSelector: {}`"
   peer: Kyverno leaves the empty map out
   what: "If a `patchStrategicMerge` contains an empty map such as `podSelector: {}`, Portcullis writes it into the object"
   reason: An empty map can have a meaning. For example, an empty selector matches everything

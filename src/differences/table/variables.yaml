@@ -33,7 +33,7 @@
   undetected: The command checks only the ConfigMaps that you pass along with the policies, while `migrate plan` reads those in the cluster
 - id: shallow-variables
   about: A variable of the form `{{- x }}`
-  peer: In Kyverno, it also keeps the other variables of the same string from being filled in, and causes a crash if the value is not a string
+  peer: "In Kyverno, `{{- x }}` has two side effects: the other variables of the same string are not filled in, and a value that is not a string causes a crash"
   what: Kyverno's form `{{- x }}` inserts a value without evaluating the `{{ }}` inside it. Portcullis treats this form exactly like `{{ x }}`
   reason: Portcullis never evaluates `{{ }}` inside a value, so the dash is not needed
   advice: Remove the dash, and check that you want the other variables of that string to be filled in
@@ -47,8 +47,8 @@
       answer: "A"
 - id: values-in-expressions
   about: "A variable inside an expression, as in `{{ f('{{ x }}') }}`"
-  peer: Kyverno pastes the variable's text into the outer expression, and evaluates the result
-  what: If one variable stands inside another, as in `{{ to_upper('{{ x }}') }}`, Portcullis passes the inner variable as a single value. If it is not in quotes and comes from the request, it may only be a name, a number or a literal
+  peer: Kyverno pastes the value of `x` into the outer expression, and evaluates the result
+  what: If one variable stands inside another, as in `{{ to_upper('{{ x }}') }}`, Portcullis treats the value of `x` as data, so that it cannot change the outer expression. Inside quotes, `x` may hold any text. Outside quotes, a value from the request must be a single field name, number or JMESPath literal, and anything else is an error
   reason: If Portcullis pasted the text as Kyverno does, a user could change the expression by putting a quote into an annotation
   advice: Do not take a piece of an expression, such as the path `spec.replicas`, from the object that the policy checks
   directions: [admits-more, denies-more]
@@ -69,7 +69,7 @@
   request: matched && said.matches('failed to convert patchesJSON6902 to JSON|cannot unmarshal string')
 - id: variables-as-written
   about: Variables that Kyverno does not recognise
-  peer: Kyverno leaves the first as text, and reports a syntax error for the second
+  peer: Kyverno leaves a variable with such braces as text, and reports a syntax error for one that follows such a letter
   what: "Portcullis evaluates a variable that has nested or quoted braces in its expression, such as `{{ {a: {b: c}} }}`. It also evaluates a variable that directly follows a non-ASCII letter, as in `é{{ x }}`"
   reason: Both are valid expressions
   advice: Test the rule, because Portcullis fills in a variable that Kyverno did not
@@ -101,8 +101,8 @@
       answer: ')":"'
 - id: names-in-texts
   about: The quoted text `'request.object'` in an expression, when an object is deleted
-  peer: Kyverno also changes the quoted string
-  what: When an object is deleted, `request.object` in a classic rule stands for `request.oldObject`. Portcullis does not apply that to the quoted string `'request.object'`, which stays as it is
+  peer: Kyverno changes the string to `'request.oldObject'`
+  what: When an object is deleted, both engines read `request.object` in a classic rule as `request.oldObject`. If an expression contains the quoted string `'request.object'`, Portcullis leaves that string as it is
   reason: A quoted string is only text, and does not read the object
   directions: [admits-more, denies-more]
   policy: (size(rule.operations) == 0 || 'DELETE' in rule.operations) && rule.fields.exists(f, 'quotedObject' in f.forms)
@@ -115,7 +115,7 @@
 - id: variables-in-keys
   about: A variable in the key of a map
   peer: Kyverno sometimes fills in a key twice, and so evaluates any `{{ }}` in the variable's value
-  what: If the key of a map contains a variable, Portcullis fills it in once. If two keys are equal afterwards, it keeps the entry whose original key comes later in the alphabet
+  what: "If the key of a map contains a variable, Portcullis fills it in once. If that makes two keys equal, only one entry stays: the one whose key, as written in the policy, comes later in the alphabet"
   reason: A value from an object must never be evaluated as an expression
   directions: [admits-more, other-object]
   policy: rule.fields.exists(f, 'inKey' in f.forms)
@@ -128,7 +128,7 @@
 - id: patterns-on-delete
   about: A variable without a value in a pattern, on deletion
   peer: Kyverno tries to fill in the variable first, and the resulting error denies the deletion
-  what: Portcullis admits the deletion of an object even if a variable in the rule's `pattern` has no value for it
+  what: Portcullis admits the deletion of an object even if a variable in the rule's `pattern` has no value in that request
   reason: A pattern never judges deletions, so its variables are not needed
   directions: [admits-more, other-message, kyverno-fails]
   policy: >-
@@ -137,8 +137,8 @@
   request: blamed && m.request.operation == 'DELETE' && said.contains('variable substitution failed')
 - id: context-of-old-objects
   about: An update under a classic rule that reads `images`, or whose `context` reads the object
-  peer: Kyverno reuses the values that it computed from the new object, so it can take a new violation for an old one, or the reverse
-  what: A classic rule admits the update of an object that already violated it. To find out whether the old object did, Portcullis computes `images` and the rule's `context` variables again from that old object
+  peer: Kyverno checks the old object with the values of the new one. So it can admit an update that adds a violation, or deny one that only keeps an old violation
+  what: A classic rule admits a violating update if the old object already violated the rule. To check the old object, Portcullis computes `images` and the rule's `context` variables from that old object
   reason: An update must not be able to bypass the rule
   directions: [admits-more, denies-more, other-message]
   policy: >-
@@ -161,7 +161,7 @@
 - id: unreached-preconditions
   about: An unused variable without a value in a mutate rule
   peer: Kyverno fills in every variable of the rule, and the resulting error denies the request
-  what: Portcullis applies a mutate rule even if a variable that the rule does not need has no value. Such a variable can be in an unused `context` entry, or in a precondition after the one that decides
+  what: Portcullis applies a mutate rule even if a variable that the rule does not need has no value. Such a variable can be in an unused `context` entry, or in a precondition that is never reached because an earlier one has already decided the result
   reason: A variable that the rule never uses should not deny a request
   directions: [admits-more, other-object, other-message, kyverno-fails]
   policy: >-
