@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "engine/review.h"
 #include "policy/common/context.h"
@@ -42,11 +43,6 @@ std::string SameTargetAs(const HousekeepingEntry& entry) {
   return base::Join(parts, " && ");
 }
 
-bool IsSwitchedOn(const Value& written, std::string_view name) {
-  const Value* value = written.Find(name);
-  return value != nullptr && value->as_bool();
-}
-
 // CEL: an update changes nothing but `field`, which is `status` or a field of `metadata` or `spec`.
 // The API server itself writes `managedFields`, and rejects another `resourceVersion` after the
 // mutations.
@@ -74,13 +70,13 @@ HousekeepingEntry ReadEntry(const Value& written) {
   entry.condition = written.StringAt("condition");
   if (const std::string_view field = written.StringAt("changes"); !field.empty())
     entry.condition += " && " + ChangesOnly(field);
-  entry.is_for_any_operation = IsSwitchedOn(written, "anyOperation");
+  entry.is_for_any_operation = doc::BoolAt(written, "anyOperation");
   if (entry.is_for_any_operation) {
     using enum match::Operation;
     entry.rule.operations = static_cast<std::uint8_t>(
         match::BitOf(kCreate) | match::BitOf(kUpdate) | match::BitOf(kDelete));
   }
-  entry.is_for_any_resource = IsSwitchedOn(written, "anyResource");
+  entry.is_for_any_resource = doc::BoolAt(written, "anyResource");
   if (entry.is_for_any_resource)
     entry.rule = {{"*"}, {"*"}, {{"*", "*"}}, {}, entry.rule.operations, match::Scope::kAny};
   return entry;
