@@ -90,7 +90,7 @@
   directions: [admits-more, denies-more]
   policy: >-
     rule.family == 'classic' && rule.fields.exists(f, f.item && type(f.value) == map && type(f.value.?value.orValue(0)) == string &&
-    (f.value.?operator.orValue('') == 'NotIn' || f.value.?operator.orValue('') == 'AnyNotIn' && f.value.value.contains('!-')))
+    (f.value.?operator.orValue('') == 'NotIn' || f.value.?operator.orValue('') == 'AnyNotIn' && f.value.value.startsWith('-')))
   recorded:
     - id: not-in-its-only-member
       kind: conditions
