@@ -114,11 +114,18 @@ double RequestInbox::usage() const {
 }
 
 base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
-                                      const std::string& object, Batch& batch) {
+                                      const std::string& object,
+                                      const std::set<std::string>& done_before, Batch& batch) {
   PC_ASSIGN(const auto entries, ReadJournal(env.client, env, batch.shard, object));
   base::Arena arena;
   Records records;
-  for (const auto& [key, text] : entries) records.emplace(key, ParseRecord(text, arena));
+  for (const auto& [key, text] : entries) {
+    if (done_before.contains(key)) {
+      batch.decided.push_back(key);
+    } else {
+      records.emplace(key, ParseRecord(text, arena));
+    }
+  }
   std::map<std::string, Value> stored;  // by path, read once for all entries
   const auto fate_of = [&](const match::AdmissionRequest& request, std::int64_t time,
                            const ObjectRef& ref) -> base::Result<Fate> {
@@ -222,11 +229,17 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
 void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueue::Done& done) {
   if (const auto open = open_.find(key); open != open_.end())
     return open->second->accepted.empty() ? Remove(key, done) : done({});
+  const std::string object = key.substr(1);
+  std::set<std::string> done_before;
+  for (auto at = removed_.lower_bound(object); at != removed_.end() && at->starts_with(object);
+       ++at)
+    done_before.insert(*at);
   jobs_.Run(
-      [key, view = env_.view](Environment& env) {
+      [key, object, done_before, view = env_.view](Environment& env) {
         auto batch = std::make_shared<Batch>();
         batch->shard = static_cast<std::size_t>(key.front() - '0');
-        if (const base::Result<void> read = Read(env, *view, key.substr(1), *batch); !read.ok()) {
+        if (const base::Result<void> read = Read(env, *view, object, done_before, *batch);
+            !read.ok()) {
           env.Fail(Controller::kGenerate, "a recorded request", read.error());
           *batch = {batch->shard, {}, {}, true};
         }
@@ -249,10 +262,20 @@ void RequestInbox::Handle(const std::string& key) {
   });
 }
 
+void RequestInbox::Remember(const std::string& entry) {
+  constexpr std::size_t kMostRemembered = 1000;
+  if (!removed_.insert(entry).second) return;
+  removed_in_order_.push_back(entry);
+  if (removed_in_order_.size() <= kMostRemembered) return;
+  removed_.erase(removed_in_order_.front());
+  removed_in_order_.pop_front();
+}
+
 void RequestInbox::Remove(const std::string& key, const controllers::WorkQueue::Done& done) {
   const std::shared_ptr<Batch> batch = open_.at(key);
   const auto left = std::make_shared<std::size_t>(batch->decided.size());
   for (const std::string& entry : std::exchange(batch->decided, {})) {
+    Remember(entry);
     journal_.Set(batch->shard, entry, {}, [this, key, done, batch, left, entry](bool is_removed) {
       if (!is_removed) batch->decided.push_back(entry);
       if (--*left != 0) return;

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -52,7 +53,9 @@ class RequestInbox {
   };
 
   static base::Result<void> Read(Environment& env, const PolicyView& view,
-                                 const std::string& object, Batch& batch);
+                                 const std::string& object,
+                                 const std::set<std::string>& done_before, Batch& batch);
+  void Remember(const std::string& entry);
   void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);
   void Handle(const std::string& key);
   void Remove(const std::string& key, const controllers::WorkQueue::Done& done);
@@ -62,6 +65,10 @@ class RequestInbox {
   JournalWriter journal_;
   std::map<std::size_t, std::size_t> bytes_;            // by shard
   std::map<std::string, std::shared_ptr<Batch>> open_;  // being handled or removed
+  // The keys of the last entries that were removed. A replica that gets no answer to its write
+  // stores the entry again, and it must not run twice.
+  std::set<std::string> removed_;
+  std::deque<std::string> removed_in_order_;
   bool is_stopped_ = false;
   Jobs jobs_;
   controllers::WorkQueue queue_;  // by shard and object
