@@ -537,7 +537,10 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
   expect_no_write(5, "long after the last change and fault");
   judge.CheckAtRest(cluster.Listed(), cluster.now());
 
-  const std::set<std::string> held = ListedAs(BacklogState::kHeld, cluster.Listed());
+  std::set<std::string> held = ListedAs(BacklogState::kHeld, cluster.Listed());
+  // The deletion of a classic policy is a cause of its own, also for an object that is held.
+  for (const std::string& object : ListedAs(BacklogState::kDeleting, cluster.Listed()))
+    held.erase(object);
   cluster.StopReplicas();
   cluster.StartReplicas();
   cluster.RunFor(kUntilLeading + kGracePeriod);

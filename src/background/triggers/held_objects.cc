@@ -78,7 +78,11 @@ void HeldObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
 void HeldObjects::Retain(const std::function<bool(const Owner&, const Downstream&)>& keep) {
   std::vector<Key> ended;
   for (const auto& [key, owner] : owners_) {
-    if (!keep(owner, states_.Of(owner).holds.at(key.second).object)) ended.push_back(key);
+    const TriggerState& state = states_.Of(owner);
+    const Hold& hold = state.holds.at(key.second);
+    const bool has_passed_on =
+        hold.decision.action == Action::kHoldDeletion && state.Find(hold.object.uid) == nullptr;
+    if (has_passed_on || !keep(owner, hold.object)) ended.push_back(key);
   }
   for (const Key& key : ended) End(key);
 }

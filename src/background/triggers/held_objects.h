@@ -26,7 +26,8 @@ class HeldObjects {
   }
   // Adds the holds of the outcome to the owner's record, and ends those that it has settled.
   void Learn(const Owner& owner, const RuleOutcome& outcome);
-  // Ends the holds for which `keep` is false.
+  // Ends the holds for which `keep` is false, and those of deletions whose object has passed to
+  // another trigger or rule.
   void Retain(const std::function<bool(const Owner&, const Downstream&)>& keep);
   std::vector<Owner> owners() const;
   // Also logs those that it lists for the first time.
