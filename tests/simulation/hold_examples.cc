@@ -84,6 +84,9 @@ class Example {
   void Do(Action action, int trigger = 0, std::string_view rule = "data") {
     actor_->Play({action, trigger, rule, 4000});
   }
+  void DoAtOnce(std::initializer_list<Step> steps) {
+    for (const Step& step : steps) actor_->Play(step);
+  }
   // Its key `v`; "gone" if there is no such object.
   std::string ValueOf(const std::string& key) {
     const doc::Value object = cluster_->server().Find(key);
@@ -290,6 +293,31 @@ void WhatARenamedPolicyCannotTakeOverIsListed(Example& e) {
   Expect(ListedNames(e.cluster(), background::BacklogState::kUnclaimed) == Names{"password-web-1"});
 }
 
+void ARenamingThatChangesASettingDeletesNoPassword(Example& e) {
+  e.Begin({.password = Form::kOperations});
+  const std::string drawn = e.ValueOf("password", 1);
+  const std::string key = "clusterpolicies//password-0";
+  const std::string_view setting = R"("generateExisting":true)";
+  std::string spec = json::ToString(doc::MapAt(e.cluster().server().Find(key), "spec"));
+  spec.replace(spec.find(setting), setting.size(), R"("generateExisting":false)");
+  e.cluster().Patch(key, R"({"spec":)" + spec + "}");
+  e.cluster().RunFor(2 * kGracePeriod);
+  e.Do(kPause);
+  e.DoAtOnce({{kDelete, 1}, {kRenamePolicy}});
+  e.Do(kResume);
+  e.cluster().RunFor(3 * kGracePeriod);
+  Expect(e.ValueOf("password", 1) == drawn);
+}
+
+void WhatAPolicyLeavesRightAfterAnEditIsListed(Example& e) {
+  e.Begin({.password = Form::kClassic});
+  e.DoAtOnce({{kToggleSetting, 0}, {kCrash}, {kRenamePolicy}, {kDelete, 0}});
+  e.cluster().RunFor(6 * kGracePeriod);
+  Names listed = e.Held();
+  listed.merge(ListedNames(e.cluster(), background::BacklogState::kUnclaimed));
+  Expect(listed == Names{"password-web-0"});
+}
+
 void ASettingOfTheRuleDrawsNoPassword(Example& e) {
   for (const Form form : {Form::kClassic, Form::kCel}) {
     e.Begin({.password = form});
@@ -399,17 +427,26 @@ void AnUpgradeChangesNoObjectAndEndsNoHold() {
 }
 
 int RunExamples() {
-  for (const auto run :
-       {ARestartIsNoMomentOfComparison, WhatDiffersAfterALostJournalIsHeld,
-        AnEditUnderOperationsIsHeldUntilTheObjectAgrees,
-        AnEditedPasswordStaysThroughUpdatesRestartsAndRenamings, ACauseThatALeaderSeesDeletes,
-        ACauseThatNoLeaderSeesDoesNot, APolicyThatNoLeaderSeesGoKeepsItsObjects,
-        ALaterUpdateDoesNotFinishWhatScalingBegan, WhatALeaderSawInAPauseDeletesAfterIt,
-        AKeyThatIsRemovedInAnOutageIsAnEdit, AKeyThatIsRemovedInAPauseIsAnEdit,
-        WithoutTheFlagEditsOfPasswordsInAnOutageAreUndone, ASuccessorThatIsACloneSourceIsRefused,
-        AWriteInAnOutageDoesNotRepeatACreation, WhatARenamedPolicyCannotTakeOverIsListed,
-        ASettingOfTheRuleDrawsNoPassword, WhatARuleCannotRestoreStaysListed,
-        AnUpdateThatIsRecordedWithoutALeaderDeletes}) {
+  for (const auto run : {ARestartIsNoMomentOfComparison,
+                         WhatDiffersAfterALostJournalIsHeld,
+                         AnEditUnderOperationsIsHeldUntilTheObjectAgrees,
+                         AnEditedPasswordStaysThroughUpdatesRestartsAndRenamings,
+                         ACauseThatALeaderSeesDeletes,
+                         ACauseThatNoLeaderSeesDoesNot,
+                         APolicyThatNoLeaderSeesGoKeepsItsObjects,
+                         ALaterUpdateDoesNotFinishWhatScalingBegan,
+                         WhatALeaderSawInAPauseDeletesAfterIt,
+                         AKeyThatIsRemovedInAnOutageIsAnEdit,
+                         AKeyThatIsRemovedInAPauseIsAnEdit,
+                         WithoutTheFlagEditsOfPasswordsInAnOutageAreUndone,
+                         ASuccessorThatIsACloneSourceIsRefused,
+                         AWriteInAnOutageDoesNotRepeatACreation,
+                         WhatARenamedPolicyCannotTakeOverIsListed,
+                         ASettingOfTheRuleDrawsNoPassword,
+                         WhatARuleCannotRestoreStaysListed,
+                         AnUpdateThatIsRecordedWithoutALeaderDeletes,
+                         ARenamingThatChangesASettingDeletesNoPassword,
+                         WhatAPolicyLeavesRightAfterAnEditIsListed}) {
     Example example;
     run(example);
   }

@@ -44,6 +44,10 @@ class GeneratedObjects {
   // Whether each resource has been listed or has failed. With `is_complete`, none has failed.
   bool is_synced() const;
   bool is_complete() const;
+  // Whether a search has begun, and may still find objects.
+  bool is_listing() const {
+    return has_searched_ ? !is_synced() : is_searching_ || retry_.is_running();
+  }
   std::vector<ResourcePtr> resources() const;
   // Also those that a rule has just created, and the watch is about to show.
   std::vector<Downstream> Of(const Owner& owner) const;

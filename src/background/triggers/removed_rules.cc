@@ -11,11 +11,15 @@ namespace {
 
 constexpr std::uint64_t kSlowRemovalRetry = 60'000;
 
-// The same rule under the name of another policy, or null.
+// The same rule under the name of another policy, or null. If it has random values, settings such
+// as `synchronize` may differ, because the record may not have the last edit of those.
 const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const RuleRecord& record) {
   const PolicyKey removed = PolicyKey::OfRule(id);
   const auto twin = std::ranges::find_if(catalog.rules(), [&](const TriggerRule& rule) {
-    return rule.WorksAs(record.digest) && rule.policy->info->kind == removed.kind &&
+    const bool is_same =
+        rule.WorksAs(record.digest) ||
+        (record.content_digest != 0 && rule.content_digest == record.content_digest);
+    return is_same && rule.policy->info->kind == removed.kind &&
            rule.policy->info->ns == removed.ns;
   });
   return twin == catalog.rules().end() ? nullptr : &*twin;
@@ -83,8 +87,11 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   if (found == removals_.end()) return done({});
   Removal& removal = *found->second;
   const auto known = records_.find(id);
-  if (known == records_.end() || !env_.enabled.generate ||
-      (!known->second.deletes && !known->second.is_removed && generated_.TriggersOf(id).empty())) {
+  const bool leaves_nothing = known != records_.end() && !known->second.deletes &&
+                              !known->second.is_removed && generated_.TriggersOf(id).empty();
+  // `synchronize` may have been turned on since the record was stored.
+  if (leaves_nothing && generated_.is_listing()) return done({true});
+  if (known == records_.end() || !env_.enabled.generate || leaves_nothing) {
     End(id, /*is_gone=*/true);
     return done({});
   }
