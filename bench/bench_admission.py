@@ -32,7 +32,8 @@ STANDARDS = ("pod-security/baseline/*", "pod-security/restricted/*")
 VALIDATIONS = (*STANDARDS, *(f"best-practices-vpol/{name}" for name in ("disallow-latest-tag", "require-drop-all", "require-labels", "require-ro-rootfs")))
 MUTATIONS = (*(f"other/{name}" for name in ("add-default-resources", "add-ndots", "add-tolerations", "always-pull-images", "disable-service-discovery")),
              *(f"other-mpol/{name}" for name in ("add-labels", "add-nodeSelector", "mitigate-log4shell")))
-MIXES = {"one validation": ("pod-security/baseline/disallow-host-namespaces",), "validations": VALIDATIONS, "validations and mutations": VALIDATIONS + MUTATIONS}
+MIXES = {"one validation": ("pod-security/baseline/disallow-host-namespaces",), "one mutation": ("other-mpol/add-labels",),
+         "validations": VALIDATIONS, "validations and mutations": VALIDATIONS + MUTATIONS}
 SECURITY = {"runAsNonRoot": True, "allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True, "capabilities": {"drop": ["ALL"]}, "seccompProfile": {"type": "RuntimeDefault"}}
 POD: Object = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web", "namespace": "shop", "labels": {"app.kubernetes.io/name": "web"}}, "spec": {"containers": [
     {"name": name, "image": f"registry.example.com/{name}:1.2", "securityContext": SECURITY, "ports": [{"containerPort": port}],
@@ -76,12 +77,16 @@ def measure(cluster: Any, engine: str, policies: list[Object], pod: Object) -> l
     def is_admitted(o: Object) -> bool:
         return bool(cluster.create(o, "?dryRun=All").code == 201)
 
+    def is_any_in_force() -> bool:
+        answer = cluster.create(FORBIDDEN, "?dryRun=All")
+        return bool(answer.code != 201 or answer.body["metadata"]["labels"] != FORBIDDEN["metadata"]["labels"])
+
     def creates(policy: Object) -> Callable[[], bool]:
         return lambda: cluster.create(policy).code == 201
 
     for policy in policies:
         cluster.wait(policy["metadata"]["name"], creates(policy), 60)
-    cluster.wait("enforcement", lambda: is_admitted(FORBIDDEN) == (not policies))
+    cluster.wait("enforcement", lambda: is_any_in_force() == bool(policies))
     time.sleep(8)  # for the last policies, their status and their type checks
     batches = []
     for _ in range(4):
@@ -92,7 +97,7 @@ def measure(cluster: Any, engine: str, policies: list[Object], pod: Object) -> l
         batches.append([(calls(cluster) - first_call) / REQUESTS, *spent])
     for policy in policies:
         cluster.call("DELETE", parity.path_of(policy))
-    cluster.wait("the end of enforcement", lambda: is_admitted(FORBIDDEN))
+    cluster.wait("the end of enforcement", lambda: not is_any_in_force())
     return batches[1:]
 
 
