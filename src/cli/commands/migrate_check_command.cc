@@ -140,11 +140,13 @@ base::Result<int> CheckPolicyFiles(const Args& args, const differences::Table& t
   options.unread_hint = "leave it out with --exclude";
   options.unbound_deny = true;
   options.exceptions = {args.exception_namespaces, args.self_service_exceptions};
-  sink.ShowErrorsOnly();  // `check` has the warnings
+  if (args.quiet) sink.ShowErrorsOnly();
+  sink.ShowDetails(args.verbose);
   Inputs inputs(options, sink, args.search);
   inputs.AddPolicies(args.policies);
   inputs.AddCrds(args.crds);
   inputs.Build();
+  inputs.ReportFound(args.verbose);
   const std::vector<world::PolicySource>& sources = inputs.builder().policies().all();
   std::vector<doc::Value> documents;
   for (const world::PolicySource& source : sources) {
