@@ -52,7 +52,7 @@
 - id: convert-order
   about: The order of lists
   what: When the new policy changes a container or an `env` entry, that item keeps its place in the list, unless the classic patch stated an order, for example by naming two containers
-  reason: The classic policy [does the same](differences.md#list-order) in Portcullis, but in Kyverno it moves the changed item to the front
+  reason: The classic policy does the same in Portcullis, but in Kyverno it moves the changed item to the front
   directions: [other-object]
 - id: convert-repeated-items
   about: Repeated items
