@@ -194,7 +194,7 @@
   undetected: The command lists the `Ignore` policies that use regular expressions, but cannot know how long a computed expression will be
 - id: no-lock-out
   about: A rule for all kinds, or a rule that protects other policies
-  peer: In Kyverno, a rule for `*` also judges changes to policies. Kyverno's chart filters out reviews and Events
+  peer: In Kyverno, a rule for `*` also judges changes to policies. Such a rule does not see reviews or Events in Kyverno either, if you keep the `resourceFilters` of Kyverno's chart
   what: In Portcullis, a rule that matches all kinds with `*` cannot stop anybody from updating or deleting a policy, because it does not see those requests. Nor does it see token reviews, access reviews or Events. A rule that names a policy kind, such as ClusterPolicy, does see updates and deletions of that kind, but cannot block them while Portcullis is down
   reason: You must always be able to [repair or delete a faulty policy](server-guarantees.md#4-no-lock-out)
   advice: To protect policies, name their kinds in the rule, and use RBAC to limit who may change them
@@ -273,7 +273,7 @@
       answer: 'says "validation error: '
 - id: override-selectors
   about: "`failureActionOverrides` with a `namespaceSelector`"
-  peer: Kyverno looks up the Namespace's labels only if some `match` or `exclude` also has a `namespaceSelector`. Without those labels it misses the entry, and may only warn where the entry says Enforce
+  peer: Kyverno looks up the Namespace's labels only if some `match` or `exclude` also has a `namespaceSelector`. Otherwise Kyverno misses the entry, so the rule keeps its usual action in that Namespace. An Audit rule then only warns, although the entry says Enforce
   what: An entry of `failureActionOverrides` switches a rule to Enforce or Audit in some namespaces. Portcullis applies the entry if the Namespace matches the entry's `namespaceSelector`. If the entry also lists `namespaces`, the Namespace must be among them too
   reason: An override should not depend on what other rules contain
   advice: Check that you want the override's action in all the Namespaces that it selects
@@ -488,7 +488,7 @@
   about: A namespaced CEL policy that matches its own Namespace object
   peer: In Kyverno, a namespaced CEL policy in `shop` can deny or mutate changes to the Namespace `shop`
   what: Portcullis never applies a namespaced policy to the Namespace object that contains it
-  reason: A Namespace is a cluster-scoped object, and its labels decide which policies apply inside it
+  reason: A Namespace is a cluster-scoped object, and its labels decide which policies apply inside it. So a namespaced policy should not be able to change those labels, or to block a change of them
   advice: Move the rule for Namespaces into a cluster-wide policy
   directions: [admits-more, other-object]
   level: attention

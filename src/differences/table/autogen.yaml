@@ -103,7 +103,7 @@
 - id: autogen-exceptions
   about: "`object.spec` in an exception for a CEL policy"
   peer: In Kyverno, `object.spec` is always the controller's own spec
-  what: When an exception for a CEL policy is tested on a Deployment or another Pod controller, Portcullis takes `object.spec` to mean the spec of the Pod template. But if the exception's condition also reads `object.kind` or `object.spec.template`, it is taken to be written for controllers, and `object.spec` is the controller's own spec
+  what: When an exception for a CEL policy is tested on a Deployment or another Pod controller, Portcullis takes `object.spec` to mean the spec of the Pod template. But if the exception's condition also reads `object.kind` or `object.spec.template`, Portcullis assumes that you wrote the condition for controllers. `object.spec` then means the controller's own spec
   reason: An exception that you write for Pods should also cover the Deployment that creates them
   advice: If you mean the controller's own spec, test `object.kind` in the exception's condition
   directions: [admits-more, denies-more, other-object, other-message]
@@ -142,9 +142,9 @@
       answer: '"mutate":{"targets":['
 - id: autogen-by-action
   about: A classic policy with one rule for Pods and another for a Pod controller
-  peer: Kyverno can extend it if one of the two rules has the action Enforce and the other has Audit
+  peer: Kyverno can extend the rule for Pods if one of the two rules has the action Enforce and the other has Audit, because its webhook handles Enforce rules and Audit rules separately
   what: Suppose that a classic policy has one rule for Pods and another for Deployments. Portcullis does not extend the rule for Pods to Deployments or other Pod controllers
-  reason: Kyverno's own status and reports show no rules for Pod controllers for such a policy, so Portcullis generates none
+  reason: Kyverno contradicts itself here. Its webhook applies the rule for Pods to Pod controllers, but the policy's status and reports show no such extension. Portcullis follows the status and the reports
   advice: To make the rule for Pods cover Deployments and other controllers, move it into a policy of its own
   directions: [admits-more, other-message]
   policy: >-

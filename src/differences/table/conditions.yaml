@@ -83,7 +83,7 @@
       answer: "fail (validation failure: first)"
 - id: not-in-its-only-member
   about: "`NotIn` with a single string, or `AnyNotIn` with a range that starts below zero"
-  peer: In Kyverno, `NotIn` is true in the first case, although `In` is true as well. In the second case, Kyverno misreads the range because of its leading minus sign
+  peer: In Kyverno, both `NotIn` and `In` are true for that key `["a"]`. Kyverno also misreads the range `-5-5`, because of its leading minus sign
   what: In Portcullis, `NotIn` is false for the key `["a"]` and the value `"a"`, because the key is in that value. Likewise, `AnyNotIn` is false for the key `[3]` and the range `-5-5`, which means -5 to 5
   reason: An operator and its opposite should not both be true
   advice: Write the value as a list of the members, and use the operator `AnyNotIn` or `AllNotIn`

@@ -238,7 +238,7 @@
   about: "A MutatingPolicy with `reinvocationPolicy: IfNeeded`"
   peer: Kyverno ignores `reinvocationPolicy`, and runs the policy once
   what: "If a MutatingPolicy has `reinvocationPolicy: IfNeeded`, Portcullis runs it a second time when another policy or webhook has changed the object after it"
-  reason: That is what the field asks for
+  reason: A second run is what `IfNeeded` asks for
   advice: Remove `reinvocationPolicy` to run the policy once
   directions: [admits-more, denies-more, other-object]
   policy: rule.family == 'cel' && rule.type == 'mutate' && rule.spec.?reinvocationPolicy.orValue('') == 'IfNeeded'
