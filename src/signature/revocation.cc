@@ -121,6 +121,10 @@ base::Result<Revocation> AskDeltaCrl(const std::string& url, const X509_CRL* ful
 base::Result<Revocation> AskCrl(const std::string& url, const Certificate& certificate,
                                 const Certificate& issuer, const Environment& environment) {
   PC_ASSIGN(const auto crl, DownloadCrl(url, issuer, environment));
+  // A delta CRL lacks the earlier revocations. Some versions of OpenSSL take it for a whole list.
+  if (X509_CRL_get_ext_by_NID(crl.get(), NID_delta_crl, -1) >= 0) {
+    return Unavailable("the CRL is only a delta CRL");
+  }
   // OpenSSL checks the CRL's scope and critical extensions. Times have been checked.
   const Owned<X509_STORE> store(X509_STORE_new(), X509_STORE_free);
   const Owned<X509_STORE_CTX> context(X509_STORE_CTX_new(), X509_STORE_CTX_free);
