@@ -188,17 +188,22 @@ class Reading {
   // Takes the words that name the command away.
   End FindCommand(std::vector<std::string>& words) {
     std::string help;  // the word that asks for it
+    // As in Kyverno, this flag may come before the command. The command still has to accept it.
+    std::vector<std::string> kubeconfig;
     for (; !command_->commands.empty(); words.erase(words.begin())) {
       const bool is_first = command_ == &program_;
       std::vector<std::string> names;
       for (const Command& known : command_->commands) names.emplace_back(known.name);
       if (words.empty()) {
-        if (is_first || !help.empty()) return ShowHelp(false);
+        if ((is_first && kubeconfig.empty()) || !help.empty()) return ShowHelp(false);
         return Unknown("`" + command_->path + "` needs a subcommand: " + base::Join(names));
       }
       const std::string& word = words.front();
       const auto named = std::ranges::find(command_->commands, word, &Command::name);
-      if (word == "-h" || word == "--help" || (is_first && word == "help")) {
+      const bool is_path = !kubeconfig.empty() && kubeconfig.back() == "--kubeconfig";
+      if (is_path || word == "--kubeconfig" || word.starts_with("--kubeconfig=")) {
+        kubeconfig.push_back(word);
+      } else if (word == "-h" || word == "--help" || (is_first && word == "help")) {
         help = word;
       } else if (is_first && word == "--version") {
         std::puts("portcullis " PORTCULLIS_VERSION);
@@ -214,6 +219,7 @@ class Reading {
             "\"" + (near.empty() && !is_first ? ": expected one of " + base::Join(names) : near));
       }
     }
+    words.insert(words.begin(), kubeconfig.begin(), kubeconfig.end());
     return help.empty() ? End::kRun : ShowHelp(help == "-h");
   }
 

@@ -60,6 +60,13 @@ void DeclareCompletion(Command& program, Parsed& parsed) {
   command.Group().Add("shell bash|zsh|fish", &parsed.args.shell, "bash, zsh or fish").Required();
 }
 
+// Kyverno's CLI takes --kubeconfig on every command, also on those that read no cluster.
+void AcceptUnusedKubeconfig(Command& command, Parsed& parsed) {
+  for (Command& subcommand : command.commands) AcceptUnusedKubeconfig(subcommand, parsed);
+  if (!command.commands.empty() || command.Find("--kubeconfig") != nullptr) return;
+  command.Group(kHiddenGroup).Add("--kubeconfig FILE", &parsed.ignored_word, "ignored").TakeLast();
+}
+
 }  // namespace
 
 void DeclareProgram(Command& program, Parsed& parsed) {
@@ -77,6 +84,10 @@ void DeclareProgram(Command& program, Parsed& parsed) {
       {DeclareServe, DeclareReview, DeclareWebhooks, DeclareTriggers, DeclareCrds});
   add("Move from Kyverno", {DeclareMigrate, DeclareConvert});
   add("Other commands", {DeclareVersion, DeclareCompletion});
+  for (Command& command : program.commands) {
+    if (command.name == "test" || command.name == "jp" || command.name == "create")
+      AcceptUnusedKubeconfig(command, parsed);
+  }
   // The parser itself answers these two.
   program.Add({.name = "help", .summary = "Show all flags of a command"});
   program.Group().Add("--version", [] {}, "print the version");
