@@ -147,6 +147,59 @@ TEST_F(ReleasedJournal, KeptTriggersAreRead) {
   EXPECT_EQ(MapAt(*json::Parse(kept->request, arena_), "userInfo").StringAt("username"), "alice");
 }
 
+// A later release may add fields to what it has read, but it may not drop or change one.
+void ExpectFieldsKept(const doc::Value& stored, const doc::Value& written) {
+  if (!stored.is_map()) {
+    EXPECT_EQ(json::ToString(written), json::ToString(stored));
+    return;
+  }
+  for (const auto& [name, value] : stored.as_map()) {
+    SCOPED_TRACE(std::string(name.as_string()));
+    ExpectFieldsKept(value, FieldAt(written, {name.as_string()}));
+  }
+}
+
+TEST_F(ReleasedJournal, CheckpointOfVersion02LosesNoField) {
+  recording_ = Recording("51595222");
+  const std::string stored = Entries(std::vector{kCheckpointShard}).at("checkpoint");
+  const std::string written = StoredCheckpoint().ToJson();
+  ExpectFieldsKept(*json::Parse(stored, arena_), *json::Parse(written, arena_));
+}
+
+// With another digest of its content, an upgrade could replace a rule's random values.
+TEST_F(ReleasedJournal, RulesOfVersion02KeepTheirDigests) {
+  recording_ = Recording("51595222");
+  const Checkpoint checkpoint = StoredCheckpoint();
+  std::size_t with_content = 0;
+  for (const doc::Value& policy : recording_.Find("policies")->as_list()) {
+    for (const TriggerRule& rule : ReadTriggerRules(policy)) {
+      ASSERT_TRUE(checkpoint.rules.contains(rule.id)) << rule.id;
+      const RuleRecord& record = checkpoint.rules.at(rule.id);
+      EXPECT_EQ(record.digest, rule.digest) << rule.id;
+      EXPECT_EQ(record.match_digest, rule.match_digest) << rule.id;
+      EXPECT_EQ(record.content_digest, rule.content_digest) << rule.id;
+      if (record.content_digest != 0) ++with_content;
+    }
+  }
+  EXPECT_GT(with_content, 0U);
+}
+
+TEST_F(ReleasedJournal, UnfinishedWorkOfVersion02IsRead) {
+  recording_ = Recording("51595222");
+  const auto requests = Entries(kRequestShards);
+  EXPECT_GE(requests.size(), 2U);
+  for (const auto& [key, text] : requests) EXPECT_TRUE(ParseEntry(text, arena_).ok()) << key;
+  const auto triggers = Entries(kKeptShards);
+  EXPECT_FALSE(triggers.empty());
+  for (const auto& [key, text] : triggers) {
+    const auto kept = KeptTrigger::Parse(text);
+    ASSERT_TRUE(kept.ok()) << key;
+    EXPECT_EQ(kept->Key(), key);
+    const std::string written = kept->ToJson();
+    ExpectFieldsKept(*json::Parse(text, arena_), *json::Parse(written, arena_));
+  }
+}
+
 TEST_F(ReleasedJournal, BacklogIsRead) {
   recording_ = Recording("383f24eb");
   const auto backlog = Backlog::Parse(Entries(std::vector{kCheckpointShard}).at("backlog"));

@@ -376,18 +376,17 @@ void WhatALeaderSawInAPauseDeletesAfterIt(Example& e) {
   Expect(e.ValueOf("budget", 1) == "gone");
 }
 
-// Release 44ec7724 wrote these objects and this journal in a real cluster.
-doc::Value Recording(base::Arena& arena) {
-  return *json::Parse(
-      arena.CopyString(*input::ReadWhole({.path = "tests/data/compatibility/holds-44ec7724.json"})),
-      arena);
+// The objects and the journal that this release wrote in a real cluster.
+doc::Value Recording(const std::string& release, base::Arena& arena) {
+  const std::string path = "tests/data/compatibility/holds-" + release + ".json";
+  return *json::Parse(arena.CopyString(*input::ReadWhole({.path = path})), arena);
 }
 
 void ARollbackFindsTheMarksThatItWrote() {
   base::Arena arena;
   std::map<std::string, std::string> entries;
   std::map<std::string_view, std::string> uids;
-  const doc::Value recording = Recording(arena);
+  const doc::Value recording = Recording("44ec7724", arena);
   for (const doc::Value& object : doc::Items(recording, "objects")) {
     uids[kube::MetadataField(object, "name")] = kube::MetadataField(object, "uid");
     if (object.StringAt("kind") != "Secret") continue;
@@ -407,9 +406,9 @@ void ARollbackFindsTheMarksThatItWrote() {
   Expect(state.marks.doubtful == Names{uids["moved-a"]});
 }
 
-void AnUpgradeChangesNoObjectAndEndsNoHold() {
+void CheckUpgradeFrom(const std::string& release) {
   base::Arena arena;
-  const doc::Value recording = Recording(arena);
+  const doc::Value recording = Recording(release, arena);
   Cluster cluster(1, {.kyverno_compat = true, .start = doc::IntegerAt(recording, {"time"}) + 10},
                   QuietLog());
   for (const doc::Value& object : doc::Items(recording, "objects")) cluster.server().Load(object);
@@ -424,6 +423,10 @@ void AnUpgradeChangesNoObjectAndEndsNoHold() {
   Expect(std::ranges::none_of(cluster.server().log(), [](const Write& write) {
     return write.resource->plural == "configmaps";
   }));
+}
+
+void AnUpgradeChangesNoObjectAndEndsNoHold() {
+  for (const char* release : {"44ec7724", "51595222"}) CheckUpgradeFrom(release);
 }
 
 int RunExamples() {
