@@ -37,12 +37,23 @@ def advice(row: Row) -> str:
     return "Nothing, because only a message or a report differs" if row["directions"] == ["other-message"] else "You do not need to change anything"
 
 
+def rules_comment(row: Row) -> str:
+    rules = ", ".join(rule["id"] for rule in row.get("recorded", []))
+    return f" <!-- {rules} -->" if rules else ""
+
+
+def link(row: Row) -> str:
+    """It has the entry's anchor too, so that links to either page work."""
+    is_harmless = "kyverno-fails" in row["directions"] and row.get("level") != "attention"
+    mark = " (**check by hand**)" if "undetected" in row and not is_harmless else ""
+    return f'- <a id="{row["id"]}"></a>[{row["about"]}](differences.md#{row["id"]}){mark}{rules_comment(row)}\n'
+
+
 def entry(row: Row, level: int) -> str:
     """The sentences have the same order as in a finding's message, so that each can refer to the one before."""
     if "peer" not in row:
         sys.exit(f"the row {row['id']} must say in `peer` what Kyverno does: see src/differences/table/README.md")
-    rules = ", ".join(rule["id"] for rule in row.get("recorded", []))
-    lines = [f'{"#" * level} <a id="{row["id"]}"></a>{row["about"]}' + (f" <!-- {rules} -->" if rules else ""), "",
+    lines = [f'{"#" * level} <a id="{row["id"]}"></a>{row["about"]}' + rules_comment(row), "",
              f"{row['what']}. {row['peer']}.", "",
              f"- Why: {row['reason']}.",
              f"- What to do: {advice(row)}."]
@@ -84,8 +95,11 @@ def outputs() -> dict[str, str]:
         return [row for name in (block[3].split() if block[3] else files) for row in files[name]]
 
     def listed(block: re.Match[str]) -> str:
+        rows = [row for row in sorted(rows_of(block), key=rank) if belongs(row, block[2])]
+        if block[2].startswith("permissive "):
+            return block[1] + "\n" + "".join(map(link, rows)) + "\n" + block[4]
         level = len(re.findall(r"^(#+) ", block.string[:block.start()], re.M)[-1]) + 1
-        return block[1] + "\n" + "".join(entry(row, level) for row in sorted(rows_of(block), key=rank) if belongs(row, block[2])) + block[4]
+        return block[1] + "\n" + "".join(entry(row, level) for row in rows) + block[4]
 
     def notes(block: re.Match[str]) -> str:
         return block[1] + "".join(f"- **{row['about']}.** {row['what']}. {row['reason']}.\n" for row in rows_of(block))
