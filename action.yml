@@ -17,11 +17,17 @@ inputs:
     description: In a pull request, use its own baseline instead of the target branch's, and list the entries that it adds in the job summary. Set this only if a change of that file needs an owner's review.
     default: "false"
   version:
-    description: Release to install, such as 0.2.0. Defaults to the action's own release. `none` uses portcullis from PATH.
+    description: Release to install, such as 0.3.0. Defaults to the action's own release. `none` uses portcullis from PATH.
     default: ""
   code-scanning:
     description: Upload findings to code scanning. Needs write permission for `security-events` and, in private repositories, read permission for `actions`.
     default: "false"
+  category:
+    description: Category of the upload to code scanning. Give each use of the action in a repository its own.
+    default: portcullis
+  token:
+    description: Token for downloading the release. If the action's repository is private, pass one that can read its contents.
+    default: ${{ github.token }}
 
 runs:
   using: composite
@@ -30,7 +36,7 @@ runs:
       if: inputs.version != 'none'
       shell: bash
       env:
-        GH_TOKEN: ${{ github.token }}
+        GH_TOKEN: ${{ inputs.token || github.token }}
         VERSION: ${{ inputs.version }}
       run: '"$GITHUB_ACTION_PATH/package/github-action" install'
     - name: Check
@@ -50,4 +56,4 @@ runs:
       uses: github/codeql-action/upload-sarif@8aad20d150bbac5944a9f9d289da16a4b0d87c1e # v4.36.2
       with:
         sarif_file: ${{ steps.check.outputs.sarif }}
-        category: portcullis
+        category: ${{ inputs.category }}

@@ -1,4 +1,5 @@
 """The Debian packages whose code is in the static executable, as vulnerability scanners need them."""
+import functools
 import pathlib
 import re
 import subprocess
@@ -14,6 +15,12 @@ ELSEWHERE = {"libsimde-dev": "MIT"}  # in builds for other machines than x86-64
 IN_DEBIAN_12 = {"node-llhttp": "MIT"}, "libstdc++-12-dev"
 IN_DEBIAN_13 = {"libllhttp-dev": "MIT", "libzstd-dev": "BSD-3-Clause"}, "libstdc++-14-dev"
 LIBSTDCXX_LICENCE = "GPL-3.0-or-later WITH GCC-exception-3.1"
+IMAGE_DATA = ("ca-certificates", "tzdata")  # the image has their files
+
+
+def apt_name(name: str) -> str:
+    """curl is built from the source of its library package."""
+    return "libcurl4-openssl-dev" if name == "curl" else name
 
 
 def licences(architecture: str, libraries: pathlib.Path | None) -> dict[str, str]:
@@ -23,6 +30,7 @@ def licences(architecture: str, libraries: pathlib.Path | None) -> dict[str, str
     return {**LINKED, **of_release, **({} if architecture == "amd64" else ELSEWHERE), compiler: LIBSTDCXX_LICENCE}
 
 
+@functools.cache
 def installed(fields: str) -> dict[str, str]:
     lines = subprocess.run(["dpkg-query", "-W", "-f=${Package}\t" + fields + "\n"], check=True, capture_output=True, text=True).stdout
     return dict(line.split("\t") for line in lines.splitlines())
@@ -30,8 +38,8 @@ def installed(fields: str) -> dict[str, str]:
 
 def versions(executable: pathlib.Path, libraries: pathlib.Path | None) -> dict[str, str]:
     """Of all packages that the build could have used."""
-    known = installed("${Version}")
-    known["curl"] = known.get("libcurl4-openssl-dev", "")
+    known = dict(installed("${Version}"))
+    known["curl"] = known.get(apt_name("curl"), "")
     if libraries:
         known |= dict(line.split("\t") for line in (libraries / "versions").read_text().splitlines())
     changelog = executable.resolve().parent.parent / "curl/changelog"  # written by cmake/StaticCurl.cmake

@@ -1,5 +1,6 @@
 # A tag vX.Y.Z becomes a release with everything that `./dev package` writes, and proof of where it was built.
 # The image and the chart also go to the repository's registry, signed with this workflow's identity.
+# docs/install.md lists the settings for a private repository and for the site.
 name: release
 on:
   push:
@@ -22,9 +23,13 @@ jobs:
       attestations: write
     runs-on: ubuntu-24.04
     container: debian:12
+    env:
+      PORTCULLIS_SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/tree/${{ github.sha }}
     steps:
+      - name: Install pending updates, because the packages contain this system's libraries
+        run: apt-get update && DEBIAN_FRONTEND=noninteractive apt-get upgrade -y --with-new-pkgs
       - name: Install what the other steps need
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git gh bzip2
+        run: apt-get install -y --no-install-recommends ca-certificates git gh bzip2
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with: {persist-credentials: false}
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0; Helm and cosign are installed with it
@@ -32,7 +37,6 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" # the executable names its commit
       - name: Check that the tag is the version
         run: grep -qF "project(portcullis VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
-      # Here alone the build for arm64 is made and tried.
       - run: ./dev package arm64 --test
       - name: Pack the hooks for pre-commit
         working-directory: build/packages
@@ -43,19 +47,46 @@ jobs:
       - name: Push and sign the image and the chart
         env:
           TOKEN: ${{ github.token }}
+          IS_PRIVATE: ${{ github.event.repository.private }}
+          COSIGN_PRIVATE_KEY: ${{ secrets.COSIGN_PRIVATE_KEY }}
+          COSIGN_PASSWORD: ${{ secrets.COSIGN_PASSWORD }}
         run: |
+          if [ -n "$COSIGN_PRIVATE_KEY" ]; then
+            set -- --key=env://COSIGN_PRIVATE_KEY --use-signing-config=false --tlog-upload=false
+          elif [ "$IS_PRIVATE" = true ]; then
+            # Signing without a key would put the repository's name into Sigstore's public log.
+            echo "::warning::The image and the chart are not signed. To sign them, set the secret COSIGN_PRIVATE_KEY."
+            export UNSIGNED=yes
+          fi
           export DOCKER_CONFIG="$RUNNER_TEMP/docker"
           mkdir -m 700 "$DOCKER_CONFIG"
           printf '{"auths": {"ghcr.io": {"auth": "%s"}}}' "$(printf '%s:%s' "$GITHUB_ACTOR" "$TOKEN" | base64 -w0)" >"$DOCKER_CONFIG/config.json"
-          ./dev publish "ghcr.io/$GITHUB_REPOSITORY" >"$RUNNER_TEMP/notes"
+          ./dev publish "ghcr.io/$GITHUB_REPOSITORY" "$@" >"$RUNNER_TEMP/notes"
           rm -r "$DOCKER_CONFIG"
       - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        if: ${{ !github.event.repository.private || vars.ATTEST_PROVENANCE == 'true' }}
         with:
           subject-path: build/packages/*
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --generate-notes --notes "$(cat "$RUNNER_TEMP/notes")" build/packages/*
+  site:
+    needs: release
+    if: vars.PUBLISH_SITE == 'true'
+    permissions:
+      contents: read
+      pages: write
+      id-token: write
+    environment: github-pages
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+        with: {persist-credentials: false}
+      - run: ./dev docs
+      - uses: actions/upload-pages-artifact@56afc609e74202658d3ffba0e8f6dda462b719fa # v3.0.1
+        with: {path: build/site}
+      - uses: actions/deploy-pages@d6db90164ac5ed86f2b6aed7e0febac5b3c0c03e # v4.0.5
   macos:
     uses: ./.github/workflows/macos.yml
   macos-archive:
@@ -69,6 +100,7 @@ jobs:
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with: {name: macos, path: packages}
       - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        if: ${{ !github.event.repository.private || vars.ATTEST_PROVENANCE == 'true' }}
         with:
           subject-path: packages/*
       - name: Add it to the release
