@@ -15,6 +15,7 @@ COPIES = {
     "deploy/helm-plugin/plugin.yaml": r"^version: ",
     "deploy/server/deployment.yaml": r"image: portcullis:",
     "docs/ci.md": r"OWNER/portcullis@v",
+    "docs/deploy.md": r"^image: registry\.example\.com/portcullis:",
     "docs/install.md": r"^portcullis ",
 }
 

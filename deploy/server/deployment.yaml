@@ -34,7 +34,7 @@ spec: # how many replicas there are says scaling.yaml
           labelSelector: {matchLabels: {app.kubernetes.io/name: portcullis}}
       containers:
         - name: portcullis
-          image: portcullis:0.2.0 # replace with the reference that ./dev image prints
+          image: portcullis:0.3.0 # replace with the reference that ./dev image prints
           args:
             - serve
             - --policies=/policies
