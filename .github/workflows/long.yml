@@ -27,6 +27,8 @@ jobs:
           - {name: Kubernetes 1.34, cache: cluster, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}
           - {name: clang and libc++, cache: libcxx, command: apt-get install -y libc++-19-dev libc++abi-19-dev make python3-six unicode-data && tools/check_libcxx}
           - {name: ASan and UBSan, cache: sanitized, command: ./dev sanitized}
+          - {name: arm64 under emulation, cache: arm64, command: ./dev package arm64 --test}
+          - {name: the site, cache: site, command: ./dev docs --test}
           - {name: ThreadSanitizer, cache: threads, command: ./dev tsan}
           - {name: controllers under ASan, cache: sanitized, command: ./dev e2e asan}
           - {name: controllers under ThreadSanitizer, cache: threads, command: ./dev e2e tsan}

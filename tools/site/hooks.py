@@ -1,0 +1,132 @@
+"""MkDocs hooks that make a site of Markdown that is written for GitHub.
+
+The site has the layout of the repository, so relative links work unchanged. It holds
+the README, docs/ and every file that those link to.
+"""
+
+import functools
+import os
+import pathlib
+import re
+
+from mkdocs.config.defaults import MkDocsConfig
+from mkdocs.structure.files import File, Files
+from mkdocs.structure.pages import Page
+from mkdocs.utils import get_relative_url
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+LINK_PATH = re.compile(r"(?<=\]\()[\w./-]+(?=[#)])")
+LIST_MARKER = re.compile(r" *(?:[-*]|\d+\.) ")
+MERMAID = "assets/mermaid/dist/mermaid.min.js"
+# Long lists match most queries, so the search ranks them below the pages that explain.
+LISTS = {"docs/differences.md", "docs/upgrading.md", "docs/reference/flags.md"}
+INDEXES = {"docs/README.md", "docs/more-permissive.md"}
+
+
+def target_of(page: str, link: str) -> str:
+    """The path in the repository. A directory stands for its README."""
+    path = os.path.normpath(os.path.join(os.path.dirname(page), link))
+    return f"{path}/README.md" if (ROOT / path).is_dir() else path
+
+
+@functools.cache
+def sections() -> dict[str, dict[str, str]]:
+    """For each section of the manual's index, the titles of its pages by path."""
+    found = {}
+    for section in (ROOT / "docs/README.md").read_text().split("\n## ")[1:]:
+        first_cells = "".join(re.findall(r"^\|[^|]*", section, re.M)).replace("`", "")
+        found[section.partition("\n")[0]] = {
+            target_of("docs/README.md", link): title
+            for title, link in re.findall(r"\[([^]]+)\]\(([^)#]+)\)", first_cells)
+        }
+    return found
+
+
+def on_config(config: MkDocsConfig) -> None:
+    config.nav = [{"Overview": "README.md"}, {"All pages": "docs/README.md"}]
+    for heading, pages in sections().items():
+        config.nav.append({heading: [{title: path} for path, title in pages.items()]})
+
+
+def listing(directory: pathlib.Path) -> str:
+    names = sorted(path.name for path in directory.iterdir() if path.is_file())
+    # Links would bring the whole source tree into the site.
+    item = "- `{0}`\n" if directory.is_relative_to(ROOT / "src") else "- [{0}]({0})\n"
+    return f"# {directory.name}\n\n" + "".join(map(item.format, names))
+
+
+def on_files(files: Files, config: MkDocsConfig) -> Files:
+    site = Files(file for file in files if file.src_dir != config.docs_dir)  # the theme
+    for name in (MERMAID, "assets/mermaid/LICENSE"):
+        source = name.replace("assets/mermaid", os.environ["PORTCULLIS_MERMAID"])
+        site.append(File.generated(config, name, abs_src_path=source))
+    pending = [
+        "README.md",
+        *(f"docs/{file.src_uri}" for file in files.documentation_pages()),
+    ]
+    while pending:
+        name = pending.pop()
+        path = ROOT / name
+        if name in site.src_uris or name.startswith(("../", "/")):
+            continue
+        if path.is_file():
+            file = File(name, str(ROOT), config.site_dir, config.use_directory_urls)
+        elif path.name == "README.md" and path.parent.is_dir():
+            file = File.generated(config, name, content=listing(path.parent))
+        else:
+            continue  # MkDocs reports the broken link
+        site.append(file)
+        if file.is_documentation_page():
+            pending += [
+                target_of(name, link) for link in LINK_PATH.findall(file.content_string)
+            ]
+    return site
+
+
+def with_strict_lists(markdown: str) -> str:
+    """Python-Markdown needs an empty line before a list, and four spaces for each level."""
+    lines: list[str] = []
+    open_items: list[int] = []  # the column in which the text of each one starts
+    is_code = False
+    for line in markdown.splitlines():
+        indent = len(line) - len(line.lstrip())
+        marker = None if is_code else LIST_MARKER.match(line)
+        if marker and not open_items:
+            lines.append("")
+        if line and not is_code:
+            open_items = [column for column in open_items if column <= indent]
+        lines.append("    " * len(open_items) + line[max(open_items, default=0) :])
+        if marker:
+            open_items.append(marker.end())
+        if line.lstrip().startswith("```"):
+            is_code = not is_code
+    return "\n".join(lines)
+
+
+def search_settings(name: str) -> dict[str, bool | float]:
+    """Users' pages come first. The notes on Kyverno's behaviour could be mistaken for ours."""
+    if name in INDEXES or name.startswith(("docs/spec/", "src/", "tests/")):
+        return {"exclude": True}
+    for_users = {"README.md", "SECURITY.md", "deploy/README.md"}.union(
+        *(pages for heading, pages in sections().items() if heading != "Develop")
+    )
+    return {"boost": 0.5 if name in LISTS else 1 if name in for_users else 0.2}
+
+
+def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
+    name = page.file.src_uri
+    page.meta["search"] = search_settings(name)
+
+    def with_readme(link: re.Match[str]) -> str:
+        is_directory = ((ROOT / name).parent / link[0]).is_dir()
+        return os.path.join(link[0], "README.md") if is_directory else link[0]
+
+    return with_strict_lists(LINK_PATH.sub(with_readme, markdown))
+
+
+def on_page_content(html: str, page: Page, **_: object) -> str:
+    # In a table, GitHub also removes the backslash of `\|` from code.
+    html = re.sub(r"<td.*?</td>", lambda cell: cell[0].replace("\\|", "|"), html)
+    if '<pre class="mermaid">' in html:  # without this, the theme downloads the library
+        html += f'<script src="{get_relative_url(MERMAID, page.url)}"></script>'
+    return html
