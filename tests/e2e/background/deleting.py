@@ -119,7 +119,7 @@ def test_a_namespace_label_waits(site, ns):
     site.patch(account("b", ns), account("b", ns, on="no"))
     becomes("a change of the trigger deletes at once", lambda: data_of(site, "selected-b", ns), None)
     site.patch(namespace, {"metadata": {"labels": {"selected": None}}})
-    time.sleep(1)  # for the replica's watch of Namespaces
+    settle(replica)
     site.patch(account("a", ns), account("a", ns, other="label"))
     becomes("one of the Namespace starts the grace period", lambda: backlog(site, "deleting"), [f"ConfigMap {ns}/selected-a"])
 
