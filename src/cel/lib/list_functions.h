@@ -22,7 +22,6 @@ doc::Value SortByKeys(CallContext& context, Args args) noexcept;
 // 11 + size of the result.
 std::uint64_t ResultSizeCost(Args args, const doc::Value& result) noexcept;
 std::uint64_t FlattenCost(Args args, const doc::Value& result) noexcept;
-std::uint64_t RangeCost(Args args, const doc::Value& result) noexcept;
 // 11 + 2 n^2, a little more for strings; nothing where the receiver is no list.
 std::uint64_t PairwiseCost(Args args, const doc::Value& result) noexcept;
 
