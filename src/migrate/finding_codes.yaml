@@ -2,6 +2,7 @@
 attention:
   policy-broken: A policy does not load. This blocks the cut-over
   exception-broken: A PolicyException does not load
+  exception-expired: The TTL label of a PolicyException has run out, so Portcullis will validate what it exempts
   result-differs: Kyverno's report has another verdict for an object. `pass`, `skip` and no result count as the same verdict
   little-compared: The comparison with Kyverno's reports covers less than half of the results or of the policies
   difference: A documented difference that changes how the policy treats everyday requests

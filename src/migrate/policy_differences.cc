@@ -5,9 +5,11 @@
 #include <utility>
 #include <vector>
 
+#include "background/cluster/objects.h"
 #include "controllers/native/translate.h"
 #include "go/url.h"
 #include "migrate/differences.h"
+#include "policy/kyverno/common/ttl.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -45,6 +47,19 @@ base::Result<void> CheckConfigMaps(const Survey& survey, Findings& findings) {
   return {};
 }
 
+void CheckExpiredExceptions(const Survey& survey, Findings& findings) {
+  for (const world::PolicySource& source : survey.builder->policies().all()) {
+    if (source.document.kind != "PolicyException") continue;
+    const auto end = policy::kyverno::KnownEndOfLife(source.document.root);
+    if (end && *end <= background::NowSeconds())
+      findings.Attention(
+          "exception-expired", Describe(source.document.root),
+          "its TTL label has run out. Kyverno still applies it, but in Portcullis it "
+          "exempts nothing from validation or image verification; extend the label, "
+          "or delete the exception");
+  }
+}
+
 }  // namespace
 
 std::vector<std::pair<std::string, std::string>> BrokenPolicies(const Survey& survey) {
@@ -69,6 +84,7 @@ base::Result<void> FindPolicyDifferences(const Survey& survey, const Examples& e
   for (const std::string& policy : survey.catalog().Idle(survey.controllers))
     findings.Note("controller-off", policy,
                   "Kyverno does not run its controller, so Portcullis will not either");
+  CheckExpiredExceptions(survey, findings);
   return CheckConfigMaps(survey, findings);
 }
 

@@ -117,7 +117,7 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
 Value WithSameEnd(const Value& converted, const Value& exception, Job& job) {
   const auto ttl = policy::kyverno::ReadTimeToLive(exception, 0);
   if (!ttl || !ttl->error.empty()) return converted;
-  if (ttl->end != policy::kyverno::ReadTimeToLive(exception, 1)->end) {
+  if (!policy::kyverno::KnownEndOfLife(exception)) {
     job.Differs(
         "The time to live of an exception starts again when you apply the new one. Convert with "
         "--cluster to keep its end");

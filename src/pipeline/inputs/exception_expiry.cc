@@ -18,12 +18,10 @@ std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::
   const std::int64_t now = now_ns / go::kUnixSecond;
   doc::Path path = {"spec", "expiresAt"};
   std::string time(MapAt(exception.root, "spec").StringAt("expiresAt"));
-  // A time to live starts when the exception is stored.
-  const auto ttl = policy::kyverno::ReadTimeToLive(exception.root, now);
-  if (time.empty() && ttl && ttl->error.empty() && ttl->end <= now + kSoon &&
-      !MapAt(exception.root, "metadata").StringAt("creationTimestamp").empty()) {
+  const std::optional<std::int64_t> end = policy::kyverno::KnownEndOfLife(exception.root);
+  if (time.empty() && end && *end <= now + kSoon) {
     path = {"metadata", "labels", std::string(policy::kyverno::kTtlLabel)};
-    time = go::FormatTimeAfter(std::max<std::int64_t>(ttl->end, 0) * go::kUnixSecond, 0);
+    time = go::FormatTimeAfter(std::max<std::int64_t>(*end, 0) * go::kUnixSecond, 0);
   }
   const auto expiry = go::ParseRfc3339(time, go::TimeRules::kStrict);
   if (!expiry || expiry->seconds - now > kSoon) return std::nullopt;
@@ -36,9 +34,11 @@ std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::
                           (left <= 0 ? " expired at " : " expires in " + days + ", at ") + time,
                       doc::RenderPath(path));
   warning.span = exception.Locate(path);
-  warning.hint = left > 0                     ? "fix the resources that it exempts, or extend it"
-                 : path.front().key == "spec" ? "it exempts nothing: remove or extend it"
-                                              : "remove or extend it";
+  warning.hint =
+      left > 0 ? "fix the resources that it exempts, or extend it"
+      : path.front().key == "spec"
+          ? "it exempts nothing: remove or extend it"
+          : "it no longer exempts from validation or image verification: remove or extend it";
   if (left <= 0 && policy::kyverno::NamesContainers(exception.root))
     warning.hint =
         "it exempts nothing, but guards the images of the Pods that it admitted: replace those "

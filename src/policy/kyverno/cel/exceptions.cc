@@ -13,6 +13,7 @@
 #include "doc/accessors.h"
 #include "go/text.h"
 #include "go/time.h"
+#include "policy/common/kinds.h"
 #include "policy/kyverno/cel/evaluate.h"
 #include "policy/kyverno/common/tenant_budget.h"
 
@@ -376,8 +377,10 @@ Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation&
     text = arena.Join({"expired at ", exception.expires_at});
     return lapsed;
   }
-  text = rules.terms.WhyNot(exception.scope, rules.now_ns, arena);
-  if (!text.empty()) return lapsed;
+  // A policy that changes objects honours an exception until it is deleted, whatever its TTL.
+  const bool validates = rules.policy == nullptr || rules.policy->info.type->validates();
+  text = validates ? rules.terms.WhyNot(exception.scope, rules.now_ns, arena) : "";
+  if (!text.empty() && !exception.scope.tenant.empty()) return lapsed;
   using State = ConditionsResult::State;
   const Form& form = attached.form();
   const ConditionsResult match = activation.EvaluateConditions(form.conditions);
@@ -385,6 +388,7 @@ Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation&
     text = arena.Join({"spec.matchConditions[", std::to_string(match.decided), "] is not true"});
     return Attempt::kNotMatched;
   }
+  if (!text.empty()) return Attempt::kError;  // it has expired, and the denial says so
   if (!exception.problem.empty()) {
     text = arena.Join({"it is invalid: ", exception.problem});
     return Attempt::kUnusable;

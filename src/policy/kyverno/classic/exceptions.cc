@@ -142,14 +142,17 @@ ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const 
   if (!exception.scope.Covers(context.request().request)) return {State::kNotMatched};
   std::string_view why = WhyNotAttached(exception.scope, rule.validates, rule.terms);
   if (!why.empty()) return {State::kNotMatched, why};
-  if (exception.scope.only_validates())
+  if (rule.ignores_expired_exceptions() && (exception.scope.expiry || rule.terms.longest))
     why = rule.terms.WhyNot(exception.scope, cel::NowOf(&context.request()), context.arena());
-  // A tenant cannot read the server's log, so the denial must say why the exception does not hold.
-  if (!why.empty())
-    return {exception.scope.tenant.empty() ? State::kNotMatched : State::kError, why};
-  if (exception.scope.tenant.empty())
-    return AskInScope(exception, rule, subject, context, explains);
   ExceptionAnswer answer;
+  if (exception.scope.tenant.empty()) {
+    answer = AskInScope(exception, rule, subject, context, explains);
+    // A denial names an expired exception only if that would have exempted the request.
+    if (answer.state == State::kApplies && !why.empty()) return {State::kError, why};
+    return answer;
+  }
+  // A tenant cannot read the server's log, so the denial must say why the exception does not hold.
+  if (!why.empty()) return {State::kError, why};
   const bool is_answered = budget.Run(context.request(), [&](RequestContext& own) {
     // A tenant does not see the rule's context, which may hold lookups.
     Context confined(own);

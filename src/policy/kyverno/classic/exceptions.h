@@ -67,6 +67,10 @@ struct ExceptedRule {
   bool takes_controls = false;  // it is a `podSecurity` rule
   bool validates = true;
   SelfService terms = {};  // of its policy
+  bool verifies_images = false;
+
+  // Other rules honour an expired exception, because it may protect an object from being changed.
+  bool ignores_expired_exceptions() const { return !writes && (validates || verifies_images); }
 };
 
 // Whether one exception, which names the rule, applies to the request. All exceptions of the rule

@@ -101,7 +101,7 @@ void LoadLifetime(const doc::Value& exception, ExceptionScope& out) {
   const std::optional<TimeToLive> ttl = ReadTimeToLive(exception, 0);
   if (out.expiry || !ttl || !ttl->error.empty()) return;
   out.expiry = ttl->end;
-  out.expiry_counts_from_now = ReadTimeToLive(exception, 1).value_or(*ttl).end != ttl->end;
+  out.expiry_counts_from_now = !KnownEndOfLife(exception);
 }
 
 }  // namespace
@@ -150,7 +150,7 @@ ExceptionScope LoadScope(const doc::Value& exception, ExceptionUse use, FieldErr
       std::ranges::count(out.namespaces, out.tenant) == 0)
     errors.Invalid(AnnotationPath(kNamespacesAnnotation), out.namespaces.front(),
                    "a self-service exception applies only to its own namespace");
-  if (out.only_validates()) LoadLifetime(exception, out);
+  LoadLifetime(exception, out);
   for (const std::string_view list : {"images", "allowedValues", "podSecurity"}) {
     if (!out.containers.empty() && !doc::Items(MapAt(exception, "spec"), list).empty())
       errors.Forbidden(Child("spec", list), "an exception for containers exempts them wholly");

@@ -42,7 +42,7 @@ struct ExceptionScope {
   std::string tenant;                         // of a self-service exception: its namespace
   bool is_weighed = false;                    // see ExceptionUse
 
-  // Of one that only validates, in seconds since 1970. One that is not stored is created now.
+  // In seconds since 1970. An exception that is not stored is created now.
   std::optional<std::int64_t> created;
   std::optional<std::int64_t> expiry;
   bool expiry_counts_from_now = false;

@@ -154,4 +154,11 @@ std::optional<TimeToLive> ReadTimeToLive(const doc::Value& object, std::int64_t 
   return out;
 }
 
+std::optional<std::int64_t> KnownEndOfLife(const doc::Value& object) {
+  const std::optional<TimeToLive> ttl = ReadTimeToLive(object, 0);
+  if (!ttl || !ttl->error.empty() || ReadTimeToLive(object, 1).value_or(*ttl).end != ttl->end)
+    return std::nullopt;
+  return ttl->end;
+}
+
 }  // namespace portcullis::policy::kyverno

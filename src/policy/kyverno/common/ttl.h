@@ -30,6 +30,10 @@ struct TimeToLive {
 // Nothing without the label. `now`, in seconds, is when an object was created that does not say.
 std::optional<TimeToLive> ReadTimeToLive(const doc::Value& object, std::int64_t now);
 
+// When the time to live ends, in seconds. Nothing without a valid label, or if the label is a
+// duration and the object is not stored yet.
+std::optional<std::int64_t> KnownEndOfLife(const doc::Value& object);
+
 // The value of the label for the time that lies `duration_ns` after `now_ns`.
 inline std::string TtlLabelAfter(std::int64_t now_ns, std::int64_t duration_ns) {
   std::string label = go::FormatTimeAfter(now_ns, duration_ns);
