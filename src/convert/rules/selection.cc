@@ -116,12 +116,7 @@ class FilterTranslator {
 
   Expr Namespaces(const Value& filter) const {
     const Expr is_namespace = Kinds({"v1/Namespace"});
-    const bool all_have_one = std::ranges::all_of(selection_.resources, [](const Resource& r) {
-      return r.known != nullptr && r.known->namespaced;
-    });
-    const Expr own = reading_.has_request
-                         ? OptionalText(Name("request"), "namespace", !all_have_one)
-                         : OptionalText(metadata_, "namespace", !all_have_one);
+    const Expr own = OwnNamespace();
     Expr out = Bool(true);
     if (const auto names = doc::StringsAt(filter, "namespaces"); !names.empty())
       out =
@@ -135,7 +130,23 @@ class FilterTranslator {
     return And(out, If(is_namespace, of_namespace, MatchesSelector(*selector, labels, job_)));
   }
 
+  Expr ClusterScoped() const {
+    if (AllAreNamespaced()) return Bool(false);
+    return Or(Kinds({"v1/Namespace"}), Equal(OwnNamespace(), Text("")));
+  }
+
  private:
+  bool AllAreNamespaced() const {
+    return std::ranges::all_of(selection_.resources, [](const Resource& r) {
+      return r.known != nullptr && r.known->namespaced;
+    });
+  }
+
+  Expr OwnNamespace() const {
+    return OptionalText(reading_.has_request ? Name("request") : metadata_, "namespace",
+                        !AllAreNamespaced());
+  }
+
   static Expr Labels(const Expr& metadata) { return Select(metadata, "labels", true, Type::kMap); }
 
   // The options of `pods/exec` and the like have no metadata.
@@ -426,6 +437,10 @@ Expr InBlock(const Value& block, const Selection& selection, const BlockReading&
 Expr InNamespaces(const Value& filter, const Selection& selection, const BlockReading& reading,
                   Job& job) {
   return FilterTranslator(selection, reading, job).Namespaces(filter);
+}
+
+Expr IsClusterScoped(const Selection& selection, const BlockReading& reading, Job& job) {
+  return FilterTranslator(selection, reading, job).ClusterScoped();
 }
 
 Value SharedNamespaceSelector(const Value& match, const Selection& selection) {

@@ -81,6 +81,9 @@ doc::Value SharedNamespaceSelector(const doc::Value& match, const Selection& sel
 Expr InNamespaces(const doc::Value& filter, const Selection& selection, const BlockReading& reading,
                   Job& job);
 
+// Whether the object is in no namespace. That holds for a Namespace too.
+Expr IsClusterScoped(const Selection& selection, const BlockReading& reading, Job& job);
+
 // Whether `labels` satisfy a selector whose matchLabels may have wildcards.
 Expr MatchesSelector(const doc::Value& selector, const Expr& labels, Job& job);
 

@@ -361,18 +361,26 @@ bool DeclaresEnforce(const Rule& rule, const Source& source) {
 
 std::vector<ActionChoice> ActionsOf(const Rule& rule, const Source& source, const Scope& scope) {
   const auto own = rule.decoded.actions.overrides.items();
-  std::vector<Value> overrides(own.begin(), own.end());
-  if (!rule.decoded.actions.declared) {
-    for (const Value& entry : source.settings.actions.overrides.items()) overrides.push_back(entry);
-  }
+  const auto of_policy = source.settings.actions.overrides.items();
   // The first override that applies wins.
+  const auto overridden = [&](std::span<const Value> overrides, Expr otherwise) {
+    for (auto entry = overrides.rbegin(); entry != overrides.rend(); ++entry) {
+      const model::Action action = model::ParseAction(entry->StringAt("action"));
+      otherwise = If(InNamespaces(*entry, rule.selection, ReadingOf(rule, scope), scope.job()),
+                     Bool(action == model::Action::kEnforce), otherwise);
+    }
+    return otherwise;
+  };
   Expr enforces = Bool(DeclaresEnforce(rule, source));
-  for (auto entry = overrides.rbegin(); entry != overrides.rend(); ++entry) {
-    const model::Action action = model::ParseAction(entry->StringAt("action"));
-    enforces = If(InNamespaces(*entry, rule.selection, ReadingOf(rule, scope), scope.job()),
-                  Bool(action == model::Action::kEnforce), enforces);
+  if (!rule.decoded.actions.declared) {
+    enforces = overridden(of_policy, enforces);
+  } else if (rule.decoded.type == model::RuleType::kValidate && IsTrue(enforces) && own.empty() &&
+             !of_policy.empty()) {
+    // Inside a namespace, the policy's Audit override precedes the rule's action.
+    enforces = Or(IsClusterScoped(rule.selection, ReadingOf(rule, scope), scope.job()),
+                  overridden(of_policy, enforces));
   }
-  enforces = Simplify(enforces);
+  enforces = Simplify(overridden(own, enforces));
   if (enforces->op == Op::kBool) return {{Bool(true), IsTrue(enforces)}};
   return {{enforces, true}, {Not(enforces), false}};
 }

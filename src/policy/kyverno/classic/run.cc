@@ -113,9 +113,13 @@ Subject SubjectOf(const RequestContext& context, const Requester& requester) {
 
 Action ActionOf(const Policy& policy, const Rule& rule, const RequestContext& request) {
   if (const ActionOverride* entry = FindOverride(rule.overrides, request)) return entry->action;
-  if (rule.has_action) return rule.action;
-  if (const ActionOverride* entry = FindOverride(policy.overrides, request)) return entry->action;
-  return policy.action;
+  const ActionOverride* of_policy = FindOverride(policy.overrides, request);
+  if (!rule.has_action) return of_policy != nullptr ? of_policy->action : policy.action;
+  // Inside a namespace, the policy's Audit override also relaxes a validation with its own action.
+  const bool is_relaxed = of_policy != nullptr && of_policy->action == Action::kAudit &&
+                          rule.kind == RuleKind::kValidate && rule.overrides.empty() &&
+                          !MetadataText(MatchedObject(request), "namespace").empty();
+  return is_relaxed ? Action::kAudit : rule.action;
 }
 
 std::string_view PreconditionsNotMet(std::string_view message, base::Arena& arena) {
@@ -359,7 +363,8 @@ ExceptedRule PolicyRun::AsExcepted(const Rule& rule) const {
           rule.kind == RuleKind::kGenerate || rule.kind == RuleKind::kMutateExisting,
           rule.body->takes_partial_exceptions(),
           rule.kind == RuleKind::kValidate,
-          policy_.self_service};
+          policy_.self_service,
+          rule.kind == RuleKind::kVerifyImages};
 }
 
 bool PolicyRun::Excuse(RuleRun& run, const Subject& subject, RuleResults& out, TextList& errors) {
