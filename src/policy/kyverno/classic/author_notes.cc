@@ -165,7 +165,8 @@ class AuthorNotes {
     }
     if (rule.validate.assertion) {
       Say(at(rule.validate.assertion), "Kyverno no longer evaluates `assert`: it checks nothing",
-          "write a pattern, or a ValidatingPolicy");
+          "write a pattern, or a ValidatingPolicy; a cluster rejects a new rule with no other "
+          "check");
     }
     if (const model::Field& empty = rule.switched_off_by) {
       Say(at(empty), "`" + empty.name() + "` is empty, which switches the rule off",

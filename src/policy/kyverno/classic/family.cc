@@ -118,6 +118,8 @@ class ClassicLoader final : public FamilyLoader {
       ValidateGlobalEntry(object, errors);
     } else {
       ValidatePolicy(object, surroundings, arena, errors, report.warnings);
+      if (mode == LoadMode::kWebhook && errors.empty())
+        ValidateNewSpec(object, document.replaced, errors);
       std::shared_ptr<Policy> policy;
       if (errors.empty()) policy = LoadPolicy(object, arena, errors);
       out->policy = policy;

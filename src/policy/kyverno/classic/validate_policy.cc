@@ -280,4 +280,19 @@ Status RefusalOf(const FieldErrors& errors, base::Arena& arena) {
   return status;
 }
 
+void ValidateNewSpec(const Value& document, const Value& replaced, FieldErrors& errors) {
+  const Value spec = doc::MapAt(document, "spec");
+  if (replaced.is_map() && doc::DataEqual(spec, doc::MapAt(replaced, "spec"))) return;
+  const std::vector<model::Rule> rules = model::DecodePolicy(spec).rules;
+  for (std::size_t i = 0; i < rules.size(); ++i) {
+    const model::Check& check = rules[i].validate;
+    if (!check.assertion || check.form != model::Check::Form::kNone) continue;
+    const std::string path = Index("spec.rules", i) + ".validate";
+    return errors.Refused(
+        path + ".assert",
+        "path: " + path + "..: one of pattern, anyPattern, deny, foreach, cel must be specified",
+        "`assert` checks nothing: write a pattern, or a ValidatingPolicy");
+  }
+}
+
 }  // namespace portcullis::policy::kyverno::classic

@@ -38,7 +38,11 @@ struct Surroundings {
 void ValidatePolicy(const doc::Value& document, const Surroundings& surroundings,
                     base::Arena& arena, FieldErrors& errors, std::vector<std::string>& warnings);
 
-// The same for a PolicyException, a CleanupPolicy or a ClusterCleanupPolicy.
+// Adds the errors that reject a policy only when it is created or its spec changes. A stored policy
+// with one of them must still load, or it would deny every request under `failurePolicy: Fail`.
+void ValidateNewSpec(const doc::Value& document, const doc::Value& replaced, FieldErrors& errors);
+
+// As ValidatePolicy, for a PolicyException, a CleanupPolicy or a ClusterCleanupPolicy.
 void ValidateException(const doc::Value& document, const Surroundings& surroundings,
                        FieldErrors& errors);
 void ValidateCleanup(const doc::Value& document, const Surroundings& surroundings,
