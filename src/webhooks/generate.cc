@@ -88,7 +88,8 @@ void AddRecoveryPart(const HookPlan& plan, const WebhookTarget& target,
   constexpr int kRecoveryTimeout = 3;
   // An error in a user's match condition denies a request before the server can spare it.
   const bool has_users_conditions = std::ranges::any_of(
-      std::array{plan.filter.conditions, target.filter.conditions},
+      std::array{plan.filter.conditions,
+                 plan.TakesConfiguredConditions() ? target.filter.conditions : Value()},
       [](const Value& conditions) { return conditions.is_list() && conditions.size() != 0; });
   HousekeepingMatch housekeeping = HousekeepingAmong(plan.rules, has_users_conditions);
   std::vector<std::string> conditions;
@@ -291,7 +292,7 @@ class Generator {
     if (plan.filter.conditions.is_list() && plan.filter.conditions.size() != 0) {
       // An error in them must deny, so a part that fails open leaves them to the server.
       if (part.fails_open == plan.fails_open) conditions = doc::ListBuilder(plan.filter.conditions);
-    } else if (target_.filter.conditions.is_list()) {  // as in Kyverno, a policy's own replace them
+    } else if (target_.filter.conditions.is_list() && plan.TakesConfiguredConditions()) {
       for (const Value& one : target_.filter.conditions.as_list()) {
         conditions.Add(Condition("portcullis/configured-" + std::to_string(conditions.size()),
                                  one.StringAt("expression")));
@@ -426,7 +427,8 @@ std::set<std::string> ExcludedNamespaces(const WebhookTarget& target) {
 }
 
 PlanOptions PlanOptionsOf(const WebhookTarget& target) {
-  return {target.timeout_seconds, target.kyverno_names, target.filter.conditions.is_list()};
+  return {target.timeout_seconds, target.kyverno_names,
+          target.filter.conditions.is_list() && target.filter.conditions.size() != 0};
 }
 
 bool ReadService(std::string_view text, WebhookTarget& target) {

@@ -91,6 +91,10 @@ std::string VersionsKey(const std::string& versions) {
 
 }  // namespace
 
+bool HookPlan::TakesConfiguredConditions() const {
+  return std::ranges::any_of(policies, &PolicyNeed::TakesConfiguredConditions);
+}
+
 bool MayMeet(const HookPlan& a, const HookPlan& b) {
   const auto is_in_both = [&](const std::string& ns) {
     return !a.not_in.contains(ns) && !b.not_in.contains(ns) &&
@@ -113,6 +117,7 @@ HookPlan Grouping::HookOf(const PolicyNeed& need, bool mutating) {
     hook.key = need.policy->kind + (need.can_deny ? "" : " audit");
   if (need.records) hook.key += " records";
   if (need.only_new_images) hook.key += " new images";
+  if (EscapesConditions(hook)) hook.key += " without configured conditions";
   if (!need.policy->ns.empty()) {
     hook.only_in = {need.policy->ns};
     return hook;
@@ -173,11 +178,15 @@ HookFilter Grouping::Usable(HookFilter filter, std::span<const match::Rule> rule
   return filter;
 }
 
+bool Grouping::EscapesConditions(const HookPlan& hook) const {
+  return options_.has_conditions && !hook.TakesConfiguredConditions();
+}
+
 // Whether the webhook of `host` can answer for that of `hook`.
 bool Grouping::IsGuest(const HookPlan& hook, const HookPlan& host) const {
   const PolicyNeed& need = *hook.policies.front();
   if (need.alone || need.records || (host.fails_open && !hook.fails_open) ||
-      (options_.has_conditions && hook.filter.conditions.is_list()))
+      EscapesConditions(hook))
     return false;
   if (hook.mutating) return true;
   if (IsOfTenants(hook) ||
@@ -311,8 +320,7 @@ std::vector<HookPlan> Grouping::Mutating(std::vector<HookPlan> hooks) const {
 void Grouping::AddInOrder(HookPlan hook, std::vector<HookPlan>& out) const {
   // An Ignore webhook blocks nothing, so it can do without its filter.
   const auto can_widen = [&](const HookPlan& one) {
-    return one.fails_open && !one.policies.front()->alone &&
-           !(options_.has_conditions && one.filter.conditions.is_list());
+    return one.fails_open && !one.policies.front()->alone && !EscapesConditions(one);
   };
   for (auto other = out.rbegin(); other != out.rend(); ++other) {
     const bool meets = MayMeet(*other, hook);

@@ -44,12 +44,13 @@ struct HookPlan {
   std::string revision = "0";             // the same
 
   bool records() const { return policies.front()->records; }
+  bool TakesConfiguredConditions() const;  // some of its policies do
 };
 
 struct PlanOptions {
   int timeout_seconds = 10;     // of policies that name none
   bool split_by_kind = false;   // a denial must name the webhook that Kyverno would have
-  bool has_conditions = false;  // webhooks have match conditions, which a policy's own replace
+  bool has_conditions = false;  // Kyverno's ConfigMap has match conditions
 };
 
 // Whether some request may be sent to both.
@@ -75,6 +76,8 @@ class Grouping {
 
  private:
   HookFilter Usable(HookFilter filter, std::span<const match::Rule> rules);
+  // Whether there are configured conditions, and they must not apply to this webhook.
+  bool EscapesConditions(const HookPlan& hook) const;
   bool IsGuest(const HookPlan& hook, const HookPlan& host) const;
   void Share(std::vector<HookPlan>& hooks, bool fails_open, std::vector<HookPlan>& out) const;
   void AddInOrder(HookPlan hook, std::vector<HookPlan>& out) const;

@@ -271,6 +271,11 @@ bool PolicyNeed::SkipsNodes() const {
   return !policy->fails_open && (can_deny || changes) && ReachesNodesByWildcard(rules);
 }
 
+bool PolicyNeed::TakesConfiguredConditions() const {
+  const Value webhook = doc::MapAt(doc::MapAt(document, "spec"), "webhookConfiguration");
+  return policy->type->has_rules && doc::Items(webhook, "matchConditions").empty();
+}
+
 bool SkipsAdmission(const Value& spec) {
   return IsFalse(doc::Member(spec, "admission")) ||
          IsFalse(doc::LookupKeys(spec, {"evaluation", "admission", "enabled"}));

@@ -43,6 +43,9 @@ struct PolicyNeed {
   int TimeoutOr(int usual) const { return timeout_seconds != 0 ? timeout_seconds : usual; }
   // A wildcard that fails closed leaves alone what kubelets do.
   bool SkipsNodes() const;
+  // Whether the `matchConditions` of Kyverno's ConfigMap exempt requests from the policy. As in
+  // Kyverno, they do so only for a classic policy without conditions of its own.
+  bool TakesConfiguredConditions() const;
 };
 
 // Whether the policy is switched off at admission.

@@ -27,6 +27,8 @@ bool WantsSecondRun(const HookPlan& hook) {
   return std::ranges::any_of(hook.policies, &PolicyNeed::reinvoke);
 }
 
+bool HasClassicRules(const PolicyNeed* need) { return need->policy->type->has_rules; }
+
 bool HasStageFrom(const HookPlan& hook, MutationStage stage) {
   return std::ranges::any_of(hook.policies, [&](const PolicyNeed* need) {
     return engine::StageOf(*need->policy) >= stage;
@@ -230,14 +232,14 @@ class MutationPlanner {
     }
     std::vector<HookPlan> once = NextPhase(grouping_.Mutating(of_phase(/*once=*/true)));
     const bool has_rules =
-        !again.empty() && std::ranges::any_of(again[0].policies, [](const PolicyNeed* need) {
-          return need->policy->type->has_rules;
-        });
+        !again.empty() && std::ranges::any_of(again[0].policies, HasClassicRules);
     for (HookPlan& hook : once) {
       hook.once = WantsSecondRun(hook);
-      // The second run may not follow where other conditions replace those of all webhooks.
-      if (has_rules && HasStageFrom(hook, MutationStage::kRules) &&
-          !(options_.has_conditions && hook.filter.conditions.is_list()))
+      // Configured conditions can keep a request from the second run, which removes the mark that
+      // classic rules leave.
+      const bool mark_may_stay = options_.has_conditions && !hook.TakesConfiguredConditions() &&
+                                 std::ranges::any_of(hook.policies, HasClassicRules);
+      if (has_rules && HasStageFrom(hook, MutationStage::kRules) && !mark_may_stay)
         hook.call = Route::Call::kFirst;
     }
     for (HookPlan& hook : again) hook.call = Route::Call::kAgain;
