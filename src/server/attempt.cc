@@ -70,10 +70,15 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
   }
   options.only = nullptr;  // Includes knows better
   // Anybody can set the labels, so they count only in our own requests.
-  skips_tenants_ = in_.endpoint.part() == engine::Part::kMutation &&
-                   !in_.state.own_accounts.empty() && request.user_info.is_map() &&
-                   request.user_info.StringAt("username").starts_with(in_.state.own_accounts) &&
-                   background::IsOfClusterPolicy(request.object);
+  const bool is_generated =
+      !in_.state.own_accounts.empty() && request.user_info.is_map() &&
+      request.user_info.StringAt("username").starts_with(in_.state.own_accounts) &&
+      background::IsOfClusterPolicy(request.object);
+  // Kubernetes enforces a quota's status, and not its spec.
+  const bool is_quota_status = request.sub_resource == "status" && request.resource.group.empty() &&
+                               request.resource.resource == "resourcequotas";
+  skips_tenants_ =
+      in_.endpoint.part() == engine::Part::kMutation && (is_generated || is_quota_status);
   routed_.emplace(*generation.routing, in_.endpoint, request);
   return true;
 }

@@ -70,7 +70,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   std::shared_ptr<const schema::TypeTable> types_;
   provider::Providers providers_;
   std::optional<RoutedPolicies> routed_;
-  bool skips_tenants_ = false;  // it mutates what our controllers write for a cluster-wide policy
+  bool skips_tenants_ = false;  // namespaced policies must not mutate this object
   bool is_late_ = false;        // the remaining time belongs to enforcing policies
   const policy::PolicyInfo* timed_ = nullptr;
   // Each Start directly follows a Stop. If that has ended a policy, they share a reading of the

@@ -138,3 +138,15 @@ def test_a_tenant_cannot_mutate_what_the_cluster_generates(site, ns):
     becomes("its labels do not exempt another object", lambda: data_of(site, "own", ns), V1 | {"admitted": "changed", "existing": "changed"})
     settle(replica)
     check("it is no target either", data_of(site, "p-a", ns) == V1 and "a cluster-wide policy generates it" in replica.log())
+
+
+def test_a_tenant_cannot_raise_a_quota_through_its_status(site, ns):
+    def spec(resource):
+        match = {"any": [{"resources": {"kinds": ["ResourceQuota/status"]}}]}
+        return {"background": False, "rules": [{"name": "r", "match": match, "mutate": {"patchStrategicMerge": {"status": {"hard": {resource: "100"}}}}}]}
+
+    start(site)
+    site.put(quota := thing("ResourceQuota", "quota", ns, spec={"hard": {"pods": "1", "secrets": "1"}}))
+    site.enact(thing("Policy", "tenant", ns, "kyverno.io/v1", spec=spec("pods")), thing("ClusterPolicy", "operator", version="kyverno.io/v1", spec=spec("secrets")))
+    written = site.api.req("PATCH", site.api.obj_path(quota) + "/status", {"status": quota["spec"]}, ctype="application/merge-patch+json")[2]
+    check("only the cluster-wide policy mutates the status", written["status"]["hard"] == {"pods": "1", "secrets": "100"}, written)
