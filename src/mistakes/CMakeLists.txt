@@ -1,1 +1,1 @@
-pc_library(mistakes DEPS pc_world)
+pc_library(mistakes DEPS pc_world pc_webhooks)

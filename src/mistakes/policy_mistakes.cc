@@ -17,6 +17,7 @@
 #include "guide/null_objects.h"
 #include "json/json.h"
 #include "match/match_resources.h"
+#include "mistakes/debug_containers.h"
 #include "mistakes/matched_objects.h"
 #include "model/field_names.h"
 #include "pattern/anchor.h"
@@ -98,6 +99,8 @@ class MistakeFinder {
     const Value* apply = doc::LookupKeys(spec, {"evaluation", "useServerSideApply"});
     part.merges_atomics = apply != nullptr && apply->is_bool() && apply->as_bool();
     Expressions(part);
+    if (const auto gap = FindUnseenDebugContainers(document_.root))
+      Add({"spec", "matchConstraints", "resourceRules"}, gap->message, gap->hint);
     if (kind.family != policy::Family::kKyvernoCel) return;
     ClassicAnnotation(spec);
     for (const PolicyText& text : part.texts) {

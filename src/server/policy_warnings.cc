@@ -4,6 +4,7 @@
 #include <cstddef>
 
 #include "doc/accessors.h"
+#include "mistakes/debug_containers.h"
 #include "webhooks/reach.h"
 #include "world/policy_notes.h"
 
@@ -114,6 +115,8 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
                       (finding.hint.empty() ? "" : " (" + finding.hint + ")"));
     }
   }
+  if (const auto gap = mistakes::FindUnseenDebugContainers(policy))
+    out.push_back(gap->path + ": " + gap->message + " (" + gap->hint + ")");
   if (const webhooks::WebhookTarget* target = generation.routing->target()) {
     const webhooks::Installation installation{types, *target, generation.settings->filter(), true};
     for (const base::Error& one : webhooks::ReachOf(policy, installation).unreachable)

@@ -70,6 +70,7 @@ def test_policies_that_cannot_work_here(site):
     site.replica("--look-up=configmaps", "--exception-namespace=granted")
     site.namespace("granted")
     warns(site, validating("typo", match=rules("pod")), "spec.matchConstraints.resourceRules: no resource")
+    warns(site, validating("debug", "!has(object.spec.ephemeralContainers)", match=rules("pods")), "resources: [pods/ephemeralcontainers]")
 
     def reads(resource):
         return [{"name": "found", "apiCall": {"urlPath": f"/api/v1/{resource}"}}]

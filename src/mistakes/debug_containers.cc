@@ -1,0 +1,78 @@
+#include "mistakes/debug_containers.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "analysis/analysis.h"
+#include "autogen/generate.h"
+#include "doc/accessors.h"
+#include "guide/cel_trees.h"
+#include "match/match_resources.h"
+#include "policy/common/kinds.h"
+#include "webhooks/needs.h"
+
+namespace portcullis::mistakes {
+namespace {
+
+using doc::Value;
+using match::Operation;
+
+bool MatchesPods(const Value& spec, Operation operation, std::string_view subresource) {
+  match::AdmissionRequest request;
+  request.operation = operation;
+  request.resource = {"", "v1", "pods"};
+  request.sub_resource = subresource;
+  request.ns = "default";
+  return std::ranges::any_of(
+      doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules"), [&](const Value& rule) {
+        return match::Rule::FromValue(rule).MatchesResource(request, request.resource);
+      });
+}
+
+bool SelectsEphemeralImages(const Value& entry) {
+  cel::Ast ast;
+  return guide::ParseAnyCel(entry.StringAt("expression"), ast) &&
+         guide::FindPath(ast, "images.ephemeralContainers") != cel::kNoExpr;
+}
+
+bool ChecksEphemeralContainers(const analysis::Rule& rule) {
+  // The analysis takes any use of `images` for a read of all lists of containers.
+  if (rule.type == analysis::Type::kVerifyImages) {
+    return std::ranges::any_of(doc::Items(rule.spec, "variables"), SelectsEphemeralImages) ||
+           std::ranges::any_of(doc::Items(rule.spec, "validations"), SelectsEphemeralImages);
+  }
+  return (rule.type == analysis::Type::kValidate || rule.type == analysis::Type::kMutate) &&
+         rule.reads.contains("object/spec/ephemeralContainers");
+}
+
+}  // namespace
+
+std::optional<base::Error> FindUnseenDebugContainers(const Value& policy) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(policy.StringAt("kind"));
+  const Value spec = doc::MapAt(policy, "spec");
+  const bool sees_pods =
+      MatchesPods(spec, Operation::kCreate, "") || MatchesPods(spec, Operation::kUpdate, "");
+  if (kind == nullptr || !sees_pods || webhooks::SkipsAdmission(spec) ||
+      MatchesPods(spec, Operation::kUpdate, "ephemeralcontainers") ||
+      std::ranges::none_of(analysis::RulesOf(policy), ChecksEphemeralContainers))
+    return std::nullopt;
+
+  base::Error warning(base::ErrorCode::kInvalid,
+                      "the policy reads ephemeralContainers, but does not see the request with "
+                      "which `kubectl debug` adds one",
+                      "spec.matchConstraints.resourceRules");
+  const std::string rule =
+      "`{apiGroups: [''], apiVersions: [v1], operations: [UPDATE], resources: "
+      "[pods/ephemeralcontainers]}`";
+  base::Arena arena;
+  const bool covers_controllers = kind->family == policy::Family::kKyvernoCel &&
+                                  !autogen::Generate(policy, arena).variants.empty();
+  warning.hint = covers_controllers
+                     ? "move that check into a second policy with the rule " + rule +
+                           "; in this policy, a second rule would end the checks of Pod controllers"
+                     : "add the rule " + rule;
+  return warning;
+}
+
+}  // namespace portcullis::mistakes

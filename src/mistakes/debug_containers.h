@@ -1,0 +1,19 @@
+#ifndef PORTCULLIS_MISTAKES_DEBUG_CONTAINERS_H_
+#define PORTCULLIS_MISTAKES_DEBUG_CONTAINERS_H_
+
+// Finds a CEL or native policy that checks ephemeral containers, but never gets the request that
+// adds one (docs/policies.md, "What a rule for Pods does not see"). Pure.
+
+#include <optional>
+
+#include "base/error.h"
+#include "doc/value.h"
+
+namespace portcullis::mistakes {
+
+// A warning with a path and without a place. Its hint has the resource rule that is missing.
+std::optional<base::Error> FindUnseenDebugContainers(const doc::Value& policy);
+
+}  // namespace portcullis::mistakes
+
+#endif  // PORTCULLIS_MISTAKES_DEBUG_CONTAINERS_H_
