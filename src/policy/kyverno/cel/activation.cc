@@ -115,7 +115,11 @@ bool Activation::Resolve(std::string_view name, doc::Value& out) {
     if (!json && !request.ns.empty()) {
       const provider::Lookup& found = context_.RequestNamespace();
       if (found.found()) out = found.object;
-      if (found.state == provider::Lookup::State::kUnknown) {
+      // At admission, a Namespace that is being created does not exist yet.
+      const bool is_new = context_.purpose == Purpose::kAdmission &&
+                          request.kind.kind == "Namespace" &&
+                          request.operation == match::Operation::kCreate;
+      if (found.state == provider::Lookup::State::kUnknown && !is_new) {
         out = UnknownNamespace(request.ns, context_.arena);
       }
     }

@@ -175,6 +175,12 @@ bool FoundImages::Take(const Value& holder, std::string_view pointer, const Extr
   if (!functions::ParseCanonicalImage(image.image, image.parts, error, default_registry_)) {
     return Fail(arena_.Join({"invalid image '", image.image, "' (", error, ")"}));
   }
+  // A default registry such as mirror.example.com/hub also gives the beginning of the path.
+  functions::CanonicalImage& parts = image.parts;
+  if (const std::size_t slash = parts.registry.find('/'); slash != std::string_view::npos) {
+    parts.path = arena_.Join({parts.registry.substr(slash + 1), "/", parts.path});
+    parts.registry = parts.registry.substr(0, slash);
+  }
   images_.push_back(image);
   return true;
 }
