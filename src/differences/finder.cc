@@ -103,11 +103,11 @@ base::Result<Finder> Finder::Compile(const Table& table) {
       {"rule", "rules", "found", "m", "matched", "changed", "reordered", "said", "blamed"});
   Finder out;
   for (const Row& row : table.rows()) {
-    if (row.policy.empty()) continue;
+    if (row.policy.empty() && row.request.empty()) continue;
     cel::CompileFailure failure;
     Compiled& compiled = out.rows_.emplace_back();
     compiled.row = &row;
-    compiled.policy = cel::Compile(of_policies, row.policy, failure);
+    compiled.policy = cel::Compile(of_policies, row.policy.empty() ? "false" : row.policy, failure);
     if (compiled.policy == nullptr) return RowError(row, "policy", failure.message);
     if (row.request.empty()) continue;
     compiled.request = cel::Compile(of_requests, row.request, failure);
@@ -167,7 +167,13 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
     return base::WildcardMatch(one.as_string(), resource) ||
            base::WildcardMatch(one.as_string(), part);
   };
-  for (const Match& match : out.announced) {
+  // A row that policy files do not show is announced to everybody, and may be about any rule.
+  std::vector<Match> candidates = out.announced;
+  for (const Compiled& compiled : rows_) {
+    if (!compiled.row->policy.empty()) continue;
+    for (const Value& rule : rules.as_list()) candidates.push_back({compiled.row, rule, {}});
+  }
+  for (const Match& match : candidates) {
     const Compiled& compiled = *std::ranges::find(rows_, match.row, &Compiled::row);
     if (compiled.request == nullptr || !match.row->Has(direction)) continue;
     cel::MapActivation variables;

@@ -67,7 +67,7 @@ base::Result<Row> ReadRow(const doc::Value& written, const std::string& file) {
   row.undetected = WithoutMarkdown(written.StringAt("undetected"));
   row.policy = go::TrimSpace(written.StringAt("policy"));
   row.request = go::TrimSpace(written.StringAt("request"));
-  if (row.policy.empty() && !row.request.empty())
+  if (row.policy.empty() && row.undetected.empty() && !row.request.empty())
     return wrong("policy", "a row that excuses requests must announce its policies");
   const std::string_view scope = written.StringAt("scope", "cluster");
   if (scope != "cluster" && scope != "offline" && scope != "conversion")

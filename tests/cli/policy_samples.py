@@ -73,6 +73,10 @@ ATTESTED = obj(CEL, "ImageValidatingPolicy", "p", spec={
     "validations": [{"expression": "images.containers.all(i, extractPayload(i, attestations.scan).ok == true)"}]})
 FOR_CONTAINERS = {"name": "e", "namespace": "a", "annotations": {"portcullis/containers": "mesh.example/istio/proxy", "portcullis/namespaces": "a"}}
 GIVE_AWAY = {
+    "empty-exclusions": [classic("p", exclude={"any": [{"subjects": []}]}, validate=deny(TEAM, "Equals", "a"))],
+    "rules-with-only-assert": [classic("p", validate={"assert": {"object": {"kind": "Pod"}}})],
+    "exceptions-past-their-ttl": [PINNED, classic_exception() | {"metadata": {"name": "e", "namespace": "a", "labels": {"cleanup.kyverno.io/ttl": "1h"}}}],
+    "quota-status": [merging("p", {"status": {"hard": {"pods": "9"}}}, "ResourceQuota/status") | {"kind": "Policy", "metadata": {"name": "p", "namespace": "a"}}],
     "ignored-failures": [with_spec(HOST_PID, failurePolicy="Ignore")],
     "long-computed-patterns": [with_spec(validating("p", "object.spec.hostname.matches(object.metadata.annotations.a)"), failurePolicy="Ignore")],
     "updates-that-tidy-up": [denies_if("{{ request.object.metadata.finalizers[0] }}")],

@@ -495,3 +495,91 @@
   policy: >-
     rule.type in ['validate', 'mutate'] && rule.family != 'native' && rule.kind.startsWith('Namespaced') && rule.resources.exists(r, r in ['namespaces',
     '*', '*/*'])
+- id: excluded-namespaces
+  about: Requests in `kube-system`, `kube-node-lease` and the namespace of Portcullis
+  peer: Kyverno's chart exempts `kube-system` and Kyverno's own namespace too, but you can remove those exemptions
+  what: Portcullis enforces no policy in `kube-system`, in `kube-node-lease` or in [its own namespace](deploy.md#excluded-namespaces)
+  reason: The cluster must be able to start while Portcullis is down. Kubernetes advises every webhook to leave these namespaces alone
+  advice: Use a native policy for these namespaces
+  directions: [admits-more, other-object]
+  undetected: Policy files do not show whether Kyverno's ConfigMap exempts these namespaces
+  request: matched && m.request.object.metadata.?namespace.orValue(m.request.object.metadata.?name.orValue('')) in ['kube-system', 'kube-node-lease', 'portcullis']
+- id: requests-of-kyverno
+  about: A MutatingPolicy, and a request of Kyverno's background controller
+  peer: Kyverno skips the requests of its own controller
+  what: While both engines run, a MutatingPolicy in Portcullis also mutates the objects that Kyverno's background controller writes
+  reason: In Portcullis, `skipBackgroundRequests` applies only to policies that mutate existing objects
+  directions: [other-object]
+  undetected: Policy files do not show who sends a request
+  request: matched && rule.family == 'cel' && rule.type == 'mutate' && m.request.?user.orValue('').matches('^system:serviceaccount:kyverno:.*background')
+- id: overrides-of-cluster-objects
+  about: Overrides of the action, for a Namespace or another cluster-scoped object
+  peer: Kyverno applies an Audit override when the Namespace that it selects is itself updated or deleted. It does not apply an Enforce override for `*` to cluster-scoped objects, and sometimes warns instead
+  what: In Portcullis, an override of a rule's action sees a Namespace or another cluster-scoped object as being in no namespace. So an Audit override for `dev` does not relax the rules for the Namespace `dev` itself, and an Enforce override for `*` also covers cluster-scoped objects
+  reason: A Namespace's labels decide which policies apply inside it, so relaxing its content should not relax the rules for those labels
+  advice: Use `match` and `exclude` to choose the cluster-scoped objects that a rule applies to
+  directions: [denies-more, other-message]
+  policy: >-
+    rule.type == 'validate' && rule.family == 'classic' && !rule.controllers &&
+    size(rule.spec.?validate.?failureActionOverrides.orValue([]) + rule.document.spec.?validationFailureActionOverrides.orValue([])) != 0 &&
+    rule.resources.exists(r, !(r.split('/')[0] in ['pods', 'services', 'configmaps', 'secrets', 'serviceaccounts', 'deployments', 'statefulsets', 'daemonsets',
+    'replicasets', 'jobs', 'cronjobs', 'ingresses']))
+  request: blamed && !has(m.request.object.metadata.namespace)
+- id: overrides-that-warn
+  about: A policy's override that does not decide a rule's action
+  peer: Kyverno admits the request too, but sends a warning even without `emitWarning`
+  what: If both a policy and its rule set actions or overrides, and the result is Audit, Portcullis warns the client only if the policy has `emitWarning`
+  reason: An Audit rule should behave the same, however it got its action
+  directions: [other-message]
+  policy: >-
+    size(rule.document.spec.?validationFailureActionOverrides.orValue([])) != 0 &&
+    (rule.spec.?validate.?failureAction.hasValue() || rule.spec.?validate.?failureActionOverrides.hasValue())
+  request: blamed && size(m.kyverno.?warnings.orValue([])) != 0
+- id: audit-overrides-always-hold
+  about: A policy's Audit override, in a policy that also has webhook conditions or image rules
+  peer: Kyverno normally does the same, but denies if the policy also has `webhookConfiguration.matchConditions` or a `verifyImages` rule
+  what: "In Portcullis, an Audit entry of `validationFailureActionOverrides` always relaxes a `validate` rule that has `failureAction: Enforce` and no overrides of its own"
+  reason: Kyverno's API reference says that the entry sets the action in its namespaces, and that webhook conditions only filter requests
+  advice: Check that the rule should only audit in those namespaces
+  directions: [admits-more]
+  level: attention
+  policy: >-
+    rule.spec.?validate.?failureAction.orValue('') == 'Enforce' && size(rule.spec.validate.?failureActionOverrides.orValue([])) == 0 &&
+    rule.document.spec.?validationFailureActionOverrides.orValue([]).exists(o, o.?action.orValue('') in ['Audit', 'audit']) &&
+    (size(rule.document.spec.?webhookConfiguration.?matchConditions.orValue([])) != 0 || rules.exists(r, r.subject == rule.subject && r.type == 'verifyImages'))
+  request: blamed && has(m.request.object.metadata.namespace)
+- id: empty-exclusions
+  about: "An exclusion with only empty lists, such as `subjects: []`"
+  peer: Kyverno can take it to exclude everything, so the rule may never have had an effect
+  what: "In Portcullis, an entry of `exclude` that has only empty lists, such as `subjects: []` or `namespaces: []`, excludes nothing"
+  reason: A Helm template renders such an entry when nobody is meant to be exempt
+  advice: Run `portcullis scan` to see which objects violate the rule, before Portcullis enforces it
+  directions: [denies-more, other-object, other-message]
+  level: attention
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.path in ['exclude', 'exclude/any', 'exclude/all'] && type(f.value) == map &&
+    [f.value.filter(k, !(k in ['resources', 'any', 'all'])).map(k, f.value[k]) +
+    (type(f.value.?resources.orValue(null)) == map ? f.value.resources.map(k, f.value.resources[k]) : [])]
+    .exists(values, values.exists(v, v in [[], {}]) && values.all(v, v in [[], {}, '', null])))
+  request: blamed
+- id: rules-with-only-assert
+  about: A rule whose only check is `assert`
+  peer: Kyverno evaluated such a rule before version 1.19, and now rejects it too
+  what: A rule whose only check is `assert` checks nothing. Portcullis loads a stored policy with such a rule, but rejects a new one and any change of the spec that keeps the rule
+  reason: An invalid stored policy would deny every request that it matches
+  advice: Write the check as a pattern, or as a ValidatingPolicy
+  directions: [admits-more]
+  level: attention
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.path.startsWith('validate/assert/')) &&
+    !['pattern', 'anyPattern', 'deny', 'foreach', 'cel', 'podSecurity', 'manifests'].exists(k, k in rule.spec.validate)
+- id: kinds-of-subresources
+  about: A rule for `PodExecOptions`, `Eviction`, `Scale` or another kind of a subresource
+  peer: Kyverno stores the policy, but the rule never applies
+  what: Portcullis rejects a classic policy whose only kind is that of a subresource, such as `PodExecOptions`, `Eviction` or `Scale`
+  reason: The policy would not be enforced
+  advice: Name the subresource, as in `Pod/exec`, `Pod/eviction` or `Deployment/scale`
+  directions: [denies-more]
+  level: attention
+  policy: rule.family == 'classic' && rule.kinds.exists(k, k.matches('(^|/)(Scale|Eviction|TokenRequest|(Pod|Node|Service)[A-Za-z]+Options)$'))
+  request: m.request.operation == 'INSTALL' && m.request.object == rule.document && said.contains('unable to convert GVK')

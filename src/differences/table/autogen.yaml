@@ -212,3 +212,11 @@
   policy: >-
     rule.fields.exists(f, f.value == true && f.path in ['autogen/validatingAdmissionPolicy/enabled', 'autogen/mutatingAdmissionPolicy/enabled',
     'validate/cel/generate'])
+- id: autogen-nested-loops
+  about: A mutation for Pods with a nested `foreach`
+  peer: Kyverno damages the Pod template, so the API server rejects the controller
+  what: If a classic mutation for Pods has a `foreach` inside another, Portcullis still admits a Deployment or another Pod controller
+  reason: A rule for Pods should not make a valid Deployment invalid
+  directions: [admits-more, kyverno-fails]
+  policy: "'pods' in rule.resources && rule.fields.exists(f, f.path == 'mutate/foreach/foreach')"
+  request: m.request.object.kind != 'Pod' && m.kyverno.outcome == 'invalid'

@@ -145,3 +145,21 @@
   reason: Kyverno's API reference says that exceptions have this variable
   directions: [admits-more, kyverno-fails]
   policy: rule.type == 'exception' && rule.calls.exists(c, c in ['check', 'allowed'])
+- id: exceptions-past-their-ttl
+  about: An exception whose TTL label has run out
+  peer: Kyverno applies the exception until its cleanup controller deletes it, which needs a permission that is not granted by default
+  what: In Portcullis, an exception [stops exempting](exceptions.md#expiry) from validation and image verification when its label `cleanup.kyverno.io/ttl` runs out
+  reason: The end of an exception should not depend on a controller's permissions
+  advice: Extend the exceptions that you still need. `migrate plan` and `scan` name those that have run out
+  directions: [denies-more]
+  policy: rule.type == 'exception' && rule.document.metadata.?labels[?'cleanup.kyverno.io/ttl'].hasValue()
+- id: exception-evaluation-mode
+  about: "An exception with `evaluationMode: JSON`"
+  peer: Kyverno ignores the field, so the exception also exempts Kubernetes objects
+  what: "In Portcullis, an exception with `evaluationMode: JSON` applies only to policies that evaluate JSON documents"
+  reason: An exception should not exempt more than it says
+  advice: "Write `evaluationMode: Kubernetes` to exempt objects in a cluster"
+  directions: [denies-more, other-object, other-message]
+  level: attention
+  policy: rule.type == 'exception' && !(rule.spec.?evaluationMode.orValue('') in ['', 'Kubernetes'])
+  request: m.request.operation != 'INSTALL'

@@ -285,3 +285,23 @@
       data: kyverno-golden
       when: {policies.**.patchesJson6902: "*{{*", expect.results.*.message: "*empty mutate rule*"}
       answer: "patchesJson6902 must resolve to a string, got "
+- id: anchored-items-of-custom-kinds
+  about: An item with anchors in a list of a custom kind
+  peer: Kyverno replaces the list, so the items lose their other fields, such as `image`
+  what: If a patch for a custom kind selects list items with an anchor such as `(name)`, Portcullis changes those items and keeps their other fields
+  reason: A patch should not remove fields that it does not mention
+  directions: [other-object, kyverno-fails]
+  policy: >-
+    rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map && '(name)' in f.value) &&
+    rule.kinds.exists(k, !k.matches('(^|/)(Pod|Deployment|StatefulSet|DaemonSet|ReplicaSet|Job|CronJob|Service|ServiceAccount)($|/)'))
+  request: >-
+    matched && m.request.object.apiVersion.contains('.') && !m.request.object.apiVersion.contains('k8s.io/') &&
+    changed.all(p, rule.fields.exists(f, f.item && p.contains('/' + f.key + '/')))
+- id: quota-status
+  about: A namespaced policy that mutates the status of a ResourceQuota
+  peer: Kyverno applies the mutation
+  what: In a cluster, Portcullis never lets a namespaced policy mutate the status of a ResourceQuota
+  reason: Kubernetes enforces that status, so a tenant could raise its own quota
+  advice: Move the rule into a cluster-wide policy
+  directions: [other-object]
+  policy: rule.type == 'mutate' && rule.ns != '' && rule.resources.exists(r, r.startsWith('resourcequotas/'))

@@ -189,3 +189,44 @@
       data: kyverno-golden
       when: {policies.**.message: "*{{*"}
       answer: "{{"
+- id: authorizer-in-classic-rules
+  about: "`authorizer` in a classic policy"
+  peer: In Kyverno, such a check in `validate.cel` is false even for a user who has the permission. Kyverno rejects it in `webhookConfiguration.matchConditions`
+  what: In Portcullis, `authorizer` in a classic policy checks the real permissions of the requesting user
+  reason: Kyverno's API reference says so, and a ValidatingAdmissionPolicy does the same
+  advice: Check who has the permission that the policy asks about
+  directions: [admits-more, denies-more]
+  level: attention
+  policy: >-
+    rule.family == 'classic' && ('allowed' in rule.calls ||
+    rule.document.spec.?webhookConfiguration.?matchConditions.orValue([]).exists(c, c.?expression.orValue('').contains('authorizer.')))
+  request: "m.request.operation == 'INSTALL' ? said.contains(\"reference to 'authorizer'\") : blamed"
+- id: request-in-classic-cel
+  about: "`request.dryRun`, `request.options` or `request.name` in `validate.cel`"
+  peer: In Kyverno, `request.dryRun` is always false there, and `request.options` is empty. `request.name` is the object's name, so it is missing for `Pod/exec`, and set when a collection is deleted
+  what: In Portcullis, a classic `validate.cel` rule sees `request` as the API server sends it. So `request.name` is set for `Pod/exec`, and missing when a whole collection is deleted
+  reason: A ValidatingAdmissionPolicy with the same expression sees those values
+  advice: For deletions, read `oldObject.metadata.name` instead of `request.name`
+  directions: [admits-more, denies-more, other-message]
+  policy: >-
+    rule.spec.?validate.?cel.hasValue() && rule.reads.exists(r, r.path in ['request/dryRun', 'request/options', 'request/name'])
+  request: >-
+    blamed && (rule.reads.exists(r, r.path in ['request/dryRun', 'request/options']) || m.request.operation == 'CONNECT' || m.request.?all.orValue(false))
+- id: missing-named-parameter
+  about: "A missing parameter of `validate.cel`, with `parameterNotFoundAction: Allow`"
+  peer: Kyverno ends in an error if `paramRef` has a `name`
+  what: "If the parameter object of a classic `validate.cel` rule does not exist, and the rule has `parameterNotFoundAction: Allow`, Portcullis admits the request"
+  reason: Kyverno's API reference and Kubernetes both define `Allow` in that way
+  advice: Write `Deny` if the parameter must exist
+  directions: [admits-more, other-message, kyverno-fails]
+  policy: rule.spec.?validate.?cel.?paramRef.?name.hasValue() && rule.spec.validate.cel.paramRef.?parameterNotFoundAction.orValue('') == 'Allow'
+  request: blamed && said.contains('error in parameterized resource')
+- id: tag-beside-digest
+  about: "`identifier()` and `tag()` of an image that has both a tag and a digest"
+  peer: Kyverno 1.19.0 gives only the digest as the identifier, and an empty tag. Kyverno 1.19.1 does as Portcullis does
+  what: For the image `app:1@sha256:...`, CEL's `identifier()` gives `1@sha256:...`, and `tag()` gives `1`
+  reason: Portcullis follows the newer version of Kyverno
+  advice: To allow or block a digest, compare `digest()`, which is the same in every version
+  directions: [admits-more, denies-more, other-object]
+  policy: rule.family == 'cel' && rule.calls.exists(c, c in ['identifier', 'identifierWithSeparator', 'tag'])
+  request: blamed && m.request.object.?spec.?containers.orValue([]).exists(c, c.image.matches(':[^/]*@'))
