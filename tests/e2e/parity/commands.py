@@ -7,7 +7,7 @@ import sys
 from collections.abc import Callable, Generator, Iterator
 from typing import NamedTuple, cast
 
-from . import compare, judge, play, records, reports, sequence_changes, sequences, shrink, themes
+from . import alone, compare, installations, judge, play, records, reports, sequence_changes, sequences, shrink, themes
 from .cluster import PORTCULLIS, Cluster, Engine, kyverno_in, new_cluster
 from .compare import Mismatch
 from .dice import Json
@@ -17,17 +17,19 @@ class Suite(NamedTuple):
     draw: Callable[[int], Json]  # from a seed
     play: Callable[[Cluster, Engine, list[Json]], Iterator[Json]]  # starts the engine, and gives one record for each input
     mismatches: Callable[[Json, Json, Json], Iterator[Mismatch]]  # of an input, Kyverno's record and ours
+    enforces_rbac: bool = False
 
 
 SUITES = {"cases": Suite(themes.draw, play.play, compare.mismatches), "reports": Suite(reports.draw, reports.play, compare.mismatches),
-          "sequences": Suite(sequences.draw, sequences.play, sequence_changes.mismatches)}
+          "sequences": Suite(sequences.draw, sequences.play, sequence_changes.mismatches),
+          "alone": Suite(installations.draw, alone.play, compare.mismatches, enforces_rbac=True)}
 
 
 def answers(suite: str, engine: Engine, inputs: list[Json], crds: pathlib.Path | None = None) -> Generator[Json, None, None]:
     """Of an engine in a new cluster."""
     if not inputs:
         return
-    with new_cluster(crds) as cluster, contextlib.suppress(GeneratorExit):
+    with new_cluster(crds, SUITES[suite].enforces_rbac) as cluster, contextlib.suppress(GeneratorExit):
         with contextlib.closing(cast(Generator[Json, None, None], SUITES[suite].play(cluster, engine, inputs))) as played:
             for count, record in enumerate(played, 1):
                 if count % 500 == 0 or count == len(inputs):

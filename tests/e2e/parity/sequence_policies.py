@@ -60,13 +60,15 @@ def generating(d: Dice, theme: str, version: str, edit: str) -> Json:
                 else f"[{secret('object.metadata.name')}]" if form == "data" else f"[resource.Get('v1', 'secrets', object.metadata.namespace, '{source}')]")
         switches = {"synchronize": synchronize, "generateExisting": existing, "orphanDownstreamOnPolicyDelete": orphan}
         return selection.cel("GeneratingPolicy", evaluation={name: {"enabled": is_on} for name, is_on in switches.items()},
-                             generate=[{"expression": f"generator.Apply('{DEV}', {made})"}])
+                             generate=[{"expression": f"generator.Apply('{DEV}', {made})"}], **d.maybe(0.15, useServerSideApply=True))
     target = {"apiVersion": "v1", "kind": "Secret", "namespace": DEV, "name": d.one("fixed", TRIGGER_NAME, TRIGGER_NAME) + "-{{element}}" * (theme == "loops") + suffix}
     forms: dict[str, Json] = {"data": target | {"data": {"stringData": {"policy": version, "trigger": d.one("-", "{{request.object.data.v}}")}}},
                               "clone": target | {"clone": {"namespace": PROD, "name": source}},
                               "cloneList": {"namespace": DEV, "cloneList": {"namespace": PROD, "kinds": ["v1/Secret"], "selector": COPY}}}
     body = {"foreach": [{"list": "split(request.object.data.parts, '.')"} | forms[form]]} if theme == "loops" else forms[form]
-    return selection.classic(generate={"synchronize": synchronize, "generateExisting": existing, "orphanDownstreamOnPolicyDelete": orphan} | body)
+    policy = selection.classic(generate={"synchronize": synchronize, "generateExisting": existing, "orphanDownstreamOnPolicyDelete": orphan} | body)
+    policy["spec"] |= d.maybe(0.15, useServerSideApply=True)
+    return policy
 
 
 def mutating(d: Dice, theme: str, version: str, edit: str) -> Json:
@@ -97,7 +99,7 @@ def deleting(d: Dice) -> Json:
     spec: Json = {"schedule": "* * * * *", "match": {"any": [{"resources": {"kinds": ["Secret"], "namespaces": [DEV]} | selectors.get(by, {})}]}}
     spec |= {"exclude": {"any": [{"resources": {"names": ["*-b"]}}]}} if excludes else {}
     spec |= {"conditions": {"all": [{"key": "{{target.metadata.labels.copy}}", "operator": "Equals", "value": "yes"}]}} if by == "condition" else {}
-    return thing("ClusterCleanupPolicy", ID, api="kyverno.io/v2", spec=spec)
+    return thing("ClusterCleanupPolicy", ID, api="kyverno.io/v2", spec=spec | d.maybe(0.3, deletionPropagationPolicy="Background"))
 
 
 def exception(policy: Json, name: str) -> Json:

@@ -1,10 +1,11 @@
 """What a case is about. Consecutive seeds share a theme, because the webhooks of cases that are in force together affect each other."""
 
-from . import cases, kinds, reads
+from . import cases, kinds, options, reads, requesters
 from .dice import Dice, Json
 
 BLOCK = 25  # seeds of one theme in a row
-THEMES = (cases.plain, kinds.versions, reads.lookups, kinds.wildcards, reads.json_text, cases.plain, kinds.subresources, reads.chains, kinds.owned, cases.plain)
+THEMES = (cases.plain, kinds.versions, reads.lookups, kinds.wildcards, reads.json_text, cases.plain, kinds.subresources, reads.chains, kinds.owned, cases.plain,
+          requesters.roles, options.actions, options.classic_options, options.cel_options, requesters.empty_lists, options.request_fields)
 
 
 def pad(d: Dice, rule: Json) -> None:
