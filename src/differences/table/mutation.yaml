@@ -305,3 +305,11 @@
   advice: Move the rule into a cluster-wide policy
   directions: [other-object]
   policy: rule.type == 'mutate' && rule.ns != '' && rule.resources.exists(r, r.startsWith('resourcequotas/'))
+- id: idle-updates-of-the-collector
+  about: An update by the garbage collector that changes nothing
+  peer: Kyverno mutates the object
+  what: If Kubernetes' garbage collector sends an update that changes nothing, Portcullis does not mutate the object
+  reason: It counts as an update of the owner references, which [no policy sees](reference/housekeeping.md#never-denied)
+  directions: [other-object]
+  undetected: Policy files do not show who sends a request
+  request: matched && m.request.operation == 'UPDATE' && m.request.?user.orValue('').endsWith(':kube-system:generic-garbage-collector')

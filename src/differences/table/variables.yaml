@@ -230,3 +230,13 @@
   directions: [admits-more, denies-more, other-object]
   policy: rule.family == 'cel' && rule.calls.exists(c, c in ['identifier', 'identifierWithSeparator', 'tag'])
   request: blamed && m.request.object.?spec.?containers.orValue([]).exists(c, c.image.matches(':[^/]*@'))
+- id: unused-default-registry
+  about: "A `defaultRegistry` with a path, beside `enableDefaultRegistryMutation: false`"
+  peer: Kyverno drops only the host, so with `mirror.example.com/hub` the image `nginx` has the path `hub/nginx`
+  what: "With `enableDefaultRegistryMutation: false`, Portcullis adds no part of `defaultRegistry` to an image's name"
+  reason: Kyverno's chart describes that setting as the switch for adding the registry
+  directions: [admits-more, denies-more, other-object]
+  undetected: Both settings are in Kyverno's ConfigMap, and the command reads only policies
+  request: >-
+    blamed && m.?config.?enableDefaultRegistryMutation.orValue('') == 'false' && m.config.?defaultRegistry.orValue('').contains('/') &&
+    rule.family == 'classic' && rule.reads.exists(r, r.path.endsWith('/image'))
