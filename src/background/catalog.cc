@@ -527,6 +527,8 @@ std::vector<webhooks::PolicyNeed> Catalog::RecordingNeeds(const controllers::Sel
     need.document = document;
     need.validates = need.records = true;
     need.can_deny = can_deny;
+    need.takes_configured_conditions =
+        webhooks::TakesConfiguredConditions(info, MapAt(document, "spec"));
     need.filter.namespace_selector =
         FieldAt(need.document, {"spec", "matchConstraints", "namespaceSelector"});
     need.filter.object_selector =

@@ -92,7 +92,7 @@ std::string VersionsKey(const std::string& versions) {
 }  // namespace
 
 bool HookPlan::TakesConfiguredConditions() const {
-  return std::ranges::any_of(policies, &PolicyNeed::TakesConfiguredConditions);
+  return std::ranges::any_of(policies, &PolicyNeed::takes_configured_conditions);
 }
 
 bool MayMeet(const HookPlan& a, const HookPlan& b) {

@@ -182,6 +182,7 @@ class Collector {
         verb == Verb::kMutate ||
         (verb == Verb::kVerifyImages && (pins == nullptr || !pins->is_bool() || pins->as_bool()));
     need.changes = verb == Verb::kMutate;
+    need.takes_configured_conditions = TakesConfiguredConditions(info, spec);
     need.validates = verb == Verb::kValidate || verb == Verb::kVerifyImages;
     need.reinvoke = verb == Verb::kRules || verb == Verb::kVerifyImages ||
                     spec.StringAt("reinvocationPolicy") == "IfNeeded";
@@ -271,9 +272,9 @@ bool PolicyNeed::SkipsNodes() const {
   return !policy->fails_open && (can_deny || changes) && ReachesNodesByWildcard(rules);
 }
 
-bool PolicyNeed::TakesConfiguredConditions() const {
-  const Value webhook = doc::MapAt(doc::MapAt(document, "spec"), "webhookConfiguration");
-  return policy->type->has_rules && doc::Items(webhook, "matchConditions").empty();
+bool TakesConfiguredConditions(const policy::PolicyInfo& policy, const Value& spec) {
+  const Value webhook = doc::MapAt(spec, "webhookConfiguration");
+  return policy.type->has_rules && doc::Items(webhook, "matchConditions").empty();
 }
 
 bool SkipsAdmission(const Value& spec) {

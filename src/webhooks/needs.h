@@ -39,14 +39,16 @@ struct PolicyNeed {
   bool only_new_images = false;    // of its requests, only those that change the image of a Pod
   // For those, if the policy judges them as creations and its own webhook may not get them.
   std::shared_ptr<const PolicyNeed> new_images;
+  bool takes_configured_conditions = false;  // those of Kyverno's ConfigMap exempt from it
 
   int TimeoutOr(int usual) const { return timeout_seconds != 0 ? timeout_seconds : usual; }
   // A wildcard that fails closed leaves alone what kubelets do.
   bool SkipsNodes() const;
-  // Whether the `matchConditions` of Kyverno's ConfigMap exempt requests from the policy. As in
-  // Kyverno, they do so only for a classic policy without conditions of its own.
-  bool TakesConfiguredConditions() const;
 };
+
+// Whether the `matchConditions` of Kyverno's ConfigMap exempt requests from the policy. As in
+// Kyverno, they do so only for a classic policy without conditions of its own.
+bool TakesConfiguredConditions(const policy::PolicyInfo& policy, const doc::Value& spec);
 
 // Whether the policy is switched off at admission.
 bool SkipsAdmission(const doc::Value& spec);
