@@ -10,6 +10,26 @@
 namespace portcullis::cloud {
 namespace {
 
+// A part of AWS with its own regions, domains and identities.
+struct AwsPartition {
+  std::string_view region_prefix;
+  std::string_view domain;
+  std::string_view dual_stack_domain = {};  // of registries
+};
+
+AwsPartition PartitionOf(std::string_view region) {
+  constexpr AwsPartition kOthers[] = {{"cn-", "amazonaws.com.cn", "on.amazonwebservices.com.cn"},
+                                      {"eusc-", "amazonaws.eu"},
+                                      {"us-iso-", "c2s.ic.gov"},
+                                      {"us-isob-", "sc2s.sgov.gov"},
+                                      {"eu-isoe-", "cloud.adc-e.uk"},
+                                      {"us-isof-", "csp.hci.ic.gov"}};
+  for (const AwsPartition& partition : kOthers) {
+    if (region.starts_with(partition.region_prefix)) return partition;
+  }
+  return {"", "amazonaws.com", "on.aws"};
+}
+
 struct AwsKeys {
   std::string id;  // empty if the workload has no identity
   std::string secret;
@@ -104,23 +124,23 @@ base::Result<signature::FetchRequest> EcrTokenRequest(const std::string& endpoin
 MaybeLogin AmazonLogin(std::string_view host, Exchange& exchange) {
   // The region is matched closely: NAME.s3.amazonaws.com belongs to whoever owns the bucket.
   static const auto kHosts =
-      go::Regex::Compile(R"(^\d{12}\.dkr([.-])ecr(-fips)?\.([a-z]{2}(?:-[a-z]+)+-\d+)\.)"
-                         R"((amazonaws\.com(?:\.cn)?|on\.aws)$)")
+      go::Regex::Compile(
+          R"(^\d{12}\.dkr([.-])ecr(-fips)?\.((?:[a-z]{2}|eusc)(?:-[a-z]+)+-\d+)\.(.+)$)")
           .value();
   std::vector<go::Group> parts;
-  if (!kHosts->FindSubmatch(host, parts) || (parts[1] == "-") != (parts[4] == "on.aws")) {
-    return std::optional<Login>();
-  }
+  if (!kHosts->FindSubmatch(host, parts)) return std::optional<Login>();
   const std::string region(*parts[3]);
+  const AwsPartition partition = PartitionOf(region);
+  if (parts[4] != (parts[1] == "-" ? partition.dual_stack_domain : partition.domain))
+    return std::optional<Login>();
   const auto endpoint = [&](const char* variable, const std::string& service,
                             const std::string& in_region) {
-    const char* domain = in_region.starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com";
+    const std::string domain = "." + std::string(PartitionOf(in_region).domain);
     return exchange.Endpoint(variable,
                              exchange.Variable("AWS_ENDPOINT_URL",
                                                "https://" + service + "." + in_region + domain)) +
            "/";
   };
-  if (region.starts_with("cn-") != host.ends_with(".cn")) return std::optional<Login>();
 
   PC_ASSIGN(const AwsKeys keys, FindAwsKeys(endpoint("AWS_ENDPOINT_URL_STS", "sts",
                                                      exchange.Variable("AWS_REGION", region)),

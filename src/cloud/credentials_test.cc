@@ -58,6 +58,23 @@ TEST_F(CloudLogin, AmazonSignsLikeBotocore) {
             "Signature=eaa60a968756e917041a4f0cf2592045d6ba1b956557a217e809a1bcf47d4e62");
 }
 
+TEST_F(CloudLogin, EachAmazonPartitionHasItsOwnDomain) {
+  for (const std::string place :
+       {"eusc-de-east-1.amazonaws.eu", "cn-north-1.amazonaws.com.cn", "us-gov-west-1.amazonaws.com",
+        "us-iso-east-1.c2s.ic.gov", "us-isob-east-1.sc2s.sgov.gov", "eu-isoe-west-1.cloud.adc-e.uk",
+        "us-isof-south-1.csp.hci.ic.gov"}) {
+    requests.clear();
+    EXPECT_EQ(Ask("amazon", "123456789012.dkr.ecr." + place), "AWS:pass 450");
+    EXPECT_EQ(requests.at(0).url, "https://sts." + place + "/");
+    EXPECT_EQ(requests.at(1).url, "https://api.ecr." + place + "/");
+  }
+  EXPECT_EQ(Ask("amazon", "123456789012.dkr-ecr.eu-west-1.on.aws"), "AWS:pass 450");
+  EXPECT_EQ(Ask("amazon", "123456789012.dkr-ecr.cn-north-1.on.amazonwebservices.com.cn"),
+            "AWS:pass 450");
+  EXPECT_EQ(Ask("amazon", "123456789012.dkr.ecr.eu-west-1.amazonaws.eu"), "none");
+  EXPECT_EQ(Ask("amazon", "123456789012.dkr.ecr.eusc-de-east-1.amazonaws.com"), "none");
+}
+
 TEST_F(CloudLogin, OtherProviders) {
   EXPECT_EQ(Ask("azure", "shop.azurecr.io"), "00000000-0000-0000-0000-000000000000:refresh 300");
   EXPECT_EQ(requests.at(0).url, "https://login.microsoftonline.com/tenant/oauth2/v2.0/token");
