@@ -1,5 +1,6 @@
 #include "signature/trusted_root.h"
 
+#include "json/json.h"
 #include "signature/decode.h"
 #include "signature/trust.h"
 
@@ -61,23 +62,37 @@ base::Result<void> ReadTrusted(const doc::Value& root, const std::string& field,
   return {};
 }
 
-}  // namespace
-
-base::Result<std::shared_ptr<const TrustedRoot>> ParseTrustedRoot(std::string_view json) {
-  const ErrorQueueGuard guard;
-  base::Arena arena;
-  PC_ASSIGN(const doc::Value document, ParseObject(json, "trusted root", arena));
+base::Result<void> AddRoot(const doc::Value& document, TrustedRoot& root) {
+  if (!document.is_map()) return Invalid("trusted root is not a JSON object");
   const std::string_view type = TextAt(document, "mediaType");
   if (type != "application/vnd.dev.sigstore.trustedroot+json;version=0.1" &&
       type != "application/vnd.dev.sigstore.trustedroot.v0.1+json" &&
       type != "application/vnd.dev.sigstore.trustedroot.v0.2+json") {
     return Invalid("trusted root: unsupported mediaType \"" + Printable(type) + "\"");
   }
-  TrustedRoot root;
   PC_TRY(ReadTrusted(document, "certificateAuthorities", root.certificate_authorities));
   PC_TRY(ReadTrusted(document, "timestampAuthorities", root.timestamp_authorities));
   PC_TRY(ReadTrusted(document, "tlogs", root.rekor_logs));
-  PC_TRY(ReadTrusted(document, "ctlogs", root.ct_logs));
+  return ReadTrusted(document, "ctlogs", root.ct_logs);
+}
+
+}  // namespace
+
+base::Result<std::shared_ptr<const TrustedRoot>> ParseTrustedRoot(std::string_view json) {
+  const ErrorQueueGuard guard;
+  base::Arena arena;
+  TrustedRoot root;
+  for (int number = 1; number == 1 || !json.empty(); ++number) {
+    std::size_t size = 0;
+    const auto document =
+        json::ParsePrefix(json, arena, &size, {.input_outlives = true, .max_depth = 256});
+    base::Result<void> added =
+        document.ok() ? AddRoot(*document, root)
+                      : Invalid("trusted root is not JSON: " + document.error().message);
+    if (number > 1) added = Within("document " + std::to_string(number), std::move(added));
+    if (!added.ok()) return added.TakeError();
+    json.remove_prefix(size);
+  }
   return std::make_shared<const TrustedRoot>(std::move(root));
 }
 

@@ -13,7 +13,8 @@ namespace portcullis::signature {
 
 struct TrustedRoot;  // immutable, so threads may share it
 
-// Reads a trusted_root.json. Errors name the field.
+// Reads a trusted_root.json, or merges several that follow each other, as
+// `gh attestation trusted-root` prints them. Errors name the field.
 base::Result<std::shared_ptr<const TrustedRoot>> ParseTrustedRoot(std::string_view json);
 // The same from single targets. What is missing from them is not trusted.
 base::Result<std::shared_ptr<const TrustedRoot>> TrustedRootFromPem(const PemTargets& targets);

@@ -260,6 +260,25 @@ class Cosign:
         self.run("sign", "--yes", f"--key={self.prefix}.key", "--use-signing-config=false", "--tlog-upload=false", f"--new-bundle-format={bundle}", *images)
 
 
+def tuf_repository(target: bytes, key: Key, signer: Key) -> dict[str, bytes]:
+    """The files of a repository that trusts `key`, and whose targets `signer` has signed."""
+    def encoded(value: Any) -> bytes:
+        return canonical(value).replace(b"\\n", b"\n")
+
+    public = {"keytype": "ecdsa", "scheme": "ecdsa-sha2-nistp256", "keyval": {"public": key.public}}
+    name = digest_of(encoded(public))[7:]
+    roles = {"root": {"keys": {name: public}, "consistent_snapshot": False,
+                      "roles": {role: {"keyids": [name], "threshold": 1} for role in ("root", "timestamp", "snapshot", "targets")}},
+             "timestamp": {"meta": {"snapshot.json": {"version": 1}}}, "snapshot": {"meta": {"targets.json": {"version": 1}}},
+             "targets": {"targets": {"trusted_root.json": {"length": len(target), "hashes": {"sha256": digest_of(target)[7:]}}}}}
+    files = {"/targets/trusted_root.json": target}
+    for role, fields in roles.items():
+        signed = {"_type": role, "spec_version": "1.0", "version": 1, "expires": "2100-01-01T00:00:00Z"} | fields
+        signature = (signer if role == "targets" else key).sign(encoded(signed))
+        files[f"/{role}.json"] = canonical({"signed": signed, "signatures": [{"keyid": name, "sig": signature.hex()}]})
+    return files
+
+
 def key_attestors(*keys: str) -> list[Object]:
     return [{"count": 1, "entries": [{"keys": {"publicKeys": key, "rekor": {"ignoreTlog": True}}} for key in keys]}]
 
