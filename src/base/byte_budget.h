@@ -12,6 +12,7 @@ class ByteBudget {
  public:
   explicit ByteBudget(std::size_t limit) : limit_(limit) {}
   std::size_t limit() const { return limit_; }
+  std::size_t available() const { return limit_ - used_.load(); }
 
   // A part of a budget, which must outlive it. Used by one thread at a time.
   class Share {
@@ -20,6 +21,9 @@ class ByteBudget {
     ~Share() { Resize(0); }
     Share(const Share&) = delete;
     Share& operator=(const Share&) = delete;
+
+    ByteBudget& budget() const { return budget_; }
+    std::size_t size() const { return size_; }
 
     // False: the budget does not have that much, and the share stays as it was.
     bool Resize(std::size_t size) {

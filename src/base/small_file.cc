@@ -1,14 +1,26 @@
 #include "base/small_file.h"
 
+#include <sys/stat.h>
+
 #include <array>
 #include <cstddef>
 #include <cstdio>
 #include <cstring>
 
+#include "base/platform.h"
+
 namespace portcullis::base {
 
 Error FileError(const std::string& path) {
   return {ErrorCode::kIo, path + ": " + std::strerror(errno)};
+}
+
+std::string FileVersion(const std::string& path) {
+  struct stat file = {};
+  if (path.empty() || ::stat(path.c_str(), &file) != 0) return {};
+  const timespec changed = StatusChangeTime(file);
+  return std::to_string(file.st_ino) + " " + std::to_string(file.st_size) + " " +
+         std::to_string(changed.tv_sec) + " " + std::to_string(changed.tv_nsec);
 }
 
 Result<std::string> ReadSmallFile(const std::string& path) {

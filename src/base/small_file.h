@@ -13,6 +13,9 @@ namespace portcullis::base {
 // The text of a file of at most 1 MiB.
 Result<std::string> ReadSmallFile(const std::string& path);
 
+// A text that changes when the file is written, replaced or removed.
+std::string FileVersion(const std::string& path);
+
 // The error that errno describes.
 Error FileError(const std::string& path);
 

@@ -19,7 +19,8 @@ class ConnectionPool {
   ConnectionPool();
   ~ConnectionPool();
 
-  // Blocks until the response is complete or `budget` is used up. `origin` is that of the URL.
+  // Blocks until the response is complete or `budget` is used up. Only requests with the same
+  // `origin` share a connection.
   HttpResponse Send(const std::string& origin, const HttpRequest& request, TaskBudget& budget);
 
  private:

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "go/text.h"
+#include "go/url.h"
 #include "transport/tls.h"
 #include "transport/trust_store.h"
 
@@ -86,6 +87,39 @@ void InitializeCurl() {
   });
 }
 
+bool Peer::needs_dns() const {
+  return !host.empty() && host != "localhost" && !host.ends_with(".localhost") &&
+         !go::ParseIpAddress(host).ok();
+}
+
+Peer FirstHop(const HttpRequest& request) {
+  const auto url = go::ParseUrl(!request.proxy.empty()        ? request.proxy
+                                : !request.connect_to.empty() ? "https://" + request.connect_to
+                                                              : request.url);
+  if (!url.ok()) return {};
+  Peer out{url->Hostname(), url->Port()};
+  if (out.port.empty())
+    out.port = url->scheme == "https" ? "443" : url->scheme == "http" ? "80" : "1080";
+  return out;
+}
+
+void UseAddresses(const Peer& peer, const Addresses& addresses, std::chrono::milliseconds time,
+                  HttpRequest& request) {
+  request.resolve = peer.host + ":" + peer.port + ":" + AddressList(addresses);
+  // libcurl races the two address families. Within one, each address gets half of the time left.
+  constexpr std::int64_t kLongest = 10'000;
+  if (addresses.size() > 1) {
+    request.connect_timeout =
+        static_cast<std::uint64_t>(std::clamp<std::int64_t>(time.count(), 1, kLongest));
+  }
+}
+
+std::string ProxyNote(const HttpRequest& request) {
+  if (request.proxy.empty()) return {};
+  const Peer proxy = FirstHop(request);
+  return " (through the proxy " + proxy.host + ":" + proxy.port + ")";
+}
+
 CurlTransfer::CurlTransfer(CURLM* multi, CURL* easy, const HttpRequest& request,
                            std::function<void()> on_progress)
     : multi_(multi), easy_(easy), request_(request), on_progress_(std::move(on_progress)) {
@@ -125,6 +159,7 @@ std::size_t CurlTransfer::OnBody(char* data, std::size_t /*one*/, std::size_t si
   if (self.response_.body.size() + size > self.request_.max_buffered) {
     self.response_.error = "the response is too large";
     self.response_.is_too_large = true;
+    self.response_.hit_own_limit = true;
     return 0;
   }
   self.response_.body.append(data, size);
@@ -166,6 +201,11 @@ void CurlTransfer::Configure() {
   curl_easy_setopt(easy_, CURLOPT_HTTPHEADER, headers_.get());
   if (!request_.connect_to.empty()) Append(connect_to_, "::" + request_.connect_to);
   curl_easy_setopt(easy_, CURLOPT_CONNECT_TO, connect_to_.get());
+  if (!request_.resolve.empty()) Append(resolve_, request_.resolve);
+  curl_easy_setopt(easy_, CURLOPT_RESOLVE, resolve_.get());
+  // If libcurl does resolve a name itself, removing the transfer must not wait for that.
+  curl_easy_setopt(easy_, CURLOPT_QUICK_EXIT, 1L);
+  if (request_.accepts_gzip) curl_easy_setopt(easy_, CURLOPT_ACCEPT_ENCODING, "gzip");
   if (request_.tls != nullptr) SetTls(easy_, *request_.tls);
   if (request_.trust != nullptr) SetTrust(easy_, request_.trust.get());
   curl_easy_setopt(easy_, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(request_.connect_timeout));
@@ -186,6 +226,7 @@ HttpResponse& CurlTransfer::Response() {
 // The same text for the same problem: libcurl's own for a failed connect contains a duration.
 std::string CurlTransfer::ErrorOf(CURLcode code) const {
   if (code == CURLE_OK) return {};
+  if (code == CURLE_OPERATION_TIMEDOUT) return kIdleTimeoutError;
   if (code != CURLE_COULDNT_CONNECT)
     return details_[0] != 0 ? details_.data() : curl_easy_strerror(code);
   long number = 0;
@@ -203,11 +244,14 @@ void CurlTransfer::End(CURLcode code) {
   const bool is_reset = (code == CURLE_RECV_ERROR || code == CURLE_SEND_ERROR) &&
                         std::strstr(details_.data(), "alert") == nullptr;
   response_.is_cut_off = is_reset || code == CURLE_GOT_NOTHING || code == CURLE_PARTIAL_FILE;
+  const char* address = nullptr;
+  curl_easy_getinfo(easy_, CURLINFO_PRIMARY_IP, &address);
+  if (!response_.is_unreachable && address != nullptr) response_.address = address;
   Fail(ErrorOf(code));
 }
 
 void CurlTransfer::Fail(std::string error) {
-  if (!has_failed()) response_.error = std::move(error);
+  if (!has_failed() && !error.empty()) response_.error = std::move(error) + ProxyNote(request_);
 }
 
 }  // namespace portcullis::net

@@ -13,6 +13,7 @@
 #include <string>
 
 #include "net/http_client.h"
+#include "net/name_cache.h"
 
 namespace portcullis::net {
 
@@ -23,6 +24,26 @@ inline constexpr const char* kIdleTimeoutError = "timed out waiting for the serv
 
 // Sets up libcurl, OpenSSL and the system's resolver, once. Thread-safe.
 void InitializeCurl();
+
+struct Peer {
+  std::string host;  // without brackets; empty if the URL is invalid
+  std::string port;
+
+  // libcurl itself knows that `localhost` is the loopback address.
+  bool needs_dns() const;
+};
+
+// Where the connection of a request goes: to its proxy, to `connect_to`, or to the URL's host.
+Peer FirstHop(const HttpRequest& request);
+
+// Makes libcurl connect to one of `addresses` in place of `peer`, and try them all within `time`.
+void UseAddresses(const Peer& peer, const Addresses& addresses, std::chrono::milliseconds time,
+                  HttpRequest& request);
+
+// For messages.
+inline std::string DnsOf(const std::string& host) { return "DNS (for " + host + ")"; }
+// " (through the proxy HOST:PORT)", or empty.
+std::string ProxyNote(const HttpRequest& request);
 
 class CurlTransfer {
  public:
@@ -54,6 +75,7 @@ class CurlTransfer {
   const std::function<void()> on_progress_;
   CurlList headers_{nullptr, curl_slist_free_all};
   CurlList connect_to_{nullptr, curl_slist_free_all};
+  CurlList resolve_{nullptr, curl_slist_free_all};
   std::array<char, CURL_ERROR_SIZE> details_{};
   std::size_t header_bytes_ = 0;
   HttpResponse response_;

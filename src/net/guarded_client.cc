@@ -1,72 +1,39 @@
 #include "net/guarded_client.h"
 
-#include <netdb.h>
-#include <netinet/in.h>
-
 #include <algorithm>
-#include <cstring>
 #include <thread>
 #include <utility>
 
 #include "net/backoff.h"
 #include "net/connection_pool.h"
+#include "net/curl_transfer.h"
 #include "net/http_proxy.h"
 
 namespace portcullis::net {
 namespace {
 
 constexpr int kMaxRedirects = 5;
-constexpr std::chrono::seconds kAddressLife(30);
-
-std::vector<go::IpAddress> SystemAddresses(const std::string& host, int flags) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  hints.ai_flags = flags;
-  addrinfo* found = nullptr;
-  std::vector<go::IpAddress> out;
-  if (::getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return out;
-  for (const addrinfo* item = found; item != nullptr; item = item->ai_next) {
-    go::IpAddress& address = out.emplace_back();
-    address.v6 = item->ai_family == AF_INET6;
-    if (address.v6) {
-      std::memcpy(address.bytes.data(), &reinterpret_cast<sockaddr_in6*>(item->ai_addr)->sin6_addr,
-                  16);
-    } else {
-      std::memcpy(address.bytes.data(), &reinterpret_cast<sockaddr_in*>(item->ai_addr)->sin_addr,
-                  4);
-    }
-  }
-  ::freeaddrinfo(found);
-  return out;
-}
-
-// Also in the spellings that only the C library knows, such as 127.1.
-std::vector<go::IpAddress> LiteralAddresses(const std::string& host) {
-  if (const auto address = go::ParseIpAddress(host); address.ok()) return {*address};
-  return SystemAddresses(host, AI_NUMERICHOST);
-}
 
 bool IsRedirect(const HttpResponse& response) {
   return response.status / 100 == 3 && !response.location.empty();
 }
 
-base::Result<HttpResponse> Completed(HttpResponse response) {
-  if (response.error.empty()) return response;
-  return base::Error(base::ErrorCode::kIo, std::move(response.error));
-}
-
 }  // namespace
 
 GuardedClient::GuardedClient(std::shared_ptr<transport::TrustStore> trust, Resolver resolver)
-    : trust_(std::move(trust)), resolver_(std::move(resolver)) {}
+    : trust_(std::move(trust)), names_(std::move(resolver)) {}
 
 GuardedClient::~GuardedClient() = default;
 
-std::vector<go::IpAddress> GuardedClient::AddressesOf(const std::string& host) {
-  if (auto known = addresses_.Find(host)) return std::move(*known);
-  std::vector<go::IpAddress> found = resolver_ ? resolver_(host) : SystemAddresses(host, 0);
-  if (!found.empty()) addresses_.Put(host, found, kAddressLife, found.size() * sizeof(found[0]));
-  return found;
+base::Result<Addresses> GuardedClient::AddressesOf(const std::string& host, TaskBudget& budget) {
+  constexpr std::chrono::milliseconds kDeadlinePoll(100);  // a task's deadline can move
+  if (Addresses literal = LiteralAddresses(host); !literal.empty()) return literal;
+  budget.WaitFor(DnsOf(host));
+  while (!budget.is_late()) {
+    if (auto found = names_.Find(host, budget.lane, std::min(budget.TimeLeft(), kDeadlinePoll)))
+      return std::move(*found);
+  }
+  return base::Error(base::ErrorCode::kIo, DnsOf(host) + " did not respond in time");
 }
 
 base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpRequest request,
@@ -81,30 +48,32 @@ base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpR
   if (endpoint.is_tls() || guard.hosts != nullptr) {
     PC_ASSIGN(request.proxy, ProxyFromEnvironment(endpoint.host, endpoint.port, endpoint.is_tls()));
   }
-  std::vector<go::IpAddress> addresses = LiteralAddresses(endpoint.host);
-  if (addresses.empty() && request.proxy.empty()) addresses = AddressesOf(endpoint.host);
-  for (const go::IpAddress& address : addresses) PC_TRY(guard.CheckAddress(endpoint, address));
-  if (addresses.empty() && guard.hosts != nullptr && !guard.hosts->HasName(endpoint))
-    return guard.NotListed(endpoint);
-  if (!request.proxy.empty())
-    return Completed(connections_->Send(endpoint.Origin(), request, budget));
-
-  constexpr std::uint64_t kConnectTimeout = 2'000;  // while there are other addresses to try
-  HttpResponse response{0, 0, {}, "cannot resolve the host " + endpoint.host};
-  for (auto address = addresses.begin(); address != addresses.end() && !budget.is_late();
-       ++address) {
-    request.connect_to = (address->v6 ? "[" + address->ToString() + "]" : address->ToString()) +
-                         ":" + std::to_string(endpoint.port);
-    request.connect_timeout = address + 1 == addresses.end() ? 0 : kConnectTimeout;
-    response = connections_->Send(endpoint.Origin(), request, budget);
-    if (response.is_unreachable) continue;
-    if (address != addresses.begin()) {
-      std::iter_swap(address, addresses.begin());
-      addresses_.Put(endpoint.host, addresses, kAddressLife, addresses.size() * sizeof(*address));
-    }
-    break;
+  const Peer peer = FirstHop(request);
+  const bool is_direct = request.proxy.empty();
+  base::Result<Addresses> addresses = AddressesOf(peer.host, budget);
+  // A proxy resolves the server's name itself.
+  Addresses checked = is_direct && addresses.ok() ? *addresses : LiteralAddresses(endpoint.host);
+  for (const go::IpAddress& address : checked) PC_TRY(guard.CheckAddress(endpoint, address));
+  if (checked.empty() && guard.hosts != nullptr && !guard.hosts->HasName(endpoint)) {
+    base::Error error = guard.NotListed(endpoint);
+    if (!addresses.ok()) error.message += " (" + addresses.error().message + ")";
+    return error;
   }
-  return Completed(std::move(response));
+  if (!addresses.ok()) {
+    if (guard.hosts == nullptr && is_direct) return addresses.TakeError();
+    return base::Error(base::ErrorCode::kIo, addresses.error().message);
+  }
+  // With `*`, libcurl asks DNS for nothing, however it spells the host.
+  UseAddresses({"*", peer.port}, *addresses, budget.TimeLeft() * 2 / 3, request);
+  budget.WaitFor(endpoint.url.host + ProxyNote(request));
+  // A pooled connection must lead to one of the addresses that were checked for this request.
+  std::ranges::sort(checked, {}, &go::IpAddress::bytes);
+  HttpResponse response =
+      connections_->Send(endpoint.Origin() + " " + AddressList(checked), request, budget);
+  budget.hit_limit = budget.hit_limit || response.hit_own_limit;
+  if (!response.error.empty()) return base::Error(base::ErrorCode::kIo, std::move(response.error));
+  if (addresses->size() > 1) names_.Prefer(peer.host, response.address);
+  return response;
 }
 
 base::Result<HttpResponse> GuardedClient::Send(HttpRequest request, const Guard& guard,

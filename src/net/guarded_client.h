@@ -12,16 +12,13 @@
 #include <vector>
 
 #include "net/destinations.h"
-#include "net/expiring_cache.h"
 #include "net/http_client.h"
+#include "net/name_cache.h"
 #include "net/task_pool.h"
 
 namespace portcullis::net {
 
 class ConnectionPool;
-
-// The addresses of a host name, best first. Empty: there are none.
-using Resolver = std::function<std::vector<go::IpAddress>(const std::string& host)>;
 
 // Whether an HTTP status says that the server was busy or broken. Proxies send 499 for a timeout.
 inline bool IsWorthRepeating(int status) { return status == 408 || status == 429 || status >= 499; }
@@ -34,7 +31,8 @@ class GuardedClient {
 
   // A complete response of any status, or an error: kIo if none came, otherwise the request is not
   // allowed. Follows redirects, but not from HTTPS to HTTP. Another origin gets no body and no
-  // header except Accept, and its login challenges are dropped.
+  // header except Accept, and its login challenges are dropped. Without a host list in `guard`, the
+  // error is kNotFound if the host does not exist.
   base::Result<HttpResponse> Send(HttpRequest request, const Guard& guard, TaskBudget& budget);
   // The same, with retries after 429, 5xx and connection failures.
   base::Result<HttpResponse> SendWithRetries(HttpRequest request, const Guard& guard,
@@ -43,11 +41,10 @@ class GuardedClient {
  private:
   base::Result<HttpResponse> SendTo(const Endpoint& endpoint, HttpRequest request,
                                     const Guard& guard, TaskBudget& budget);
-  std::vector<go::IpAddress> AddressesOf(const std::string& host);
+  base::Result<Addresses> AddressesOf(const std::string& host, TaskBudget& budget);
 
   const std::shared_ptr<transport::TrustStore> trust_;
-  const Resolver resolver_;
-  ExpiringCache<std::vector<go::IpAddress>> addresses_{std::size_t{64} << 10};
+  NameCache names_;
   std::once_flag started_;
   std::unique_ptr<ConnectionPool> connections_;
 };

@@ -12,13 +12,15 @@
 #include <string>
 #include <thread>
 
+#include "net/expiring_cache.h"
+
 namespace portcullis::net {
 namespace {
 
 // Gives every connection the same response.
 class LoopbackServer {
  public:
-  explicit LoopbackServer(const std::string& head) {
+  explicit LoopbackServer(const std::string& head, const std::string& body = "") {
     sockaddr_in address{};
     address.sin_family = AF_INET;
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
@@ -27,7 +29,7 @@ class LoopbackServer {
              ::listen(socket_, 8) == 0);
     ::getsockname(socket_, reinterpret_cast<sockaddr*>(&address), &size);
     port = std::to_string(ntohs(address.sin_port));
-    thread_ = std::thread([this, text = "HTTP/1.0 " + head + "\r\n\r\n"] {
+    thread_ = std::thread([this, text = "HTTP/1.0 " + head + "\r\n\r\n" + body] {
       while (!is_stopped_) {
         // Only on Linux does shutdown() end an accept() that waits.
         pollfd waiting{socket_, POLLIN, 0};
@@ -103,6 +105,40 @@ TEST_F(Guarded, ChecksEveryRedirect) {
       Get(url, "*", "registry.test").ends_with("inner.test has the blocked address 127.0.0.1"));
   EXPECT_EQ(server_.connections, 0);
   EXPECT_EQ(Get(url, "127.0.0.1/32"), "200");
+}
+
+TEST_F(Guarded, LimitsTheSizeAfterDecompression) {
+  constexpr char kThousandBlanks[] =
+      "\x1f\x8b\x08\x00\x00\x00\x00\x00\x02\x03\x53\x50\x18\x05\xa3\x60\x14\x0c\x77\x00\x00\x82\xe3"
+      "\x93\xcd\xe8\x03\x00\x00";
+  const LoopbackServer server("200 OK\r\nContent-Encoding: gzip",
+                              {kThousandBlanks, sizeof kThousandBlanks - 1});
+  base::ByteBudget memory(1 << 20);
+  TaskBudget budget(InAMinute(), memory);
+  HttpRequest request;
+  request.url = "http://127.0.0.1:" + server.port;
+  request.accepts_gzip = true;
+  request.max_buffered = 1000;
+  EXPECT_EQ(client_.Send(request, {}, budget)->body, std::string(1000, ' '));
+  request.max_buffered = 999;
+  EXPECT_TRUE(client_.Send(request, {}, budget).error().message.ends_with("is too large"));
+}
+
+TEST(NameCache, SilentNamesTakeOnlyTheThreadsOfTheirLane) {
+  const auto answered = std::make_shared<std::latch>(1);
+  NameCache names([answered](const std::string& host) {
+    if (host.starts_with("silent")) answered->wait();
+    return LiteralAddresses("192.0.2.1");
+  });
+  constexpr std::chrono::minutes kPatience(1);
+  for (int i = 0; i < 200; ++i) EXPECT_FALSE(names.Find("silent.test", "tenant", {}));
+  EXPECT_TRUE(names.Find("a.test", "tenant", kPatience));
+  for (int i = 0; i < 200; ++i)
+    EXPECT_FALSE(names.Find("silent" + std::to_string(i), "tenant", {}));
+  EXPECT_FALSE(names.Find("b.test", "tenant", std::chrono::milliseconds(20)));
+  EXPECT_TRUE(names.Find("b.test", "other", kPatience));
+  answered->count_down();
+  EXPECT_TRUE(names.Find("silent199", "tenant", kPatience));
 }
 
 // Classification only: nothing connects.

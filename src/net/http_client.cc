@@ -1,12 +1,26 @@
 #include "net/http_client.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "net/curl_transfer.h"
+#include "net/name_cache.h"
 
 namespace portcullis::net {
 namespace {
+
+constexpr std::uint64_t kConnectPoll = 10;
+
+// When an address has failed, libcurl 7.88 sets no timer to try the next one. Only this deprecated
+// function advances a transfer that waits for neither a timer nor a socket.
+void AdvanceAll(CURLM* multi) {
+  int running = 0;
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+  curl_multi_socket_all(multi, &running);
+#pragma GCC diagnostic pop
+}
 
 CURLM* NewMulti() {
   InitializeCurl();
@@ -39,10 +53,12 @@ struct HttpClient::Transfer {
         id(call),
         request(std::move(what)),
         callbacks(std::move(handlers)),
-        idle(owner.loop_, [&owner, call] { owner.Finish(call, kIdleTimeoutError); }),
-        curl(request.is_bulk ? owner.bulk_ : owner.multi_, easy.get(), request,
-             [this] { OnProgress(); }) {
-    curl_easy_setopt(easy.get(), CURLOPT_PRIVATE, this);
+        idle(owner.loop_, [this] { client.Finish(id, curl ? kIdleTimeoutError : dns_error); }) {}
+
+  bool IsTryingAddresses() const {
+    long sent = 0;
+    curl_easy_getinfo(easy.get(), CURLINFO_REQUEST_SIZE, &sent);
+    return has_several_addresses && sent == 0;
   }
 
   void OnProgress() {
@@ -52,11 +68,14 @@ struct HttpClient::Transfer {
 
   HttpClient& client;
   const CallId id;
-  const HttpRequest request;
+  HttpRequest request;
   const HttpCallbacks callbacks;
   Timer idle;
   const std::shared_ptr<CURL> easy = client.handles_->Lend();
-  CurlTransfer curl;
+  bool has_several_addresses = false;
+  std::string name;                  // that had to be resolved, if any
+  std::string dns_error;             // why it has no address so far
+  std::optional<CurlTransfer> curl;  // once it has one
 };
 
 HttpClient::HttpClient(uv_loop_t* loop)
@@ -65,6 +84,8 @@ HttpClient::HttpClient(uv_loop_t* loop)
       bulk_(NewMulti()),
       timer_(loop, [this] { Drive(CURL_SOCKET_TIMEOUT, 0); }),
       bulk_timer_(loop, [this] { DriveBulk(); }),
+      dns_timer_(loop, [this] { ConnectResolved(); }),
+      names_(std::make_unique<NameCache>()),
       handles_(std::make_unique<Handles>()) {
   const curl_socket_callback on_socket = [](CURL*, curl_socket_t socket, int what, void* client,
                                             void*) {
@@ -100,9 +121,44 @@ HttpClient::CallId HttpClient::Start(HttpRequest request, HttpCallbacks callback
   uv_update_time(loop_);
   Transfer& transfer = *(transfers_[id] = std::make_shared<Transfer>(*this, id, std::move(request),
                                                                      std::move(callbacks)));
-  transfer.idle.Start(transfer.curl.has_failed() ? 0 : transfer.request.idle_timeout);
-  if (transfer.request.is_bulk) bulk_timer_.StartWithin(1);
+  transfer.idle.Start(transfer.request.idle_timeout);
+  Connect(transfer);
   return id;
+}
+
+void HttpClient::Connect(Transfer& transfer) {
+  HttpRequest& request = transfer.request;
+  if (const Peer peer = FirstHop(request); peer.needs_dns()) {
+    transfer.name = peer.host;
+    const auto found = names_->Find(peer.host, /*lane=*/{}, /*patience=*/{});
+    if (!found) {
+      transfer.dns_error = DnsOf(peer.host) + " did not respond in time";
+      return dns_timer_.StartWithin(kConnectPoll);
+    }
+    if (!found->ok()) {
+      transfer.dns_error = found->error().message;
+      return transfer.idle.Start(0);
+    }
+    UseAddresses(peer, **found, std::chrono::milliseconds(request.idle_timeout), request);
+    transfer.has_several_addresses = (*found)->size() > 1;
+    if (transfer.has_several_addresses) dns_timer_.StartWithin(kConnectPoll);
+  }
+  transfer.curl.emplace(request.is_bulk ? bulk_ : multi_, transfer.easy.get(), request,
+                        [&transfer] { transfer.OnProgress(); });
+  curl_easy_setopt(transfer.easy.get(), CURLOPT_PRIVATE, &transfer);
+  if (transfer.curl->has_failed()) transfer.idle.Start(0);
+  if (request.is_bulk) bulk_timer_.StartWithin(1);
+}
+
+void HttpClient::ConnectResolved() {
+  for (const auto& [id, transfer] : transfers_) {
+    if (!transfer->curl) Connect(*transfer);
+  }
+  const auto is_trying = [](const auto& item) { return item.second->IsTryingAddresses(); };
+  if (std::ranges::none_of(transfers_, is_trying)) return;
+  dns_timer_.StartWithin(kConnectPoll);
+  AdvanceAll(multi_);
+  Drive(CURL_SOCKET_TIMEOUT, 0);
 }
 
 void HttpClient::Cancel(CallId id) { transfers_.erase(id); }
@@ -147,9 +203,9 @@ void HttpClient::DriveBulk() {
   curl_multi_perform(bulk_, &running);
   const auto is_busy = [this](const auto& item) {
     Transfer& transfer = *item.second;
-    return transfer.request.is_bulk &&
+    return transfer.request.is_bulk && transfer.curl &&
            (!transfer.callbacks.on_data || with_data_.contains(item.first) ||
-            transfer.curl.Response().status == 0);
+            transfer.curl->Response().status == 0);
   };
   if (running != 0)
     bulk_timer_.Start(std::ranges::any_of(transfers_, is_busy) ? kBusyPeriod : kQuietPeriod);
@@ -162,20 +218,26 @@ void HttpClient::Deliver(void* multi) {
   for (const CallId id : std::exchange(with_data_, {})) {
     if (!transfers_.contains(id)) continue;
     const std::shared_ptr<Transfer> transfer = transfers_[id];
-    transfer->callbacks.on_data(transfer->curl.Response());
+    transfer->callbacks.on_data(transfer->curl->Response());
   }
   while (const CURLMsg* message = curl_multi_info_read(multi, &count)) {
     Transfer* transfer = nullptr;
     curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
-    transfer->curl.End(message->data.result);
+    transfer->curl->End(message->data.result);
     Finish(transfer->id, {});
   }
 }
 
 void HttpClient::Finish(CallId id, std::string error) {
   const std::shared_ptr<Transfer> transfer = std::move(transfers_.extract(id).mapped());
-  transfer->curl.Fail(std::move(error));
-  transfer->callbacks.on_end(transfer->curl.Response());
+  if (!transfer->curl) {
+    HttpResponse unresolved{0, 0, {}, std::move(error)};
+    return transfer->callbacks.on_end(unresolved);
+  }
+  transfer->curl->Fail(std::move(error));
+  HttpResponse& response = transfer->curl->Response();
+  if (!transfer->name.empty()) names_->Prefer(transfer->name, response.address);
+  transfer->callbacks.on_end(response);
 }
 
 }  // namespace portcullis::net

@@ -24,6 +24,8 @@ class TrustStore;
 
 namespace portcullis::net {
 
+class NameCache;
+
 // PEM texts.
 struct TlsOptions {
   std::string ca;  // empty: the server's certificate is not verified
@@ -50,6 +52,9 @@ struct HttpRequest {
   bool is_bulk = false;
   // GuardedClient returns a redirect to another origin, with an absolute `location`.
   bool stays_at_origin = false;
+  bool accepts_gzip = false;  // `max_buffered` counts the bytes after decompression
+  // HOST:PORT:ADDRESS,... in place of DNS, which the clients set. The host `*` stands for any.
+  std::string resolve = {};
 };
 
 struct HttpResponse {
@@ -67,6 +72,8 @@ struct HttpResponse {
   bool has_retry_after = false;
   bool is_cut_off = false;    // the connection was closed or reset before the response was complete
   bool is_too_large = false;  // for HttpRequest::max_buffered
+  bool hit_own_limit = false;  // `error` is due to a limit of ours, and not to the server
+  std::string address = {};    // of the server or proxy that has sent the response
 };
 
 struct HttpCallbacks {
@@ -102,6 +109,9 @@ class HttpClient final : public HttpTransport {
   struct Transfer;
   class Handles;
 
+  // Hands the transfer to libcurl, unless it must wait for DNS.
+  void Connect(Transfer& transfer);
+  void ConnectResolved();
   void WatchSocket(int socket, int what);
   void Drive(int socket, int events);
   void DriveBulk();
@@ -113,6 +123,8 @@ class HttpClient final : public HttpTransport {
   void* bulk_;   // CURLM, whose sockets are not watched
   Timer timer_;
   Timer bulk_timer_;
+  Timer dns_timer_;
+  const std::unique_ptr<NameCache> names_;
   CallId last_id_ = 0;
   const std::unique_ptr<Handles> handles_;
   std::map<CallId, std::shared_ptr<Transfer>> transfers_;

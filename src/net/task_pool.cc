@@ -15,6 +15,7 @@ constexpr std::chrono::seconds kSharedFor(2);
 
 base::Result<void> TaskBudget::Charge(std::size_t more) {
   if (!memory.Resize(bytes + more)) {
+    hit_limit = true;
     return base::Error(base::ErrorCode::kIo,
                        "the response does not fit into the memory for lookups");
   }
@@ -22,9 +23,21 @@ base::Result<void> TaskBudget::Charge(std::size_t more) {
   return {};
 }
 
+void TaskBudget::WaitFor(std::string peer) {
+  const std::lock_guard lock(mutex_);
+  awaited_ = std::move(peer);
+}
+
+std::string TaskBudget::awaited() const {
+  const std::lock_guard lock(mutex_);
+  return awaited_.empty() ? lane : awaited_;
+}
+
 struct TaskPool::Job {
   Job(Task what, Deadline deadline, base::ByteBudget& memory)
-      : task(std::move(what)), budget(deadline, memory) {}
+      : task(std::move(what)), budget(deadline, memory) {
+    budget.lane = task.lane;
+  }
 
   const Task task;
   const Deadline created = Deadline::clock::now();
@@ -40,26 +53,28 @@ TaskPool::~TaskPool() {
   if (ended_.joinable()) ended_.join();
 }
 
-void TaskPool::Submit(Task task, Deadline deadline, Done done) {
+std::shared_ptr<const TaskBudget> TaskPool::Submit(Task task, Deadline deadline, Done done) {
   const std::lock_guard lock(mutex_);
   if (const auto known = shared_.find(task.key); known != shared_.end()) {
     Job& job = *known->second;
     if (!job.budget.is_late() && Deadline::clock::now() < job.created + kSharedFor) {
       job.budget.deadline = std::max(job.budget.deadline.load(), deadline);
       job.waiters.push_back(std::move(done));
-      return;
+      return {known->second, &job.budget};
     }
   }
   auto job = std::make_shared<Job>(std::move(task), deadline, memory_);
   job->waiters.push_back(std::move(done));
   if (!job->task.key.empty()) shared_[job->task.key] = job;
   if (threads_.size() == kMaxTaskThreads || running_.count(job->task.lane) == kThreadsPerLane) {
-    queued_.push_back(std::move(job));
-    return;
+    job->budget.was_queued = true;
+    queued_.push_back(job);
+    return {job, &job->budget};
   }
   running_.emplace(job->task.lane, job);
   const auto thread = threads_.emplace(threads_.end());
-  *thread = std::thread(&TaskPool::Work, this, std::move(job), thread);
+  *thread = std::thread(&TaskPool::Work, this, job, thread);
+  return {job, &job->budget};
 }
 
 TaskResult TaskPool::Run(const Task& task, Deadline deadline) {

@@ -37,12 +37,23 @@ struct TaskBudget {
   base::Result<void> Charge(std::size_t more);
   // Gives back what was charged since `bytes` had the value `earlier`.
   void ReleaseTo(std::size_t earlier) { memory.Resize(bytes = earlier); }
+  // Notes whom the task is waiting for, so that a caller who gives up can name it. Any thread.
+  void WaitFor(std::string peer);
+  std::string awaited() const;
 
   std::atomic<Deadline> deadline;  // the latest of all who wait for the task
   // Kept for later steps of the task: the current step must end this long before the deadline.
   std::atomic<std::chrono::milliseconds> reserved{};
   base::ByteBudget::Share memory;
   std::size_t bytes = 0;
+  bool hit_limit = false;  // a response was too large, or did not fit into `memory`
+  // The pool sets these before the task runs.
+  std::string lane;
+  bool was_queued = false;  // it had to wait for a thread, and so did not get all its time
+
+ private:
+  mutable std::mutex mutex_;
+  std::string awaited_;
 };
 
 // An error with the code kIo means "undecided". Any other is a definite answer.
@@ -62,9 +73,9 @@ class TaskPool {
   // Expires all tasks and waits for them.
   ~TaskPool();
 
-  // `done` runs once, on a thread of the pool. Name resolution cannot be interrupted, so that may
-  // be after `deadline`.
-  void Submit(Task task, Deadline deadline, Done done);
+  // `done` runs once, on a thread of the pool. That may be after `deadline`, if the task is queued
+  // or shared. The returned budget then tells why.
+  std::shared_ptr<const TaskBudget> Submit(Task task, Deadline deadline, Done done);
   // Runs a task on the calling thread, outside the lanes and without sharing it.
   TaskResult Run(const Task& task, Deadline deadline);
 

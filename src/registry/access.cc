@@ -74,9 +74,11 @@ Access::Access(Client& client, const ImageName& image, Credentials credentials,
 
 net::TaskResult Access::TryLogins(absl::FunctionRef<net::TaskResult()> task) {
   std::vector<FailedAttempt> failures;
+  bool is_renewed = false;
   do {
     attempt_ = {};
     net::TaskResult result = task();
+    if (attempt_.lacks_login) continue;
     if (!attempt_.owner && failures.empty()) return result;
     const bool is_undecided = !result.ok() && result.error().code == base::ErrorCode::kIo;
     const bool is_forbidden = !result.ok() && result.error().code == base::ErrorCode::kForbidden;
@@ -88,7 +90,8 @@ net::TaskResult Access::TryLogins(absl::FunctionRef<net::TaskResult()> task) {
     }
     if (is_undecided) logins_.NoteFailure(result.error().message);
     failures.push_back({attempt_, result.TakeError()});
-  } while (logins_.Advance());
+    is_renewed = is_forbidden && logins_.Renew();
+  } while (std::exchange(is_renewed, false) || logins_.Advance());
   return Conclude(std::move(failures));
 }
 
@@ -125,6 +128,7 @@ base::Error Access::Conclude(std::vector<FailedAttempt> failures) {
                ? Weight::kRejected
                : Weight::kNothingFound;
   };
+  const bool needs_other_login = std::ranges::all_of(failures, NeedsOtherLogin);
   Weight most = Weight::kRejected;
   base::Error out;
   for (auto& [attempt, error] : failures) {
@@ -134,10 +138,17 @@ base::Error Access::Conclude(std::vector<FailedAttempt> failures) {
     out = std::move(error);
   }
   if (most != Weight::kRejected && most != Weight::kNothingFound) return out;
+  if (needs_other_login && logins_.outage()) return *logins_.outage();
   if (out.code == base::ErrorCode::kIo) out.code = base::ErrorCode::kForbidden;
   if (out.code == base::ErrorCode::kForbidden || !logins_.is_only_anonymous())
     out.message += "; tried " + logins_.Tried();
   return out;
+}
+
+// A missing image or signature is an answer. And a Pod's login that got no answer may have taken
+// the time that the provider needed.
+bool Access::NeedsOtherLogin(const FailedAttempt& failure) {
+  return failure.error.code == base::ErrorCode::kForbidden;
 }
 
 // Registries answer 429 both for a locked account and for one that has used up its quota. Whoever
@@ -385,6 +396,10 @@ base::Result<net::HttpResponse> Access::SendWithLogin(const Read& read) {
       challenge_ = ParseChallenge(response.challenges);
   }
   const Login& login = UseLogin();
+  if (const base::Result<void> fetched = logins_.Fetch(); !fetched.ok()) {
+    attempt_.lacks_login = true;
+    return attempt_.token_error.emplace(base::ErrorCode::kIo, fetched.error().message);
+  }
   // A token may have fewer scopes than were requested, so a refusal of it proves nothing.
   if (const std::optional<Authorization> shared = SharedToken(*challenge_, login)) {
     PC_ASSIGN(net::HttpResponse response, Send(read, shared->header));

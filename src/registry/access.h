@@ -65,6 +65,7 @@ class Access {
     std::optional<Login::Owner> owner;       // unset: the registry has asked for no login
     std::string authorization;               // the header that was sent last
     std::optional<base::Error> token_error;  // later requests fail with it too
+    bool lacks_login = false;                // its helper or provider gave none
     bool has_read = false;                   // see NoteRead
     bool is_throttled = false;               // a response had the status 429
     bool is_damaged = false;                 // a response made no sense, such as a web page
@@ -81,6 +82,8 @@ class Access {
   // The most telling error, after every login has failed.
   base::Error Conclude(std::vector<FailedAttempt> failures);
   bool IsOutage(const Attempt& attempt);
+  // Whether the attempt shows no more than that another login is needed.
+  static bool NeedsOtherLogin(const FailedAttempt& failure);
   // Whether the registry's root asks for a login, and takes this one.
   bool IsAccepted(const std::string& authorization);
 

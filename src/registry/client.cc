@@ -19,10 +19,13 @@ std::string EnvironmentVariable(const char* name) {
 }
 
 // Errors quote nothing that the helper printed.
-base::Result<Login> RunHelper(const std::string& program, const std::string& host,
-                              const net::TaskBudget& budget) {
+base::Result<LoginIssuer::Issued> RunHelper(const std::string& program, const std::string& host,
+                                            const net::TaskBudget& budget) {
   const std::string server = host == kDockerHub ? "https://" + host + "/v1/" : host;
-  const auto run = base::RunProgram({program, "get"}, {}, {server, budget.deadline.load()});
+  const auto run = base::RunProgram({program, "get"}, {},
+                                    {server, budget.deadline.load() - budget.reserved.load()});
+  if ((!run.ok() || run->exit_status != 0) && budget.is_late())
+    return base::Error(base::ErrorCode::kIo, "did not respond in time");
   if (!run.ok() && run.error().code == base::ErrorCode::kNotFound)
     return base::Error(base::ErrorCode::kNotFound, "not installed");
   base::Arena arena;
@@ -32,12 +35,37 @@ base::Result<Login> RunHelper(const std::string& program, const std::string& hos
   const std::string username(answer.StringAt("Username"));
   const std::string secret(answer.StringAt("Secret"));
   if (secret.empty()) return base::Error(base::ErrorCode::kNotFound, "returned no login");
-  return username == "<token>" ? Login{.source = program, .identity_token = secret}
-                               : Login{program, username, secret};
+  return LoginIssuer::Issued(
+      username == "<token>" ? Login{.identity_token = secret} : Login{{}, username, secret},
+      std::chrono::minutes(1));
 }
 
-void AddDockerLogins(Client& client, const ImageName& image, Credentials& out,
-                     const net::TaskBudget& budget) {
+base::Result<LoginIssuer::Issued> AskProvider(Client& client, const std::string& provider,
+                                              const std::string& host, net::TaskBudget& budget) {
+  // A service that refuses the identity is not down. Neither is one whose name does not exist, such
+  // as the metadata server of another cloud.
+  bool is_down = false;
+  const auto fetch = [&](const signature::FetchRequest& request) {
+    auto response = client.Fetcher({}, budget)(request);
+    is_down = response.ok() ? net::IsWorthRepeating(response->status)
+                            : response.error().code == base::ErrorCode::kIo;
+    return response;
+  };
+  const auto found = cloud::RegistryLogin(
+      provider, host, {UnixTime(), EnvironmentVariable, base::ReadSmallFile, fetch});
+  if (!found.ok()) {
+    return base::Error(is_down ? base::ErrorCode::kIo : base::ErrorCode::kForbidden,
+                       found.error().message);
+  }
+  if (!found->has_value())
+    return base::Error(base::ErrorCode::kNotFound, "no identity for this registry");
+  const cloud::Login& login = **found;
+  return LoginIssuer::Issued(Login{{}, login.username, login.password},
+                             std::chrono::seconds(login.expires - UnixTime()));
+}
+
+void AddDockerLogins(const ImageName& image, Credentials& out,
+                     const std::function<void(LoginIssuer)>& add_issuer) {
   const std::string directory = EnvironmentVariable("DOCKER_CONFIG");
   const std::string path =
       (directory.empty() ? EnvironmentVariable("HOME") + "/.docker" : directory) + "/config.json";
@@ -47,15 +75,7 @@ void AddDockerLogins(Client& client, const ImageName& image, Credentials& out,
   if (!config.ok()) return out.unusable.push_back(path + " (not readable as JSON)");
   if (const std::string helper = HelperFor(*config, image); !helper.empty()) {
     const std::string program = "docker-credential-" + helper;
-    const std::string key = program + " " + image.host;
-    if (const auto known = client.logins.Find(key)) {
-      out.logins.push_back(*known);
-    } else if (const auto login = RunHelper(program, image.host, budget); login.ok()) {
-      client.logins.Put(key, *login, std::chrono::minutes(1), login->password.size());
-      out.logins.push_back(*login);
-    } else {
-      out.unusable.push_back(program + " (" + login.error().message + ")");
-    }
+    add_issuer({program, std::bind_front(RunHelper, program, image.host)});
   }
   out.Add(LoginsInConfig(*config, image, path), path, Login::Owner::kAdministrator);
 }
@@ -103,31 +123,20 @@ signature::Fetch Client::Fetcher(net::Guard guard, net::TaskBudget& budget) {
   };
 }
 
-void Client::AddAmbientLogins(const ImageName& image, Credentials& credentials,
-                              net::TaskBudget& budget) {
-  AddDockerLogins(*this, image, credentials, budget);
+std::map<std::size_t, LoginIssuer> Client::AddAmbientLogins(const ImageName& image,
+                                                            Credentials& credentials) {
+  std::map<std::size_t, LoginIssuer> issuers;
+  const auto add_issuer = [&](LoginIssuer issuer) {
+    credentials.logins.push_back({issuer.name});
+    issuers[credentials.logins.size() - 1] = std::move(issuer);
+  };
+  AddDockerLogins(image, credentials, add_issuer);
   for (const std::string& provider : credentials.providers) {
     if (provider == "default") continue;
-    const std::string source = "provider " + provider;
-    const std::string key = source + " " + image.host;
-    if (const auto known = logins.Find(key)) {
-      credentials.logins.push_back(*known);
-      continue;
-    }
-    const auto found = cloud::RegistryLogin(
-        provider, image.host,
-        {UnixTime(), EnvironmentVariable, base::ReadSmallFile, Fetcher({}, budget)});
-    if (!found.ok() || !found->has_value()) {
-      credentials.unusable.push_back(
-          source + " (" + (found.ok() ? "no identity for this registry" : found.error().message) +
-          ")");
-      continue;
-    }
-    const cloud::Login& login = **found;
-    credentials.logins.push_back({source, login.username, login.password});
-    logins.Put(key, credentials.logins.back(), std::chrono::seconds(login.expires - UnixTime()),
-               login.password.size());
+    add_issuer({"provider " + provider,
+                std::bind_front(AskProvider, std::ref(*this), provider, image.host)});
   }
+  return issuers;
 }
 
 }  // namespace portcullis::registry

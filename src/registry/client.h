@@ -7,10 +7,13 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "net/expiring_cache.h"
 #include "net/guarded_client.h"
 #include "registry/docker_config.h"
 #include "registry/expected_repositories.h"
@@ -28,6 +31,14 @@ struct Credentials {
   // Adds the logins that `source` has for the repository, or notes why it has none to use.
   void Add(std::vector<Login> found, const std::string& source, Login::Owner owner);
   std::string Fingerprint() const;
+};
+
+// A credential helper or a cloud provider, which is asked for its login when that is needed.
+struct LoginIssuer {
+  std::string name;  // for messages: "provider amazon"
+  // The login, and how long it may be reused. The error is kIo only if the issuer is down.
+  using Issued = std::pair<Login, std::chrono::seconds>;
+  std::function<base::Result<Issued>(net::TaskBudget&)> ask;
 };
 
 struct Authorization {
@@ -52,8 +63,10 @@ struct Client {
   }
   // HTTP for the libraries that do no I/O themselves. Borrows `budget`.
   signature::Fetch Fetcher(net::Guard guard, net::TaskBudget& budget);
-  // Appends the logins of the Docker configuration, its helpers and the cloud providers.
-  void AddAmbientLogins(const ImageName& image, Credentials& credentials, net::TaskBudget& budget);
+  // Appends the logins of the Docker configuration. Those of its helper and of the cloud providers
+  // are still blank: the result has their issuers, by position.
+  std::map<std::size_t, LoginIssuer> AddAmbientLogins(const ImageName& image,
+                                                      Credentials& credentials);
 
   static constexpr std::size_t kHostBytes = std::size_t{128} << 10;
   net::GuardedClient& http;
@@ -61,8 +74,9 @@ struct Client {
   net::ExpiringCache<std::string> schemes{kHostBytes};  // of hosts that may use plain HTTP
   net::ExpiringCache<bool> open_hosts{kHostBytes};      // by origin: its root asks for no login
   net::ExpiringCache<Challenge> challenges{kHostBytes};
-  net::ExpiringCache<Storage> storage{kHostBytes};  // of the last signature that was verified
-  net::ExpiringCache<Login> logins{kHostBytes};     // from helpers and providers
+  net::ExpiringCache<Storage> storage{kHostBytes};      // of the last signature that was verified
+  net::ExpiringCache<Login> logins{kHostBytes};         // from helpers and providers
+  net::ExpiringCache<bool> renewed_logins{kHostBytes};  // of those, because they were rejected
   // These are keyed by repository and credentials.
   net::ExpiringCache<std::size_t> working_logins{2 * kHostBytes};  // the position among them
   net::ExpiringCache<std::string> authorizations{8 * kHostBytes};

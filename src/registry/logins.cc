@@ -21,7 +21,7 @@ Logins::Logins(Client& client, const ImageName& image, Credentials credentials,
 
 void Logins::LoadRest() {
   if (std::exchange(is_complete_, true)) return;
-  client_.AddAmbientLogins(image_, all_, budget_);
+  issuers_ = client_.AddAmbientLogins(image_, all_);
   all_.logins.push_back({.source = "anonymous access", .owner = Login::Owner::kNobody});
 }
 
@@ -29,6 +29,48 @@ const Login& Logins::current() {
   if (position_ >= all_.logins.size()) LoadRest();
   // The Docker configuration may have lost logins since `first_` was noted.
   return all_.logins[std::min(position_, all_.logins.size() - 1)];
+}
+
+base::Result<Login> Logins::Ask(const LoginIssuer& issuer) {
+  const std::chrono::milliseconds reserved = budget_.reserved;
+  budget_.reserved = reserved + budget_.TimeLeft() / 2;
+  auto issued = issuer.ask(budget_);
+  budget_.reserved = reserved;
+  if (!issued.ok()) return issued.TakeError();
+  auto& [login, life] = *issued;
+  login.source = issuer.name;
+  client_.logins.Put(KeyOf(issuer), login, life, login.password.size());
+  return login;
+}
+
+base::Result<void> Logins::Fetch() {
+  if (!issuers_.contains(position_)) return {};
+  std::optional<Login> login = client_.logins.Find(KeyOf(issuers_[position_]));
+  if (!login) {
+    const LoginIssuer issuer = std::move(issuers_.extract(position_).mapped());
+    base::Result<Login> issued = Ask(issuer);
+    if (!issued.ok()) {
+      NoteFailure(issued.error().message);
+      if (issued.error().code == base::ErrorCode::kIo)
+        outage_ = base::Error(base::ErrorCode::kIo, issuer.name + ": " + issued.error().message);
+      return issued.TakeError();
+    }
+    login = std::move(*issued);
+  }
+  all_.logins[position_] = std::move(*login);
+  return {};
+}
+
+bool Logins::Renew() {
+  // Anybody can name an image that the login may not read, and must not flood its issuer that way.
+  constexpr std::chrono::seconds kRenewEvery(10);
+  const auto issuer = issuers_.extract(position_);
+  if (issuer.empty() || client_.renewed_logins.Find(KeyOf(issuer.mapped()))) return false;
+  client_.renewed_logins.Put(KeyOf(issuer.mapped()), true, kRenewEvery);
+  base::Result<Login> login = Ask(issuer.mapped());
+  if (!login.ok() || login->Fingerprint() == current().Fingerprint()) return false;
+  all_.logins[position_] = std::move(*login);
+  return true;
 }
 
 bool Logins::Advance() {

@@ -6,6 +6,8 @@
 // Credential helpers and cloud services are asked only when their turn comes. One thread.
 
 #include <cstddef>
+#include <map>
+#include <optional>
 #include <string>
 
 #include "registry/client.h"
@@ -17,7 +19,14 @@ class Logins {
   // All but `credentials` is borrowed.
   Logins(Client& client, const ImageName& image, Credentials credentials, net::TaskBudget& budget);
 
+  // The login of a helper or a provider is blank until it is fetched.
   const Login& current();
+  // Completes the current login, in at most half of the time that is left.
+  base::Result<void> Fetch();
+  // Asks again for a login that came from the cache and was rejected. True: it has changed.
+  bool Renew();
+  // Why a helper or a provider gave no login, if it was down.
+  const std::optional<base::Error>& outage() const { return outage_; }
   // Names the repository and the current login in caches, without asking for that login.
   std::string Key() const { return key_ + " " + std::to_string(position_); }
   // False: all have been tried.
@@ -34,11 +43,15 @@ class Logins {
 
  private:
   void LoadRest();
+  base::Result<Login> Ask(const LoginIssuer& issuer);
+  std::string KeyOf(const LoginIssuer& issuer) const { return issuer.name + " " + image_.host; }
 
   Client& client_;
   const ImageName& image_;
   net::TaskBudget& budget_;
   Credentials all_;
+  std::map<std::size_t, LoginIssuer> issuers_;  // that this task has not asked, by position
+  std::optional<base::Error> outage_;
   const std::string key_;
   const std::size_t first_;
   std::size_t position_;

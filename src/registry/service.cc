@@ -185,9 +185,11 @@ net::Task Service::Verify(const Verification& verification) {
 
 net::Task Service::Call(const net::HttpRequest& request, const std::string& lane) {
   return {{}, lane, [=, this](net::TaskBudget& budget) -> net::TaskResult {
-            PC_ASSIGN(const net::HttpResponse response,
-                      http_.Send(request, {&http_hosts_, "--allow-http"}, budget));
-            return std::to_string(std::clamp(response.status, 100, 999)) + response.body;
+            auto response = http_.Send(request, {&http_hosts_, "--allow-http"}, budget);
+            if (response.ok())
+              return std::to_string(std::clamp(response->status, 100, 999)) + response->body;
+            if (!budget.hit_limit) return response.TakeError();
+            return base::Error(base::ErrorCode::kResourceLimit, response.error().message);
           }};
 }
 

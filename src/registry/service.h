@@ -45,6 +45,7 @@ class Service {
   // Yields FindVerified, or for a blob the signer's subject.
   net::Task Verify(const Verification& verification);
   // A policy's own HTTP call. Yields the three digits of the status, followed by the body.
+  // The error is kResourceLimit if the response is too large for us.
   net::Task Call(const net::HttpRequest& request, const std::string& lane);
 
   struct Kept {

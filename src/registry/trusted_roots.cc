@@ -1,13 +1,10 @@
 #include "registry/trusted_roots.h"
 
-#include <sys/stat.h>
-
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <utility>
 
-#include "base/platform.h"
 #include "base/small_file.h"
 #include "doc/accessors.h"
 #include "go/encoding.h"
@@ -68,13 +65,7 @@ base::Result<TrustedRoots::Root> TrustedRoots::FromFile(const std::string& path)
   return FromText(text);
 }
 
-std::string TrustedRoots::FileVersion() const {
-  struct stat file = {};
-  if (options_.trusted_root.empty() || ::stat(options_.trusted_root.c_str(), &file) != 0) return {};
-  const timespec changed = base::StatusChangeTime(file);
-  return std::to_string(file.st_ino) + " " + std::to_string(file.st_size) + " " +
-         std::to_string(changed.tv_sec) + " " + std::to_string(changed.tv_nsec);
-}
+std::string TrustedRoots::FileVersion() const { return base::FileVersion(options_.trusted_root); }
 
 base::Result<TrustedRoots::Root> TrustedRoots::FromText(const std::string& text) {
   if (const auto known = parsed_.Find(text)) return *known;
@@ -162,9 +153,10 @@ base::Result<signature::TufTarget> TrustedRoots::Download(const Mirror& mirror,
 base::Result<TrustedRoots::Root> TrustedRoots::Update(Mirror& mirror, net::TaskBudget& budget) {
   std::unique_lock lock(mutex_);
   if (std::exchange(mirror.is_updating, true)) {
+    budget.WaitFor("the TUF mirror " + mirror.guard.origin);
     mirror.updated.wait_until(lock, budget.deadline.load(), [&] { return !mirror.is_updating; });
   } else {
-    mirror.problem = {base::ErrorCode::kIo, "it did not respond in time"};
+    mirror.problem = {base::ErrorCode::kIo, mirror.guard.origin + " did not respond in time"};
     lock.unlock();
     auto target = Download(mirror, budget);
     const base::Result<Root> root = !target.ok()  ? target.error()

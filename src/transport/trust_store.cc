@@ -5,7 +5,9 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <utility>
 
+#include "base/small_file.h"
 #include "transport/tls.h"
 
 namespace portcullis::transport {
@@ -26,14 +28,31 @@ base::Result<std::shared_ptr<TrustStore>> TrustStore::Create(
     const std::vector<std::string>& files) {
   InitializeTls();
   auto out = std::make_shared<TrustStore>();
-  out->store_.reset(X509_STORE_new(), X509_STORE_free);
-  X509_STORE_set_flags(out->store_.get(), X509_V_FLAG_PARTIAL_CHAIN);
-  for (const std::string& file : files) {
-    if (X509_STORE_load_file(out->store_.get(), file.c_str()) == 1) continue;
+  out->files_ = files;
+  PC_TRY(out->LoadFiles());
+  return out;
+}
+
+std::string TrustStore::FileVersions() const {
+  const char* bundle = std::getenv("SSL_CERT_FILE");
+  std::string out = base::FileVersion(bundle == nullptr ? "" : bundle);
+  for (const std::string& file : files_) out.append(",").append(base::FileVersion(file));
+  return out;
+}
+
+base::Result<void> TrustStore::LoadFiles() {
+  std::string versions = FileVersions();
+  std::shared_ptr<X509_STORE> store(X509_STORE_new(), X509_STORE_free);
+  X509_STORE_set_flags(store.get(), X509_V_FLAG_PARTIAL_CHAIN);
+  for (const std::string& file : files_) {
+    if (X509_STORE_load_file(store.get(), file.c_str()) == 1) continue;
     ERR_clear_error();
     return base::Error(base::ErrorCode::kInvalid, file + ": cannot read PEM certificates");
   }
-  return out;
+  versions_ = std::move(versions);
+  store_ = std::move(store);
+  has_system_cas_ = false;
+  return {};
 }
 
 void TrustStore::AddSystemCas() {
@@ -53,7 +72,10 @@ void TrustStore::AddSystemCas() {
 }
 
 bool TrustStore::Install(void* ssl_context) {
-  std::call_once(has_system_cas_, [this] { AddSystemCas(); });
+  const std::lock_guard lock(mutex_);
+  // While a file is half written, the CAs that it had stay in use.
+  if (FileVersions() != versions_) static_cast<void>(LoadFiles());
+  if (!std::exchange(has_system_cas_, true)) AddSystemCas();
   // libcurl sets this mode, which allocates and frees 16 KiB for every record.
   SSL_CTX_clear_mode(static_cast<SSL_CTX*>(ssl_context), SSL_MODE_RELEASE_BUFFERS);
   return SSL_CTX_set1_verify_cert_store(static_cast<SSL_CTX*>(ssl_context), store_.get()) == 1;

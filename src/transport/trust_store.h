@@ -2,7 +2,7 @@
 #define PORTCULLIS_TRANSPORT_TRUST_STORE_H_
 
 // The CAs that outgoing connections trust. Parsing a CA bundle costs far more than a handshake, so
-// connections share one store. Thread-safe.
+// connections share one store, which is made again when one of its files changes. Thread-safe.
 
 #include <memory>
 #include <mutex>
@@ -25,9 +25,16 @@ class TrustStore {
 
  private:
   void AddSystemCas();
+  // Changes when one of `files_` or SSL_CERT_FILE is written or replaced.
+  std::string FileVersions() const;
+  // Replaces the store by one with the CAs of `files_`, unless one of them cannot be read.
+  base::Result<void> LoadFiles();
 
+  std::vector<std::string> files_;
+  std::mutex mutex_;  // for all below
+  std::string versions_;
   std::shared_ptr<x509_store_st> store_;
-  std::once_flag has_system_cas_;
+  bool has_system_cas_ = false;
 };
 
 }  // namespace portcullis::transport
