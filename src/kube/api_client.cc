@@ -104,6 +104,7 @@ ApiClient::CallId ApiClient::Stream(const ApiRequest& request, net::HttpCallback
   http.is_bulk = request.is_bulk;
   if (request.page_bytes != 0) {
     http.max_buffered = request.page_bytes;
+    http.accepts_gzip = server_.compresses_lists;
     call.page.emplace(lists_);
     call.callbacks.on_data = std::bind_front(&ApiClient::ChargePage, this, id);
   }
@@ -131,12 +132,25 @@ void ApiClient::Authenticate(CallId id, const base::Result<Credential>& credenti
     call.failure->Start(1);
     return;
   }
-  call.request.tls = credential->trust != nullptr ? credential->trust : server_.trust;
+  call.request.tls = TrustFor(*credential);
   if (!credential->token.empty())
     call.request.headers.push_back("Authorization: Bearer " + credential->token);
   call.sent = http_->Start(std::move(call.request),
                            {std::move(call.callbacks.on_data),
                             [this, id](net::HttpResponse& response) { End(id, response); }});
+}
+
+std::shared_ptr<const net::TlsOptions> ApiClient::TrustFor(const Credential& credential) {
+  constexpr std::uint64_t kReloadEvery = 1'000;
+  if (uv_now(loop_) >= reload_trust_at_) {
+    reload_trust_at_ = uv_now(loop_) + kReloadEvery;
+    server_.ReloadTrust();
+  }
+  if (credential.trust == nullptr) return server_.trust;
+  if (server_.trust == nullptr || server_.trust->ca == credential.trust->ca)
+    return credential.trust;
+  return std::make_shared<const net::TlsOptions>(
+      net::TlsOptions{server_.trust->ca, credential.trust->certificate, credential.trust->key});
 }
 
 void ApiClient::ChargePage(CallId id, net::HttpResponse& response) {

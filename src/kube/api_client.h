@@ -125,11 +125,13 @@ class ApiClient {
   struct Pending;
 
   void Authenticate(CallId id, const base::Result<Credential>& credential);
+  std::shared_ptr<const net::TlsOptions> TrustFor(const Credential& credential);
   void ChargePage(CallId id, net::HttpResponse& response);
   void End(CallId id, net::HttpResponse& response);
 
   uv_loop_t* loop_;
-  const ApiServer server_;
+  ApiServer server_;
+  std::uint64_t reload_trust_at_ = 0;  // by the loop's clock
   const std::unique_ptr<net::HttpTransport> http_;
   OpenWatches watches_;
   base::ByteBudget lists_;

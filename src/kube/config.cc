@@ -34,6 +34,11 @@ struct Entry {
   std::string path = {};  // empty: no file has it
 
   std::filesystem::path folder() const { return std::filesystem::path(path).parent_path(); }
+  // The file that DataOrFile reads for a field, if any.
+  std::string FileOf(const std::string& field) const {
+    if (fields.StringAt(field).empty() || !fields.StringAt(field + "-data").empty()) return {};
+    return (folder() / fields.StringAt(field)).string();
+  }
 
   template <typename T>
   base::Result<T> Named(base::Result<T> result) const {
@@ -159,6 +164,8 @@ base::Result<void> ReadLogin(const Entry& entry, const Value& cluster_info, std:
   std::string key;
   if (!certificate.empty()) {
     PC_ASSIGN(key, DataOrFile(user, "client-key", entry.folder()));
+    out.certificate_file = entry.FileOf("client-certificate");
+    out.key_file = entry.FileOf("client-key");
   }
   PC_ASSIGN(out.trust, MakeTlsOptions(authorities, certificate, key));
   out.token = user.StringAt("token");
@@ -195,7 +202,10 @@ base::Result<ApiServer> ReadContext(const Entry& cluster, const Entry& user,
                                     Attendance attendance) {
   PC_ASSIGN(ApiServer out, cluster.Named(ReadAddress(cluster.fields)));
   PC_ASSIGN(out.headers, user.Named(ActingAs(user.fields)));
+  out.compresses_lists =
+      attendance == Attendance::kAttended && !doc::BoolAt(cluster.fields, "disable-compression");
   if (!out.is_tls) return out;
+  out.ca_file = cluster.FileOf("certificate-authority");
   if (user.path.empty() && !user.name.empty())
     return ConfigError(cluster.path + ": the user " + user.name + " does not exist");
   PC_ASSIGN(std::string authorities,
@@ -222,6 +232,19 @@ base::Result<std::string> ApiServer::Token() const {
   if (text.ok() && !go::TrimSpace(*text).empty()) return std::string(go::TrimSpace(*text));
   if (token.empty() && !text.ok()) return text.error();
   return token;
+}
+
+void ApiServer::ReloadTrust() {
+  if (trust == nullptr) return;
+  const auto current = [](const std::string& file, const std::string& known) {
+    std::string text = file.empty() ? std::string() : base::ReadSmallFile(file).value_or("");
+    return text.empty() ? known : text;  // an empty CA would turn verification off
+  };
+  const std::string ca = current(ca_file, trust->ca);
+  const std::string certificate = current(certificate_file, trust->certificate);
+  const std::string key = current(key_file, trust->key);
+  if (ca == trust->ca && certificate == trust->certificate && key == trust->key) return;
+  if (const auto checked = MakeTlsOptions(ca, certificate, key); checked.ok()) trust = *checked;
 }
 
 base::Result<ApiServer> ReadKubeconfig(const std::string& path, std::string_view context) {
@@ -269,7 +292,9 @@ base::Result<ApiServer> InClusterServer() {
   PC_ASSIGN(out.port, net::ReadPort(port, out.port));
   out.certificate_name = out.host;
   PC_ASSIGN(out.proxy, net::ProxyFromEnvironment(out.host, out.port));
-  PC_ASSIGN(const std::string authorities, base::ReadSmallFile(std::string(kAccount) + "/ca.crt"));
+  out.ca_file = std::string(kAccount) + "/ca.crt";
+  PC_ASSIGN(const std::string authorities, base::ReadSmallFile(out.ca_file));
+  if (authorities.empty()) return ConfigError(out.ca_file + " is empty");
   PC_ASSIGN(out.trust, MakeTlsOptions(authorities, "", ""));
   out.token_file = std::string(kAccount) + "/token";
   return out;

@@ -2,8 +2,7 @@
 #define PORTCULLIS_KUBE_CONFIG_H_
 
 // Where the Kubernetes API is and how to show who we are, from a kubeconfig or from what every Pod
-// is given. Files with certificates are read once; a token in a file is read for each call, for it
-// is renewed.
+// is given. Tokens and certificates in files are read again, because they are rotated.
 //
 // Belongs to the thread that makes the calls.
 
@@ -31,9 +30,16 @@ struct ApiServer {
   std::vector<std::string> headers;          // for impersonation, or a password
   std::string proxy;                         // a URL; empty: none
   bool is_tls = true;                        // false for `kubectl proxy`, which gets no credentials
+  // The files from which the parts of `trust` come. Empty: that part is not in a file.
+  std::string ca_file;
+  std::string certificate_file;
+  std::string key_file;
+  bool compresses_lists = false;  // for commands, which may be far from the cluster
 
   // The token to send now; empty: none, a certificate says who we are. Without the plug-in's.
   base::Result<std::string> Token() const;
+  // Updates `trust` from its files. It stays as it is while they are missing, empty or invalid.
+  void ReloadTrust();
 };
 
 // What a context of the file says; empty: the current one. What is not supported is an error that

@@ -198,7 +198,11 @@ struct CredentialPlugin::Run {
          {reinterpret_cast<uv_handle_t*>(&process), reinterpret_cast<uv_handle_t*>(&timer),
           reinterpret_cast<uv_handle_t*>(&pipes[0].handle),
           reinterpret_cast<uv_handle_t*>(&pipes[1].handle)}) {
-      if (uv_is_closing(handle) == 0) uv_close(handle, closed);
+      if (handle->loop == nullptr) {
+        --open_handles;  // the process was never spawned
+      } else if (uv_is_closing(handle) == 0) {
+        uv_close(handle, closed);
+      }
     }
   }
 };
@@ -221,20 +225,28 @@ void CredentialPlugin::Start(uv_loop_t* loop) {
   run_->timer.data = run_;
   std::array<uv_stdio_container_t, 3> streams{};
   streams[0].flags = UV_IGNORE;
-  for (std::size_t i = 0; i < run_->pipes.size(); ++i) {
-    uv_pipe_init(loop, &run_->pipes[i].handle, 0);
-    run_->pipes[i].handle.data = run_;
-    streams[i + 1].flags = static_cast<uv_stdio_flags>(UV_CREATE_PIPE | UV_WRITABLE_PIPE);
-    streams[i + 1].data.stream = reinterpret_cast<uv_stream_t*>(&run_->pipes[i].handle);
+  for (Run::Pipe& pipe : run_->pipes) {
+    uv_pipe_init(loop, &pipe.handle, 0);
+    pipe.handle.data = run_;
   }
-  const auto inherit = [&](int descriptor) {
-    uv_stdio_container_t& stream = streams[static_cast<std::size_t>(descriptor)];
-    stream.flags = UV_INHERIT_FD;
-    stream.data.fd = descriptor;
+  const auto pass = [&](std::size_t stream, int descriptor) {
+    streams[stream].flags = UV_INHERIT_FD;
+    streams[stream].data.fd = descriptor;
   };
-  if (is_interactive_) inherit(STDIN_FILENO);
-  if (is_attended_) inherit(STDERR_FILENO);
+  if (is_interactive_) pass(STDIN_FILENO, STDIN_FILENO);
+  if (is_attended_) pass(STDERR_FILENO, STDERR_FILENO);
   const std::span<Run::Pipe> piped(run_->pipes.data(), is_attended_ ? 1 : 2);
+  // UV_CREATE_PIPE would make sockets, which a program cannot open as /dev/stdout.
+  std::vector<uv_file> write_ends;
+  int result = 0;
+  for (Run::Pipe& pipe : piped) {
+    std::array<uv_file, 2> ends{};
+    result = uv_pipe(ends.data(), UV_NONBLOCK_PIPE, 0);
+    if (result != 0) break;
+    uv_pipe_open(&pipe.handle, ends[0]);
+    pass(STDOUT_FILENO + write_ends.size(), ends[1]);
+    write_ends.push_back(ends[1]);
+  }
   run_->unfinished = 1 + static_cast<int>(piped.size());
   std::vector<char*> arguments = {command_.data()};
   for (std::string& argument : arguments_) arguments.push_back(argument.data());
@@ -266,7 +278,8 @@ void CredentialPlugin::Start(uv_loop_t* loop) {
     uv_timer_start(&run->timer, give_up, kLastWords, 0);
     run->Finish();
   };
-  const int result = uv_spawn(loop, &run_->process, &options);
+  if (result == 0) result = uv_spawn(loop, &run_->process, &options);
+  for (const uv_file end : write_ends) ::close(end);
   if (result != 0) {
     Run* run = std::exchange(run_, nullptr);
     run->plugin = nullptr;

@@ -24,8 +24,11 @@ base::Result<kube::ApiServer> FindApiServer(const std::string& path, const std::
     if (std::error_code error; std::filesystem::exists(file, error)) files.push_back(file);
   }
   if (!files.empty()) return kube::ReadKubeconfigs(files, context, kube::Attendance::kAttended);
-  if (listed.empty() && context.empty() && !variable("KUBERNETES_SERVICE_HOST").empty())
-    return kube::InClusterServer();
+  if (listed.empty() && context.empty() && !variable("KUBERNETES_SERVICE_HOST").empty()) {
+    PC_ASSIGN(kube::ApiServer server, kube::InClusterServer());
+    server.compresses_lists = true;
+    return server;
+  }
   return base::Error(
       base::ErrorCode::kNotFound,
       "a cluster is needed, but there is no kubeconfig at " + paths + ": pass --kubeconfig");

@@ -119,6 +119,7 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
             self.begin(fault)
             self.chunk(json.dumps(failure(fault)).encode())
         else:
+            del self.headers["Accept-Encoding"]  # tests read and rewrite the responses
             self.upstream.request(self.command, self.path, body, dict(self.headers))
             response = self.upstream.getresponse()
             self.begin(response.status)
