@@ -92,7 +92,8 @@ TaskAnswer BlockingRunner::StartTask(const std::string& key, net::Task task) {
     const std::lock_guard held(results->mutex);
     results->answers[key] = {
         TaskAnswer::StateOf(result),
-        results->texts.CopyString(result.ok() ? *result : result.error().message)};
+        results->texts.CopyString(result.ok() ? *result : result.error().message),
+        !result.ok() && result.error().code == base::ErrorCode::kResourceLimit};
     results->arrived.notify_all();
   };
   if (is_prefetching_) {

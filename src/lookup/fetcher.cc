@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <mutex>
+#include <optional>
 #include <utility>
 
+#include "lookup/list_reader.h"
 #include "net/backoff.h"
+#include "world/api_path.h"
 
 namespace portcullis::lookup {
 namespace {
@@ -17,8 +20,7 @@ constexpr int kGatewayTimeout = 504;
 constexpr std::uint64_t kFirstAttempt = 1'500;
 // The last attempt is ended by the fetch's deadline, and not by the connection's own timeout.
 constexpr std::uint64_t kAfterDeadline = 1'000;
-constexpr const char* kOutOfMemory =
-    "the response does not fit into the memory for lookups; see --memory-limit";
+constexpr std::uint64_t kMemoryPoll = 25;
 
 std::uint64_t MillisecondsLeft(const Fetch& fetch) {
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(fetch.deadline -
@@ -28,10 +30,33 @@ std::uint64_t MillisecondsLeft(const Fetch& fetch) {
 
 net::HttpResponse NoResponse(std::string error) { return {0, 0, {}, std::move(error)}; }
 
+net::HttpResponse OutOfMemory() {
+  net::HttpResponse out =
+      NoResponse("the response does not fit into the memory for lookups; see --memory-limit");
+  out.status = kTooManyRequests;
+  out.hit_own_limit = true;
+  return out;
+}
+
 net::HttpResponse ResponseOfTask(const net::TaskResult& result) {
   if (result.ok()) return {200, 0, *result, {}};
   if (result.error().code == base::ErrorCode::kIo) return NoResponse(result.error().message);
-  return {403, 0, result.error().message, {}};
+  net::HttpResponse refusal{403, 0, result.error().message, {}};
+  refusal.hit_own_limit = result.error().code == base::ErrorCode::kResourceLimit;
+  return refusal;
+}
+
+bool IsListCall(const Fetch& fetch) {
+  const std::string_view target = fetch.target;
+  world::ApiName name;
+  return fetch.body.empty() && world::ReadApiPath(target.substr(0, target.find('?')), &name) &&
+         name.name.empty();
+}
+
+// What must be free for a response of this size. Large ones leave room for the others.
+std::size_t RoomFor(std::size_t bytes, const base::ByteBudget& budget) {
+  constexpr std::size_t kSmall = std::size_t{16} << 10;
+  return bytes <= kSmall ? bytes : bytes + budget.limit() / 32;
 }
 
 }  // namespace
@@ -45,24 +70,64 @@ bool IsOverloaded(const net::HttpResponse& response) {
   return response.status == kTooManyRequests || response.status == kGatewayTimeout;
 }
 
-struct Fetcher::Call {
-  Call(Fetcher& owner, std::uint64_t number, std::shared_ptr<Fetch> what)
+kube::ApiAnswer Fetch::Read(base::Arena& arena) const {
+  if (list != nullptr) return {response.status, {}, list->value};
+  kube::ApiAnswer out = kube::ReadAnswer(response, arena);
+  out.object = WithTypedItems(out.object, arena);
+  return out;
+}
+
+// A fetch that is not done.
+struct Fetcher::Waiter {
+  Waiter(Fetcher& owner, std::uint64_t number, std::shared_ptr<Fetch> what)
       : id(number),
         fetch(std::move(what)),
-        deadline(owner.loop_,
-                 [&owner, this] {
-                   const std::string peer = fetch->pool == nullptr ? "the API server" : fetch->lane;
-                   owner.Finish(id, {kGatewayTimeout, 0, {}, peer + " did not respond in time"});
-                 }),
-        retry(owner.loop_, [&owner, this] { owner.Send(*this); }) {}
+        deadline(owner.loop_, [&owner, this] { owner.OnDeadline(*this); }) {}
 
   const std::uint64_t id;
   const std::shared_ptr<Fetch> fetch;
   net::Timer deadline;
+  Call* call = nullptr;  // null while it is queued, and for a task
+  std::shared_ptr<const net::TaskBudget> task;
+};
+
+// The attempts to get one response from the API server.
+struct Fetcher::Call {
+  Call(Fetcher& owner, const Fetch& first)
+      : client(*owner.client_),
+        budget(first.memory.budget()),
+        is_list(IsListCall(first)),
+        retry(owner.loop_, [&owner, this] { owner.Send(*this); }) {}
+  ~Call() { StopAttempt(); }
+
+  void StopAttempt() {
+    client.Cancel(std::exchange(sent, 0));
+    reader.reset();
+    received.reset();
+  }
+  // The one with the most time left.
+  const Fetch& fetch() const {
+    const auto deadline = [](const Waiter* waiter) { return waiter->fetch->deadline; };
+    return *std::ranges::max(waiters, {}, deadline)->fetch;
+  }
+  bool Lists(const std::string& target) const {
+    return is_list && waiters.front()->fetch->target == target;
+  }
+
+  kube::ApiClient& client;
+  base::ByteBudget& budget;
+  const bool is_list;
+  std::vector<Waiter*> waiters;  // never empty
   net::Timer retry;
   unsigned attempts = 0;
-  unsigned failures = 0;  // the attempts that failed with anything but a 429
+  unsigned failures = 0;   // the attempts that failed with anything but a 429
+  std::string last_error;  // of those
+  std::size_t needed = 0;  // the size at which the response did not fit; 0: that has not happened
+
+  // Of the attempt that is under way.
   kube::ApiClient::CallId sent = 0;
+  std::shared_ptr<ParsedList> received;  // its share of the budget also covers the text
+  std::optional<ListReader> reader;
 };
 
 // What other threads hand to the loop. Tasks may outlive the Fetcher.
@@ -87,9 +152,6 @@ Fetcher::Fetcher(kube::ApiClient& client, std::function<void()> finished)
 }
 
 Fetcher::~Fetcher() {
-  for (const auto& [id, call] : calls_) {
-    if (call->sent != 0) client_->Cancel(call->sent);
-  }
   const std::lock_guard lock(mailbox_->mutex);
   mailbox_->wakeup = nullptr;
   mailbox_->submitted.clear();
@@ -109,50 +171,96 @@ void Fetcher::TakeSubmitted() {
   auto results = std::exchange(mailbox_->results, {});
   lock.unlock();
   for (auto& [id, response] : results) {
-    if (!calls_.contains(id)) continue;
-    const bool fits = calls_[id]->fetch->Reserve(response.body.size());
-    Finish(id, fits ? std::move(response) : NoResponse(kOutOfMemory));
+    if (waiters_.contains(id)) EndTask(*waiters_[id], std::move(response));
   }
   for (const std::shared_ptr<Fetch>& fetch : fetches) {
     const std::uint64_t id = ++last_id_;
-    calls_[id] = std::make_unique<Call>(*this, id, fetch);
-    calls_[id]->deadline.Start(MillisecondsLeft(*fetch));
+    Waiter& waiter = *(waiters_[id] = std::make_unique<Waiter>(*this, id, fetch));
+    waiter.deadline.Start(MillisecondsLeft(*fetch));
     if (fetch->pool != nullptr) {
-      StartTask(*calls_[id]);
-      continue;
+      StartTask(waiter);
+    } else if (Lane& lane = lanes_[fetch->lane]; !Assign(waiter, lane)) {
+      lane.queued.insert(id);
     }
-    lanes_[fetch->lane].queued.insert(id);
-    StartQueued(fetch->lane);
   }
 }
 
-void Fetcher::StartTask(Call& call) {
-  Fetch& fetch = *call.fetch;
-  fetch.pool->Submit(std::move(fetch.task), fetch.deadline,
-                     [mailbox = mailbox_, id = call.id](const net::TaskResult& result) {
-                       const std::lock_guard lock(mailbox->mutex);
-                       if (mailbox->wakeup == nullptr) return;
-                       mailbox->results.emplace_back(id, ResponseOfTask(result));
-                       mailbox->wakeup->Send();
-                     });
+void Fetcher::StartTask(Waiter& waiter) {
+  Fetch& fetch = *waiter.fetch;
+  const auto done = [mailbox = mailbox_, id = waiter.id](const net::TaskResult& result) {
+    const std::lock_guard lock(mailbox->mutex);
+    if (mailbox->wakeup == nullptr) return;
+    mailbox->results.emplace_back(id, ResponseOfTask(result));
+    mailbox->wakeup->Send();
+  };
+  waiter.task = fetch.pool->Submit(std::move(fetch.task), fetch.deadline, done);
+}
+
+void Fetcher::EndTask(Waiter& waiter, net::HttpResponse response) {
+  const bool has_timed_out = response.status == kGatewayTimeout || waiter.task->is_late();
+  if (!response.error.empty() && has_timed_out && waiter.task->was_queued) {
+    response.error += ", and this call had to wait behind others";
+    response.hit_own_limit = true;
+  }
+  const bool fits = waiter.fetch->Reserve(response.body.size());
+  Finish(waiter.id, fits ? std::move(response) : OutOfMemory());
 }
 
 void Fetcher::StartQueued(const std::string& name) {
   Lane& lane = lanes_[name];
-  for (; lane.running < kCallsPerLane && !lane.queued.empty(); ++lane.running) {
-    Send(*calls_[lane.queued.extract(lane.queued.begin()).value()]);
+  while (!lane.queued.empty() && Assign(*waiters_[*lane.queued.begin()], lane))
+    lane.queued.erase(lane.queued.begin());
+  if (lane.calls.empty()) lanes_.erase(name);
+}
+
+bool Fetcher::Assign(Waiter& waiter, Lane& lane) {
+  const Fetch& fetch = *waiter.fetch;
+  bool is_being_listed = false;
+  for (const std::unique_ptr<Call>& call : lane.calls) {
+    if (!fetch.body.empty() || !call->Lists(fetch.target) || call->failures != 0) continue;
+    if (call->sent == 0) {
+      waiter.call = call.get();
+      call->waiters.push_back(&waiter);
+      return true;
+    }
+    is_being_listed = true;
   }
-  if (lane.running == 0) lanes_.erase(name);
+  if (lane.calls.size() == kCallsPerLane) return false;
+  Call& call = *lane.calls.emplace_back(std::make_unique<Call>(*this, fetch));
+  waiter.call = &call;
+  call.waiters.push_back(&waiter);
+  if (is_being_listed) {
+    // That response may be too old for this fetch. Others can join until it ends, or is slow.
+    call.retry.Start(MillisecondsLeft(fetch) / 8);
+  } else {
+    Send(call);
+  }
+  return true;
+}
+
+bool Fetcher::IsReceivingMuch(const base::ByteBudget& budget) const {
+  return std::ranges::any_of(lanes_, [&](const auto& lane) {
+    return std::ranges::any_of(lane.second.calls, [&](const std::unique_ptr<Call>& call) {
+      return &call->budget == &budget && call->sent != 0 &&
+             (call->needed != 0 || call->received->memory.size() > budget.limit() / 8);
+    });
+  });
 }
 
 void Fetcher::Send(Call& call) {
-  const Fetch& fetch = *call.fetch;
+  // Responses that did not fit take turns, or they would push each other out again.
+  if (call.needed != 0 &&
+      (call.budget.available() < RoomFor(call.needed, call.budget) || IsReceivingMuch(call.budget)))
+    return call.retry.Start(kMemoryPoll);
+  const Fetch& fetch = call.fetch();
   ++call.attempts;
   const bool has_failed = call.failures != 0;
   const bool is_get = fetch.body.empty();
+  call.received = std::make_shared<ParsedList>(call.budget);
+  if (call.is_list) call.reader.emplace(*call.received);
   const auto on_data = [this, &call](net::HttpResponse& response) {
-    if (call.fetch->Reserve(response.body.size())) return;
-    Finish(call.id, NoResponse(kOutOfMemory));
+    if (call.reader && response.status == 200) call.reader->TakeItems(response.body);
+    Charge(call, response);
   };
   call.sent = client_->Stream(
       {.target = fetch.target,
@@ -163,31 +271,94 @@ void Fetcher::Send(Call& call) {
       {on_data, [this, &call](net::HttpResponse& response) { OnResponse(call, response); }});
 }
 
+bool Fetcher::Charge(Call& call, const net::HttpResponse& response) {
+  const std::size_t bytes = response.body.size() + (call.reader ? call.reader->bytes() : 0);
+  base::ByteBudget::Share& share = call.received->memory;
+  if (RoomFor(bytes, call.budget) <= share.size() + call.budget.available() && share.Resize(bytes))
+    return true;
+  WaitForMemory(call, bytes);
+  return false;
+}
+
+void Fetcher::WaitForMemory(Call& call, std::size_t bytes) {
+  call.StopAttempt();
+  if (RoomFor(bytes, call.budget) > call.budget.limit() || !call.fetch().waits_for_memory) {
+    for (const Waiter* waiter : std::vector(call.waiters)) Finish(waiter->id, OutOfMemory());
+    return;
+  }
+  call.needed = std::max(call.needed, bytes);
+  call.retry.Start(kMemoryPoll);
+}
+
 void Fetcher::OnResponse(Call& call, net::HttpResponse& response) {
-  const std::uint64_t pause = std::max(net::Backoff(call.attempts - 1) / 3, response.retry_after);
+  constexpr unsigned kLongestBackoff = 10;  // a call lasts as long as new fetches join it
+  const Fetch& fetch = call.fetch();
   // After a 429 the API server has done nothing, so a POST can be sent again too.
   const bool repeats =
       response.status == kTooManyRequests ||
-      (IsTransient(response) && call.fetch->body.empty() && ++call.failures < kMaxFailures);
-  if (repeats && response.retry_after < MillisecondsLeft(*call.fetch)) {
-    call.retry.Start(pause);
-  } else {
-    Finish(call.id, std::move(response));
+      (IsTransient(response) && fetch.body.empty() && ++call.failures < kMaxFailures);
+  if (repeats && response.retry_after < MillisecondsLeft(fetch)) {
+    call.last_error = response.error;
+    call.StopAttempt();
+    call.retry.Start(std::max(net::Backoff(std::min(call.attempts - 1, kLongestBackoff)) / 3,
+                              response.retry_after));
+    return;
+  }
+  std::shared_ptr<const ParsedList> list;
+  if (response.error.empty() && call.reader && call.reader->has_items() &&
+      call.reader->Finish(response.body)) {
+    if (!Charge(call, response)) return;
+    list = call.received;
+  }
+  call.StopAttempt();
+  Deliver(call, response, list);
+}
+
+void Fetcher::Deliver(Call& call, const net::HttpResponse& response,
+                      const std::shared_ptr<const ParsedList>& list) {
+  const std::size_t bytes = response.body.size();
+  for (const Waiter* waiter : std::vector(call.waiters)) {
+    if (RoomFor(bytes, call.budget) > call.budget.available() || !waiter->fetch->Reserve(bytes))
+      return WaitForMemory(call, bytes);
+    waiter->fetch->list = list;
+    Finish(waiter->id, response);
   }
 }
 
+void Fetcher::OnDeadline(Waiter& waiter) {
+  const std::string peer = waiter.task != nullptr ? waiter.task->awaited() : "the API server";
+  net::HttpResponse late{kGatewayTimeout, 0, {}, peer + " did not respond in time"};
+  if (waiter.task != nullptr) return EndTask(waiter, std::move(late));
+  const Call* call = waiter.call;
+  if (call != nullptr && !call->last_error.empty()) {
+    late.error += ": " + call->last_error;
+  } else if (call != nullptr && call->needed != 0) {
+    late = OutOfMemory();
+  }
+  Finish(waiter.id, std::move(late));
+}
+
 void Fetcher::Finish(std::uint64_t id, net::HttpResponse response) {
-  const std::unique_ptr<Call> call = std::move(calls_.extract(id).mapped());
-  if (call->sent != 0) client_->Cancel(call->sent);
-  Fetch& fetch = *call->fetch;
-  fetch.Reserve(response.body.size());
+  const std::unique_ptr<Waiter> waiter = std::move(waiters_.extract(id).mapped());
+  Fetch& fetch = *waiter->fetch;
   fetch.response = std::move(response);
   fetch.done.store(true);
-  if (fetch.pool == nullptr) {
-    if (Lane& lane = lanes_[fetch.lane]; lane.queued.erase(id) == 0) --lane.running;
-    StartQueued(fetch.lane);
+  if (Call* call = waiter->call) {
+    std::erase(call->waiters, waiter.get());
+    if (call->waiters.empty()) EndCall(*call, fetch);
+  } else if (fetch.pool == nullptr) {
+    lanes_[fetch.lane].queued.erase(id);
   }
   finished_();
+}
+
+void Fetcher::EndCall(const Call& call, const Fetch& fetch) {
+  Lane& lane = lanes_[fetch.lane];
+  std::erase_if(lane.calls, [&](const std::unique_ptr<Call>& own) { return own.get() == &call; });
+  for (const std::unique_ptr<Call>& next : lane.calls) {
+    if (next->attempts == 0 && next->Lists(fetch.target)) next->retry.Start(0);
+  }
+  StartQueued(fetch.lane);
 }
 
 }  // namespace portcullis::lookup

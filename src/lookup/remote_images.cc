@@ -39,7 +39,7 @@ provider::AttestationPlace PlaceIn(const Value& found) {
 
 Lookup ParseResult(std::string_view json, base::Arena& arena) {
   if (!arena.Fits(json.size(), json.size()))
-    return Lookup::Failed("the response exceeds the policy's memory budget");
+    return Lookup::Refused("the response exceeds the policy's memory budget");
   const auto parsed = json::Parse(json, arena, {.input_outlives = true});
   if (parsed.ok()) return Lookup::Found(*parsed);
   return {Lookup::State::kNotFound, {}, "the response is not JSON: " + parsed.error().message};

@@ -89,7 +89,9 @@ Lookup CallService(const provider::HttpCall& call, TaskRunner& runner, base::Are
                  ? TaskAnswer()
                  : runner.StartTask(key, runner.service()->Call(*request, endpoint->url.host));
   }
-  if (answer->state == TaskAnswer::State::kUndecided) runner.NoteUndecided(answer->text);
+  if (answer->state == TaskAnswer::State::kUndecided || answer->hit_own_limit)
+    runner.NoteUndecided(answer->text);
+  if (answer->hit_own_limit) return runner.RefuseAtLimit(std::string(answer->text));
   if (answer->state == TaskAnswer::State::kRefused)
     return Lookup::Refused(std::string(answer->text));
   if (!answer->is_done()) return Lookup::Failed(std::string(answer->text));

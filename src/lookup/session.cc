@@ -1,11 +1,8 @@
 #include "lookup/session.h"
 
 #include <algorithm>
-#include <span>
 
 #include "base/work_meter.h"
-#include "doc/edit.h"
-#include "doc/path.h"
 #include "lookup/api_target.h"
 #include "registry/service.h"
 #include "schema/names.h"
@@ -15,25 +12,10 @@ namespace {
 
 constexpr std::size_t kMaxCallsPerLane = 500;  // in one request
 
-// The items of a built-in list do not say what they are, and Kubernetes 1.30 leaves `items` out of
-// some empty lists.
-doc::Value WithTypedItems(const doc::Value& list, base::Arena& arena) {
-  std::string_view kind = list.StringAt("kind");
-  const std::span<const doc::Value> items = doc::Items(list, "items");
-  const doc::Value* metadata = doc::Member(list, "metadata");
-  // Neither an APIGroupList nor an object whose kind happens to end so.
-  const bool is_collection = metadata != nullptr && metadata->Find("name") == nullptr;
-  const bool is_complete = items.empty() ? !is_collection : items.front().Find("kind") != nullptr;
-  if (!kind.ends_with("List") || is_complete) return list;
-  kind.remove_suffix(4);
-  const doc::Value version = doc::Value::String(list.StringAt("apiVersion"));
-  doc::ListBuilder typed;
-  for (const doc::Value& item : items) {
-    if (!item.is_map()) return list;
-    typed.Add(doc::WithEntry(arena, doc::WithEntry(arena, item, "apiVersion", version), "kind",
-                             doc::Value::String(kind)));
-  }
-  return doc::WithEntry(arena, list, "items", typed.Build(arena));
+net::HttpResponse StoppedByLimit(const char* why) {
+  net::HttpResponse out{0, 0, {}, why};
+  out.hit_own_limit = true;
+  return out;
 }
 
 }  // namespace
@@ -43,10 +25,9 @@ bool Memo::is_complete() const {
 }
 
 const net::HttpResponse* Session::Start(const std::string& target, const std::string& body,
-                                        bool is_shared, net::Task* task) {
-  static const net::HttpResponse too_many{
-      0, 0, {}, "the policy makes too many or too large API calls"};
-  static const net::HttpResponse too_late{0, 0, {}, "no time is left for another API call"};
+                                        bool is_shared, net::Task* task, bool waits_for_memory) {
+  static const auto too_many = StoppedByLimit("the policy makes too many or too large API calls");
+  static const auto too_late = StoppedByLimit("no time is left for another API call");
   constexpr std::size_t kMaxCallSize = std::size_t{64} << 10;
   const bool is_tenant = !is_shared && !tenant().empty();
   std::string lane = is_shared || policy_ == nullptr ? ""
@@ -60,6 +41,7 @@ const net::HttpResponse* Session::Start(const std::string& target, const std::st
   auto fetch = std::make_shared<Fetch>(is_tenant ? access_.tenant_memory : access_.memory);
   fetch->target = target;
   fetch->body = body;
+  fetch->waits_for_memory = waits_for_memory;
   if (!fetch->Reserve(0)) return &too_many;
   fetch->lane = std::move(lane);
   if (task != nullptr) {
@@ -80,10 +62,12 @@ const net::HttpResponse* Session::Start(const std::string& target, const std::st
 }
 
 const net::HttpResponse* Session::Call(const std::string& target, const std::string& body,
-                                       bool is_shared) {
+                                       bool is_shared, bool waits_for_memory) {
   const std::pair key(target, body);
   if (!memo_.fetches.contains(key)) {
-    if (const net::HttpResponse* problem = Start(target, body, is_shared, nullptr)) return problem;
+    if (const net::HttpResponse* problem =
+            Start(target, body, is_shared, nullptr, waits_for_memory))
+      return problem;
   }
   const Fetch& fetch = *memo_.fetches[key];
   if (fetch.done.load()) return &fetch.response;
@@ -99,15 +83,18 @@ std::optional<TaskAnswer> Session::FindTask(const std::string& key) {
   if (response == nullptr) return TaskAnswer();
   // Results may outlive the memo, but not the arena.
   if (!response->error.empty())
-    return TaskAnswer{State::kUndecided, arena_.CopyString(response->error)};
+    return TaskAnswer{State::kUndecided, arena_.CopyString(response->error),
+                      response->hit_own_limit};
   return TaskAnswer{response->status == 200 ? State::kDone : State::kRefused,
-                    arena_.CopyString(response->body)};
+                    arena_.CopyString(response->body), response->hit_own_limit};
 }
 
 TaskAnswer Session::StartTask(const std::string& key, net::Task task) {
-  const net::HttpResponse* problem = Start("", key, /*is_shared=*/false, &task);
-  return problem == nullptr ? *FindTask(key)
-                            : TaskAnswer{TaskAnswer::State::kUndecided, problem->error};
+  const net::HttpResponse* problem =
+      Start("", key, /*is_shared=*/false, &task, /*waits_for_memory=*/false);
+  return problem == nullptr
+             ? *FindTask(key)
+             : TaskAnswer{TaskAnswer::State::kUndecided, problem->error, /*hit_own_limit=*/true};
 }
 
 provider::Lookup Session::ReadSecret(std::string_view ns, std::string_view name, SecretUser user) {
@@ -124,7 +111,12 @@ provider::Lookup Session::ReadSecret(std::string_view ns, std::string_view name,
   const base::Result<std::string> target = ResourceTarget(secret, {});
   if (!target.ok() || ns.empty() || !schema::IsDns1123Subdomain(name))
     return unusable("invalid name");
-  const net::HttpResponse* response = Call(*target, {});
+  // A Pod could name Secrets that fill the memory. That must neither use up its time nor count as
+  // overload.
+  const bool is_of_pod = user == SecretUser::kPod;
+  const net::HttpResponse* response =
+      Call(*target, {}, /*is_shared=*/false, /*waits_for_memory=*/!is_of_pod);
+  if (response != nullptr && response->hit_own_limit && is_of_pod) return unusable(response->error);
   if (response != nullptr && response->status == 404) return unusable("not found");
   if (response != nullptr && response->status == 403)
     return unusable("RBAC does not allow reading it");
@@ -144,17 +136,21 @@ std::int64_t Session::NowNanoseconds() const {
 provider::Lookup Session::Get(const std::string& target, bool is_context) {
   const net::HttpResponse* response = Call(target, {}, is_context);
   if (response == nullptr) return provider::Lookup::Failed("waiting for the API server");
+  const auto fetch = memo_.fetches.find({target, {}});
+  if (fetch == memo_.fetches.end()) {  // Start has refused it
+    if (is_context) NoteUnanswered(response->error, /*was_error=*/false);
+    return RefuseAtLimit(response->error);
+  }
   if (!parsed_.contains(response)) {
     if (!is_context && !arena_.Fits(response->body.size(), response->body.size())) {
-      return provider::Lookup::Failed("the response exceeds the policy's memory budget");
+      return provider::Lookup::Refused("the response exceeds the policy's memory budget");
     }
-    kube::ApiAnswer& read = parsed_[response] = kube::ReadAnswer(*response, arena_);
-    read.object = WithTypedItems(read.object, arena_);
+    parsed_[response] = fetch->second->Read(arena_);
   }
   const kube::ApiAnswer& answer = parsed_[response];
   if (answer.ok()) return provider::Lookup::Found(answer.object);
   if (answer.is_absent()) return provider::Lookup::NotFound();
-  // Anybody can overload the API server, so that must not choose a policy's `default` for them.
+  // Anybody can overload the API server or fill our memory, so neither may choose a `default`.
   const bool voids_result = is_context || IsOverloaded(*response);
   if (voids_result || IsTransient(*response) || answer.status == 403)
     NoteUnanswered("GET " + target + ": " + answer.problem, /*was_error=*/!voids_result);

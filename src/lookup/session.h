@@ -84,7 +84,7 @@ class Session final : public TaskRunner, private provider::Clock {
 
   // The response, or null if the call is still under way. `is_shared`: all policies need it.
   const net::HttpResponse* Call(const std::string& target, const std::string& body,
-                                bool is_shared = false);
+                                bool is_shared = false, bool waits_for_memory = true);
   // A GET as a lookup. `is_context`: it is the Namespace of the request, whose failure policies
   // cannot see.
   provider::Lookup Get(const std::string& target, bool is_context = false);
@@ -104,7 +104,7 @@ class Session final : public TaskRunner, private provider::Clock {
   std::int64_t NowNanoseconds() const override;
   // Starts a fetch, or a `task` if that is not null. Returns why it cannot, or null.
   const net::HttpResponse* Start(const std::string& target, const std::string& body, bool is_shared,
-                                 net::Task* task);
+                                 net::Task* task, bool waits_for_memory);
 
   const provider::Clock* clock_ = nullptr;
   ClusterAccess& access_;

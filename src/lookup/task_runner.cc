@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "policy/common/family.h"
+
 namespace portcullis::lookup {
 
 void TaskRunner::NoteUnanswered(std::string why, bool was_error, bool is_access_review) {
@@ -11,6 +13,12 @@ void TaskRunner::NoteUnanswered(std::string why, bool was_error, bool is_access_
   };
   if (policy_ == nullptr || std::ranges::any_of(unanswered_, is_same)) return;
   unanswered_.push_back({policy_, std::move(why), was_error, is_access_review});
+}
+
+provider::Lookup TaskRunner::RefuseAtLimit(std::string why) {
+  // Under Ignore the result stands, because the policy's other rules may still deny the request.
+  NoteUnanswered(why, /*was_error=*/policy_ != nullptr && policy_->fails_open);
+  return provider::Lookup::Refused(std::move(why));
 }
 
 void TaskRunner::NoteUndecided(std::string_view why) {

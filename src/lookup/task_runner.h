@@ -28,6 +28,7 @@ struct TaskAnswer {
   State state = State::kWaiting;
   std::string_view text =
       "waiting for a response";  // the result or the reason; outlives the evaluation
+  bool hit_own_limit = false;    // the reason is a limit of ours
 
   bool is_done() const { return state == State::kDone; }
   static State StateOf(const net::TaskResult& result) {
@@ -75,6 +76,8 @@ class TaskRunner {
   // The policy that asks from now on; null: none.
   void SetPolicy(const policy::PolicyInfo* policy) { policy_ = policy; }
   void NoteUnanswered(std::string why, bool was_error, bool is_access_review = false);
+  // The result of a lookup that a limit of ours has stopped. No `default` can stand in for it.
+  provider::Lookup RefuseAtLimit(std::string why);
   // The current policy got a kUndecided answer.
   void NoteUndecided(std::string_view why);
   // The current policy got an error that is no outage: an image is missing, or access is denied.

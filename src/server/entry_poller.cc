@@ -7,6 +7,7 @@
 #include "go/time.h"
 #include "json/json.h"
 #include "lookup/cluster_providers.h"
+#include "lookup/sharing_copier.h"
 #include "net/backoff.h"
 
 namespace portcullis::server {
@@ -79,7 +80,8 @@ void EntryPoller::Finish(const std::string& call, const doc::Value& settings,
   if (answer.found()) {
     poll.failures = 0;
     poll.timer->Start(RefreshInterval(settings));
-    entry->answer = provider::Lookup::Found(doc::DeepCopy(entry->memory, answer.object));
+    entry->answer =
+        provider::Lookup::Found(lookup::SharingCopier(entry->memory).Copy(answer.object));
     for (const std::string& name : poll.names) refreshed_(name);
   } else {
     poll.timer->Start(std::min(net::Backoff(poll.failures++), RefreshInterval(settings)));

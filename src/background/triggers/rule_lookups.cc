@@ -42,7 +42,7 @@ RuleLookups RuleLookups::Of(const lookup::Memo& memo, const TriggerRule& rule, s
     out.sources.push_back({resource, std::string(name.ns), *object});
     out.misses_object = out.misses_object || fetch->response.status == 404;
     if (fetch->response.status != 200) continue;
-    const Value read = kube::ReadAnswer(fetch->response, arena).object;
+    const Value read = fetch->Read(arena).object;
     for (const Value& item : name.name.empty() ? doc::Items(read, "items") : std::span(&read, 1))
       out.objects.push_back({resource, item, !name.name.empty()});
   }
@@ -58,7 +58,7 @@ bool RuleLookups::HasReadByName(const Value& object) const {
 bool ShowsOutputOf(const lookup::Memo& memo, std::string_view policy) {
   for (const auto& [key, fetch] : memo.fetches) {
     base::Arena arena;
-    if (HasOutputOf(kube::ReadAnswer(fetch->response, arena).object, policy)) return true;
+    if (HasOutputOf(fetch->Read(arena).object, policy)) return true;
   }
   return std::ranges::any_of(memo.polled, [policy](const auto& entry) {
     return entry.second != nullptr && HasOutputOf(entry.second->answer.object, policy);

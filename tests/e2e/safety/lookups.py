@@ -1,8 +1,11 @@
 """A cache miss is not an answer."""
 
+import concurrent.futures
+import os
+
 from safety.installation import eventually
 from safety.objects import NOT_BAD, RBAC, classic, deny, mutating, rules, thing, validating
-from stage import check, config_map, definition
+from stage import check, config_map, definition, server
 
 SECRETS = {"kinds": ["Secret"]}
 
@@ -72,6 +75,31 @@ def test_default_hides_no_refused_call(site):
     for i, (call, text) in enumerate(calls):
         answer = site.create(thing("Secret", f"s{i}", "default"))
         check(str(call), answer.allowed if text is None else text in " ".join(answer.message.split()), answer)
+
+
+def test_own_limits_choose_no_default(site):
+    replica = site.replica("--look-up=configmaps", memory="64MiB")  # 6 MiB for these lookups
+    site.namespace("large")
+    stored = [config_map(f"m{i}", "large", {"n": str(i)}, text=os.urandom(400_000).hex()) for i in range(9)]
+    site.put(*stored)
+    path = "/api/v1/namespaces/large/configmaps?labelSelector={{ request.object.metadata.annotations.selector }}"
+    call = {"urlPath": path, "jmesPath": "items[].metadata.name", "default": {"items": []}}
+    site.enact(classic("unique", deny("{{ request.object.metadata.name }}", "AnyIn", "{{ names }}"), match=SECRETS,
+                       context=[{"name": "names", "apiCall": call}], spec={"webhookConfiguration": {"timeoutSeconds": 30}}))
+
+    def create(name, selector):
+        secret = thing("Secret", name, "default")
+        secret["metadata"]["annotations"] = {"selector": selector}
+        return site.create(secret, api=server.Api())
+
+    with concurrent.futures.ThreadPoolExecutor(6) as pool:  # no two can share a call, and no three fit
+        answers = list(pool.map(create, ["m0", "new"] * 3, [f"n in (0,1,2,x{i})" for i in range(6)]))
+    check("a burst of lists takes turns", all("unique says no" in a.message for a in answers[::2]) and all(a.allowed for a in answers[1::2]), [*map(str, answers)])
+    for selector, text in (("n", "memory for lookups"), ("n," * 40_000 + "n", "too large API calls")):
+        answer = create("m0", selector)
+        check(f"no verdict: {text}", "failed calling webhook" in answer.message and text in answer.message and eventually(lambda text=text: text in replica.log()), answer)
+    for one in stored:
+        site.remove(one)
 
 
 def test_failing_lookup_stays_with_its_policy(site):
