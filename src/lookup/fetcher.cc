@@ -256,6 +256,9 @@ void Fetcher::Send(Call& call) {
   ++call.attempts;
   const bool has_failed = call.failures != 0;
   const bool is_get = fetch.body.empty();
+  // A large list is slow to begin, and asking again would only add to the API server's load.
+  const std::uint64_t first_attempt =
+      std::max(kFirstAttempt, call.is_list ? MillisecondsLeft(fetch) / 2 : 0);
   call.received = std::make_shared<ParsedList>(call.budget);
   if (call.is_list) call.reader.emplace(*call.received);
   const auto on_data = [this, &call](net::HttpResponse& response) {
@@ -266,7 +269,7 @@ void Fetcher::Send(Call& call) {
       {.target = fetch.target,
        .method = is_get ? "GET" : "POST",
        .body = fetch.body,
-       .silence = is_get && !has_failed ? kFirstAttempt : MillisecondsLeft(fetch) + kAfterDeadline,
+       .silence = is_get && !has_failed ? first_attempt : MillisecondsLeft(fetch) + kAfterDeadline,
        .new_connection = has_failed},
       {on_data, [this, &call](net::HttpResponse& response) { OnResponse(call, response); }});
 }

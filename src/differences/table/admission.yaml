@@ -174,7 +174,7 @@
 - id: throttled-lookups
   about: Lookups that are throttled or time out
   peer: In Kyverno, a classic rule goes on with the `default` of its `apiCall`, and a ValidatingPolicy denies the request
-  what: If a policy reads another object and the API server is too busy to answer in time, Portcullis lets the policy's `failurePolicy` decide
+  what: If a policy reads another object and the API server is too busy to answer in time, Portcullis lets the policy's `failurePolicy` decide. It does the same if the answer exceeds one of its own limits, such as its memory for lookups
   reason: Anybody can [put load on the API server](server-lookups.md#under-load). If a slow lookup gave its `default` value, a user could overload the API server on purpose to change a policy's verdict
   advice: "Use `failurePolicy: Fail` for policies that nobody may bypass"
   directions: [admits-more, denies-more]
