@@ -128,8 +128,13 @@ void TextWindow::Consume(std::size_t bytes) {
 base::Result<std::string> ReadWhole(const InputFile& file) {
   TextWindow window;
   PC_TRY(window.Open(file));
-  while (!window.at_end()) PC_TRY(window.ReadMore());
-  return std::string(window.text());
+  std::string out;
+  out.reserve(file.size);
+  for (out = window.text(); !window.at_end(); out += window.text()) {
+    window.Consume(window.text().size());
+    PC_TRY(window.ReadMore());
+  }
+  return out;
 }
 
 }  // namespace portcullis::input

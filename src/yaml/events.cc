@@ -427,8 +427,11 @@ base::Result<bool> Splitter::Next(Chunk* chunk) {
       return error;
     }
     chunk->has_content = chunk->has_content || HasContent(line);
-    size = end;
-    ++line_;
+    // Once there is content, only a line with three dashes matters.
+    const std::size_t next =
+        chunk->has_content ? std::max(end, rest_.rfind('\n', rest_.find("---", end)) + 1) : end;
+    line_ += 1 + static_cast<std::uint32_t>(base::CountByte(rest_.substr(end, next - end), '\n'));
+    size = next;
   }
   chunk->text = rest_;
   rest_ = {};

@@ -91,7 +91,10 @@ bool IsDirectory(const std::string& path) { return S_ISDIR(TypeOf(path)); }
 bool IsLink(const std::string& path) { return S_ISLNK(TypeOf(path, false)); }
 
 std::string FileText(const std::string& path) {
-  return IsFile(path) ? input::ReadWhole({.path = path}).value_or("") : "";
+  struct stat status = {};
+  if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return "";
+  auto text = input::ReadWhole({.path = path, .size = static_cast<std::uint64_t>(status.st_size)});
+  return text.ok() ? std::move(*text) : "";
 }
 
 std::vector<std::string> VisibleEntriesOf(const std::string& directory) {
