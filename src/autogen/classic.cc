@@ -378,20 +378,25 @@ class RuleMover {
     return shifted;
   }
 
-  // Variables that read the Pod, wherever the rule has text.
+  // Variables that read the Pod, wherever the rule has text. Parts without any are not copied.
   Value Replace(const Value& value, bool cel) {
     if (value.is_string()) return ReplaceText(value, cel);
+    bool changed = false;
+    const auto replaced = [&](const Value& part) {
+      const Value out = Replace(part, cel);
+      changed = changed || out.bits() != part.bits();
+      return out;
+    };
     if (value.is_list()) {
       doc::ListBuilder items(value);
-      for (Value& item : items.items()) item = Replace(item, cel);
-      return items.Build(arena_);
+      for (Value& item : items.items()) item = replaced(item);
+      return changed ? items.Build(arena_) : value;
     }
     if (!value.is_map()) return value;
     doc::MapBuilder map;
-    for (const doc::MapEntry& entry : value.as_map()) {
-      map.Set(ReplaceText(entry.key, cel), Replace(entry.value, cel));
-    }
-    return map.Build(arena_);
+    for (const doc::MapEntry& entry : value.as_map())
+      map.Set(replaced(entry.key), replaced(entry.value));
+    return changed ? map.Build(arena_) : value;
   }
 
   Value ReplaceText(const Value& text, bool cel) {
@@ -419,11 +424,11 @@ class RuleMover {
 
 }  // namespace
 
-bool ComputedRule::IsFor(std::string_view kind) const {
+bool RuleOrigin::IsFor(std::string_view kind) const {
   return generated == (std::find(kinds.begin(), kinds.end(), kind) != kinds.end());
 }
 
-doc::Path ComputedRule::SourcePath(doc::PathView path) const {
+doc::Path RuleOrigin::SourcePath(doc::PathView path) const {
   doc::Path source_path(path.begin(), path.end());
   if (!generated) return source_path;
   const auto is = [&](std::size_t at, std::string_view key) {
@@ -435,7 +440,7 @@ doc::Path ComputedRule::SourcePath(doc::PathView path) const {
   if (is(0, "validate") && is(1, field::kAnyPattern)) body = 3;
   if (is(0, "mutate") && is(1, field::kMerge)) body = 2;
   if (is(0, "mutate") && is(1, field::kForeach) && is(3, field::kMerge)) body = 4;
-  if (body == 0 || body > path.size() || !decoded.targets.empty()) return source_path;
+  if (body == 0 || body > path.size() || has_targets) return source_path;
   const std::span<const std::string_view> steps = TemplateSteps(group);
   std::size_t end = body;
   while (end - body < steps.size() && is(end, steps[end - body])) ++end;
@@ -478,8 +483,9 @@ ComputedRules ClassicRules(const Value& policy, base::Arena& arena) {
       for (const auto& [group, choice] : groups) {
         if (choice->names.empty()) continue;
         const Value rule = RuleMover(group, *choice, arena).Run(rules[i], computed.warnings);
-        if (!rule.is_null())
-          generated.push_back({rule, i, true, group, choice->names, model::DecodeRule(rule)});
+        if (rule.is_null()) continue;
+        generated.push_back({{rule, i, true, group, choice->names, !rules[i].targets.empty()},
+                             model::DecodeRule(rule)});
       }
     }
     if (generated.empty()) computed.reason = "no rule can be applied to Pod controllers";
@@ -489,6 +495,7 @@ ComputedRules ClassicRules(const Value& policy, base::Arena& arena) {
     ComputedRule rule;
     rule.rule = rules[i].written;
     rule.source = i;
+    rule.has_targets = !rules[i].targets.empty();
     // Who names a rule like a generated one has written those rules out.
     if (!generated.empty() && rules[i].name.starts_with(kGeneratedPrefix)) {
       rule.kinds = choices.defaults.names;

@@ -32,7 +32,8 @@
 
 namespace portcullis::autogen {
 
-struct ComputedRule {
+// What a compiled rule keeps of a ComputedRule.
+struct RuleOrigin {
   doc::Value rule;
   std::size_t source = 0;  // the number of the author's rule that this one is, or is made of
   bool generated = false;
@@ -40,7 +41,7 @@ struct ComputedRule {
   // A generated rule is for these kinds only, named as the policy's annotation names them; a rule
   // of the author's is for all but these.
   std::vector<std::string> kinds;
-  model::Rule decoded = {};  // of `rule`
+  bool has_targets = false;  // it mutates existing objects
 
   // Whether the rule is evaluated for objects of this kind.
   bool IsFor(std::string_view kind) const;
@@ -48,6 +49,10 @@ struct ComputedRule {
   bool IsForAll() const { return generated || kinds.empty(); }
   // From a place in this rule to the place of the same text in the author's rule.
   doc::Path SourcePath(doc::PathView path) const;
+};
+
+struct ComputedRule : RuleOrigin {
+  model::Rule decoded = {};  // of `rule`
 };
 
 struct ComputedRules {

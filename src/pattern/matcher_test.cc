@@ -3,9 +3,12 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <tuple>
 
+#include "doc/edit.h"
 #include "json/json.h"
 #include "pattern/operators.h"
+#include "pattern/shared_patterns.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::pattern {
@@ -45,6 +48,31 @@ TEST_F(MatcherTest, TellsTheMemberThatDecided) {
   EXPECT_EQ(Deciding("{spec: {'X(a)': 'null'}}", "{spec: {a: 1}}"), "spec.a: 1, null");
   EXPECT_EQ(Deciding("{'(kind)': Pod}", "{kind: Job}"), R"(kind: "Job", "Pod")");
   EXPECT_EQ(Deciding("{'^(l)': [{a: 1}, {a: 2}]}", "{l: [{a: 1}]}"), R"(l: [{"a":1}], {"a":2})");
+}
+
+TEST_F(MatcherTest, AWrappedPatternSharesItsNodesAndGivesTheSameAnswers) {
+  const Value inner = Read("{labels: {'a*': b}, list: [{'(name)': web, port: 80}]}");
+  SharedPatterns shared(arena_);
+  shared.Compile(inner);
+  for (const auto& [key, name, shares] : {std::tuple{"spec", "spec", true},
+                                          {"(spec)", "spec", false},
+                                          {"metadata", "metadata", false}}) {
+    const Value pattern = doc::WithEntry(arena_, Value::EmptyMap(), key, inner);
+    const std::size_t start = arena_.bytes_used();
+    const Matcher* sharing = shared.Compile(pattern);
+    const std::size_t between = arena_.bytes_used();
+    const Matcher* alone = Matcher::Compile(pattern, arena_);
+    EXPECT_EQ(2 * (between - start) < arena_.bytes_used() - between, shares) << key;
+    for (const char* text : {"{labels: {ab: b}, list: [{name: web, port: 80}]}",
+                             "{labels: {'a*': b}, list: [{name: web, port: 80}]}",
+                             "{list: [{name: web, port: 81}]}", "{list: [{port: 81}]}", "{}"}) {
+      const Value object = doc::WithEntry(arena_, Value::EmptyMap(), name, Read(text));
+      const Mismatch found = sharing->Match(object, arena_), wanted = alone->Match(object, arena_);
+      EXPECT_EQ(std::tie(found.outcome, found.path, found.error),
+                std::tie(wanted.outcome, wanted.path, wanted.error))
+          << key << " " << text;
+    }
+  }
 }
 
 TEST_F(MatcherTest, AnAnchoredKeyThatIsNowhereLeavesTheFailureWithoutPath) {

@@ -25,11 +25,26 @@ bool ComesFirst(Anchor anchor) {
          anchor == Anchor::kEquality || anchor == Anchor::kNegation;
 }
 
+// The known tree that `pattern` wraps, or null. The keys around it must have no anchors and not be
+// `metadata`, or its anchors would need other numbers and its keys could have wildcards.
+const CompiledTree* FindWrapped(Value pattern, const KnownTrees& known) {
+  while (pattern.is_map() && pattern.size() == 1) {
+    const std::string_view key = pattern.as_map()[0].key.as_string();
+    if (key == "metadata" || ReadAnchor(key).anchor != Anchor::kNone) break;
+    pattern = pattern.as_map()[0].value;
+    if (!pattern.is_map() || pattern.size() == 0) break;
+    if (const auto found = known.find(pattern.bits()); found != known.end()) return &found->second;
+  }
+  return nullptr;
+}
+
 class TreeCompiler {
  public:
-  explicit TreeCompiler(base::Arena& arena) : arena_(arena) {}
+  // `wrapped` is a part of the pattern that is compiled already, or null.
+  TreeCompiler(base::Arena& arena, const Node* wrapped) : arena_(arena), wrapped_(wrapped) {}
 
   const Node* Compile(const Value& pattern, Place place, int depth) {
+    if (wrapped_ != nullptr && pattern.bits() == wrapped_->pattern.bits()) return wrapped_;
     Node* node = arena_.New<Node>();
     node->pattern = pattern;
     if (depth > kMaxNesting) {
@@ -102,6 +117,7 @@ class TreeCompiler {
   }
 
   base::Arena& arena_;
+  const Node* const wrapped_;
   std::unordered_map<std::string_view, std::uint32_t> tracked_;
 };
 
@@ -120,10 +136,11 @@ std::size_t Arrange(std::span<Entry> entries) {
       entries.begin(), entries.end(), [](const Entry& entry) { return ComesFirst(entry.anchor); }));
 }
 
-CompiledTree CompileTree(const Value& pattern, base::Arena& arena) {
-  TreeCompiler compiler(arena);
+CompiledTree CompileTree(const Value& pattern, base::Arena& arena, const KnownTrees* known) {
+  const CompiledTree* wrapped = known == nullptr ? nullptr : FindWrapped(pattern, *known);
+  TreeCompiler compiler(arena, wrapped == nullptr ? nullptr : wrapped->root);
   const Node* root = compiler.Compile(pattern, Place::kElsewhere, 0);
-  return {root, compiler.tracked()};
+  return {root, wrapped == nullptr ? compiler.tracked() : wrapped->tracked};
 }
 
 }  // namespace portcullis::pattern

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <unordered_map>
 
 #include "base/arena.h"
 #include "doc/value.h"
@@ -63,7 +64,11 @@ struct CompiledTree {
   const Node* root = nullptr;
   std::uint32_t tracked = 0;
 };
-CompiledTree CompileTree(const doc::Value& pattern, base::Arena& arena);
+// The trees of maps, by the address of each map.
+using KnownTrees = std::unordered_map<std::uint64_t, CompiledTree>;
+// A pattern that only wraps one of `known` in plain keys shares the nodes of that tree.
+CompiledTree CompileTree(const doc::Value& pattern, base::Arena& arena,
+                         const KnownTrees* known = nullptr);
 
 }  // namespace portcullis::pattern
 

@@ -5,7 +5,7 @@
 // it is made. Parts without holes have no node, so that they cost nothing. Internal to this folder.
 
 #include <cstdint>
-#include <deque>
+#include <list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,7 +48,7 @@ struct TemplateProgram {
   bool is_url = false;
   std::uint32_t root = kNoNode;
   std::vector<TemplateNode> nodes;
-  std::deque<HoleCode> codes;
+  std::list<HoleCode> codes;  // they never move, and an empty list allocates nothing
   std::vector<Hole> holes;
   std::vector<std::string> unterminated;
   // Why there is never a document: a reference leads nowhere, or the document is too large.

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -16,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "autogen/generate.h"
 #include "base/error.h"
 #include "cel/check/env.h"
 #include "doc/value.h"
@@ -68,6 +70,10 @@ struct PolicyException {
   ExceptionScope scope;
   std::vector<PolicyRef> refs;
   Form form;  // as written
+  // What RewriteForm has made of it for each group of workloads. Copies of the exception share
+  // this, so that no later set compiles it again. Only the thread that builds sets uses it.
+  using MovedForms = std::map<autogen::Group, base::Result<std::shared_ptr<const Form>>>;
+  std::shared_ptr<MovedForms> moved_forms = std::make_shared<MovedForms>();
   std::vector<std::string> images;
   std::vector<std::string> allowed_values;
   std::vector<std::pair<std::string, std::string>> properties;

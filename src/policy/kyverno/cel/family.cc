@@ -1,6 +1,8 @@
 #include "policy/kyverno/cel/family.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <tuple>
 #include <vector>
 
@@ -164,6 +166,7 @@ class KyvernoLoader final : public FamilyLoader {
   FamilySets Finish(bool /*unbound_deny*/) override {
     SortAndReplace(exceptions_,
                    [](const PolicyException& item) { return std::tie(item.ns, item.name); });
+    IndexNames();
     base::ErrorList notes;
     for (const auto& exception : exceptions_) CheckRefs(*exception, notes);
     for (const Kind& kind : kinds_) {
@@ -285,6 +288,25 @@ class KyvernoLoader final : public FamilyLoader {
     return nullptr;
   }
 
+  void IndexNames() {
+    for (const Kind& kind : kinds_) {
+      for (const auto& policy : kind.policies) names_.emplace(policy->info.kind, policy->info.name);
+    }
+    for (const auto& exception : exceptions_) {
+      for (const PolicyRef& ref : exception->refs) {
+        auto& list = exceptions_by_name_[ref.name];
+        if (list.empty() || list.back() != exception) list.push_back(exception);
+      }
+    }
+  }
+
+  // The valid exceptions that refer to a policy of this name, of whatever kind.
+  std::span<const std::shared_ptr<PolicyException>> ExceptionsNaming(std::string_view name) const {
+    const auto found = exceptions_by_name_.find(name);
+    if (found == exceptions_by_name_.end()) return {};
+    return found->second;
+  }
+
   // Every reference names a policy that exists.
   void CheckRefs(const PolicyException& exception, base::ErrorList& notes) const {
     for (std::size_t i = 0; i < exception.refs.size(); ++i) {
@@ -301,10 +323,7 @@ class KyvernoLoader final : public FamilyLoader {
         notes.back().path = path + "kind";
         continue;
       }
-      const bool known =
-          std::any_of(kind->policies.begin(), kind->policies.end(), [&](const auto& policy) {
-            return policy->info.kind == ref.kind && policy->info.name == ref.name;
-          });
+      const bool known = names_.contains({ref.kind, ref.name});
       const auto& refused = kind->refused;
       if (!known && std::find(refused.begin(), refused.end(), ref.name) == refused.end()) {
         notes.push_back(Note(base::ErrorCode::kNotFound,
@@ -338,26 +357,23 @@ class KyvernoLoader final : public FamilyLoader {
       invalid_exceptions_.push_back(std::make_shared<PolicyException>(std::move(exception)));
     };
     const auto misses_by_kind = [&](const PolicyRef& ref) {
-      const auto is_named = [&](const auto& other) {
-        return other->info.kind == ref.kind && other->info.name == ref.name;
-      };
       const PolicyKind* named = FindPolicyKind(ref.kind);
       return ref.name == policy.name && (named == nullptr || kind.Reads(ref.kind)) &&
-             std::ranges::none_of(kind.policies, is_named);
+             !names_.contains({ref.kind, ref.name});
     };
-    for (const auto& exception : exceptions_) {
+    for (const auto& exception : ExceptionsNaming(policy.name)) {
       if (!exception->scope.only_validates() && !exception->RefersTo(policy.kind, policy.name) &&
           std::ranges::any_of(exception->refs, misses_by_kind))
         add(*exception, "its policyRefs lack the kind " + policy.kind);
     }
     if (shared_->classic_policies.contains(policy.name)) return;
+    const std::string with_namespace = policy.ns + "/" + policy.name;
     for (const CrossReferences::Reference& classic : shared_->of_classic_exceptions) {
       const auto replaces_it = [&](const auto& exception) {
         return exception->key == classic.exception && exception->RefersTo(policy.kind, policy.name);
       };
-      const bool names_it =
-          classic.policy == policy.name || classic.policy == policy.ns + "/" + policy.name;
-      if (!names_it || std::ranges::any_of(exceptions_, replaces_it)) continue;
+      const bool names_it = classic.policy == policy.name || classic.policy == with_namespace;
+      if (!names_it || std::ranges::any_of(ExceptionsNaming(policy.name), replaces_it)) continue;
       PolicyException stray;
       stray.key = classic.exception;
       add(std::move(stray), "a " + policy.kind + " needs an exception of policies.kyverno.io");
@@ -365,7 +381,7 @@ class KyvernoLoader final : public FamilyLoader {
   }
 
   void Attach(PolicyCommon& policy, base::ErrorList& notes) const {
-    for (const auto& exception : exceptions_) {
+    for (const auto& exception : ExceptionsNaming(policy.info.name)) {
       if (!exception->RefersTo(policy.info.kind, policy.info.name)) continue;
       const std::string& tenant = exception->scope.tenant;
       if (!tenant.empty() && !policy.info.ns.empty() && policy.info.ns != tenant) continue;
@@ -439,6 +455,9 @@ class KyvernoLoader final : public FamilyLoader {
   std::vector<std::shared_ptr<PolicyException>> exceptions_;
   // They exempt nothing, but stop the policies that write. A valid namesake does not replace one.
   std::vector<std::shared_ptr<PolicyException>> invalid_exceptions_;
+  // Finish makes these, so that it need not compare each exception with each policy.
+  std::set<std::pair<std::string, std::string>> names_;  // the kind and name of each policy
+  std::map<std::string_view, std::vector<std::shared_ptr<PolicyException>>> exceptions_by_name_;
 };
 
 }  // namespace

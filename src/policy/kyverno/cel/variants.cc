@@ -102,14 +102,18 @@ void AttachTo(PolicyCommon& variant, const std::shared_ptr<const PolicyException
     attached.push_back({exception, nullptr});
     return;
   }
-  auto moved = RewriteForm(exception->form, [&](std::string_view source) {
+  const auto rewrite = [&](std::string_view source) {
     return autogen::RewriteExpression(source, *variant.group, autogen::Author::kException);
-  });
+  };
+  PolicyException::MovedForms& forms = *exception->moved_forms;
+  if (!forms.contains(*variant.group))
+    forms.emplace(*variant.group, RewriteForm(exception->form, rewrite));
+  const auto& moved = forms.at(*variant.group);
   if (moved.ok()) {
-    attached.push_back({exception, std::move(*moved)});
+    attached.push_back({exception, *moved});
     return;
   }
-  base::Error note = moved.TakeError();
+  base::Error note = moved.error();
   note.message = "PolicyException " + exception->key + " does not apply to " +
                  (variant.group == autogen::Group::kCronJobs ? "CronJobs" : "Pod controllers") +
                  " under policy " + variant.info.name + ": " + note.message;

@@ -1,6 +1,7 @@
 #include "policy/kyverno/classic/family.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 #include <vector>
 
@@ -132,8 +133,9 @@ class ClassicLoader final : public FamilyLoader {
       report.stored = object;
       if (!exception && !entry) report.facts = FactsOf(object, arena);
       if (mode == LoadMode::kStrict) {
-        AddAuthorNotes(document, arena, report.notes);
-        report.user_path = UserVariablePath(document.value, arena);
+        base::Arena scratch;
+        AddAuthorNotes(document, scratch, report.notes);
+        report.user_path = UserVariablePath(document.value, scratch);
       }
       Take(*out, document.span);
       return out;
@@ -179,6 +181,7 @@ class ClassicLoader final : public FamilyLoader {
     SortAndReplace(cleanups_, [](const CleanupPolicy& item) {
       return std::tie(item.info.ns, item.info.name);
     });
+    IndexNames();
     base::ErrorList notes;
     for (const auto& exception : exceptions_) Attach(exception, notes);
     for (const auto& policy : policies_) AddNearMisses(policy->info);
@@ -238,28 +241,37 @@ class ClassicLoader final : public FamilyLoader {
     return policy.ns.empty() ? policy.name : policy.ns + "/" + policy.name;
   }
 
+  void IndexNames() {
+    for (const auto& policy : policies_) policy_by_key_.emplace(policy->Key(), policy.get());
+    for (const auto& exception : exceptions_) {
+      for (const Exception::Ref& ref : exception->refs) {
+        std::vector<const Exception*>& list = exceptions_by_policy_[ref.policy];
+        if (list.empty() || list.back() != exception.get()) list.push_back(exception.get());
+      }
+    }
+    for (const CrossReferences::Reference& cel : shared_->of_cel_exceptions)
+      cel_references_[{cel.kind, cel.policy}].push_back(cel.exception);
+  }
+
   // An exception that has the name of a policy without its namespace, or is of the other API group,
   // counts as an invalid exception of that policy.
   void AddNearMisses(const PolicyInfo& policy) {
     const auto has_bare_name = [&](const auto& other) { return KeyOf(other->info) == policy.name; };
     const auto is_ambiguous = [&] {
-      return std::ranges::any_of(policies_, has_bare_name) ||
-             std::ranges::any_of(cleanups_, has_bare_name);
+      return policy_by_key_.contains(policy.name) || std::ranges::any_of(cleanups_, has_bare_name);
     };
-    for (const auto& exception : exceptions_) {
+    for (const Exception* exception : exceptions_by_policy_[policy.name]) {
+      if (policy.ns.empty() || is_ambiguous()) break;
+      if (exception->scope.only_validates()) continue;
       const auto ref = std::ranges::find(exception->refs, policy.name, &Exception::Ref::policy);
-      if (policy.ns.empty() || exception->scope.only_validates() || ref == exception->refs.end() ||
-          is_ambiguous())
-        continue;
       auto missed = std::make_shared<Exception>(*exception);
       missed->refs = {{KeyOf(policy), ref->rules}};
       missed->problem = "its policyName must be " + KeyOf(policy);
       invalid_exceptions_.push_back(std::move(missed));
     }
-    for (const CrossReferences::Reference& cel : shared_->of_cel_exceptions) {
-      if (cel.kind != policy.kind || cel.policy != policy.name) continue;
+    for (const std::string_view key : cel_references_[{policy.kind, policy.name}]) {
       auto stray = std::make_shared<Exception>();
-      stray->name = cel.exception;
+      stray->name = key;
       stray->refs = {{KeyOf(policy), {"*"}}};
       stray->problem = "an exception of policies.kyverno.io cannot name a " + policy.kind;
       stray->has_match = false;
@@ -270,16 +282,15 @@ class ClassicLoader final : public FamilyLoader {
   void Attach(const std::shared_ptr<const Exception>& exception, base::ErrorList& notes) {
     for (std::size_t i = 0; i < exception->refs.size(); ++i) {
       const std::string& name = exception->refs[i].policy;
-      const auto found = std::find_if(policies_.begin(), policies_.end(),
-                                      [&](const auto& policy) { return policy->Key() == name; });
-      if (found != policies_.end()) {
+      if (const auto found = policy_by_key_.find(name); found != policy_by_key_.end()) {
+        Policy& policy = *found->second;
         const auto validates = [&](const auto& rule) {
           return rule->kind == RuleKind::kValidate && exception->Names(name, rule->name);
         };
-        CheckRules(*exception, i, **found, notes);
+        CheckRules(*exception, i, policy, notes);
         if (const std::string_view why =
-                WhyNotAttached(exception->scope, std::ranges::any_of((*found)->rules, validates),
-                               (*found)->self_service);
+                WhyNotAttached(exception->scope, std::ranges::any_of(policy.rules, validates),
+                               policy.self_service);
             !why.empty()) {
           notes.emplace_back(base::ErrorCode::kUnsupported, "PolicyException " + exception->Key() +
                                                                 " does not apply to policy " +
@@ -287,8 +298,8 @@ class ClassicLoader final : public FamilyLoader {
           notes.back().span = exception->span;
           continue;
         }
-        auto& attached = exception->scope.containers.empty() ? (*found)->exceptions
-                                                             : (*found)->container_exceptions;
+        auto& attached =
+            exception->scope.containers.empty() ? policy.exceptions : policy.container_exceptions;
         if (attached.empty() || attached.back() != exception) attached.push_back(exception);
         continue;
       }
@@ -363,6 +374,12 @@ class ClassicLoader final : public FamilyLoader {
   std::vector<std::shared_ptr<Exception>> exceptions_;
   // They exempt nothing, but stop the rules that write. A valid namesake does not replace one.
   std::vector<std::shared_ptr<Exception>> invalid_exceptions_;
+  // Finish makes these, so that it need not compare each exception with each policy.
+  std::map<std::string, Policy*> policy_by_key_;
+  std::map<std::string_view, std::vector<const Exception*>> exceptions_by_policy_;
+  // The keys of exceptions of policies.kyverno.io, by the kind and name that they refer to.
+  std::map<std::pair<std::string_view, std::string_view>, std::vector<std::string_view>>
+      cel_references_;
 };
 
 }  // namespace

@@ -89,7 +89,8 @@ void AddParams(const Value& cel, Policy& policy) {
                            ref == nullptr ? std::string_view() : ref->StringAt("name")});
 }
 
-std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed, base::Arena& arena,
+std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed,
+                                        pattern::SharedPatterns& patterns, base::Arena& arena,
                                         FieldErrors& errors) {
   auto out = std::make_unique<Rule>();
   const Value& rule = computed.rule;
@@ -97,12 +98,13 @@ std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed, b
   out->name = decoded.name;
   out->kind = decoded.type;
   out->path = Index("spec.rules", computed.source);
-  out->computed = computed;
+  out->computed = static_cast<const autogen::RuleOrigin&>(computed);
   if (const Value* match = doc::Member(rule, "match")) out->match = Block::Compile(*match);
   if (const Value* exclude = doc::Member(rule, "exclude")) out->exclude = Block::Compile(*exclude);
-  CompileContext compile{arena, errors, out->path};
+  CompileContext compile{arena, patterns, errors, out->path};
   out->entries = compile.Entries(rule, out->path);
   if (decoded.preconditions) {
+    out->has_preconditions = true;
     out->preconditions =
         Conditions::Compile(decoded.preconditions.value, Child(out->path, "preconditions"), arena);
   }
@@ -131,8 +133,9 @@ std::unique_ptr<Policy> LoadPolicy(const Value& document, base::Arena& arena, Fi
   policy->request_conditions = RequestConditions::Compile(*spec, errors);
   policy->info.reads = policy->request_conditions.reads();
   const autogen::ComputedRules rules = autogen::ClassicRules(document, arena);
+  pattern::SharedPatterns patterns(arena);
   for (const autogen::ComputedRule& computed : rules.rules) {
-    std::unique_ptr<const Rule> rule = CompileRule(computed, arena, errors);
+    std::unique_ptr<const Rule> rule = CompileRule(computed, patterns, arena, errors);
     if (rule == nullptr) continue;
     AddParams(computed.decoded.validate.cel.value, *policy);
     policy->looks_up_objects = policy->looks_up_objects || rule->looks_up_objects;

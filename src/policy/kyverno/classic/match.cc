@@ -160,6 +160,7 @@ void ReadResources(const Value& resources, Filter& filter) {
       filter.operations.push_back(*operation);
     }
   }
+  filter.kinds.reserve(doc::Items(resources, "kinds").size());
   for (const std::string& kind : doc::StringsAt(resources, "kinds")) {
     filter.kinds.push_back(KindPattern::Parse(kind));
   }

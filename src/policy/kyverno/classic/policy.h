@@ -123,13 +123,14 @@ struct Rule {
   std::string path;  // "spec.rules[1]"; of a generated rule that of the one it was made of
   RuleKind kind = RuleKind::kValidate;
   // Which kinds of objects it is evaluated for, and where it stands in the author's text.
-  autogen::ComputedRule computed;
+  autogen::RuleOrigin computed;
   Block match;
   Block exclude;
   ContextEntries entries;
   Conditions preconditions;
   std::vector<NamedExpression> cel_preconditions;
   variables::Template report_properties;
+  bool has_preconditions = false;  // even empty ones
   bool skip_background_requests = true;
   bool looks_up_objects = false;
   Reads reads;  // of an author's rule; the generated ones read the same

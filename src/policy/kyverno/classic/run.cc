@@ -449,7 +449,7 @@ bool AddExceptionsOfOldObject(RuleRun& before, const Subject& subject,
 
 bool OnOldObject(RuleRun& run, absl::FunctionRef<bool(RuleRun& before)> evaluate) {
   // As in Kyverno 1.19.1. Such rules often guard updates, where the old object fails them too.
-  if (run.rule.computed.decoded.preconditions) return false;
+  if (run.rule.has_preconditions) return false;
   match::AdmissionRequest request = run.request.request;
   request.object = request.old_object;
   request.old_object = Value::Null();

@@ -23,14 +23,14 @@ bool MayJudgeDeletions(const Policy& policy, const Rule& rule) {
   if (!policy.request_conditions.empty() || std::ranges::any_of(rule.match.filters(), names_delete))
     return true;
   if (rule.kind != RuleKind::kValidate) return rule.kind == RuleKind::kVerifyImages;
-  return !rule.body->is_pattern() || !rule.entries.entries().empty() ||
-         rule.computed.decoded.preconditions;
+  return !rule.body->is_pattern() || !rule.entries.entries().empty() || rule.has_preconditions;
 }
 
 IndexEntry EntryOfRules(const Policy& policy, absl::FunctionRef<bool(const Rule&)> keeps_delete) {
   constexpr auto kOthers = static_cast<std::uint8_t>(~match::BitOf(match::Operation::kDelete));
   IndexEntry out;
   out.equivalent = true;
+  out.kinds.reserve(3 * policy.rules.size());  // with autogen, three rules name eight kinds
   for (const auto& rule : policy.rules) {
     const std::size_t first = out.kinds.size();
     AddToIndex(rule->match, out);

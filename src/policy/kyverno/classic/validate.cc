@@ -69,7 +69,8 @@ class PatternCheck final : public Check {
         any_(any),
         pattern_(Template::Compile(pattern, {.path = {}}, compile.arena)),
         message_(Template::Compile(message, {.path = {}}, compile.arena)) {
-    if (pattern_.constant()) matchers_ = Matchers(pattern_.document(), compile.arena);
+    if (pattern_.constant())
+      matchers_ = Matchers(pattern_.document(), compile.arena, &compile.patterns);
   }
 
   std::optional<RuleResult> Evaluate(RuleRun& run, const Value& subject) const override {
@@ -90,11 +91,13 @@ class PatternCheck final : public Check {
   using MatcherList = std::span<const Matcher* const>;
 
   // One for each alternative. They live in the arena.
-  MatcherList Matchers(const Value& pattern, base::Arena& arena) const {
+  MatcherList Matchers(const Value& pattern, base::Arena& arena,
+                       pattern::SharedPatterns* shared = nullptr) const {
     const std::size_t count = !any_ ? 1 : pattern.is_list() ? pattern.size() : 0;
     auto* out = arena.AllocateArray<const Matcher*>(count);
     for (std::size_t i = 0; i < count; ++i) {
-      out[i] = Matcher::Compile(any_ ? pattern.as_list()[i] : pattern, arena);
+      const Value& one = any_ ? pattern.as_list()[i] : pattern;
+      out[i] = shared != nullptr ? shared->Compile(one) : Matcher::Compile(one, arena);
     }
     return {out, count};
   }

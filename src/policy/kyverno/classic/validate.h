@@ -15,6 +15,7 @@
 #include "absl/functional/function_ref.h"
 #include "base/arena.h"
 #include "doc/value.h"
+#include "pattern/shared_patterns.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/policy.h"
 
@@ -31,7 +32,8 @@ class Check {
 
 // What checks are compiled with.
 struct CompileContext {
-  base::Arena& arena;  // lives as long as the policy
+  base::Arena& arena;                 // lives as long as the policy
+  pattern::SharedPatterns& patterns;  // of all rules of the policy
   FieldErrors& errors;
   std::string rule_path;          // in the policy: "spec.rules[0]"
   bool looks_up_objects = false;  // some entry so far

@@ -190,8 +190,9 @@ bool CheckUpdate(const model::Policy& policy, const Value& replaced, base::Arena
 
 // ---- all steps ----------------------------------------------------------------------------------
 
-void CheckComputedRules(const CheckedPolicy& policy, base::Arena& arena, FieldErrors& errors,
+void CheckComputedRules(const CheckedPolicy& policy, FieldErrors& errors,
                         std::vector<std::string>& warnings) {
+  base::Arena arena;
   const autogen::ComputedRules computed = autogen::ClassicRules(policy.document, arena);
   std::vector<CheckedRule> rules;
   for (const autogen::ComputedRule& rule : computed.rules) {
@@ -234,7 +235,7 @@ void ValidatePolicy(const Value& document, const Surroundings& surroundings, bas
       CheckUpdate(policy.decoded, surroundings.replaced, arena, errors, warnings)) {
     return;
   }
-  CheckComputedRules(policy, arena, errors, warnings);
+  CheckComputedRules(policy, errors, warnings);
 }
 
 void AddDeprecations(const Value& document, std::vector<std::string>& warnings) {
