@@ -224,6 +224,25 @@ bool NeedsRequests(const policy::PolicyFacts& facts) {
   });
 }
 
+// The costly parts of an entry. They follow from the policy alone, so reloads keep them.
+struct PolicyAnalysis {
+  PolicyAnalysis(const policy::PolicyInfo& info, const engine::SetDocument& policy) {
+    const Value identity[] = {Value::String(info.ns), Value::String(info.name),
+                              Value::Uint(ContentHash(policy.value))};
+    digest = static_cast<std::int64_t>(HashOf(Value::List(identity)));
+    denies = DeniesViolations(*info.type, MapAt(policy.value, "spec"));
+    for (const policy::FollowUp& follow_up : policy.report.facts.follow_ups)
+      rules.push_back(TriggerRuleOf(follow_up, policy.value));
+    runs_in_background =
+        !rules.empty() && (!info.type->has_rules || !NeedsRequests(policy.report.facts));
+  }
+
+  std::int64_t digest = 0;
+  bool denies = false;
+  bool runs_in_background = false;
+  std::vector<TriggerRule> rules;  // one for each of PolicyFacts::follow_ups
+};
+
 // The names that the rule may have had before it was rewritten for a Pod controller.
 std::array<std::string_view, 3> WrittenNames(std::string_view rule) {
   const auto without = [rule](std::string_view prefix) {
@@ -350,11 +369,12 @@ bool RunsInBackground(const Value& policy) {
 Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
                  bool spares_users, bool kyverno_compat)
     : snapshot_(std::move(snapshot)), files_(builder.context()) {
+  webhooks::ResourceRuleCache resources(*snapshot_->types);
   for (const engine::PolicySet::Member& member : snapshot_->policies->families()) {
     for (std::size_t i = 0; i < member.set->size(); ++i) {
-      const world::PolicySource* source = builder.policies().Find(member.set->info(i).span);
+      const world::PolicySource* source = builder.policies().FindPolicy(member.set->info(i));
       if (source == nullptr || member.set->info(i).type == nullptr) continue;
-      AddPolicy(*member.set, i, *source);
+      AddPolicy(*member.set, i, *source, resources);
       for (const auto& param : source->report.params)
         param_kinds_.emplace(param.api_version, param.kind);
     }
@@ -363,41 +383,16 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
     rule.reads_requester = rule.reads_requester || (spares_users && !rule.generates);
     rule.deletes_on_record = kyverno_compat && rule.can_stop_generating;
   }
-  const auto key_of = [](const Value& document) {
-    return std::string(MetadataField(document, "namespace"))
-        .append("/")
-        .append(MetadataField(document, "name"));
-  };
-  for (const Value& document : builder.policies().Attached(/*with_tenants=*/true)) {
-    const Value spec = MapAt(document, "spec");
-    // Annotations name containers, and a label may end a self-service exception.
-    const std::string key = key_of(document);
-    const Value written[] = {Value::String(key), LabelsOf(document),
-                             FieldAt(document, {"metadata", "annotations"}), spec};
-    attached_digest_ += HashOf(Value::List(written));
-    exception_uids_[key] = MetadataField(document, "uid");
-    if (const std::int64_t expiry = SecondsOf(spec.StringAt("expiresAt")))
-      expiries_.push_back(expiry);
-  }
-  for (const Value& document : builder.policies().Attached()) {
-    const Value spec = MapAt(document, "spec");
-    const std::string key = key_of(document);
-    const Value written[] = {Value::String(key), spec};
-    for (const Value& excepted : doc::Items(spec, "exceptions")) {
-      for (TriggerRule& rule : rules_) {
-        if (!rule.name.empty() && rule.policy->Name() == excepted.StringAt("policyName"))
-          rule.exceptions_digest += HashOf(Value::List(written));
-      }
-    }
-  }
+  AddAttachments(builder.policies());
 }
 
 void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
-                        const world::PolicySource& source) {
+                        const world::PolicySource& source, webhooks::ResourceRuleCache& resources) {
   const policy::PolicyInfo& info = set.info(number);
   const Value& document = source.document.root;
   const policy::PolicyFacts& facts = source.report.facts;
-  std::vector<std::string> unknown;
+  const auto analyse = [&] { return PolicyAnalysis(info, *source.compiled); };
+  const PolicyAnalysis& analysis = source.compiled->Derived<PolicyAnalysis>(analyse);
   PolicyEntry& entry = policies_.emplace_back();
   entry.info = &info;
   entry.api_version = document.StringAt("apiVersion");
@@ -406,12 +401,10 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
   if (info.span.file == entry.Describe() || info.type->family == policy::Family::kNative)
     entry.uid = MetadataField(document, "uid");
   entry.generation = IntegerAt(document, {"metadata", "generation"});
-  const Value identity[] = {Value::String(info.ns), Value::String(info.name),
-                            Value::Uint(ContentHash(document))};
-  entry.digest = static_cast<std::int64_t>(HashOf(Value::List(identity)));
+  entry.digest = analysis.digest;
   const policy::IndexEntry index = facts.index.value_or(set.index_entry(number));
-  entry.resources = webhooks::ResourceRulesOf(info, index, *snapshot_->types, unknown);
-  entry.versions = NamedVersions(index);
+  entry.resources = resources.Get(info, index).rules;
+  entry.versions = &versions_.Get(index, [&] { return NamedVersions(index); });
   entry.rules = facts.rules;
   switch (info.type->verb) {
     case policy::Verb::kVerifyImages:
@@ -435,24 +428,24 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
                       (info.type->family != policy::Family::kNative ||
                        labels.StringAt("reports.kyverno.io/enabled") == "true");
   entry.allows_scans = facts.allows_scans;
-  entry.denies = DeniesViolations(*info.type, MapAt(document, "spec"));
+  entry.denies = analysis.denies;
   entry.schedule = facts.schedule;
   entry.propagation = facts.propagation;
   if (const Value* param = doc::LookupKeys(document, {"spec", "paramKind"}))
     param_kinds_.emplace(param->StringAt("apiVersion"), param->StringAt("kind"));
   by_info_[&info] = &entry;
+  by_namespace_[info.ns].push_back(&entry);
   if (entry.is_reported) reported_[{info.type->source, entry.Name()}] = &entry;
 
   const bool is_classic = info.type->has_rules;
-  const bool runs_in_background =
-      !facts.follow_ups.empty() && (!is_classic || !NeedsRequests(facts));
-  for (const policy::FollowUp& follow_up : facts.follow_ups) {
-    TriggerRule& rule = rules_.emplace_back(TriggerRuleOf(follow_up, document));
+  for (std::size_t i = 0; i < facts.follow_ups.size(); ++i) {
+    const policy::FollowUp& follow_up = facts.follow_ups[i];
+    TriggerRule& rule = rules_.emplace_back(analysis.rules[i]);
     rule.policy = &entry;
     const bool finds_triggers = rule.on_existing && !rule.is_unlisted;
     // Kyverno does not find the objects of a NamespacedGeneratingPolicy.
     rule.runs_in_background =
-        runs_in_background && (finds_triggers || is_classic || info.ns.empty());
+        analysis.runs_in_background && (finds_triggers || is_classic || info.ns.empty());
     // Only a recorded request shows whether such an exception applies.
     rule.reads_requester = rule.reads_requester || info.exception_reads.requester;
     rule.reads_old_object = rule.reads_old_object || info.exception_reads.old_object;
@@ -460,10 +453,9 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
     const auto is_variant = [&](std::string_view name) {
       return name != rule.name && rule.Owns(name);
     };
-    rule.resources =
-        !follow_up.index || std::ranges::any_of(set.rule_names(number), is_variant)
-            ? entry.resources
-            : webhooks::ResourceRulesOf(info, *follow_up.index, *snapshot_->types, unknown);
+    rule.resources = !follow_up.index || std::ranges::any_of(set.rule_names(number), is_variant)
+                         ? entry.resources.ToVector()
+                         : resources.Get(info, *follow_up.index).rules.ToVector();
   }
 }
 
@@ -477,24 +469,20 @@ const PolicyEntry* Catalog::FindReported(std::string_view source, std::string_vi
   return found == reported_.end() ? nullptr : found->second;
 }
 
-std::uint64_t Catalog::AttachedDigest(std::int64_t now) const {
-  return attached_digest_ + static_cast<std::uint64_t>(std::ranges::count_if(
-                                expiries_, [now](std::int64_t expiry) { return expiry < now; }));
-}
-
-std::string_view Catalog::ExceptionUid(std::string_view key) const {
-  const auto found = exception_uids_.find(key);
-  return found == exception_uids_.end() ? std::string_view() : found->second;
+std::span<const PolicyEntry* const> Catalog::PoliciesIn(std::string_view ns) const {
+  const auto found = by_namespace_.find(ns);
+  if (found == by_namespace_.end()) return {};
+  return found->second;
 }
 
 std::vector<std::string> Catalog::Idle(const controllers::Selection& enabled) const {
   std::vector<std::string> out;
+  std::set<const PolicyEntry*> with_idle_rules;
+  for (const TriggerRule& rule : rules_) {
+    if (!rule.IsEnabled(enabled)) with_idle_rules.insert(rule.policy);
+  }
   for (const PolicyEntry& policy : policies_) {
-    const auto is_off = [&](const TriggerRule& rule) {
-      return rule.policy == &policy && !rule.IsEnabled(enabled);
-    };
-    if ((policy.type == RuleType::kDelete && !enabled.cleanup) ||
-        std::ranges::any_of(rules_, is_off))
+    if ((policy.type == RuleType::kDelete && !enabled.cleanup) || with_idle_rules.contains(&policy))
       out.push_back(policy.info->kind + " " + policy.info->name);
   }
   return out;
@@ -513,7 +501,7 @@ std::vector<webhooks::PolicyNeed> Catalog::RecordingNeeds(const controllers::Sel
   std::vector<webhooks::PolicyNeed> out;
   const auto need_of = [&](const policy::PolicyInfo& info,
                            bool is_required) -> webhooks::PolicyNeed& {
-    const Value document = builder.policies().Find(info.span)->document.root;
+    const Value document = builder.policies().FindPolicy(info)->document.root;
     // A GeneratingPolicy has no field for it.
     const bool can_deny =
         is_required && (info.type->verb != policy::Verb::kGenerate ||
@@ -544,10 +532,10 @@ std::vector<webhooks::PolicyNeed> Catalog::RecordingNeeds(const controllers::Sel
           if (!rule.NeedsRecord(operation, pattern.subresource))
             part.operations &= static_cast<std::uint8_t>(~BitOf(operation));
         }
-        if (part.operations != 0) need_of(*rule.policy->info, true).rules.push_back(part);
+        if (part.operations != 0) need_of(*rule.policy->info, true).rules.Edit().push_back(part);
         part.operations = whole.operations & BitOf(Operation::kUpdate);
         if (part.operations != 0 && rule.WantsRecord(Operation::kUpdate, pattern.subresource))
-          need_of(*rule.policy->info, false).rules.push_back(std::move(part));
+          need_of(*rule.policy->info, false).rules.Edit().push_back(std::move(part));
       }
     }
   }

@@ -11,12 +11,14 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "analysis/deletions.h"
+#include "background/attachment.h"
 #include "background/cluster/named_versions.h"
 #include "background/triggers/object_decision.h"
 #include "controllers/selection.h"
@@ -35,8 +37,8 @@ struct PolicyEntry {
   std::string uid;  // empty: it is from a file
   std::int64_t generation = 0;
   std::int64_t digest = 0;
-  std::vector<match::Rule> resources;
-  NamedVersions versions;
+  webhooks::RuleList resources;
+  const NamedVersions* versions = nullptr;             // policies that match alike share them
   std::map<std::string, RuleType, std::less<>> rules;  // of a classic policy, as written
   RuleType type = RuleType::kValidate;                 // of any other
   bool is_reported = true;
@@ -153,6 +155,8 @@ class Catalog {
   const engine::Snapshot& snapshot() const { return *snapshot_; }
   const world::DocumentKyvernoContext& files() const { return files_; }
   const std::deque<PolicyEntry>& policies() const { return policies_; }
+  // The namespaced policies of a namespace; for "", the cluster-wide ones.
+  std::span<const PolicyEntry* const> PoliciesIn(std::string_view ns) const;
   const std::vector<TriggerRule>& rules() const { return rules_; }
   const PolicyEntry* Find(const policy::PolicyInfo& info) const;
   const PolicyEntry* FindReported(std::string_view source, std::string_view name) const;
@@ -160,6 +164,12 @@ class Catalog {
   const std::set<std::pair<std::string, std::string>>& param_kinds() const { return param_kinds_; }
   // Changes with exceptions and bindings, and when an exception expires.
   std::uint64_t AttachedDigest(std::int64_t now) const;
+  // The part of it that bindings make.
+  std::uint64_t bindings_digest() const { return bindings_digest_; }
+  // Digests of the policy and its exceptions, by the namespace whose results depend on them. Under
+  // "" is what the results of any object depend on. `namespaced`: whether the objects are.
+  std::map<std::string, std::uint64_t> DigestsByNamespace(const PolicyEntry& policy,
+                                                          bool namespaced, std::int64_t now) const;
   // The UID of a PolicyException, by "namespace/name".
   std::string_view ExceptionUid(std::string_view key) const;
 
@@ -173,7 +183,8 @@ class Catalog {
 
  private:
   void AddPolicy(const policy::FamilySet& set, std::size_t number,
-                 const world::PolicySource& source);
+                 const world::PolicySource& source, webhooks::ResourceRuleCache& resources);
+  void AddAttachments(const world::PolicySources& sources);
 
   const std::shared_ptr<const engine::Snapshot> snapshot_;
   const world::DocumentKyvernoContext& files_;
@@ -182,8 +193,11 @@ class Catalog {
   std::map<const policy::PolicyInfo*, const PolicyEntry*> by_info_;
   std::map<std::pair<std::string_view, std::string>, const PolicyEntry*> reported_;
   std::set<std::pair<std::string, std::string>> param_kinds_;
-  std::uint64_t attached_digest_ = 0;
-  std::vector<std::int64_t> expiries_;
+  std::map<std::string_view, std::vector<const PolicyEntry*>> by_namespace_;
+  webhooks::MatchCache<NamedVersions> versions_;
+  std::uint64_t bindings_digest_ = 0;
+  // By key, which an exception of each API group may have. They live in the snapshot.
+  std::multimap<std::string_view, const Attachment*> exceptions_;
   std::map<std::string, std::string, std::less<>> exception_uids_;
 };
 

@@ -112,6 +112,7 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
     options.types = types_.get();
   }
   options.rows = true;
+  options.skips_other_namespaces = true;  // as PolicyScope does
   options.defaulting = false;
   options.limits.steps = 20'000'000;
   options.limits.memory = view_.memory;

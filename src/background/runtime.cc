@@ -25,13 +25,16 @@ namespace {
 // The policies of the enabled controllers that name only versions which are not served.
 std::string VersionProblems(const Environment& env, const ApiResources& served) {
   std::vector<std::string> out;
+  std::map<const NamedVersions*, std::string> problems;
   for (const PolicyEntry& policy : env.view->catalog->policies()) {
     const bool is_run = (env.enabled.reports && IsScanned(policy, env.tuning)) ||
                         (env.enabled.generate && policy.Has(RuleType::kGenerate)) ||
                         (env.enabled.mutate_existing && policy.Has(RuleType::kMutateExisting)) ||
                         (env.enabled.cleanup && policy.type == RuleType::kDelete);
-    if (const std::string problem = is_run ? policy.versions.Problem(served) : ""; !problem.empty())
-      out.push_back(policy.Describe() + " " + problem);
+    if (!is_run) continue;
+    const auto [problem, is_new] = problems.try_emplace(policy.versions);
+    if (is_new) problem->second = policy.versions->Problem(served);
+    if (!problem->second.empty()) out.push_back(policy.Describe() + " " + problem->second);
   }
   return base::Join(out, "; ");
 }

@@ -403,7 +403,7 @@ class Run {
       candidates_.resize(member.set->size());
       std::iota(candidates_.begin(), candidates_.end(), 0U);
     } else {
-      member.index.Find(request_, candidates_);
+      member.index.Find(request_, candidates_, options_.skips_other_namespaces);
     }
     if (options_.only) {
       std::erase_if(candidates_,

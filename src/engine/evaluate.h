@@ -70,6 +70,9 @@ struct Options {
   Part part = Part::kAll;
   // Which policies take part; all without it.
   std::function<bool(const policy::PolicyInfo&)> only;
+  // The caller leaves out the namespaced policies of other namespaces, so the index need not find
+  // them.
+  bool skips_other_namespaces = false;
   // Whether a family is asked though another one has refused the request, so that the answer names
   // all that refuse. A cluster asks no further, but a webhook that speaks for all families would
   // tell its users one thing after the other. The family that refused is asked no more.

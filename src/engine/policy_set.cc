@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "doc/edit.h"
+#include "engine/match_key.h"
 #include "go/regex_budget.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/family.h"
@@ -125,9 +126,14 @@ void KnownDocuments::ForgetOld() {
 }
 
 Index::Index(const policy::FamilySet& set) {
+  std::unordered_map<std::string, std::size_t> known;  // places in `entries_`, by MatchKey
   for (std::uint32_t number = 0; number < set.size(); ++number) {
-    policy::IndexEntry& entry = entries_.emplace_back(set.index_entry(number));
-    if (set.info(number).rejudges_images) policy::kyverno::AddPodUpdates(entry);
+    policy::IndexEntry own = set.index_entry(number);
+    if (set.info(number).rejudges_images) policy::kyverno::AddPodUpdates(own);
+    const auto [place, is_new] = known.try_emplace(MatchKey(own), entries_.size());
+    if (is_new) entries_.push_back(std::move(own));
+    const policy::IndexEntry& entry = entries_[entry_of_.emplace_back(place->second)];
+    by_namespace_.try_emplace(set.info(number).ns, number, number).first->second.second = number;
     for (const policy::IndexEntry::KindUse& use : entry.kinds) {
       (use.kind.empty() ? any_ : by_kind_[use.kind]).push_back({number, use.operations});
     }
@@ -149,13 +155,23 @@ Index::Index(const policy::FamilySet& set) {
   }
 }
 
-void Index::Find(const match::AdmissionRequest& request,
-                 base::ArenaVector<std::uint32_t>& out) const {
+void Index::Find(const match::AdmissionRequest& request, base::ArenaVector<std::uint32_t>& out,
+                 bool skips_other_namespaces) const {
   const auto bit = BitOf(request.operation);
   const std::size_t start = out.size();
-  const auto add = [&](const std::vector<Posting>& postings) {
+  const auto add_all = [&](std::span<const Posting> postings) {
     for (const Posting& posting : postings) {
       if ((posting.operations & bit) != 0) out.push_back(posting.policy);
+    }
+  };
+  const auto add = [&](std::span<const Posting> postings) {
+    if (!skips_other_namespaces) return add_all(postings);
+    for (const std::string_view ns : {std::string_view(), request.ns}) {
+      const auto found = by_namespace_.find(ns);
+      if (found == by_namespace_.end()) continue;
+      const auto [first, last] = found->second;
+      add_all({std::ranges::lower_bound(postings, first, {}, &Posting::policy),
+               std::ranges::upper_bound(postings, last, {}, &Posting::policy)});
     }
   };
   add(any_);

@@ -8,8 +8,10 @@
 // A builder takes documents, one by one, and reports each problem; what loads is kept. Who makes
 // sets again and again compiles only what has changed (KnownDocuments).
 
+#include <any>
 #include <cstddef>
 #include <cstdint>
+#include <forward_list>
 #include <functional>
 #include <memory>
 #include <span>
@@ -30,9 +32,13 @@ class Index {
   Index() = default;
   explicit Index(const policy::FamilySet& set);
 
-  // The numbers of the policies that may match, ascending. Appends to `out`.
-  void Find(const match::AdmissionRequest& request, base::ArenaVector<std::uint32_t>& out) const;
-  const policy::IndexEntry& entry(std::uint32_t policy) const { return entries_[policy]; }
+  // The numbers of the policies that may match, ascending. Appends to `out`. With
+  // `skips_other_namespaces`, it leaves out the namespaced policies of other namespaces.
+  void Find(const match::AdmissionRequest& request, base::ArenaVector<std::uint32_t>& out,
+            bool skips_other_namespaces = false) const;
+  const policy::IndexEntry& entry(std::uint32_t policy) const {
+    return entries_[entry_of_[policy]];
+  }
 
  private:
   struct Posting {
@@ -48,7 +54,11 @@ class Index {
   // By the kind of the object.
   std::unordered_map<std::string, std::vector<Posting>, Hash, std::equal_to<>> by_kind_;
   std::vector<Posting> any_;  // wildcards, and policies that match equivalent resources
-  std::vector<policy::IndexEntry> entries_;
+  std::vector<policy::IndexEntry> entries_;  // without repetitions
+  std::vector<std::size_t> entry_of_;        // of each policy
+  // The first and last policy of each namespace; "" stands for the cluster-wide ones.
+  std::unordered_map<std::string, std::pair<std::uint32_t, std::uint32_t>, Hash, std::equal_to<>>
+      by_namespace_;
 };
 
 // A document as a family has loaded it, with all that it needs. Immutable, shared by sets.
@@ -59,6 +69,25 @@ struct SetDocument {
   std::uint64_t types_state = 0;
   policy::LoadReport report;
   std::shared_ptr<const policy::LoadedDocument> loaded;  // null: it is no part of any set
+
+  // What `derive` returns, computed once for all sets that have this document. The type T names the
+  // result, so each caller declares a struct of its own. It may depend on the document and on the
+  // known kinds. If it depends on anything else, `state` must change with that.
+  //
+  // Only for the thread that builds the sets.
+  template <typename T, typename Derive>
+  const T& Derived(const Derive& derive, std::uint64_t state = 0) const {
+    for (auto& [known_state, result] : derived_) {
+      T* known = std::any_cast<T>(&result);
+      if (known == nullptr) continue;
+      if (std::exchange(known_state, state) != state) *known = derive();
+      return *known;
+    }
+    return *std::any_cast<T>(&derived_.emplace_front(state, T(derive())).second);
+  }
+
+ private:
+  mutable std::forward_list<std::pair<std::uint64_t, std::any>> derived_;
 };
 
 // Knows what living sets are made of, so that the next one compiles only what has changed: a
@@ -141,6 +170,8 @@ class PolicySetBuilder {
 
   // Loads one document; copies what it needs. Requires Handles().
   policy::LoadReport Add(const policy::SourceDocument& document, policy::LoadMode mode);
+  // What the last call of Add has loaded, or found among the known documents.
+  std::shared_ptr<const SetDocument> last_added() const { return set_->documents_.back(); }
 
   // `unbound_deny`: policies without a binding are evaluated as if bound with [Deny].
   std::shared_ptr<const PolicySet> Build(bool unbound_deny);

@@ -171,6 +171,7 @@ struct PolicyFolder::Attempt {
   std::map<std::string, std::vector<Version>, std::less<>> next;  // what else may be tried
   std::vector<Version> tried;
   std::map<std::string, BrokenPolicy, std::less<>> broken;
+  std::uint64_t settings_state = 0;  // changes with Kyverno's ConfigMap
 };
 
 std::vector<std::string> PolicyFolder::Stamps() const {
@@ -397,7 +398,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   loaded.routing = std::make_shared<Routing>(
       builder, loaded.snapshot,
       options_.target ? std::optional(loaded.settings->Completed(*options_.target)) : std::nullopt,
-      loaded.diagnostics, std::move(recordings), loaded.settings->filter());
+      loaded.diagnostics, std::move(recordings), loaded.settings->filter(), attempt.settings_state);
   // What is replaced by its last version may be so again.
   for (const auto& [key, version] : attempt.replaced) {
     if (const auto old = good_.find(key); old != good_.end()) good.insert(*old);
@@ -532,6 +533,7 @@ LoadedPolicies PolicyFolder::Read(const ClusterPolicies& cluster) {
     hiding.push_back({input::Severity::kError, std::move(error)});
   }
   Attempt attempt;
+  attempt.settings_state = std::hash<std::string>()(cluster.kyverno_config);
   KeepUnreadable(readable, hiding, attempt);
   LeaveOutNamesakes(documents, attempt);
   const std::size_t compiled = known_.compiled();

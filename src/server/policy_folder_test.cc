@@ -483,6 +483,29 @@ spec:
             (std::set<std::string, std::less<>>{"ValidatingPolicy\n\nquiet"}));
 }
 
+TEST_F(Folder, AReplacedPolicyIsNotMistakenForTheFirstInItsFile) {
+  const auto policy = [](const std::string& name, const std::string& more) {
+    return "apiVersion: policies.kyverno.io/v1\nkind: ValidatingPolicy\nmetadata: {name: " + name +
+           R"(}
+spec:
+  matchConstraints:
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
+  validations: [{expression: "false"}]
+  )" + more +
+           "\n";
+  };
+  PolicyFolder folder({.paths = {path_.string()}});
+  const std::string first = policy("first", "validationActions: [Deny]") + "---\n";
+  Write("both.yaml", first + policy("second", "validationActions: [Audit]"));
+  folder.Load();
+  Write("both.yaml", first + policy("second", "nonsense: true"));
+  const LoadedPolicies loaded = folder.Load();
+  ASSERT_EQ(loaded.broken.size(), 1U);
+  ASSERT_EQ(loaded.catalog->policies().size(), 2U);
+  for (const background::PolicyEntry& entry : loaded.catalog->policies())
+    EXPECT_EQ(loaded.routing->Find(*entry.info)->enforces, entry.info->name == "first");
+}
+
 TEST_F(Folder, KnowsWhichWebhooksItsPoliciesNeed) {
   webhooks::WebhookTarget target;
   ASSERT_TRUE(webhooks::ReadService("shop/hook:8443", target));

@@ -7,14 +7,25 @@
 #include "webhooks/reach.h"
 
 namespace portcullis::server {
+namespace {
+
+// These are kept with each document from one load to the next.
+struct KnownReach {
+  std::string problem;
+};
+struct KnownRevision {
+  std::string digest;
+};
+
+}  // namespace
 
 Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Snapshot>& snapshot,
                  const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes,
                  std::vector<webhooks::PolicyNeed> recordings,
-                 const webhooks::RequestFilter& filter)
+                 const webhooks::RequestFilter& filter, std::uint64_t settings_state)
     : target_(target) {
   const auto document_of = [&builder](const policy::PolicyInfo& policy) -> const doc::Value* {
-    const world::PolicySource* source = builder.policies().Find(policy.span);
+    const world::PolicySource* source = builder.policies().FindPolicy(policy);
     return source == nullptr ? nullptr : &source->document.root;
   };
   const std::vector<doc::Value> attached = builder.policies().Attached();
@@ -31,16 +42,27 @@ Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Sn
   }
   protections_ = webhooks::Protections(needs);
   if (!target) return;
+  absl::flat_hash_map<std::uint64_t, const engine::SetDocument*> compiled;  // by a root's address
+  for (const world::PolicySource& source : builder.policies().all()) {
+    if (source.loaded) compiled.emplace(source.document.root.bits(), source.compiled.get());
+  }
+  const webhooks::Installation installation{*snapshot->types, *target, filter, true};
   for (const webhooks::PolicyNeed& need : needs) {
-    const webhooks::Reach reach =
-        webhooks::ReachOf(need.document, {*snapshot->types, *target, filter, true});
+    const engine::SetDocument& known = *compiled.at(need.document.bits());
+    const KnownReach reach = known.Derived<KnownReach>(
+        [&] { return KnownReach{webhooks::ReachOf(known.value, installation).problem}; },
+        settings_state);
     if (!reach.problem.empty()) unreachable_[need.policy->span.file] = reach.problem;
   }
   Translate(needs, attached, *snapshot->types, target->generates_native);
   std::ranges::move(recordings, std::back_inserter(needs));
   std::vector<webhooks::HookPlan> plans =
       webhooks::PlanHooks(needs, webhooks::PlanOptionsOf(*target), *snapshot->types);
-  webhooks::PinHooks(plans, attached);
+  webhooks::PinHooks(plans, attached, [&](const doc::Value& document) {
+    const engine::SetDocument& known = *compiled.at(document.bits());
+    const auto derive = [&] { return KnownRevision{webhooks::RevisionDigest(known.value)}; };
+    return known.Derived<KnownRevision>(derive).digest;
+  });
   controllers::PartialPlanner::FullPlan full_plan;
   for (const webhooks::HookPlan& plan : plans) {
     if (plan.call == webhooks::Route::Call::kAgain) continue;  // its path has no revision

@@ -13,6 +13,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -53,10 +54,12 @@ struct PolicyTraits {
 class Routing {
  public:
   // For the policies that `builder` has built. Without `target` there are no webhooks.
+  // Among builders with the same KnownDocuments, `settings_state` must change whenever `target` or
+  // `filter` does.
   Routing(world::Builder& builder, const std::shared_ptr<const engine::Snapshot>& snapshot,
           const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes,
           std::vector<webhooks::PolicyNeed> recordings = {},
-          const webhooks::RequestFilter& filter = {});
+          const webhooks::RequestFilter& filter = {}, std::uint64_t settings_state = 0);
   Routing(const Routing&) = delete;
   Routing& operator=(const Routing&) = delete;
 

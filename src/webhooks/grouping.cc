@@ -46,7 +46,7 @@ void AppendAll(std::vector<T>& to, const std::vector<T>& more) {
 
 void Absorb(HookPlan& into, const HookPlan& other) {
   AppendAll(into.policies, other.policies);
-  AppendAll(into.rules, other.rules);
+  into.rules.Add(other.rules);
   AppendAll(into.skipped, other.skipped);
   if (other.only_in.empty()) into.only_in.clear();
   if (!into.only_in.empty()) into.only_in.insert(other.only_in.begin(), other.only_in.end());
@@ -108,7 +108,9 @@ HookPlan Grouping::HookOf(const PolicyNeed& need, bool mutating) {
   hook.mutating = mutating;
   hook.fails_open = need.policy->fails_open || !(need.can_deny || (mutating && need.changes));
   hook.policies = {&need};
-  hook.rules = SingleRules(need.rules, types_, mutating);
+  hook.rules = (mutating ? mutating_rules_ : validating_rules_).Get(need.rules, [&] {
+    return SingleRules(need.rules, types_, mutating);
+  });
   if (options_.split_by_kind && !mutating)
     hook.key = need.policy->kind + (need.can_deny ? "" : " audit");
   if (need.records) hook.key += " records";
@@ -136,8 +138,10 @@ std::vector<HookPlan> Grouping::MutatingHooksOf(std::span<const PolicyNeed> need
   std::ranges::stable_sort(ordered, {}, [](const PolicyNeed* need) {
     return std::tuple(engine::StageOf(*need->policy), std::string_view(need->policy->ns));
   });
+  MatchCache<std::string> known_versions;
   const auto versions = [&](const HookPlan& hook) {
-    return NamedVersions(hook.rules, types_, /*only_unconvertible=*/true);
+    return known_versions.Get(
+        hook.rules, [&] { return NamedVersions(hook.rules, types_, /*only_unconvertible=*/true); });
   };
   std::vector<HookPlan> out;
   std::size_t calls = 0;  // for the kind and namespace of the last policy
@@ -196,13 +200,14 @@ void Grouping::Share(std::vector<HookPlan>& hooks, bool fails_open,
   shared.is_shared = true;
   for (const HookPlan& hook : hooks) {
     if (hook.fails_open == fails_open && CanHost(hook) && IsGuest(hook, shared))
-      AppendAll(shared.rules, hook.rules);
+      shared.rules.Add(hook.rules);
   }
   shared.rules = ShareableRules(shared.rules, types_);
+  if (shared.rules.empty()) return;
   for (const HookPlan& hook : hooks) {
     // It could not run between the mutations of the shared webhook.
     if (!hook.mutating || IsGuest(hook, shared)) continue;
-    std::erase_if(shared.rules,
+    std::erase_if(shared.rules.Edit(),
                   [&](const match::Rule& rule) { return MayOverlap({&rule, 1}, hook.rules); });
   }
   std::vector<HookPlan> rest;
@@ -212,7 +217,7 @@ void Grouping::Share(std::vector<HookPlan>& hooks, bool fails_open,
     if (IsGuest(hook, shared) && MayOverlap(hook.rules, shared.rules)) {
       replaced.emplace(hook.fails_open, IsOfTenants(hook), hook.key);
       AppendAll(shared.policies, hook.policies);
-      const std::vector<match::Rule> more = RemoveShared(hook.rules, shared.rules);
+      const std::vector<match::Rule> more = RemoveShared(hook.rules.Edit(), shared.rules);
       AppendAll(hook.skipped, more);
       skipped += more.size();
       if (hook.rules.empty()) continue;
@@ -229,11 +234,13 @@ void Grouping::Share(std::vector<HookPlan>& hooks, bool fails_open,
 std::vector<HookPlan> Grouping::Validating(std::vector<HookPlan> hooks) const {
   std::map<std::string_view, std::vector<HookPlan>> kinds;
   HookGroups tenants;
+  MatchCache<std::string> known_versions;
   for (HookPlan& hook : hooks) {
     const policy::PolicyInfo& policy = *hook.policies.front()->policy;
     if (IsOfTenants(hook)) {
-      const std::string place =
-          policy.ns + "/" + hook.key + VersionsKey(NamedVersions(hook.rules, types_));
+      const std::string& versions =
+          known_versions.Get(hook.rules, [&] { return NamedVersions(hook.rules, types_); });
+      const std::string place = policy.ns + "/" + hook.key + VersionsKey(versions);
       AddToGroup(tenants, {hook.fails_open, place}, hook);
     } else {
       kinds[options_.split_by_kind ? std::string_view(policy.kind) : ""].push_back(std::move(hook));
@@ -272,7 +279,7 @@ std::vector<HookPlan> Grouping::Validating(std::vector<HookPlan> hooks) const {
     if (const auto host = failing.find(key.second);
         hook.fails_open && !hook.records() && !options_.split_by_kind && host != failing.end()) {
       HookPlan& into = of_tenants[host->second];
-      std::vector<match::Rule> rest = hook.rules;
+      std::vector<match::Rule> rest = hook.rules.ToVector();
       RemoveShared(rest, ShareableRules(into.rules, types_));
       if (rest.empty()) {
         AppendAll(into.policies, hook.policies);
@@ -335,17 +342,26 @@ void Grouping::AddInOrder(HookPlan hook, std::vector<HookPlan>& out) const {
 // Namespaces that need the same webhook share it. Beyond a bound the others share one, in which the
 // engine converts between versions if it can.
 void Grouping::AddTenants(std::vector<HookPlan> hooks, std::vector<HookPlan>& out) const {
+  struct TenantRules {
+    RuleList bounded;
+    std::string text;  // of `bounded`, as a webhook has them
+    std::string versions;
+  };
+  MatchCache<TenantRules> known;
   HookGroups shared;
   for (HookPlan& hook : hooks) {
-    base::Arena arena;
-    const std::string versions = NamedVersions(hook.rules, types_, /*only_unconvertible=*/true);
-    hook.rules = BoundedRules(std::move(hook.rules), kMaxTenantRules);
+    const auto& [bounded, text, versions] = known.Get(hook.rules, [&] {
+      base::Arena arena;
+      const RuleList rules = BoundedRules(hook.rules.ToVector(), kMaxTenantRules);
+      return TenantRules{rules, json::ToString(MergedRules(rules, types_, hook.mutating, arena)),
+                         NamedVersions(hook.rules, types_, /*only_unconvertible=*/true)};
+    });
+    hook.rules = bounded;
     hook.key += " tenants";
     int timeout = 0;
     for (const PolicyNeed* need : hook.policies)
       timeout = std::max(timeout, need->TimeoutOr(options_.timeout_seconds));
-    const std::string exact = hook.key + " " + std::to_string(timeout) +
-                              json::ToString(MergedRules(hook.rules, types_, hook.mutating, arena));
+    const std::string exact = hook.key + " " + std::to_string(timeout) + text;
     const auto has_room = [&](const std::string& key, std::size_t most) {
       return shared.size() < most || shared.contains({hook.fails_open, key});
     };
@@ -357,7 +373,7 @@ void Grouping::AddTenants(std::vector<HookPlan> hooks, std::vector<HookPlan>& ou
     AddToGroup(shared, {hook.fails_open, hook.key}, hook);
   }
   for (auto& [key, hook] : shared) {
-    hook.rules = BoundedRules(std::move(hook.rules), 4 * kMaxTenantRules);
+    hook.rules = BoundedRules(std::move(hook.rules.Edit()), 4 * kMaxTenantRules);
     out.push_back(std::move(hook));
   }
 }
@@ -370,16 +386,17 @@ std::vector<HookPlan> Grouping::Exclusive(std::vector<HookPlan> hooks) const {
   rest.filter = {};
   rest.key.clear();
   HookPlan shared = rest;
-  shared.rules.clear();
+  shared.rules = {};
   for (const HookPlan& hook : hooks) {
-    if (!hook.fails_open && CanHost(hook)) AppendAll(shared.rules, hook.rules);
+    if (!hook.fails_open && CanHost(hook)) shared.rules.Add(hook.rules);
   }
   shared.rules = ShareableRules(shared.rules, types_);
   shared.fails_open = false;
   shared.is_shared = true;
-  rest.skipped = RemoveShared(rest.rules, shared.rules);
-  rest.rules = BoundedRules(std::move(rest.rules), kMaxSkippedRules);
-  if (!rest.rules.empty() && MayOverlap(rest.rules, shared.rules)) rest.skipped = shared.rules;
+  rest.skipped = RemoveShared(rest.rules.Edit(), shared.rules);
+  rest.rules = BoundedRules(std::move(rest.rules.Edit()), kMaxSkippedRules);
+  if (!rest.rules.empty() && MayOverlap(rest.rules, shared.rules))
+    rest.skipped = shared.rules.ToVector();
   rest.fails_open = true;
   for (HookPlan* hook : {&shared, &rest}) {
     if (!hook->rules.empty()) out.push_back(std::move(*hook));

@@ -28,7 +28,7 @@ struct HookPlan {
   bool mutating = false;
   bool fails_open = false;
   std::vector<const PolicyNeed*> policies;
-  std::vector<match::Rule> rules;
+  RuleList rules;
   std::vector<match::Rule> skipped;  // what its wildcards leave to a shared webhook
   HookFilter filter;                 // valid in a webhook
   std::set<std::string> only_in;     // namespaces; empty: all
@@ -82,6 +82,7 @@ class Grouping {
 
   const PlanOptions& options_;
   const schema::TypeTable& types_;
+  MatchCache<RuleList> mutating_rules_, validating_rules_;  // the results of SingleRules
   std::set<std::string> filters_;
   std::size_t filter_bytes_ = 0;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -119,7 +120,7 @@ std::shared_ptr<const PolicyNeed> NewImagesOf(const PolicyNeed& need) {
   if (std::ranges::none_of(need.rules, creates) || std::ranges::any_of(need.rules, covers))
     return nullptr;
   auto out = std::make_shared<PolicyNeed>(need);
-  out->rules = {updates};
+  out->rules = std::vector{updates};
   out->only_new_images = true;
   if (!suits) out->filter.conditions = {};
   return out;
@@ -129,7 +130,7 @@ class Collector {
  public:
   Collector(const engine::Snapshot& snapshot, const DocumentOfPolicy& document_of,
             input::Diagnostics& notes, bool notes_idle)
-      : types_(*snapshot.types),
+      : rules_(*snapshot.types),
         document_of_(document_of),
         notes_(notes),
         notes_idle_(notes_idle) {}
@@ -152,8 +153,8 @@ class Collector {
       return;
     }
     const IndexEntry entry = set.webhook_entry(number);
-    std::vector<std::string> unknown;
-    need.rules = ResourceRulesOf(info, entry, types_, unknown);
+    const auto& [rules, unknown] = rules_.Get(info, entry);
+    need.rules = rules;
     for (const std::string& kind : unknown) {
       Warn(info, " matches " + kind + ", an unknown kind: its resource name is guessed",
            "add its CustomResourceDefinition (on the command line with --crd)");
@@ -241,7 +242,7 @@ class Collector {
     return *conditions;
   }
 
-  const schema::TypeTable& types_;
+  ResourceRuleCache rules_;
   const DocumentOfPolicy& document_of_;
   input::Diagnostics& notes_;
   const bool notes_idle_;
@@ -263,8 +264,24 @@ std::vector<Rule> ResourceRulesOf(const policy::PolicyInfo& policy, const IndexE
     });
     for (Rule& rule : out) rule.scope = match::Scope::kNamespaced;
   }
+  std::set<std::string> seen;  // the rules of a classic policy often name the same kinds
+  std::erase_if(out, [&](const Rule& rule) {
+    return !seen.insert(engine::MatchKey(std::span(&rule, 1))).second;
+  });
   constexpr std::size_t kMaxRules = 512;
   return BoundedRules(std::move(out), kMaxRules);
+}
+
+const ResourceRuleCache::Result& ResourceRuleCache::Get(const policy::PolicyInfo& policy,
+                                                        const IndexEntry& entry) {
+  MatchCache<Result>& cache = policy.ns.empty()                   ? cluster_wide_
+                              : schema::IsDns1123Label(policy.ns) ? namespaced_
+                                                                  : in_invalid_namespace_;
+  return cache.Get(entry, [&] {
+    Result out;
+    out.rules = ResourceRulesOf(policy, entry, types_, out.unknown);
+    return out;
+  });
 }
 
 bool PolicyNeed::SkipsNodes() const {

@@ -12,6 +12,7 @@
 #include "input/document.h"
 #include "match/request.h"
 #include "policy/common/family.h"
+#include "webhooks/rule_list.h"
 
 namespace portcullis::webhooks {
 
@@ -29,14 +30,14 @@ struct PolicyNeed {
   bool mutates = false;
   bool changes = false;  // it mutates more than the digests of images
   bool validates = false;
-  bool records = false;            // the requests trigger background work, and are not validated
-  bool can_deny = true;            // false: its validations only audit or warn
-  bool reinvoke = false;           // it wants to see what later webhooks change
-  bool alone = false;              // it gets a webhook of its own
-  std::vector<match::Rule> rules;  // the requests that it is about, names excepted
-  HookFilter filter;               // not validated yet
-  int timeout_seconds = 0;         // 0: it does not say
-  bool only_new_images = false;    // of its requests, only those that change the image of a Pod
+  bool records = false;          // the requests trigger background work, and are not validated
+  bool can_deny = true;          // false: its validations only audit or warn
+  bool reinvoke = false;         // it wants to see what later webhooks change
+  bool alone = false;            // it gets a webhook of its own
+  RuleList rules;                // the requests that it is about, names excepted
+  HookFilter filter;             // not validated yet
+  int timeout_seconds = 0;       // 0: it does not say
+  bool only_new_images = false;  // of its requests, only those that change the image of a Pod
   // For those, if the policy judges them as creations and its own webhook may not get them.
   std::shared_ptr<const PolicyNeed> new_images;
 
@@ -58,6 +59,23 @@ std::vector<match::Rule> ResourceRulesOf(const policy::PolicyInfo& policy,
                                          const policy::IndexEntry& entry,
                                          const schema::TypeTable& types,
                                          std::vector<std::string>& unknown);
+
+// ResourceRulesOf for many policies. Those that match the same requests share the result.
+class ResourceRuleCache {
+ public:
+  struct Result {
+    RuleList rules;
+    std::vector<std::string> unknown;
+  };
+
+  // `types` is borrowed.
+  explicit ResourceRuleCache(const schema::TypeTable& types) : types_(types) {}
+  const Result& Get(const policy::PolicyInfo& policy, const policy::IndexEntry& entry);
+
+ private:
+  const schema::TypeTable& types_;
+  MatchCache<Result> cluster_wide_, namespaced_, in_invalid_namespace_;
+};
 
 // The document of a policy; null: there is none.
 using DocumentOfPolicy = std::function<const doc::Value*(const policy::PolicyInfo&)>;

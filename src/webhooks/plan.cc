@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -36,19 +37,31 @@ bool HasStageFrom(const HookPlan& hook, MutationStage stage) {
 // Which of the webhooks of single policies must not be reinvoked. `is_once` has those that are
 // known, and gets those that follow from them.
 void SpreadOnce(std::span<const HookPlan> singles, std::vector<bool>& is_once) {
+  const auto namespace_of = [&](std::size_t i) -> std::string_view {
+    return singles[i].policies.front()->policy->ns;
+  };
   std::vector<std::size_t> open;
+  std::map<std::string_view, std::vector<std::size_t>> others;  // by namespace; "": cluster-wide
   for (std::size_t i = 0; i < singles.size(); ++i) {
-    if (is_once[i]) open.push_back(i);
+    (is_once[i] ? open : others[namespace_of(i)]).push_back(i);
   }
   while (!open.empty()) {
     const std::size_t cause = open.back();
     open.pop_back();
     // A second run comes after all other webhooks.
     const std::size_t end = WantsSecondRun(singles[cause]) ? singles.size() : cause;
-    for (std::size_t i = 0; i < end; ++i) {
-      if (is_once[i] || !MayMeet(singles[i], singles[cause])) continue;
-      is_once[i] = true;
-      open.push_back(i);
+    const auto spread_to = [&](std::span<const std::size_t> candidates) {
+      for (const std::size_t i : candidates) {
+        if (i >= end || is_once[i] || !MayMeet(singles[i], singles[cause])) continue;
+        is_once[i] = true;
+        open.push_back(i);
+      }
+    };
+    if (namespace_of(cause).empty()) {
+      for (const auto& [ns, candidates] : others) spread_to(candidates);
+    } else {
+      spread_to(others[""]);
+      spread_to(others[namespace_of(cause)]);
     }
   }
 }
@@ -70,7 +83,7 @@ std::set<const PolicyNeed*> InSeveralCalls(std::span<const HookPlan> hooks,
 
 // The rules of a cluster-wide policy for a webhook that selects some namespaces. Such a selector
 // does not keep cluster-scoped objects away, except for other Namespaces.
-std::vector<match::Rule> InNamespacesOnly(const std::vector<match::Rule>& rules) {
+std::vector<match::Rule> InNamespacesOnly(std::span<const match::Rule> rules) {
   const match::Rule namespaces{{""}, {"*"}, {{"namespaces", "*"}},
                                {},   0xFF,  match::Scope::kCluster};
   std::vector<match::Rule> out;
@@ -258,8 +271,9 @@ class MutationPlanner {
   std::vector<HookPlan> out_;
 };
 
-// Independent of the API version in which a replica has read the document.
-std::string DigestOf(const Value& document) {
+}  // namespace
+
+std::string RevisionDigest(const Value& document) {
   std::string text(document.StringAt("kind"));
   for (const std::string_view field : {"namespace", "name", "uid", "generation", "annotations"}) {
     const Value* value = doc::LookupKeys(document, {"metadata", field});
@@ -269,8 +283,6 @@ std::string DigestOf(const Value& document) {
     json::Write(*spec, &text, {.sort_keys = true});
   return ShortDigest(text, 32);
 }
-
-}  // namespace
 
 std::vector<HookPlan> PlanHooks(std::span<const PolicyNeed> needs, const PlanOptions& options,
                                 const schema::TypeTable& types) {
@@ -300,15 +312,16 @@ int TimeoutUnderIgnore(std::span<const HookPlan> hooks, int usual) {
   return std::clamp(kSecondsWithoutAnswers / (longest + 1), 1, usual);
 }
 
-void PinHooks(std::vector<HookPlan>& hooks, std::span<const Value> attached) {
+void PinHooks(std::vector<HookPlan>& hooks, std::span<const Value> attached,
+              const std::function<std::string(const Value&)>& digest_of) {
   std::set<std::string> digests;
-  for (const Value& document : attached) digests.insert(DigestOf(document));
+  for (const Value& document : attached) digests.insert(digest_of(document));
   std::string common;
   for (const std::string& digest : digests) common += digest;
   common = ShortDigest(common, 32);
   for (HookPlan& hook : hooks) {
     std::string text = common + (hook.mutating ? "m" : hook.records() ? "r" : "v");
-    for (const PolicyNeed* need : hook.policies) text += DigestOf(need->document);
+    for (const PolicyNeed* need : hook.policies) text += digest_of(need->document);
     hook.revision = ShortDigest(text, 24);
   }
 }

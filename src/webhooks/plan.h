@@ -14,7 +14,9 @@
 //
 // Pure functions.
 
+#include <functional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "schema/schema.h"
@@ -32,9 +34,14 @@ std::vector<HookPlan> PlanHooks(std::span<const PolicyNeed> needs, const PlanOpt
 // tenants do not count.
 int TimeoutUnderIgnore(std::span<const HookPlan> hooks, int usual);
 
+// What a document adds to a revision. It does not depend on the API version in which a replica has
+// read the document.
+std::string RevisionDigest(const doc::Value& document);
+
 // Sets the revisions. `attached` are the documents that change what policies do: exceptions and
-// bindings.
-void PinHooks(std::vector<HookPlan>& hooks, std::span<const doc::Value> attached);
+// bindings. A caller that remembers each RevisionDigest passes them through `digest_of`.
+void PinHooks(std::vector<HookPlan>& hooks, std::span<const doc::Value> attached,
+              const std::function<std::string(const doc::Value&)>& digest_of = RevisionDigest);
 
 }  // namespace portcullis::webhooks
 

@@ -1,6 +1,7 @@
 #include "webhooks/recovery.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "base/join.h"
 #include "webhooks/risks.h"
@@ -12,9 +13,10 @@ bool RuleReachesNodes(const match::Rule& rule) {
   const auto all_of = [](const char* group, const char* resource) {
     return match::Rule{{group}, {"*"}, {{resource, "*"}}, {}, 0xFF, match::Scope::kCluster};
   };
-  return Overlap(rule, all_of("", "nodes")) ||
-         Overlap(rule, all_of("storage.k8s.io", "csinodes")) ||
-         Overlap(rule, all_of("certificates.k8s.io", "certificatesigningrequests"));
+  static const auto& kOfNodes =
+      *new std::vector{all_of("", "nodes"), all_of("storage.k8s.io", "csinodes"),
+                       all_of("certificates.k8s.io", "certificatesigningrequests")};
+  return std::ranges::any_of(kOfNodes, [&](const match::Rule& one) { return Overlap(rule, one); });
 }
 
 }  // namespace
@@ -24,10 +26,12 @@ bool ReachesNodes(std::span<const match::Rule> rules) {
 }
 
 bool ReachesNodesByWildcard(std::span<const match::Rule> rules) {
-  return std::ranges::any_of(rules, [](match::Rule rule) {
-    std::erase_if(rule.resources,
-                  [](const match::ResourcePattern& pattern) { return pattern.resource != "*"; });
-    return RuleReachesNodes(rule);
+  return std::ranges::any_of(rules, [](const match::Rule& rule) {
+    const auto is_named = [](const match::ResourcePattern& one) { return one.resource != "*"; };
+    if (std::ranges::all_of(rule.resources, is_named)) return false;
+    match::Rule wildcards = rule;
+    std::erase_if(wildcards.resources, is_named);
+    return RuleReachesNodes(wildcards);
   });
 }
 

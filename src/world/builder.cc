@@ -392,16 +392,16 @@ void Builder::CompilePolicy(const Document& document) {
   }
   if (!report.errors.empty()) return;
   source.loaded = true;
+  source.compiled = policies_.last_added();
   state_->hash.Add(input.value);
   ReportRepeated(document, span);
-  for (base::Error& note : PolicyNotes(document)) {
+  for (base::Error& note : PolicyNotes(document))
     ReportAt(document, Severity::kWarning, std::move(note));
-  }
   for (const policy::LoadReport::Note& note : report.notes) {
     ReportAt(document, note.is_sure && !options_.lenient ? Severity::kError : Severity::kWarning,
              note.error);
   }
-  reads_.AddPolicy(document, report);
+  reads_.AddPolicy(document, report, source.compiled.get());
 }
 
 // Of several policies of one name the last one counts, as after `kubectl apply`. Which one that is
@@ -451,10 +451,10 @@ void Builder::ReportNotes(const engine::PolicySet& set) {
 void Builder::CheckRules(const engine::PolicySet& set) {
   RuleChecker checker(state_->types);
   for (const engine::PolicySet::Member& member : set.families()) {
-    for (std::size_t i = 0; i < member.set->size(); ++i) {
+    for (std::uint32_t i = 0; i < member.set->size(); ++i) {
       // A family beside those of policies has its rules elsewhere.
       const bool is_policy = member.set->info(i).type != nullptr;
-      for (RuleChecker::Finding& finding : checker.Check(member.set->index_entry(i))) {
+      for (RuleChecker::Finding& finding : checker.Check(member.index.entry(i))) {
         base::Error error(base::ErrorCode::kNotFound, std::move(finding.text),
                           is_policy ? "spec.matchConstraints.resourceRules" : "webhooks");
         error.hint = std::move(finding.hint);

@@ -50,16 +50,27 @@ std::set<ResourceRead> ResourcesOf(const analysis::Rule& rule) {
   return out;
 }
 
-void PolicyReads::AddLookups(const Value& document, const std::string& reader) {
-  for (const analysis::Rule& rule : analysis::RulesOf(document)) {
-    for (const ResourceRead& read : ResourcesOf(rule)) AddReader(resources_[read], reader);
-    for (const auto& place : rule.config_maps) {
-      const auto is_named = [](const std::string& text) {
-        return analysis::IsKnown(text) && !text.starts_with("$(");
-      };
-      if (is_named(place.first) && is_named(place.second)) AddReader(config_maps_[place], reader);
+// What one document looks up.
+struct PolicyReads::Lookups {
+  explicit Lookups(const Value& document) {
+    const auto is_named = [](const std::string& text) {
+      return analysis::IsKnown(text) && !text.starts_with("$(");
+    };
+    for (const analysis::Rule& rule : analysis::RulesOf(document)) {
+      resources.merge(ResourcesOf(rule));
+      for (const auto& place : rule.config_maps) {
+        if (is_named(place.first) && is_named(place.second)) config_maps.insert(place);
+      }
     }
   }
+
+  std::set<ResourceRead> resources;
+  std::set<std::pair<std::string, std::string>> config_maps;
+};
+
+void PolicyReads::AddLookups(const Lookups& lookups, const std::string& reader) {
+  for (const ResourceRead& read : lookups.resources) AddReader(resources_[read], reader);
+  for (const auto& place : lookups.config_maps) AddReader(config_maps_[place], reader);
 }
 
 bool PolicyReads::uses_secrets() const {
@@ -85,7 +96,8 @@ void PolicyReads::AddParam(std::string_view api_version, std::string_view kind,
   if (type == nullptr || !type->namespaced) cluster_params_.insert(key);
 }
 
-void PolicyReads::AddPolicy(const input::Document& document, const policy::LoadReport& report) {
+void PolicyReads::AddPolicy(const input::Document& document, const policy::LoadReport& report,
+                            const engine::SetDocument* compiled) {
   for (const policy::LoadReport::Param& param : report.params) {
     AddParam(param.api_version, param.kind, document);
     any_param_ = any_param_ || param.name.empty();
@@ -104,13 +116,15 @@ void PolicyReads::AddPolicy(const input::Document& document, const policy::LoadR
   unasked_.push_back(document.root);
   if (!report.looks_up_objects) return;
   looks_up_objects_ = true;
-  AddLookups(document.root, NameOfReader(document));
+  const auto analyse = [&] { return Lookups(document.root); };
+  AddLookups(compiled == nullptr ? analyse() : compiled->Derived<Lookups>(analyse),
+             NameOfReader(document));
 }
 
 void PolicyReads::AddGlobalEntry(const Value& entry) {
   const Value* metadata = doc::Member(entry, "metadata");
   const std::string name(metadata == nullptr ? std::string_view() : metadata->StringAt("name"));
-  AddLookups(entry, "GlobalContextEntry " + name);
+  AddLookups(Lookups(entry), "GlobalContextEntry " + name);
 }
 
 }  // namespace portcullis::world

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "doc/value.h"
+#include "engine/policy_set.h"
 #include "input/document.h"
 #include "policy/common/family.h"
 
@@ -39,7 +40,9 @@ std::set<ResourceRead> ResourcesOf(const analysis::Rule& rule);
 class PolicyReads {
  public:
   // A document that was compiled without errors, with what its family said of it.
-  void AddPolicy(const input::Document& document, const policy::LoadReport& report);
+  // With `compiled`, the policy is analysed only once for all sets that have it.
+  void AddPolicy(const input::Document& document, const policy::LoadReport& report,
+                 const engine::SetDocument* compiled = nullptr);
   // A GlobalContextEntry.
   void AddGlobalEntry(const doc::Value& entry);
 
@@ -68,8 +71,10 @@ class PolicyReads {
   const Readers<std::pair<std::string, std::string>>& config_maps() const { return config_maps_; }
 
  private:
+  struct Lookups;
+
   void AddParam(std::string_view api_version, std::string_view kind, const input::Document& reader);
-  void AddLookups(const doc::Value& document, const std::string& reader);
+  void AddLookups(const Lookups& lookups, const std::string& reader);
 
   // Few runs meet a Secret, so the accounts of these policies wait for uses_secrets().
   mutable std::vector<doc::Value> unasked_;

@@ -65,7 +65,7 @@ std::string KeyOfPolicy(const input::Document& document) {
 }
 
 PolicySource& PolicySources::Add(const input::Document& document, const base::SourceSpan& start) {
-  by_start_[start.ToString()] = sources_.size();
+  by_start_[start.ToString()].push_back(sources_.size());
   PolicySource& source = sources_.emplace_back();
   source.document = document;
   return source;
@@ -73,7 +73,22 @@ PolicySource& PolicySources::Add(const input::Document& document, const base::So
 
 PolicySource* PolicySources::Find(const base::SourceSpan& start) {
   const auto it = by_start_.find(start.ToString());
-  return it == by_start_.end() ? nullptr : &sources_[it->second];
+  return it == by_start_.end() ? nullptr : &sources_[it->second.back()];
+}
+
+const PolicySource* PolicySources::FindPolicy(const policy::PolicyInfo& policy) const {
+  const auto it = by_start_.find(policy.span.ToString());
+  if (it == by_start_.end()) return nullptr;
+  const PolicySource* out = nullptr;
+  for (const std::size_t number : it->second) {
+    const PolicySource& source = sources_[number];
+    const std::string_view ns = source.document.namespace_name();
+    const bool is_named = source.document.kind == policy.kind &&
+                          source.document.name() == policy.name &&
+                          (policy.ns.empty() || policy.ns == (ns.empty() ? "default" : ns));
+    if (source.loaded && (out == nullptr || is_named)) out = &source;
+  }
+  return out;
 }
 
 base::SourceSpan PolicySources::Locate(const policy::PolicyInfo& policy, std::string_view path) {

@@ -5,13 +5,16 @@
 // documents are views: whoever read them keeps their text. One thread.
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "base/error.h"
+#include "engine/policy_set.h"
 #include "input/document.h"
 #include "policy/common/family.h"
 
@@ -48,6 +51,7 @@ struct PolicySource {
   policy::ExceptionUse use;  // of an exception
   // What an API server answers to whoever writes it, and how it stores it.
   policy::LoadReport report;
+  std::shared_ptr<const engine::SetDocument> compiled;  // null unless it is `loaded`
 };
 
 class PolicySources {
@@ -60,12 +64,15 @@ class PolicySources {
   std::vector<doc::Value> Attached(bool with_tenants = false) const;
   // What starts there; null if nothing does. Valid until the next Add.
   PolicySource* Find(const base::SourceSpan& start);
+  // The loaded source of a policy, or null. Another one may start at the same place: a server
+  // reads what replaces an invalid policy as if it were the first in its file.
+  const PolicySource* FindPolicy(const policy::PolicyInfo& policy) const;
   // Where a member of a policy is written; the start of the policy for an empty path.
   base::SourceSpan Locate(const policy::PolicyInfo& policy, std::string_view path);
 
  private:
   std::vector<PolicySource> sources_;
-  std::map<std::string, std::size_t> by_start_;
+  std::unordered_map<std::string, std::vector<std::size_t>> by_start_;
   std::map<std::pair<const policy::PolicyInfo*, std::string>, base::SourceSpan> located_;
 };
 

@@ -11,8 +11,8 @@ using input::Document;
 std::set<std::string> ClusterResources(const engine::PolicySet& set) {
   std::set<std::string> out;
   for (const engine::PolicySet::Member& member : set.families()) {
-    for (std::size_t i = 0; i < member.set->size(); ++i) {
-      for (const match::Rule& rule : member.set->index_entry(i).rules) {
+    for (std::uint32_t i = 0; i < member.set->size(); ++i) {
+      for (const match::Rule& rule : member.index.entry(i).rules) {
         if (rule.scope != match::Scope::kCluster || IsTooBroad(rule)) continue;
         for (const std::string& group : rule.groups) {
           for (const match::ResourcePattern& pattern : rule.resources) {

@@ -147,18 +147,25 @@ void ReportScanner::Settle() {
   std::map<std::string, ResourcePtr> wanted;
   std::map<std::string, Digests> digests;  // by resource
   std::uint64_t common = resyncs_;
-  for (const ViewPtr& view : views()) common += view->catalog->AttachedDigest(NowSeconds());
+  for (const ViewPtr& view : views()) common += view->catalog->bindings_digest();
   Digests all{{"", common}};
   admission_only_.clear();
+  const std::int64_t now = NowSeconds();
+  webhooks::MatchCache<std::vector<ResourcePtr>> matching;
   for (const ViewPtr& view : views()) {
     for (const PolicyEntry& policy : view->catalog->policies()) {
       if (!policy.is_reported) continue;
-      const auto digest = static_cast<std::uint64_t>(policy.digest);
-      all[policy.info->ns] += digest;
-      for (const ResourcePtr& resource : resources_->Matching(policy.resources)) {
+      const Digests in_namespaces =
+          view->catalog->DigestsByNamespace(policy, /*namespaced=*/true, now);
+      const Digests in_cluster =
+          view->catalog->DigestsByNamespace(policy, /*namespaced=*/false, now);
+      for (const auto& [scope, digest] : in_namespaces) all[scope] += digest;
+      const auto find_resources = [&] { return resources_->Matching(policy.resources); };
+      for (const ResourcePtr& resource : matching.Get(policy.resources, find_resources)) {
         Digests& of_resource = digests[resource->name()];
         of_resource.try_emplace("", common);
-        of_resource[policy.info->ns] += digest;
+        for (const auto& [scope, digest] : resource->namespaced ? in_namespaces : in_cluster)
+          of_resource[scope] += digest;
         if (IsBookkeeping(*resource)) continue;
         if (IsScanned(policy, env_.tuning)) {
           wanted.try_emplace(resource->name(), resource);

@@ -181,11 +181,16 @@ base::Result<void> ScanObject(Evaluator& evaluator, const controllers::Tuning& t
     if (IsReported(policy, finding.type, tuning) && !IsScannedAlone(policy, finding.type))
       out.push_back(std::move(finding));
   }
-  for (const PolicyEntry& policy : catalog.policies()) {
-    const RuleType type =
-        policy.info->type->has_rules ? RuleType::kVerifyImages : RuleType::kMutate;
-    if (ScansType(policy, type, tuning)) PC_TRY(ScanAlone(evaluator, policy, request, out));
-  }
+  const auto scan_alone = [&](std::string_view ns) -> base::Result<void> {
+    for (const PolicyEntry* policy : catalog.PoliciesIn(ns)) {
+      const RuleType type =
+          policy->info->type->has_rules ? RuleType::kVerifyImages : RuleType::kMutate;
+      if (ScansType(*policy, type, tuning)) PC_TRY(ScanAlone(evaluator, *policy, request, out));
+    }
+    return {};
+  };
+  PC_TRY(scan_alone(""));
+  if (!request.ns.empty()) PC_TRY(scan_alone(request.ns));
   return {};
 }
 

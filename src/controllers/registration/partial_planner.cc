@@ -67,7 +67,7 @@ void LimitToStored(PolicyNeed& need, std::span<const Value> stored, const schema
   for (const Value& webhook : stored) {
     for (const match::Rule& rule : RulesOfWebhook(webhook, types)) {
       for (const match::Rule& own : wanted) {
-        if (auto common = CommonRule(own, rule)) need.rules.push_back(*std::move(common));
+        if (auto common = CommonRule(own, rule)) need.rules.Edit().push_back(*std::move(common));
       }
     }
     if (const Value* seconds = doc::Member(webhook, "timeoutSeconds"); seconds && seconds->is_int())

@@ -291,7 +291,7 @@ std::vector<ResourcePtr> LiveCluster::KindsOf(const PolicyFilter& wanted) {
       const PolicyEntry* policy = view_.catalog->Find(family.set->info(i));
       if (policy == nullptr || !wanted(*policy)) continue;
       AddScanRules(*policy, family.set->index_entry(i), *served, rules);
-      if (const std::string problem = policy->versions.Problem(*served); !problem.empty())
+      if (const std::string problem = policy->versions->Problem(*served); !problem.empty())
         sink_.Advice({base::ErrorCode::kNotFound, policy->Describe() + " " + problem});
     }
   }

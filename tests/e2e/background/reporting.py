@@ -206,11 +206,11 @@ def test_cleanup_with_failures_and_little_permission(site, ns):
     check("neither needs the verb get", not [call for call in replica.proxy.calls if call[0] == "GET" and call[1].endswith(("/stuck", "/expired"))])
 
 
-def test_a_tenants_edit_reads_only_its_namespace(site, ns):
+def test_a_tenants_edit_or_exception_reads_only_its_namespace(site, ns):
     other = ns + "-other"
     site.namespace(other)
     site.put(*(thing(kind, "one", space) for kind in ("ConfigMap", "ServiceAccount") for space in (ns, other)))
-    replica = start(site)
+    replica = start(site, "--exception-namespace=*")
     mine, theirs = (validating("tenant", "true", namespace=space, validationActions=["Audit"]) for space in (ns, other))
     # Its reports are about a kind that no policy scans.
     site.enact(mine, theirs, classic("mutates", match={"kinds": ["ServiceAccount"], "namespaces": [other]},
@@ -218,7 +218,13 @@ def test_a_tenants_edit_reads_only_its_namespace(site, ns):
     site.put(thing("ServiceAccount", "mutated", other))
     becomes("both are reported", lambda: (results(site, ns), results(site, other)), ({"one": ["pass"]}, {"one": ["pass"], "mutated": ["pass"]}))
     settle(replica, 4)
+    # It names the policies of both namespaces.
+    exception = thing("PolicyException", "mine", ns, CEL, spec={
+        "policyRefs": [{"name": "tenant", "kind": mine["kind"]}],
+        "matchConditions": [{"name": "here", "expression": f"object.metadata.namespace == '{ns}'"}]})
     for what, change, wanted in (("an edit", lambda: site.patch(mine, {"spec": {"validations": [{"expression": "false"}]}}), {"one": ["fail"]}),
+                                 ("an exception", lambda: site.put(exception), {"one": ["skip"]}),
+                                 ("its removal", lambda: site.remove(exception), {"one": ["fail"]}),
                                  ("a deletion", lambda: site.remove(mine), {})):
         before = len(replica.proxy.calls)
         change()

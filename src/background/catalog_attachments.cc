@@ -1,0 +1,62 @@
+// The members of Catalog that are about exceptions and bindings.
+
+#include "background/catalog.h"
+#include "background/cluster/objects.h"
+
+namespace portcullis::background {
+
+void Catalog::AddAttachments(const world::PolicySources& sources) {
+  std::map<std::string_view, std::uint64_t> by_policy_name;  // of trusted classic exceptions
+  for (const world::PolicySource& source : sources.all()) {
+    const input::Document& document = source.document;
+    if (!source.loaded || policy::FindPolicyKind(document.kind) != nullptr) continue;
+    const auto derive = [&] { return Attachment::Of(document.root, source.use); };
+    const Attachment& attachment = source.compiled->Derived<Attachment>(derive);
+    if (attachment.key.empty()) {
+      bindings_digest_ += attachment.digest;
+      continue;
+    }
+    exceptions_.emplace(attachment.key, &attachment);
+    exception_uids_[attachment.key] = MetadataField(document.root, "uid");
+    if (source.use.is_tenants) continue;
+    for (const doc::Value& excepted : doc::Items(MapAt(document.root, "spec"), "exceptions"))
+      by_policy_name[excepted.StringAt("policyName")] += attachment.spec_digest;
+  }
+  for (TriggerRule& rule : rules_) {
+    const auto found = by_policy_name.find(rule.policy->Name());
+    if (!rule.name.empty() && found != by_policy_name.end()) rule.exceptions_digest = found->second;
+  }
+}
+
+std::uint64_t Catalog::AttachedDigest(std::int64_t now) const {
+  std::uint64_t out = bindings_digest_;
+  for (const auto& [key, exception] : exceptions_) out += exception->DigestAt(now);
+  return out;
+}
+
+std::map<std::string, std::uint64_t> Catalog::DigestsByNamespace(const PolicyEntry& policy,
+                                                                 bool namespaced,
+                                                                 std::int64_t now) const {
+  const std::string& own = policy.info->ns;
+  std::map<std::string, std::uint64_t> out{{own, static_cast<std::uint64_t>(policy.digest)}};
+  const auto add = [&](const Attachment& exception) {
+    if (!exception.namespaces || (!namespaced && exception.reaches_cluster_scope)) {
+      out[own] += exception.DigestAt(now);
+      return;
+    }
+    for (const std::string& ns : *exception.namespaces) {
+      if (own.empty() || own == ns) out[ns] += exception.DigestAt(now);
+    }
+  };
+  for (const std::string& key : policy.info->exceptions) {
+    for (auto [one, end] = exceptions_.equal_range(key); one != end; ++one) add(*one->second);
+  }
+  return out;
+}
+
+std::string_view Catalog::ExceptionUid(std::string_view key) const {
+  const auto found = exception_uids_.find(key);
+  return found == exception_uids_.end() ? std::string_view() : found->second;
+}
+
+}  // namespace portcullis::background
