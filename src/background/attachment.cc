@@ -60,7 +60,7 @@ NamespaceLimit LimitOfMatch(const Value& match) {
       out = combine(std::move(out), LimitOfFilter(filter));
     return out;
   }
-  return LimitOfFilter(match);
+  return std::nullopt;
 }
 
 // The namespaces outside of which a CEL condition is false.
@@ -82,8 +82,9 @@ NamespaceLimit LimitOfCondition(const cel::Ast& ast, cel::ExprId id) {
       names.emplace_back(guide::TextOfNode(ast, item.expr).value_or(""));
   }
   // A namespaced object has a namespace, so the default of `orValue` does not matter.
-  if (ast.node(left).kind == cel::ExprKind::kCall && ast.node(left).name == "orValue")
-    left = ast.node(left).target;
+  if (ast.node(left).kind == cel::ExprKind::kCall && ast.node(left).name == "__orValueCompat__" &&
+      ast.node(left).count == 2)
+    left = ast.children(ast.node(left))[0].expr;
   const std::string path = guide::PathOfNode(ast, left);
   const bool is_namespace = path == "object.metadata.namespace" || path == "request.namespace" ||
                             path == "namespaceObject.metadata.name";

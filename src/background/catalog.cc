@@ -402,7 +402,13 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
     entry.uid = MetadataField(document, "uid");
   entry.generation = IntegerAt(document, {"metadata", "generation"});
   entry.digest = analysis.digest;
-  const policy::IndexEntry index = facts.index.value_or(set.index_entry(number));
+  // The snapshot's index has the policy's own entry, unless it adds the updates of Pods.
+  std::optional<policy::IndexEntry> own = facts.index;
+  if (!own && info.rejudges_images) own = set.index_entry(number);
+  const auto family = std::ranges::find(snapshot_->policies->families(), &set,
+                                        [](const auto& member) { return member.set.get(); });
+  const policy::IndexEntry& index =
+      own ? *own : family->index.entry(static_cast<std::uint32_t>(number));
   entry.resources = resources.Get(info, index).rules;
   entry.versions = &versions_.Get(index, [&] { return NamedVersions(index); });
   entry.rules = facts.rules;

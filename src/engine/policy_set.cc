@@ -29,6 +29,7 @@ std::string Key(std::string_view resource, std::string_view subresource) {
 bool IsSame(const doc::Value& a, const doc::Value& b) {
   if (a.tag() != b.tag()) return false;
   if (a.is_map()) {
+    if (a.bits() == b.bits() && a.size() == b.size()) return true;
     return std::ranges::equal(a.as_map(), b.as_map(),
                               [](const doc::MapEntry& one, const doc::MapEntry& other) {
                                 return IsSame(one.key, other.key) && IsSame(one.value, other.value);

@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "absl/container/flat_hash_set.h"
 #include "background/excluded_users.h"
 #include "base/platform.h"
 #include "doc/edit.h"
@@ -123,7 +124,10 @@ std::shared_ptr<const controllers::LoadedState> StateOf(const LoadedPolicies& lo
   }
   for (const auto& object : objects) {
     if (!object->packed.empty()) continue;
-    auto& policy = out->policies[object->path] = {object, errors[object->place]};
+    auto& policy = out->policies.try_emplace(out->policies.end(), object->path)->second;
+    policy.object = object;
+    if (const auto error = errors.find(object->place); error != errors.end())
+      policy.error = error->second;
     policy.unreachable = loaded.routing->WhyUnreachable(object->place);
     const auto native = loaded.routing->native().find(object->place);
     if (policy.error.empty() && native != loaded.routing->native().end())
@@ -174,6 +178,10 @@ struct PolicyFolder::Attempt {
   std::uint64_t settings_state = 0;  // changes with Kyverno's ConfigMap
 };
 
+PolicyFolder::Version PolicyFolder::GoodVersion::Written() const {
+  return {json::ToString(compiled->value), file};
+}
+
 std::vector<std::string> PolicyFolder::Stamps() const {
   input::Diagnostics ignored;
   const std::vector<input::InputFile> files = input::ExpandPaths(options_.paths, &ignored);
@@ -208,6 +216,7 @@ bool Hides(const input::Diagnostic& problem) {
 // such files is not in force, and nobody can say what it is: the file itself is told.
 void PolicyFolder::KeepUnreadable(const std::vector<const Document*>& readable,
                                   const input::Diagnostics& problems, Attempt& attempt) const {
+  if (std::ranges::none_of(problems, Hides)) return;
   std::set<std::pair<std::string, std::string_view>> present;
   for (const Document* document : readable) {
     present.emplace(world::KeyOfPolicy(*document), document->file);
@@ -222,7 +231,7 @@ void PolicyFolder::KeepUnreadable(const std::vector<const Document*>& readable,
     const auto problem = std::find_if(problems.begin(), problems.end(), hides);
     if (problem == problems.end()) continue;
     known.insert(problem->error.span.file);
-    attempt.replaced.emplace(key, version);
+    attempt.replaced.emplace(key, version.Written());
     attempt.broken[key] = BrokenOf(key, problem->error, BrokenPolicy::Instead::kOldVersion);
   }
   for (const input::Diagnostic& problem : problems) {
@@ -251,7 +260,10 @@ void PolicyFolder::LeaveOutNamesakes(std::vector<Document>& documents, Attempt& 
     const auto rank = [&](std::size_t number) {
       const Document& document = documents[number];
       if (in_force == good_.end() || document.file != in_force->second.file) return 0;
-      return json::ToString(document.root) == in_force->second.text ? 2 : 1;
+      base::Arena arena;
+      Value completed = document.root;
+      world::FillMissing(completed, arena);
+      return json::ToString(completed) == in_force->second.Written().text ? 2 : 1;
     };
     const std::size_t chosen = *std::ranges::max_element(all, {}, rank);
     const std::string place = is_kept ? kept->second.file : documents[chosen].Locate({}).ToString();
@@ -290,7 +302,8 @@ void PolicyFolder::Replace(const Document& document, base::Error error, Attempt&
       next.push_back({std::move(text), file});
     }
     std::reverse(next.begin(), next.end());
-    if (const auto good = good_.find(key); good != good_.end()) next.push_back(good->second);
+    if (const auto good = good_.find(key); good != good_.end())
+      next.push_back(good->second.Written());
     broken = {std::string(document.kind), std::string(document.namespace_name()),
               std::string(document.name()), std::move(error), BrokenPolicy::Instead::kNothing};
   }
@@ -303,7 +316,7 @@ void PolicyFolder::Replace(const Document& document, base::Error error, Attempt&
   version = std::move(next.back());
   next.pop_back();
   const auto good = good_.find(key);
-  const bool is_old = good != good_.end() && good->second.text == version.text;
+  const bool is_old = good != good_.end() && good->second.Written().text == version.text;
   broken.instead = is_old ? BrokenPolicy::Instead::kOldVersion : BrokenPolicy::Instead::kRefusal;
 }
 
@@ -319,14 +332,14 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   loaded.has_secrets =
       std::any_of(documents.begin(), documents.end(),
                   [](const Document& document) { return document.kind == "Secret"; });
-  std::set<std::string_view> places;
+  absl::flat_hash_set<std::string_view> places(objects.size());
   for (const auto& object : objects) places.insert(object->place);
   // An invalid exception stays in the set, where it stops the policies that write or delete.
   std::set<std::string> invalid_exceptions;
   for (const Document& document : documents) {
-    if (std::string key = world::KeyOfPolicy(document); attempt.replaced.contains(key)) {
+    if (!attempt.replaced.empty() && attempt.replaced.contains(world::KeyOfPolicy(document))) {
       if (document.role != input::DocumentRole::kException) continue;
-      invalid_exceptions.insert(std::move(key));
+      invalid_exceptions.insert(world::KeyOfPolicy(document));
     }
     // A folder should hold policies; a cluster has much else.
     const bool is_object = places.contains(document.file) && !input::IsPolicyRole(document.role);
@@ -349,7 +362,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
     loaded.unreadable = lookup::MissingObjects(builder.reads(), builder.context());
   }
   bool is_final = true;
-  Versions good;
+  GoodVersions good;
 
   loaded.unreported.clear();
   for (const world::PolicySource& source : builder.policies().all()) {
@@ -369,7 +382,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
     }
 
     if (!attempt.replaced.contains(key)) {
-      good[std::move(key)] = {json::ToString(document.root), std::string(document.file)};
+      good[std::move(key)] = {source.compiled, std::string(document.file)};
     }
   }
   const input::Diagnostics& said = builder.diagnostics();
@@ -403,6 +416,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   for (const auto& [key, version] : attempt.replaced) {
     if (const auto old = good_.find(key); old != good_.end()) good.insert(*old);
   }
+  parsed_.Remember(builder.policies(), said);
   good_ = std::move(good);
   return true;
 }
@@ -489,9 +503,6 @@ LoadedPolicies PolicyFolder::Read(const ClusterPolicies& cluster) {
       note.span.file = path;
       out.diagnostics.push_back({input::Severity::kWarning, std::move(note)});
     }
-    for (const auto& object : objects) {
-      files.push_back(input::TextInput(object->place, object->text));
-    }
     stream = std::make_unique<input::DocumentStream>(std::move(files),
                                                      input::StreamOptions{input::kKeepAll});
     for (Document document; stream->Next(&document);) documents.push_back(document);
@@ -499,6 +510,8 @@ LoadedPolicies PolicyFolder::Read(const ClusterPolicies& cluster) {
   }
   const input::Diagnostics& said = stream->diagnostics();
   out.diagnostics.insert(out.diagnostics.end(), said.begin(), said.end());
+  base::Arena arena;
+  parsed_.Read(objects, arena, documents, out.diagnostics);
   out.folders = FoldersOf(options_.paths);
   // Without the place of the policies nobody knows what should be in force.
   for (const std::string& path : options_.paths) {
@@ -513,10 +526,9 @@ LoadedPolicies PolicyFolder::Read(const ClusterPolicies& cluster) {
   }
   out.settings =
       std::make_shared<Settings>(options_.filter, cluster.kyverno_config, out.diagnostics);
-  base::Arena changed;
   for (Document& document : documents) {
     if (!options_.ignores_failures || !MayIgnoreFailures(document)) continue;
-    document.root = WithIgnoredFailures(document.root, changed);
+    document.root = WithIgnoredFailures(document.root, arena);
   }
   // A kind or version that does not exist hides a policy or binding as a broken file does. The
   // builder tells of it, too.

@@ -13,7 +13,7 @@
 // that is in force stays in force, as long as it stands where it stood; at the start that is the
 // first one, and files come before the cluster. So nobody lifts a policy by writing another one.
 //
-// Only what has changed is compiled, as long as somebody has what was loaded last.
+// Only what has changed is compiled.
 //
 // One thread. What is loaded owns all that it needs.
 
@@ -35,6 +35,7 @@
 #include "lookup/look_ups.h"
 #include "server/cluster_source.h"
 #include "server/crd_schemas.h"
+#include "server/parsed_objects.h"
 #include "server/routing.h"
 #include "server/settings.h"
 #include "webhooks/generate.h"
@@ -124,6 +125,14 @@ class PolicyFolder {
     std::string text;  // JSON
     std::string file;
   };
+  // The last version of a policy that has loaded.
+  struct GoodVersion {
+    std::shared_ptr<const engine::SetDocument> compiled;
+    std::string file;
+
+    Version Written() const;
+  };
+  using GoodVersions = std::map<std::string, GoodVersion, std::less<>>;
   struct Attempt;
   using Versions = std::map<std::string, Version, std::less<>>;
 
@@ -140,8 +149,9 @@ class PolicyFolder {
   FolderOptions options_;
   ClusterSource* cluster_;
   std::vector<std::string> stamps_;  // of the files that were loaded
-  Versions good_;                    // by world::KeyOfPolicy
+  GoodVersions good_;                // by world::KeyOfPolicy
   engine::KnownDocuments known_;
+  ParsedObjects parsed_;
   // The discarded sets of the last load, which keep its invalid documents in `known_`.
   std::vector<std::shared_ptr<const engine::PolicySet>> drafts_;
 

@@ -50,10 +50,12 @@ class Reload : public testing::Test, public ClusterSource {
         "matchConstraints: {resourceRules: [{apiGroups: [''], apiVersions: [v1], operations: "
         "[CREATE], resources: [pods]}]}, validations: [{expression: 'false'}]");
   }
+  // `match` is a whole block, or its only filter.
   void PutClassicException(const std::string& match, const std::string& policy = "classic",
                            const std::string& ns = "trusted") {
     Put("kyverno.io/v2", "PolicyException", ns, "e",
-        "exceptions: [{policyName: " + policy + ", ruleNames: [r]}], match: " + match);
+        "exceptions: [{policyName: " + policy + ", ruleNames: [r]}], match: " +
+            (match.starts_with("{resources") ? "{any: [" + match + "]}" : match));
   }
   void PutCelException(const std::string& condition, const std::string& more = "") {
     Put("policies.kyverno.io/v1", "PolicyException", "trusted", "e",
@@ -119,6 +121,30 @@ TEST_F(Reload, GivesWhatANewReplicaLoads) {
   expect_same(0, false);
   config_.clear();
   expect_same(0, true);
+}
+
+TEST_F(Reload, AMistakeIsReportedAtEachLoadUntilItIsCorrected) {
+  PutClassic("a", "Pod");
+  Load();
+  PutClassic("a", "Pod", "Enforced");
+  for (const char* kind : {"Pod", "Service", "Secret"}) {
+    PutClassic("b", kind);
+    const LoadedPolicies loaded = folder_.Load();
+    ASSERT_EQ(loaded.broken.size(), 1U);
+    EXPECT_EQ(loaded.broken[0].instead, BrokenPolicy::Instead::kOldVersion);
+  }
+  PutClassic("a", "Pod", "Audit");
+  EXPECT_FALSE(Load().catalog->PoliciesIn("a")[0]->denies);
+}
+
+TEST_F(Reload, AnUnchangedExceptionIsReportedWhenItsPolicyGoes) {
+  PutClassic("", "Pod");
+  PutCel();
+  PutCelException("true");
+  const std::size_t before = Load().diagnostics.size();
+  objects_.erase("ValidatingPolicy cel");
+  ASSERT_EQ(Load().diagnostics.size(), before + 1);
+  EXPECT_EQ(loaded_.diagnostics.back().error.span.file, "PolicyException trusted/e");
 }
 
 TEST_F(Reload, TenantsThatMatchAlikeShareTheirRules) {

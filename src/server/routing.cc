@@ -4,6 +4,7 @@
 
 #include "controllers/native/translate.h"
 #include "json/json.h"
+#include "webhooks/known_needs.h"
 #include "webhooks/reach.h"
 
 namespace portcullis::server {
@@ -24,14 +25,14 @@ Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Sn
                  std::vector<webhooks::PolicyNeed> recordings,
                  const webhooks::RequestFilter& filter, std::uint64_t settings_state)
     : target_(target) {
-  const auto document_of = [&builder](const policy::PolicyInfo& policy) -> const doc::Value* {
+  const auto compiled_of = [&builder](const policy::PolicyInfo& policy) {
     const world::PolicySource* source = builder.policies().FindPolicy(policy);
-    return source == nullptr ? nullptr : &source->document.root;
+    return source == nullptr ? nullptr : source->compiled.get();
   };
   const std::vector<doc::Value> attached = builder.policies().Attached();
   input::Diagnostics ignored;
-  std::vector<webhooks::PolicyNeed> needs = webhooks::NeedsOf(
-      *snapshot, document_of, attached, target ? notes : ignored, /*notes_idle=*/false);
+  std::vector<webhooks::PolicyNeed> needs =
+      webhooks::KnownNeedsOf(*snapshot, compiled_of, attached, target ? notes : ignored);
   for (const webhooks::PolicyNeed& need : needs) {
     PolicyTraits& traits = traits_[need.policy];
     traits.enforces = need.can_deny || need.changes;
@@ -44,7 +45,9 @@ Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Sn
   if (!target) return;
   absl::flat_hash_map<std::uint64_t, const engine::SetDocument*> compiled;  // by a root's address
   for (const world::PolicySource& source : builder.policies().all()) {
-    if (source.loaded) compiled.emplace(source.document.root.bits(), source.compiled.get());
+    if (!source.loaded) continue;
+    for (const doc::Value& root : {source.document.root, source.compiled->value})
+      compiled.emplace(root.bits(), source.compiled.get());
   }
   const webhooks::Installation installation{*snapshot->types, *target, filter, true};
   for (const webhooks::PolicyNeed& need : needs) {

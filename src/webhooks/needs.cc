@@ -13,6 +13,7 @@
 #include "model/policy.h"
 #include "policy/common/kinds.h"
 #include "schema/names.h"
+#include "webhooks/known_needs.h"
 #include "webhooks/merge_rules.h"
 #include "webhooks/recovery.h"
 #include "webhooks/risks.h"
@@ -126,46 +127,67 @@ std::shared_ptr<const PolicyNeed> NewImagesOf(const PolicyNeed& need) {
   return out;
 }
 
+// What follows from a policy's document, the known kinds and PolicyInfo::rejudges_updates.
+struct OwnNeed {
+  PolicyNeed need;  // without `policy` and `new_images`
+  bool skips_admission = false;
+  std::vector<std::string> unknown_kinds;
+};
+
 class Collector {
  public:
-  Collector(const engine::Snapshot& snapshot, const DocumentOfPolicy& document_of,
-            input::Diagnostics& notes, bool notes_idle)
-      : rules_(*snapshot.types),
-        document_of_(document_of),
-        notes_(notes),
-        notes_idle_(notes_idle) {}
+  Collector(const engine::Snapshot& snapshot, input::Diagnostics& notes, bool notes_idle)
+      : rules_(*snapshot.types), notes_(notes), notes_idle_(notes_idle) {}
 
-  void Add(const policy::FamilySet& set, std::size_t number) {
+  OwnNeed Read(const policy::FamilySet& set, std::size_t number, const Value& document) {
     const policy::PolicyInfo& info = set.info(number);
-    const Value* written = info.type == nullptr ? nullptr : document_of_(info);
-    if (written == nullptr) return;
-    const Value& document = *written;
     const Value* found = doc::Member(document, "spec");
     const Value spec = found == nullptr ? Value::EmptyMap() : *found;
-    if (SkipsAdmission(spec)) return;
-    PolicyNeed need;
-    need.policy = &info;
+    OwnNeed out;
+    out.skips_admission = SkipsAdmission(spec);
+    PolicyNeed& need = out.need;
     need.document = document;
     SetParts(info, spec, need);
-
-    if (!need.mutates && !need.validates) {
-      if (notes_idle_) Warn(info, " does nothing at admission: it gets no webhook", {});
-      return;
-    }
+    if (out.skips_admission || (!need.mutates && !need.validates)) return out;
     const IndexEntry entry = set.webhook_entry(number);
     const auto& [rules, unknown] = rules_.Get(info, entry);
     need.rules = rules;
-    for (const std::string& kind : unknown) {
+    out.unknown_kinds = unknown;
+    SetFilters(spec, entry, need);
+    if (info.rejudges_updates && !SuitUpdates(need.filter.conditions)) need.filter.conditions = {};
+    return out;
+  }
+
+  void Add(const policy::PolicyInfo& info, const OwnNeed& own) {
+    if (own.skips_admission) return;
+    if (!own.need.mutates && !own.need.validates) {
+      if (notes_idle_) Warn(info, " does nothing at admission: it gets no webhook", {});
+      return;
+    }
+    for (const std::string& kind : own.unknown_kinds) {
       Warn(info, " matches " + kind + ", an unknown kind: its resource name is guessed",
            "add its CustomResourceDefinition (on the command line with --crd)");
     }
-    SetFilters(spec, entry, need);
-    if (info.rejudges_updates && !SuitUpdates(need.filter.conditions)) need.filter.conditions = {};
+    PolicyNeed& need = needs_.emplace_back(own.need);
+    need.policy = &info;
     if (info.rejudges_images && need.validates) need.new_images = NewImagesOf(need);
-    needs_.push_back(std::move(need));
   }
 
-  std::vector<PolicyNeed> Take() { return std::move(needs_); }
+  // With the actions of the bindings among `attached`.
+  std::vector<PolicyNeed> Take(std::span<const Value> attached) {
+    std::map<std::string_view, bool> denies;  // by the name of a native policy
+    for (const Value& document : attached) {
+      const Value* spec = doc::Member(document, "spec");
+      if (spec == nullptr || document.StringAt("kind") != "ValidatingAdmissionPolicyBinding")
+        continue;
+      denies[spec->StringAt("policyName")] |= !NeverDenies(*spec);
+    }
+    for (PolicyNeed& need : needs_) {
+      if (need.policy->kind == "ValidatingAdmissionPolicy" && denies.contains(need.policy->name))
+        need.can_deny = denies[need.policy->name];
+    }
+    return std::move(needs_);
+  }
 
  private:
   void Warn(const policy::PolicyInfo& info, const std::string& text, std::string hint) {
@@ -243,7 +265,6 @@ class Collector {
   }
 
   ResourceRuleCache rules_;
-  const DocumentOfPolicy& document_of_;
   input::Diagnostics& notes_;
   const bool notes_idle_;
 
@@ -308,23 +329,31 @@ std::vector<PolicyNeed> NeedsOf(const engine::Snapshot& snapshot,
                                 const DocumentOfPolicy& document_of,
                                 std::span<const Value> attached, input::Diagnostics& notes,
                                 bool notes_idle) {
-  Collector collector(snapshot, document_of, notes, notes_idle);
+  Collector collector(snapshot, notes, notes_idle);
   for (const engine::PolicySet::Member& member : snapshot.policies->families()) {
-    for (std::size_t i = 0; i < member.set->size(); ++i) collector.Add(*member.set, i);
+    for (std::size_t i = 0; i < member.set->size(); ++i) {
+      const policy::PolicyInfo& info = member.set->info(i);
+      if (const Value* document = info.type == nullptr ? nullptr : document_of(info))
+        collector.Add(info, collector.Read(*member.set, i, *document));
+    }
   }
-  std::vector<PolicyNeed> needs = collector.Take();
-  std::map<std::string_view, bool> denies;  // by the name of a native policy
-  for (const Value& document : attached) {
-    const Value* spec = doc::Member(document, "spec");
-    if (spec == nullptr || document.StringAt("kind") != "ValidatingAdmissionPolicyBinding")
-      continue;
-    denies[spec->StringAt("policyName")] |= !NeverDenies(*spec);
+  return collector.Take(attached);
+}
+
+std::vector<PolicyNeed> KnownNeedsOf(const engine::Snapshot& snapshot,
+                                     const CompiledOfPolicy& compiled_of,
+                                     std::span<const Value> attached, input::Diagnostics& notes) {
+  Collector collector(snapshot, notes, /*notes_idle=*/false);
+  for (const engine::PolicySet::Member& member : snapshot.policies->families()) {
+    for (std::size_t i = 0; i < member.set->size(); ++i) {
+      const policy::PolicyInfo& info = member.set->info(i);
+      const engine::SetDocument* compiled = info.type == nullptr ? nullptr : compiled_of(info);
+      if (compiled == nullptr) continue;
+      const auto read = [&] { return collector.Read(*member.set, i, compiled->value); };
+      collector.Add(info, compiled->Derived<OwnNeed>(read, info.rejudges_updates ? 1 : 0));
+    }
   }
-  for (PolicyNeed& need : needs) {
-    if (need.policy->kind == "ValidatingAdmissionPolicy" && denies.contains(need.policy->name))
-      need.can_deny = denies[need.policy->name];
-  }
-  return needs;
+  return collector.Take(attached);
 }
 
 }  // namespace portcullis::webhooks

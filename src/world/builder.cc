@@ -393,7 +393,7 @@ void Builder::CompilePolicy(const Document& document) {
   if (!report.errors.empty()) return;
   source.loaded = true;
   source.compiled = policies_.last_added();
-  state_->hash.Add(input.value);
+  state_->hash.Add(*source.compiled);
   ReportRepeated(document, span);
   for (base::Error& note : PolicyNotes(document))
     ReportAt(document, Severity::kWarning, std::move(note));

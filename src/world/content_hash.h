@@ -7,6 +7,7 @@
 #include <cstdint>
 
 #include "doc/value.h"
+#include "engine/policy_set.h"
 
 namespace portcullis::world {
 
@@ -28,6 +29,15 @@ class ContentHash {
       for (int i = 0; i < 8; ++i, bits >>= 8) AddByte(static_cast<unsigned char>(bits & 0xFF));
     }
     AddByte(0xFF);
+  }
+  // The hash of the document's own value is computed once for all sets that have it.
+  void Add(const engine::SetDocument& document) {
+    const auto derive = [&] {
+      ContentHash own;
+      own.Add(document.value);
+      return own;
+    };
+    Add(doc::Value::Uint(document.Derived<ContentHash>(derive).value()));
   }
   std::uint64_t value() const { return hash_; }
 
