@@ -97,6 +97,17 @@ constexpr int kMaxGathered = 8;  // `admin` gathers `edit`, which gathers `view`
 
 }  // namespace
 
+RbacAuthorizer RbacAuthorizer::WithoutBuiltins() {
+  RbacAuthorizer out;
+  out.has_builtins_ = false;
+  return out;
+}
+
+const RbacObjects& RbacAuthorizer::builtins() const {
+  static const RbacObjects kNone{};
+  return has_builtins_ ? BuiltinRbac() : kNone;
+}
+
 bool RbacAuthorizer::Add(const doc::Value& object) {
   const std::string_view kind = object.StringAt("kind");
   if (!object.StringAt("apiVersion").starts_with("rbac.authorization.k8s.io/")) return false;
@@ -143,7 +154,7 @@ bool RbacAuthorizer::Add(const doc::Value& object) {
 
 const RbacRole* RbacAuthorizer::FindRole(const RbacBinding& binding) const {
   const RbacRole* own = FindIn(own_.roles, binding);
-  return own != nullptr ? own : FindIn(BuiltinRbac().roles, binding);
+  return own != nullptr ? own : FindIn(builtins().roles, binding);
 }
 
 bool RbacAuthorizer::Covers(const RbacRole& role, const AuthorizationRequest& request,
@@ -151,7 +162,7 @@ bool RbacAuthorizer::Covers(const RbacRole& role, const AuthorizationRequest& re
   const auto covers = [&](const RbacRule& rule) { return RuleCovers(rule, request); };
   if (std::any_of(role.rules.begin(), role.rules.end(), covers)) return true;
   if (role.gathers.empty() || depth > kMaxGathered) return false;
-  for (const std::vector<RbacRole>* roles : {&own_.roles, &BuiltinRbac().roles}) {
+  for (const std::vector<RbacRole>* roles : {&own_.roles, &builtins().roles}) {
     for (const RbacRole& other : *roles) {
       if (!other.cluster || &other == &role) continue;
       const bool gathered = std::any_of(
@@ -202,7 +213,7 @@ AuthorizationDecision RbacAuthorizer::Authorize(const AuthorizationRequest& requ
     for (const RbacBinding& binding : own_.bindings) {
       if (concerns(binding) && allows(binding)) return out;
     }
-    for (const RbacBinding& binding : BuiltinRbac().bindings) {
+    for (const RbacBinding& binding : builtins().bindings) {
       if (concerns(binding) && !IsReplaced(binding) && allows(binding)) return out;
     }
   }
@@ -210,19 +221,20 @@ AuthorizationDecision RbacAuthorizer::Authorize(const AuthorizationRequest& requ
   return out;
 }
 
-void RbacAuthorizer::VisitRoles(
-    std::string_view username, std::span<const std::string_view> groups,
-    absl::FunctionRef<void(std::string_view ns, std::string_view name)> visit) const {
+void RbacAuthorizer::VisitRolesIn(std::string_view request_ns, std::string_view username,
+                                  std::span<const std::string_view> groups,
+                                  RoleVisitor visit) const {
   const auto visit_binding = [&](const RbacBinding& binding, bool is_builtin) {
     const bool applies = std::any_of(
         binding.subjects.begin(), binding.subjects.end(),
         [&](const RbacSubject& subject) { return Applies(subject, binding, username, groups); });
     if (!applies || (is_builtin && IsReplaced(binding))) return;
-    if (binding.role_kind == "ClusterRole") visit({}, binding.role_name);
+    if (binding.role_kind == "ClusterRole" && (binding.cluster || binding.ns == request_ns))
+      visit({}, binding.role_name);
     if (binding.role_kind == "Role" && !binding.cluster) visit(binding.ns, binding.role_name);
   };
   for (const RbacBinding& binding : own_.bindings) visit_binding(binding, false);
-  for (const RbacBinding& binding : BuiltinRbac().bindings) visit_binding(binding, true);
+  for (const RbacBinding& binding : builtins().bindings) visit_binding(binding, true);
 }
 
 }  // namespace portcullis::apiserver

@@ -53,6 +53,9 @@ extern const std::string_view kBuiltinRoles;  // the same as text; rbac_table.cc
 
 class RbacAuthorizer final : public provider::Authorizer {
  public:
+  // For the objects of a real cluster, which may have deleted built-in ones, or never had them.
+  static RbacAuthorizer WithoutBuiltins();
+
   // Role, ClusterRole, RoleBinding, ClusterRoleBinding; false: another kind. Copies what it needs.
   // An object takes the place of a built-in one of the same name.
   bool Add(const doc::Value& object);
@@ -61,16 +64,18 @@ class RbacAuthorizer final : public provider::Authorizer {
   // names the roles that bindings refer to and that do not exist.
   provider::AuthorizationDecision Authorize(
       const provider::AuthorizationRequest& request) const override;
-  void VisitRoles(
-      std::string_view username, std::span<const std::string_view> groups,
-      absl::FunctionRef<void(std::string_view ns, std::string_view name)> visit) const override;
+  void VisitRolesIn(std::string_view request_ns, std::string_view username,
+                    std::span<const std::string_view> groups, RoleVisitor visit) const override;
 
  private:
   const RbacRole* FindRole(const RbacBinding& binding) const;
   bool Covers(const RbacRole& role, const provider::AuthorizationRequest& request, int depth) const;
   bool IsReplaced(const RbacBinding& builtin) const;
 
+  const RbacObjects& builtins() const;
+
   RbacObjects own_;
+  bool has_builtins_ = true;
 };
 
 // The same answer to every question.

@@ -45,7 +45,8 @@ void Cache::IndexRoles(const Cache* previous) {
     roles = previous->roles;
     return;
   }
-  auto authorizer = std::make_shared<apiserver::RbacAuthorizer>();
+  auto authorizer =
+      std::make_shared<apiserver::RbacAuthorizer>(apiserver::RbacAuthorizer::WithoutBuiltins());
   for (const auto& kind : kinds) {
     for (const auto& object : kind->objects) authorizer->Add(object->value);
   }

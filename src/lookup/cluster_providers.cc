@@ -123,10 +123,10 @@ provider::AuthorizationDecision ClusterProviders::Authorize(
   return {};
 }
 
-void ClusterProviders::VisitRoles(
-    std::string_view username, std::span<const std::string_view> groups,
-    absl::FunctionRef<void(std::string_view ns, std::string_view name)> visit) const {
-  if (roles() != nullptr) roles()->VisitRoles(username, groups, visit);
+void ClusterProviders::VisitRolesIn(std::string_view request_ns, std::string_view username,
+                                    std::span<const std::string_view> groups,
+                                    RoleVisitor visit) const {
+  if (roles() != nullptr) roles()->VisitRolesIn(request_ns, username, groups, visit);
 }
 
 }  // namespace portcullis::lookup

@@ -49,9 +49,8 @@ class ClusterProviders final : private provider::Namespaces,
 
   provider::AuthorizationDecision Authorize(
       const provider::AuthorizationRequest& request) const override;
-  void VisitRoles(
-      std::string_view username, std::span<const std::string_view> groups,
-      absl::FunctionRef<void(std::string_view ns, std::string_view name)> visit) const override;
+  void VisitRolesIn(std::string_view request_ns, std::string_view username,
+                    std::span<const std::string_view> groups, RoleVisitor visit) const override;
 
   // Null: the parameters of the current policy do not come from the cluster.
   const CachedKind* ParamKind(std::string_view api_version, std::string_view kind,

@@ -150,12 +150,21 @@ class Authorizer {
  public:
   virtual ~Authorizer() = default;
   virtual AuthorizationDecision Authorize(const AuthorizationRequest& request) const = 0;
-  // Calls `visit` for each role that is bound to the user or to one of the groups, some maybe
-  // several times: with the namespace of a Role, and with none for a ClusterRole. For policies that
-  // are about roles; nothing where nobody knows of any.
-  virtual void VisitRoles(
-      std::string_view /*username*/, std::span<const std::string_view> /*groups*/,
-      absl::FunctionRef<void(std::string_view ns, std::string_view name)> /*visit*/) const {}
+
+  // Gets the namespace of a Role, and none for a ClusterRole.
+  using RoleVisitor = absl::FunctionRef<void(std::string_view ns, std::string_view name)>;
+  // Calls `visit` for each role that the user or one of the groups has in a request to
+  // `request_ns`, some maybe several times. As in Kyverno, a RoleBinding to a ClusterRole counts
+  // only in its own namespace. A Role counts everywhere, because policies name it with its
+  // namespace.
+  virtual void VisitRolesIn(std::string_view /*request_ns*/, std::string_view /*username*/,
+                            std::span<const std::string_view> /*groups*/,
+                            RoleVisitor /*visit*/) const {}
+  // The same for a request outside any namespace.
+  void VisitRoles(std::string_view username, std::span<const std::string_view> groups,
+                  RoleVisitor visit) const {
+    VisitRolesIn({}, username, groups, visit);
+  }
 };
 
 // Where an attestor's attestations were found, to compare them with those of other attestors.

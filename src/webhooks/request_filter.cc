@@ -107,7 +107,8 @@ void RequestFilter::AddConfig(const Value& data) {
   }
 }
 
-bool RequestFilter::ExemptsUser(const Value& user, const provider::Authorizer* roles) const {
+bool RequestFilter::ExemptsUser(const Value& user, std::string_view request_ns,
+                                const provider::Authorizer* roles) const {
   bool listed = false;
   bool cancelled = false;
   const auto check = [&](const std::vector<std::string>& list, std::string_view name) {
@@ -126,18 +127,18 @@ bool RequestFilter::ExemptsUser(const Value& user, const provider::Authorizer* r
     if (needs_roles) groups.push_back(group.as_string());
   }
   if (needs_roles) {
-    roles->VisitRoles(user.StringAt("username"), groups,
-                      [&](std::string_view ns, std::string_view name) {
-                        check(ns.empty() ? cluster_roles_ : roles_,
-                              std::string(ns).append(ns.empty() ? "" : ":").append(name));
-                      });
+    roles->VisitRolesIn(request_ns, user.StringAt("username"), groups,
+                        [&](std::string_view ns, std::string_view name) {
+                          check(ns.empty() ? cluster_roles_ : roles_,
+                                std::string(ns).append(ns.empty() ? "" : ":").append(name));
+                        });
   }
   return listed && !cancelled;
 }
 
 bool RequestFilter::Exempts(const match::AdmissionRequest& request,
                             const provider::Authorizer* roles) const {
-  return (request.user_info.is_map() && ExemptsUser(request.user_info, roles)) ||
+  return (request.user_info.is_map() && ExemptsUser(request.user_info, request.ns, roles)) ||
          ExemptsResource(request);
 }
 
@@ -158,7 +159,7 @@ bool RequestFilter::MayExemptPodCreator(const match::AdmissionRequest& request,
     {"username": "system:kube-controller-manager", "groups": ["system:authenticated"]}])",
                                               arena);
   return has_conditions_ || std::ranges::any_of(kCreators.as_list(), [&](const Value& user) {
-           return ExemptsUser(user, roles);
+           return ExemptsUser(user, request.ns, roles);
          });
 }
 

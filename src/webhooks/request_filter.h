@@ -55,7 +55,8 @@ class RequestFilter {
  private:
   void AddRequesters(const doc::Value& settings);
   void AddResource(std::string_view kind, std::string_view ns, std::string_view name);
-  bool ExemptsUser(const doc::Value& user, const provider::Authorizer* roles) const;
+  bool ExemptsUser(const doc::Value& user, std::string_view request_ns,
+                   const provider::Authorizer* roles) const;
 
   std::vector<Resource> resources_;
   std::vector<std::string> usernames_, groups_, roles_, cluster_roles_;

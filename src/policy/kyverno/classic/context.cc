@@ -369,14 +369,14 @@ const Requester& Context::requester() {
   const base::ArenaAllocator<std::string_view> allocator(arena());
   base::ArenaVector<std::string_view> roles(allocator);
   base::ArenaVector<std::string_view> cluster_roles(allocator);
-  authorizer->VisitRoles(user.username, user.groups,
-                         [&](std::string_view ns, std::string_view name) {
-                           if (ns.empty()) {
-                             cluster_roles.push_back(name);
-                           } else {
-                             roles.push_back(arena().Join({ns, ":", name}));
-                           }
-                         });
+  authorizer->VisitRolesIn(request.ns, user.username, user.groups,
+                           [&](std::string_view ns, std::string_view name) {
+                             if (ns.empty()) {
+                               cluster_roles.push_back(name);
+                             } else {
+                               roles.push_back(arena().Join({ns, ":", name}));
+                             }
+                           });
   user.roles = SetOf(roles, arena());
   user.cluster_roles = SetOf(cluster_roles, arena());
   return user;
