@@ -3,12 +3,15 @@
 
 // A cache of one API collection, kept current by a Reflector. Thread of the loop only.
 
+#include <concepts>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "kube/reflector.h"
 
@@ -20,6 +23,7 @@ class Informer final : public Reflector {
   struct Entry {
     std::string version;  // metadata.resourceVersion
     Stored stored;
+    std::uint32_t last_list = 0;  // the number of the last list that had the object
   };
   using Key = std::pair<std::string, std::string>;  // namespace, name
   using Entries = std::map<Key, Entry>;
@@ -52,6 +56,7 @@ class Informer final : public Reflector {
     if (!deleted) entry = EntryOf(key, object);
     const auto old = entries_.extract(key);
     if (deleted && old.empty()) return false;
+    if (entry && !old.empty()) entry->last_list = old.mapped().last_list;
     const Stored* after =
         entry ? &entries_.emplace(key, std::move(*entry)).first->second.stored : nullptr;
     if (deleted) deleted_ = object;
@@ -71,23 +76,57 @@ class Informer final : public Reflector {
             transform_(object, known == entries_.end() ? nullptr : &known->second.stored)};
   }
 
-  void BeginList() override { listed_.clear(); }
-  void AddListed(const doc::Value& object) override {
-    const Key key = KeyOf(object);
-    if (!key.second.empty()) listed_.insert_or_assign(key, EntryOf(key, object));
-  }
-  void EndList() override {
-    const Entries old = std::exchange(entries_, std::exchange(listed_, {}));
-    if (!observer_) return;
-    for (const auto& [key, entry] : old) {
-      if (!entries_.contains(key)) observer_(key, &entry.stored, nullptr);
+  // After etcd has been restored, a version can come again with other content.
+  static bool IsSame(const Entry& a, const Entry& b) {
+    if constexpr (std::equality_comparable<Stored>) {
+      if (a.stored != b.stored) return false;
     }
-    for (const auto& [key, entry] : entries_) {
-      const auto before = old.find(key);
-      if (before == old.end()) {
-        observer_(key, nullptr, &entry.stored);
-      } else if (before->second.version != entry.version) {
-        observer_(key, &before->second.stored, &entry.stored);
+    return a.version == b.version;
+  }
+
+  void BeginList() override {
+    ++list_number_;
+    differing_.clear();
+  }
+
+  // Only differences wait for the end of the list, so that it does not double the memory.
+  void AddListed(const doc::Value& object) override {
+    Key key = KeyOf(object);
+    if (key.second.empty()) return;
+    Entry entry = EntryOf(key, object);
+    if (const auto known = entries_.find(key); known != entries_.end()) {
+      known->second.last_list = list_number_;
+      if (IsSame(known->second, entry)) {
+        // The transform may depend on more than the object, such as the version of the API.
+        known->second.stored = std::move(entry.stored);
+        return;
+      }
+    }
+    differing_.insert_or_assign(std::move(key), std::move(entry));
+  }
+
+  void EndList() override {
+    using Node = typename Entries::node_type;
+    std::vector<Node> gone;
+    for (auto next = entries_.begin(); next != entries_.end();) {
+      const auto entry = next++;
+      if (entry->second.last_list != list_number_ && !differing_.contains(entry->first))
+        gone.push_back(entries_.extract(entry));
+    }
+    std::vector<std::pair<Node, typename Entries::iterator>> changes;  // before and after
+    changes.reserve(differing_.size());
+    while (!differing_.empty()) {
+      Node after = differing_.extract(differing_.begin());
+      Node before = entries_.extract(after.key());
+      changes.emplace_back(std::move(before), entries_.insert(std::move(after)).position);
+    }
+    if (!observer_) return;
+    for (const Node& before : gone) observer_(before.key(), &before.mapped().stored, nullptr);
+    for (const auto& [before, after] : changes) {
+      if (before.empty()) {
+        observer_(after->first, nullptr, &after->second.stored);
+      } else if (!IsSame(before.mapped(), after->second)) {
+        observer_(after->first, &before.mapped().stored, &after->second.stored);
       }
     }
   }
@@ -96,7 +135,8 @@ class Informer final : public Reflector {
   Observer observer_;
   doc::Value deleted_;
   Entries entries_;
-  Entries listed_;  // the pages so far
+  std::uint32_t list_number_ = 0;
+  Entries differing_;  // the new and changed objects of the list that is under way
 };
 
 }  // namespace portcullis::kube

@@ -148,17 +148,21 @@ void Reflector::List(const std::string& page) {
 
 void Reflector::OnPage(const std::string& page, int limit, const ApiAnswer& answer) {
   if (answer.is_too_large && page_size_.Shrink(limit)) return List(page);
+  const std::string next(MetadataField(answer.object, "continue"));
+  // Starting again would never end if every list takes longer than its token lasts.
+  if (answer.status == kGone && !page.empty() && !next.empty() && next != page) return List(next);
   if (!answer.ok()) return Retry(answer);
   const std::string_view version = MetadataField(answer.object, "resourceVersion");
   if (version.empty()) return Retry({answer.status, "the list has no resourceVersion", {}});
+  if (page.empty()) first_page_version_ = version;
   for (const doc::Value& item : doc::Items(answer.object, "items")) AddListed(item);
   const std::size_t count = doc::Items(answer.object, "items").size();
   page_size_.Learn(count, answer.bytes);
   has_had_objects_ = has_had_objects_ || count != 0;
-  const std::string next(MetadataField(answer.object, "continue"));
   if (!next.empty()) return List(next);
+  last_page_version_ = IsOlder(first_page_version_, version) ? version : "";
   EndList();
-  version_ = version;
+  version_ = first_page_version_;
   epoch_ = listing_epoch_;
   is_synced_ = true;
   SetProblem({}, 0);
@@ -213,6 +217,7 @@ void Reflector::OnEvents(net::HttpResponse& response) {
       break;
     }
     version_ = MetadataField(*object, "resourceVersion");
+    if (!IsOlder(version_, last_page_version_)) last_page_version_.clear();
     const std::string_view type = event->StringAt("type");
     has_bookmarks_ = has_bookmarks_ || type == "BOOKMARK";
     if (type == "BOOKMARK") continue;

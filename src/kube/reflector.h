@@ -8,6 +8,10 @@
 // list:
 //   etcd may have been restored meanwhile, and a watch from a version of the lost history gets no
 //   error.
+// - A list whose token expires goes on with the one that the server offers. Its later pages are
+// then
+//   newer than the first, so the watch starts at the first page's version, or fails and lists
+//   again.
 // - Every failure is followed by backoff with jitter, and by Retry-After if that is longer.
 // - A watch lasts at least eight minutes, and TCP keep-alive notices a peer that is gone.
 // - A server or proxy that hangs still answers keep-alive probes. So one watch of each client, the
@@ -61,6 +65,9 @@ class Reflector : private WatchLimit::Member {
   const WatchTarget& target() const { return target_; }
   // Whether a list has ever succeeded.
   bool is_synced() const { return is_synced_; }
+  // False after a list whose token expired, until the watch has caught up with its last page. Until
+  // then, a known change does not imply that all earlier ones are known.
+  bool is_consistent() const { return last_page_version_.empty(); }
   // Why the last call failed, and its HTTP status; empty and 0 after a success.
   const std::string& problem() const { return problem_; }
   int problem_status() const { return problem_status_; }
@@ -114,6 +121,8 @@ class Reflector : private WatchLimit::Member {
   bool new_connection_ = false;
   std::string version_;      // where the next watch starts; empty: list first
   std::size_t scanned_ = 0;  // bytes of an incomplete event
+  std::string first_page_version_;
+  std::string last_page_version_;  // empty unless it is ahead of the watch
   std::uint64_t watch_began_ = 0;
   std::uint64_t watch_ends_ = 0;  // as the server was asked to
   bool is_answered_ = false;      // this watch

@@ -109,7 +109,8 @@ const Trigger* TriggerWatches::Find(const std::string& uid, ObjectRef* ref) cons
 }
 
 std::optional<Moment> TriggerWatches::Progress(const std::string& path) const {
-  return IsSynced(path) && held_.empty() ? std::optional(watched_.at(path).latest) : std::nullopt;
+  if (!IsSynced(path) || !watched_.at(path).informer->is_consistent()) return std::nullopt;
+  return held_.empty() ? std::optional(watched_.at(path).latest) : std::nullopt;
 }
 
 unsigned ChangesSince(const Trigger& trigger, const TriggerRule& rule, const Moment& since) {
