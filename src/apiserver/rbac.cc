@@ -1,6 +1,7 @@
 #include "apiserver/rbac.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/join.h"
 #include "doc/accessors.h"
@@ -95,7 +96,36 @@ const RbacRole* FindIn(const std::vector<RbacRole>& roles, const RbacBinding& bi
 
 constexpr int kMaxGathered = 8;  // `admin` gathers `edit`, which gathers `view`
 
+// A Role or RoleBinding that names no namespace stands in `default`.
+std::string_view RbacNamespace(const doc::Value& object) {
+  const std::string_view ns = doc::MapAt(object, "metadata").StringAt("namespace");
+  return ns.empty() ? "default" : ns;
+}
+
 }  // namespace
+
+RbacBinding ReadBinding(const doc::Value& object, bool cluster) {
+  RbacBinding binding;
+  binding.cluster = cluster;
+  binding.name = doc::MapAt(object, "metadata").StringAt("name");
+  if (!cluster) binding.ns = RbacNamespace(object);
+  binding.role_kind = doc::MapAt(object, "roleRef").StringAt("kind");
+  binding.role_name = doc::MapAt(object, "roleRef").StringAt("name");
+  binding.subjects.reserve(doc::Items(object, "subjects").size());
+  for (const doc::Value& subject : doc::Items(object, "subjects")) {
+    binding.subjects.push_back({std::string(subject.StringAt("kind")),
+                                std::string(subject.StringAt("namespace")),
+                                std::string(subject.StringAt("name"))});
+  }
+  return binding;
+}
+
+void VisitRoleOf(const RbacBinding& binding, std::string_view request_ns,
+                 provider::Authorizer::RoleVisitor visit) {
+  if (binding.role_kind == "ClusterRole" && (binding.cluster || binding.ns == request_ns))
+    visit({}, binding.role_name);
+  if (binding.role_kind == "Role" && !binding.cluster) visit(binding.ns, binding.role_name);
+}
 
 RbacAuthorizer RbacAuthorizer::WithoutBuiltins() {
   RbacAuthorizer out;
@@ -111,45 +141,38 @@ const RbacObjects& RbacAuthorizer::builtins() const {
 bool RbacAuthorizer::Add(const doc::Value& object) {
   const std::string_view kind = object.StringAt("kind");
   if (!object.StringAt("apiVersion").starts_with("rbac.authorization.k8s.io/")) return false;
-  const doc::Value* metadata = object.Find("metadata");
-  const std::string name(metadata == nullptr ? "" : metadata->StringAt("name"));
-  // A Role or RoleBinding that names no namespace stands in `default`.
-  std::string ns(metadata == nullptr ? "" : metadata->StringAt("namespace"));
-  if (ns.empty()) ns = "default";
-  if (kind == "Role" || kind == "ClusterRole") {
-    RbacRole& role = own_.roles.emplace_back();
-    role.cluster = kind == "ClusterRole";
-    role.name = name;
-    role.ns = role.cluster ? "" : ns;
-    role.labels = doc::DeepCopy(own_.arena, match::LabelsOf(object));
-    for (const doc::Value& item : doc::Items(object, "rules")) {
-      role.rules.push_back({doc::StringsAt(item, "verbs"), doc::StringsAt(item, "apiGroups"),
-                            doc::StringsAt(item, "resources"),
-                            doc::StringsAt(item, "resourceNames"),
-                            doc::StringsAt(item, "nonResourceURLs")});
-    }
-    if (const doc::Value* aggregation = doc::Member(object, "aggregationRule")) {
-      for (const doc::Value& selector : doc::Items(*aggregation, "clusterRoleSelectors")) {
-        role.gathers.push_back(match::LabelSelector::Compile(selector));
-      }
-    }
+  if (kind == "RoleBinding" || kind == "ClusterRoleBinding") {
+    AddBinding(ReadBinding(object, kind == "ClusterRoleBinding"));
     return true;
   }
-  if (kind != "RoleBinding" && kind != "ClusterRoleBinding") return false;
-  RbacBinding& binding = own_.bindings.emplace_back();
-  binding.cluster = kind == "ClusterRoleBinding";
-  binding.name = name;
-  binding.ns = binding.cluster ? "" : ns;
-  if (const doc::Value* ref = object.Find("roleRef"); ref != nullptr) {
-    binding.role_kind = ref->StringAt("kind");
-    binding.role_name = ref->StringAt("name");
-  }
-  for (const doc::Value& subject : doc::Items(object, "subjects")) {
-    binding.subjects.push_back({std::string(subject.StringAt("kind")),
-                                std::string(subject.StringAt("namespace")),
-                                std::string(subject.StringAt("name"))});
+  if (kind != "Role" && kind != "ClusterRole") return false;
+  AddRole(kind == "Role" ? RbacNamespace(object) : "",
+          doc::MapAt(object, "metadata").StringAt("name"), doc::Items(object, "rules"));
+  RbacRole& role = own_.roles.back();
+  role.labels = doc::DeepCopy(own_.arena, match::LabelsOf(object));
+  if (const doc::Value* aggregation = doc::Member(object, "aggregationRule")) {
+    for (const doc::Value& selector : doc::Items(*aggregation, "clusterRoleSelectors")) {
+      role.gathers.push_back(match::LabelSelector::Compile(selector));
+    }
   }
   return true;
+}
+
+void RbacAuthorizer::AddBinding(RbacBinding binding) {
+  own_.bindings.push_back(std::move(binding));
+}
+
+void RbacAuthorizer::AddRole(std::string_view ns, std::string_view name,
+                             std::span<const doc::Value> rules) {
+  RbacRole& role = own_.roles.emplace_back();
+  role.cluster = ns.empty();
+  role.ns = ns;
+  role.name = name;
+  for (const doc::Value& item : rules) {
+    role.rules.push_back({doc::StringsAt(item, "verbs"), doc::StringsAt(item, "apiGroups"),
+                          doc::StringsAt(item, "resources"), doc::StringsAt(item, "resourceNames"),
+                          doc::StringsAt(item, "nonResourceURLs")});
+  }
 }
 
 const RbacRole* RbacAuthorizer::FindRole(const RbacBinding& binding) const {
@@ -228,10 +251,7 @@ void RbacAuthorizer::VisitRolesIn(std::string_view request_ns, std::string_view 
     const bool applies = std::any_of(
         binding.subjects.begin(), binding.subjects.end(),
         [&](const RbacSubject& subject) { return Applies(subject, binding, username, groups); });
-    if (!applies || (is_builtin && IsReplaced(binding))) return;
-    if (binding.role_kind == "ClusterRole" && (binding.cluster || binding.ns == request_ns))
-      visit({}, binding.role_name);
-    if (binding.role_kind == "Role" && !binding.cluster) visit(binding.ns, binding.role_name);
+    if (applies && !(is_builtin && IsReplaced(binding))) VisitRoleOf(binding, request_ns, visit);
   };
   for (const RbacBinding& binding : own_.bindings) visit_binding(binding, false);
   for (const RbacBinding& binding : builtins().bindings) visit_binding(binding, true);

@@ -32,13 +32,21 @@ struct RbacRole {
 
 struct RbacSubject {
   std::string kind, ns, name;
+  bool operator==(const RbacSubject&) const = default;
 };
 
 struct RbacBinding {
   bool cluster = false;
   std::string ns, name, role_kind, role_name;
   std::vector<RbacSubject> subjects;
+  bool operator==(const RbacBinding&) const = default;
 };
+
+// Of a ClusterRoleBinding if `cluster`, otherwise of a RoleBinding.
+RbacBinding ReadBinding(const doc::Value& object, bool cluster);
+// Visits the binding's role if that counts in a request to `request_ns`.
+void VisitRoleOf(const RbacBinding& binding, std::string_view request_ns,
+                 provider::Authorizer::RoleVisitor visit);
 
 struct RbacObjects {
   base::Arena arena;  // of labels
@@ -59,6 +67,9 @@ class RbacAuthorizer final : public provider::Authorizer {
   // Role, ClusterRole, RoleBinding, ClusterRoleBinding; false: another kind. Copies what it needs.
   // An object takes the place of a built-in one of the same name.
   bool Add(const doc::Value& object);
+  void AddBinding(RbacBinding binding);
+  // Without `ns`, it is a ClusterRole.
+  void AddRole(std::string_view ns, std::string_view name, std::span<const doc::Value> rules);
 
   // The group system:masters may do everything. What no rule allows has no opinion; the reason then
   // names the roles that bindings refer to and that do not exist.

@@ -41,6 +41,8 @@ class Arena {
   static constexpr std::size_t kBlockSize = std::size_t{64} * 1024;
 
   Arena() = default;
+  // For contents whose size is known, so that many small arenas waste no memory.
+  explicit Arena(std::size_t first_block) : next_size_(std::max<std::size_t>(first_block, 1)) {}
   Arena(const Arena&) = delete;
   Arena& operator=(const Arena&) = delete;
   Arena(Arena&&) noexcept = default;

@@ -4,7 +4,7 @@
 #include <functional>
 #include <utility>
 
-#include "apiserver/rbac.h"
+#include "lookup/rbac_index.h"
 
 namespace portcullis::lookup {
 namespace {
@@ -45,12 +45,9 @@ void Cache::IndexRoles(const Cache* previous) {
     roles = previous->roles;
     return;
   }
-  auto authorizer =
-      std::make_shared<apiserver::RbacAuthorizer>(apiserver::RbacAuthorizer::WithoutBuiltins());
-  for (const auto& kind : kinds) {
-    for (const auto& object : kind->objects) authorizer->Add(object->value);
-  }
-  roles = std::move(authorizer);
+  const auto indexed =
+      std::ranges::find_if(kinds, [](const auto& kind) { return kind->rbac != nullptr; });
+  if (indexed != kinds.end()) roles = RbacIndex::AuthorizerOf((*indexed)->rbac);
 }
 
 }  // namespace portcullis::lookup

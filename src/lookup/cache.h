@@ -2,7 +2,8 @@
 #define PORTCULLIS_LOOKUP_CACHE_H_
 
 // The watched objects that policies read. They change more often than policies do, so each object
-// and each unchanged kind is shared between states. Immutable once shared.
+// and each unchanged kind is shared between states. Immutable once shared, apart from the
+// RbacIndex.
 
 #include <memory>
 #include <string>
@@ -16,6 +17,7 @@
 namespace portcullis::lookup {
 
 struct AllowedLookUp;
+class RbacIndex;
 
 struct CachedObject {
   std::string ns;  // empty: cluster-scoped
@@ -35,6 +37,8 @@ struct CachedKind {
   bool is_too_large = false;  // for the cache: every read goes to the API server
   std::string problem;        // why the last list or watch failed
   std::vector<std::shared_ptr<const CachedObject>> objects;  // by namespace and name
+  // The four RBAC kinds share this. Their `objects` are only the ClusterRoles of role_look_ups.h.
+  std::shared_ptr<const RbacIndex> rbac;
 
   const CachedObject* Find(std::string_view in, std::string_view name) const;
 };
@@ -50,7 +54,8 @@ struct Cache {
 
   // The synced objects of the resource in `ns`, or null.
   const CachedKind* Find(const provider::ResourceName& resource, std::string_view ns) const;
-  // Sets `roles` from `look_ups`; takes those of `previous` if no RBAC object has changed.
+  // Sets `roles` from `look_ups`. The pointer stays that of `previous` until a ClusterRole or
+  // ClusterRoleBinding changes, so controllers can tell when to check their permissions again.
   void IndexRoles(const Cache* previous);
 };
 

@@ -10,7 +10,6 @@
 #include "doc/path.h"
 
 namespace portcullis::lookup {
-namespace {
 
 // The selectors of Kyverno's own aggregated ClusterRole, and of the chart's.
 bool IsForKyvernoAdmission(const doc::Value& role) {
@@ -21,8 +20,6 @@ bool IsForKyvernoAdmission(const doc::Value& role) {
           labels->StringAt("app.kubernetes.io/instance") == "kyverno" &&
           labels->StringAt("app.kubernetes.io/part-of") == "kyverno");
 }
-
-}  // namespace
 
 std::vector<AllowedLookUp> LookUpsOfRoles(const CachedKind& cluster_roles) {
   const auto reads = [](std::string_view verb) {

@@ -11,6 +11,9 @@
 
 namespace portcullis::lookup {
 
+// Whether the ClusterRole has such labels.
+bool IsForKyvernoAdmission(const doc::Value& role);
+
 // The resources that such roles name for reading, sorted. Secrets, wildcards and subresources are
 // left out, because a policy's messages can reveal what it reads.
 std::vector<AllowedLookUp> LookUpsOfRoles(const CachedKind& cluster_roles);

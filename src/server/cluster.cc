@@ -214,13 +214,17 @@ void ClusterWatch::WatchData() {
       const std::string& key = item.first;
       const lookup::ClusterResource& resource = item.second;
       if (data_.contains(key)) continue;
-      const bool whole = wanted == &read_ || resource.kind == "Namespace";
+      if (wanted == &always_ && resource.kind != "Namespace") {
+        rbac_.try_emplace(key, client_, complaints_, resource, rbac_index_,
+                          std::bind_front(&ClusterWatch::OnKind, this, key));
+        continue;
+      }
       const auto budget = wanted == &read_ ? cache_budget_ : nullptr;
       using Stored = std::shared_ptr<const lookup::CachedObject>;
-      const auto store = [this, key, resource, whole, budget](const doc::Value& object,
-                                                              const Stored* previous) {
+      const auto store = [this, key, resource, budget](const doc::Value& object,
+                                                       const Stored* previous) {
         if (too_large_.contains(key)) return Stored();
-        Stored stored = StoreData(resource, whole, budget, object, previous);
+        Stored stored = StoreData(resource, /*whole=*/true, budget, object, previous);
         if (stored == nullptr) {
           too_large_.insert(key);
           OnData(key, resource);
@@ -241,9 +245,12 @@ void ClusterWatch::OnData(const std::string& key, const lookup::ClusterResource&
   const bool is_too_large = too_large_.contains(key);
   const auto made = CachedKindOf(resource, is_too_large ? nullptr : data_[key].get());
   made->is_too_large = is_too_large;
-  std::shared_ptr<const lookup::CachedKind> kind = made;
+  OnKind(key, made);
+}
+
+void ClusterWatch::OnKind(const std::string& key, std::shared_ptr<const lookup::CachedKind> kind) {
   bool has_new_look_ups = false;
-  if (options_.kyverno_config && always_.contains(key) && resource.kind == "ClusterRole") {
+  if (options_.kyverno_config && always_.contains(key) && kind->kind == "ClusterRole") {
     std::vector<lookup::AllowedLookUp> named = lookup::LookUpsOfRoles(*kind);
     has_new_look_ups = named != role_look_ups_;
     role_look_ups_ = std::move(named);
@@ -301,7 +308,9 @@ bool ClusterWatch::IsComplete() const {
                                                  kind.second.resource.required);
                              }) &&
          std::ranges::all_of(always_, [&](const auto& kind) {
-           return is_settled(*data_.at(kind.first), kind.second.required);
+           const auto& [key, resource] = kind;
+           return rbac_.contains(key) ? is_settled(rbac_.at(key).reflector(), resource.required)
+                                      : is_settled(*data_.at(key), resource.required);
          });
 }
 

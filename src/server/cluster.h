@@ -22,6 +22,7 @@
 #include "server/cluster_source.h"
 #include "server/discovery.h"
 #include "server/published_schemas.h"
+#include "server/rbac_watch.h"
 #include "server/server_version.h"
 #include "server/stored_objects.h"
 
@@ -80,6 +81,7 @@ class ClusterWatch final : public ClusterSource {
   void OnWakeup();
   void WatchData();
   void OnData(const std::string& key, const lookup::ClusterResource& resource);
+  void OnKind(const std::string& key, std::shared_ptr<const lookup::CachedKind> kind);
   void BeginEpoch();
   bool AwaitsKinds();
   bool IsComplete() const;
@@ -101,6 +103,8 @@ class ClusterWatch final : public ClusterSource {
   std::uint64_t awaiting_since_ = 0;
   std::map<std::string, DocumentKind> documents_;  // by QualifiedName
   std::map<std::string, std::unique_ptr<DataInformer>> data_;
+  const std::shared_ptr<lookup::RbacIndex> rbac_index_ = std::make_shared<lookup::RbacIndex>();
+  std::map<std::string, RbacWatch> rbac_;  // by the keys of always_
   std::set<std::string>
       too_large_;  // keys of data_ that outgrew the budget and lose their informer
   std::optional<kube::Informer<std::string>> config_;

@@ -55,6 +55,13 @@ struct ChargedObject : lookup::CachedObject {
   std::optional<base::ByteBudget::Share> share;
 };
 
+// With some room for padding, which depends on where an arena's blocks end.
+std::size_t SizeOfCopy(const Value& value) {
+  base::Arena trial;
+  doc::DeepCopy(trial, value);
+  return trial.bytes_used() + trial.bytes_used() / 64;
+}
+
 std::string PluralOf(const lookup::ClusterResource& resource) {
   return resource.path.substr(resource.path.rfind('/') + 1);
 }
@@ -102,6 +109,7 @@ std::shared_ptr<const lookup::CachedObject> StoreData(
   auto out = std::make_shared<ChargedObject>();
   out->ns = kube::MetadataField(object, "namespace");
   out->name = kube::MetadataField(object, "name");
+  out->memory = base::Arena(SizeOfCopy(kept));
   out->value = doc::DeepCopy(out->memory, kept);
   if (budget == nullptr) return out;
   out->budget = budget;
