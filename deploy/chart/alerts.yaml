@@ -104,6 +104,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Another writer keeps undoing writes of the type {{ $labels.type }}. The log names it.
+      - alert: PortcullisMemoryNearLimit
+        expr: process_resident_memory_bytes / portcullis_memory_limit_bytes > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A Pod uses more than 80 % of its memory limit. Raise resources.limits.memory, because all replicas grow alike and would be killed together.
       - alert: PortcullisSlowAdmission
         expr: histogram_quantile(0.99, sum by (le) (rate(portcullis_admission_duration_seconds_bucket[5m]))) > 1
         for: 10m

@@ -121,7 +121,7 @@ tlsSecret: ""
 resources:
   requests: {cpu: 100m, memory: 64Mi} # what each replica requests
   # The server derives its memory budget from the limit. There is no CPU limit, because throttling would delay API requests.
-  limits: {memory: 256Mi}
+  limits: {memory: 512Mi}
 threads: 2 # threads that serve requests in each replica
 
 nodeSelector: {} # the Pods' node selector, besides kubernetes.io/os: linux

@@ -56,7 +56,7 @@ spec: # how many replicas there are says scaling.yaml
             timeoutSeconds: 5
           resources:
             requests: {cpu: 100m, memory: 64Mi}
-            limits: {memory: 256Mi} # none for the processor: waiting for a turn would make every request of the cluster slow
+            limits: {memory: 512Mi} # none for the processor: waiting for a turn would make every request of the cluster slow
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

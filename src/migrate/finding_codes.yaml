@@ -49,5 +49,6 @@ note:
   controller-off: Kyverno does not run a policy's controller, so Portcullis will not either
   images: Image policies also verify image volumes, and unchanged images on most updates
   workloads: Policies whose generated rules skip some requests, such as scaling down
+  memory: The memory limit that the numbers of objects in the cluster call for
   egress: Policies contact registries or services, so the chart's NetworkPolicy allows all outgoing connections
   image: No image of Portcullis was given; pass `--image`

@@ -14,6 +14,7 @@
 #include "migrate/differences.h"
 #include "migrate/permissions.h"
 #include "migrate/policy_findings.h"
+#include "migrate/sizing.h"
 #include "net/destinations.h"
 
 namespace portcullis::migrate {
@@ -70,6 +71,7 @@ class ValueChooser {
                  {"serviceAccount",
                   UnlessEmpty(MapWithoutUnset(arena_, {{"annotations", CloudIdentity()}}))},
                  {"podLabels", UnlessEmpty(MapWithoutUnset(arena_, {{kAzureLabel, AzureLabel()}}))},
+                 {"resources", ChooseResources(survey_, arena_, findings_)},
                  {"nodeSelector", UnlessEmpty(MapAt(pod, "nodeSelector"))},
                  {"tolerations", UnlessEmpty(FieldAt(pod, {"tolerations"}))},
                  {"affinity", UnlessEmpty(MapWithoutUnset(arena_, {{"nodeAffinity", affinity}}))},

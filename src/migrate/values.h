@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_MIGRATE_VALUES_H_
 #define PORTCULLIS_MIGRATE_VALUES_H_
 
-// The chart values that give Portcullis the settings of a Kyverno installation. Pure functions.
+// The chart values that give Portcullis the settings of a Kyverno installation. One thread.
 
 #include <string>
 #include <vector>
@@ -19,7 +19,7 @@ struct ChartValues {
   Value settings;  // kyvernoSettings, which the uninstall adds
 };
 
-// `image` may be empty.
+// `image` may be empty. Blocks.
 ChartValues ChooseValues(const Survey& survey, const std::string& image, base::Arena& arena,
                          Findings& findings);
 

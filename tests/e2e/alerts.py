@@ -31,6 +31,7 @@ FAULTS = {
     "PortcullisUnreadableResources": ("portcullis_unreadable_resources", "1+0x120"),
     "PortcullisUnansweredRequests": ('portcullis_unanswered_requests_total.*"tls"', "0+1x120"),
     "PortcullisContestedObjects": ('portcullis_contested_objects.*"webhooks"', "1+0x120"),
+    "PortcullisMemoryNearLimit": ("portcullis_memory_limit_bytes", "1000000+0x120"),
     "PortcullisSlowAdmission": ("portcullis_admission_duration_seconds_bucket.*Inf", "0+1x120"),
     "PortcullisCertificateExpiring": ("portcullis_certificate_expiration", "86400+0x120"),
     "PortcullisControllersFailing": ("portcullis_controller_problems", "1+0x120"),
@@ -45,7 +46,7 @@ FAULTS = {
 }
 # Every other metric must be read by an alert. These tell of no fault, or of one that an alert reads from another metric.
 WITHOUT_ALERT = """accepted_connections_total access_reviews_total admission_requests_total audit_failures_total build_info connections controller_queued
-    controller_polled_resources controller_violations controller_writes_total exception_uses_total exempt_requests_total log_lines_dropped_total memory_limit_bytes policies
+    controller_polled_resources controller_violations controller_writes_total exception_uses_total exempt_requests_total log_lines_dropped_total policies
     controller_heartbeats_total policy_duration_seconds policy_excepted_total policy_generation policy_load_seconds turned_away_connections_total""".split()
 
 
@@ -66,7 +67,7 @@ def check_rules(replica):
     page = replica.get("/metrics")[1]
     unread = [name for name in re.findall(r"# TYPE portcullis_(\w+)", page) if name not in WITHOUT_ALERT and f"portcullis_{name}" not in RULES.read_text()]
     check("each metric of a fault has an alert", not unread, unread)
-    healthy = [line.rsplit(" ", 1) for line in page.splitlines() if line.startswith("portcullis_")]
+    healthy = [line.rsplit(" ", 1) for line in page.splitlines() if line.startswith(("portcullis_", "process_"))]
     # These have series only while there is a policy for the controllers.
     for name, states in (("portcullis_controller_backlog", ("failed", "deleting", "held")), ("portcullis_controller_policy_writes_total", ("",))):
         check(f"the server has {name}", f"# TYPE {name} " in page)

@@ -103,7 +103,7 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 
 {{- define "portcullis.resources" -}}
-{{- . | default (dict "requests" (dict "cpu" "100m" "memory" "64Mi") "limits" (dict "memory" "256Mi")) | toYaml }}
+{{- . | default (dict "requests" (dict "cpu" "100m" "memory" "64Mi") "limits" (dict "memory" "512Mi")) | toYaml }}
 {{- end }}
 
 {{- /* From (list ROOT FLAG): not empty if `arguments` has that flag. */}}
