@@ -53,6 +53,8 @@ SCENES = {
         ),
     )
 }
+# They send requests to the API server, which does not know the namespaces of mock storage.
+NEED_REAL_STORAGE = {"rbac", "tenants", "edits", "exceptions", "lookups", "journal"}
 
 
 def parse_options() -> argparse.Namespace:
@@ -96,6 +98,8 @@ def parse_options() -> argparse.Namespace:
     options = parser.parse_args()
     if options.kyverno and (options.mock or not options.kyverno_crds):
         parser.error("--kyverno needs --kyverno-crds and real storage")
+    if options.mock and (real := NEED_REAL_STORAGE.intersection(options.scenes)):
+        parser.error("--mock does not work with " + ", ".join(sorted(real)))
     if options.check and set(options.scenes) - set(bounds.PEAK_MIB):
         parser.error("--check has bounds only for " + ", ".join(bounds.PEAK_MIB))
     return options

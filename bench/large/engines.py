@@ -10,7 +10,7 @@ import yaml
 
 from .cluster import Cluster
 from .cost import LIMIT_MIB
-from .harness import PROJECT, SceneError, parity, server, stage
+from .harness import PROJECT, SceneError, operators, parity, server, stage
 from .objects import RBAC, Json, namespace, thing, workload
 
 CHART = PROJECT / "deploy/chart"
@@ -79,7 +79,7 @@ class Portcullis:
             *values,
         ]
         helm = [
-            "helm",
+            operators.find_helm() or "helm",
             "template",
             "portcullis",
             str(CHART),
