@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from .controller_scenes import ROTATION, TAKEOVER
 from .cost import Cost
 
-# With headroom of a quarter or more.
+# With headroom of a fifth or more.
 PEAK_MIB = {"rbac": 30, "tenants": 50, "lookups": 50, "clones": 38, "together": 63}
 REQUESTS_PER_NAMESPACE = {
     ("clones", ROTATION): 4,
