@@ -32,13 +32,21 @@ struct RbacRole {
 
 struct RbacSubject {
   std::string kind, ns, name;
+  bool operator==(const RbacSubject&) const = default;
 };
 
 struct RbacBinding {
   bool cluster = false;
   std::string ns, name, role_kind, role_name;
   std::vector<RbacSubject> subjects;
+  bool operator==(const RbacBinding&) const = default;
 };
+
+// Of a ClusterRoleBinding if `cluster`, otherwise of a RoleBinding.
+RbacBinding ReadBinding(const doc::Value& object, bool cluster);
+// Visits the binding's role if that counts in a request to `request_ns`.
+void VisitRoleOf(const RbacBinding& binding, std::string_view request_ns,
+                 provider::Authorizer::RoleVisitor visit);
 
 struct RbacObjects {
   base::Arena arena;  // of labels
@@ -53,24 +61,32 @@ extern const std::string_view kBuiltinRoles;  // the same as text; rbac_table.cc
 
 class RbacAuthorizer final : public provider::Authorizer {
  public:
+  // For the objects of a real cluster, which may have deleted built-in ones, or never had them.
+  static RbacAuthorizer WithoutBuiltins();
+
   // Role, ClusterRole, RoleBinding, ClusterRoleBinding; false: another kind. Copies what it needs.
   // An object takes the place of a built-in one of the same name.
   bool Add(const doc::Value& object);
+  void AddBinding(RbacBinding binding);
+  // Without `ns`, it is a ClusterRole.
+  void AddRole(std::string_view ns, std::string_view name, std::span<const doc::Value> rules);
 
   // The group system:masters may do everything. What no rule allows has no opinion; the reason then
   // names the roles that bindings refer to and that do not exist.
   provider::AuthorizationDecision Authorize(
       const provider::AuthorizationRequest& request) const override;
-  void VisitRoles(
-      std::string_view username, std::span<const std::string_view> groups,
-      absl::FunctionRef<void(std::string_view ns, std::string_view name)> visit) const override;
+  void VisitRolesIn(std::string_view request_ns, std::string_view username,
+                    std::span<const std::string_view> groups, RoleVisitor visit) const override;
 
  private:
   const RbacRole* FindRole(const RbacBinding& binding) const;
   bool Covers(const RbacRole& role, const provider::AuthorizationRequest& request, int depth) const;
   bool IsReplaced(const RbacBinding& builtin) const;
 
+  const RbacObjects& builtins() const;
+
   RbacObjects own_;
+  bool has_builtins_ = true;
 };
 
 // The same answer to every question.
