@@ -22,6 +22,7 @@ jobs:
           - {name: tests of the whole library, cache: cluster, command: tools/fetch_suites --whole-library build && ./dev build && build/release/bin/portcullis test build/whole-library}
           - {name: extreme values of a megabyte, cache: test, command: PORTCULLIS_EXTREME_BYTES=1048576 ./dev test unit/pc_extremes_test}
           - {name: the chain and recorded requests, cache: cluster, command: ./dev test other/ctest && tests/chain/run build/release/bin/chain_simulator 2000 && tests/chain/run build/release/bin/chain_simulator library}
+          - {name: new seeds of the controllers' simulation, cache: cluster, command: ./dev test other/ctest && build/release/bin/controller_simulator 5000 "$(date +%s)"}
           - {name: a real node, cache: cluster, command: ./dev e2e node}
           - {name: Kubernetes 1.30, cache: cluster, command: PORTCULLIS_KUBERNETES=1.30 ./dev e2e}
           - {name: Kubernetes 1.34, cache: cluster, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}

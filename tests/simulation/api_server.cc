@@ -233,8 +233,8 @@ Response ApiServer::Handle(const Request& request) {
   if (request.target == "/api" || request.target == "/apis")
     return {200, Discovery(request.target == "/api")};
   if (request.target == "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews")
-    return {201, Parse(R"({"status":{"resourceRules":[{"verbs":["*"],"apiGroups":[""],
-                                     "resources":["configmaps","secrets"]}]}})")};
+    return {201, Parse(R"({"status":{"resourceRules":[{"verbs":["*"],"apiGroups":["","apps"],
+                                     "resources":["configmaps","secrets","deployments"]}]}})")};
   if (request.target == "/apis/authentication.k8s.io/v1/selfsubjectreviews")
     return {201, Parse(R"({"status":{"userInfo":{"username":")" + request.user + R"("}}})")};
   const Selection selection = Select(request);

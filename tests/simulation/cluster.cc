@@ -168,6 +168,7 @@ void Cluster::StartReplicas() {
     LoadPolicies(replica);
     background::RuntimeOptions options{
         .enabled = EnabledControllers(), .tuning = {}, .ns = "portcullis", .name = "portcullis"};
+    options.enabled.ttl = settings_.cleans_up;
     options.tuning.resync = std::chrono::milliseconds(kResyncPeriod);
     options.tuning.deletion_grace = std::chrono::milliseconds(kGracePeriod);
     constexpr std::size_t kLookupBytes = std::size_t{16} << 20;
@@ -210,6 +211,11 @@ void Cluster::StopReplicas() {
   const int last = leader_;
   Stop(1 - last, /*is_graceful=*/true);
   Stop(last, /*is_graceful=*/true);
+}
+
+void Cluster::StopPredicting() {
+  predicts_kyverno_ = false;
+  are_policies_stale_ = true;
 }
 
 void Cluster::CutOff(int replica) {
@@ -266,11 +272,11 @@ const Cluster::Policies& Cluster::CurrentPolicies() {
   auto view = std::make_shared<background::PolicyView>();
   view->catalog = std::make_shared<background::Catalog>(
       out.builder, snapshot, settings_.kyverno_compat && background::ExcludesUsers(filter_, {}),
-      settings_.kyverno_compat);
+      predicts_kyverno_);
   view->filter = &filter_;
   view->excluded_namespaces = {"portcullis"};
   view->own_namespace = "portcullis";
-  view->kyverno_compat = settings_.kyverno_compat;
+  view->kyverno_compat = predicts_kyverno_;
   out.webhooks = view->catalog->RecordingNeeds(EnabledControllers(), out.builder);
   out.view = std::move(view);
   return out;

@@ -30,6 +30,7 @@ struct Settings {
   bool kyverno_compat = false;
   bool excludes_user = false;  // one who sends no request
   std::int64_t start = 1'800'000'000;
+  bool cleans_up = false;  // the TTL controller runs
 };
 
 // What goes wrong with the replicas' calls.
@@ -83,6 +84,8 @@ class Cluster {
   // As SIGTERM does, or without `is_graceful` as SIGKILL.
   void Stop(int replica, bool is_graceful);
   void StopReplicas();
+  // The last step of a migration, for the replicas that start from now on.
+  void StopPredicting();
 
   // Calls of the replica get no answer until Heal.
   void CutOff(int replica);
@@ -130,6 +133,7 @@ class Cluster {
   std::vector<std::unique_ptr<Policies>> policies_;  // each version that was loaded
   bool are_policies_stale_ = true;
   bool is_manager_due_ = false;
+  bool predicts_kyverno_ = settings_.kyverno_compat;
   std::array<Replica, kReplicas> replicas_;
   std::list<std::shared_ptr<Call>> watches_;
   int leader_ = 0;

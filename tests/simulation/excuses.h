@@ -36,10 +36,11 @@ class Excuses {
            Has({kCrash, kRestart}, time - kUnderWay, now);
   }
 
-  // Whether the leader has changed since `time`. The journal has nothing on an object that has
-  // outlived its trigger, so the next trigger then adopts it as it is, like one from a backup.
-  bool MayAdoptUnseen(std::uint64_t time, std::uint64_t now) const {
-    return Has({kCrash, kRestart}, time, now);
+  // Whether a new leader has started since a trigger was deleted. The journal has nothing on an
+  // object that has outlived its trigger, so the next trigger then adopts it as it is, like one
+  // from a backup.
+  bool MayAdoptUnseen(std::uint64_t deleted, std::uint64_t now) const {
+    return MayLackLeader(deleted) || Has({kCrash, kRestart}, deleted, now);
   }
 
   // Whether a new leader may have read a checkpoint that was current from `from` to `to`. If that
@@ -48,10 +49,12 @@ class Excuses {
     return Has({kCrash, kRestart}, from - kUnderWay, to);
   }
 
-  // Whether the leader may not have seen somebody delete an object that was created at `time`. A
-  // successor then looks like somebody else's object, so the rule refuses it.
-  bool MayMissDeletion(std::uint64_t time, std::uint64_t now) const {
-    return Has({kFailedCall, kCrash, kRestart, kExpiredHistory}, time - kUnderWay, now);
+  // Whether the leader may not have seen a change at `time`, or may have lost it before it could
+  // act on it at `due`. After the deletion of a generated object, a successor then looks like
+  // somebody else's, so the rule refuses it.
+  bool MayMiss(std::uint64_t time, std::uint64_t due) const {
+    return MayLackLeader(time) || Has({kFailedCall, kCrash, kRestart, kExpiredHistory},
+                                      time - kUntilRetried, due + kUntilRetried);
   }
 
   // A precondition covers only the object that is written. So a job can act on a trigger or source
@@ -65,6 +68,15 @@ class Excuses {
   using enum Disruption::Kind;
   // A few slow calls.
   static constexpr std::uint64_t kUnderWay = 1000;
+
+  // A late watch, or one that starts again after a failure.
+  static constexpr std::uint64_t kUntilRetried = 6000;
+
+  bool MayLackLeader(std::uint64_t time) const {
+    constexpr std::uint64_t kUntilLeaseExpires = 20'000;
+    return Has({kCrash}, time - kUntilLeaseExpires, time) ||
+           Has({kRestart}, time - kUntilRetried, time);
+  }
 
   bool Has(std::initializer_list<Disruption::Kind> kinds, std::uint64_t from,
            std::uint64_t to) const {

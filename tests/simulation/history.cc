@@ -1,6 +1,7 @@
 #include "history.h"
 #include "doc/accessors.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -47,6 +48,10 @@ constexpr std::array<ActionInfo, static_cast<std::size_t>(Action::kHeal) + 1> kA
     {"delete-audit", 1},
     {"pause", 1},
     {"resume", 3},
+    {"restore-namespace", 1},
+    {"recreate-policy", 2},
+    {"apply-own", 1},
+    {"expire", 2},
     {"crash", 3},
     {"restart", 3},
     {"cut-off", 1},
@@ -90,6 +95,28 @@ std::string Generates(std::string_view kind, std::string_view name, std::string_
 std::string SynchronizedData(std::string_view rule, std::string_view data) {
   return Generates("ConfigMap", Fill("%1-%2", {rule, kName}),
                    Fill(R"("synchronize":true,"data":{"data":%1})", {data}));
+}
+
+// `excluded` is the name of a trigger.
+std::string BudgetPolicy(std::string_view excluded) {
+  return ClassicPolicy(
+      "budget", "",
+      Fill(R"("exclude":{"any":[{"resources":{"names":["%1"]}}]},
+      "preconditions":{"all":[{"key":"{{request.object.spec.replicas}}",
+      "operator":"GreaterThan","value":1}]},%2)",
+           {excluded,
+            Generates(
+                "ConfigMap", Fill("budget-%1", {kName}),
+                R"("synchronize":true,"generateExisting":true,"data":{"data":{"v":"budget"}})")}));
+}
+
+// The object as a backup tool creates it again.
+std::string BackupOf(const doc::Value& object) {
+  base::Arena arena;
+  doc::Value out = object;
+  for (const char* field : {"uid", "resourceVersion", "creationTimestamp", "managedFields"})
+    out = background::WithMetadata(out, field, {}, arena);
+  return json::ToString(out);
 }
 
 std::string CelPolicy(std::string_view name, std::string_view condition, std::string_view kind,
@@ -176,7 +203,8 @@ std::string Step::Describe() const {
   if (action >= Action::kEdit && action <= Action::kRestoreCopy) {
     out += " " + ObjectKey(rule, trigger);
   } else if (action < Action::kEdit ||
-             (action >= Action::kCreateJob && action <= Action::kDeleteJob)) {
+             (action >= Action::kCreateJob && action <= Action::kDeleteJob) ||
+             (action >= Action::kRestoreNamespace && action <= Action::kExpire)) {
     out += " web-" + std::to_string(trigger);
   }
   return out + ", then " + std::to_string(wait) + " ms";
@@ -194,6 +222,7 @@ History History::Draw(std::uint64_t seed) {
   for (bool* rule : {&setup.budget, &setup.owner, &setup.shared, &setup.once, &setup.tombstone,
                      &setup.restart, &setup.tenant, &setup.audit})
     *rule = dice.Chance(35);
+  setup.settings.cleans_up = setup.tombstone;
   // Faults excuse some outcomes, so the runs without any are judged most strictly.
   const auto actions = dice.Chance(40) ? static_cast<std::size_t>(Action::kCrash) : kActions.size();
   std::vector<Action> choices;
@@ -203,12 +232,13 @@ History History::Draw(std::uint64_t seed) {
   constexpr std::array kRules = {"data",  "data",  "password", "password",
                                  "clone", "clone", "budget",   "owner"};
   constexpr int kSteps = 40;
-  for (int i = 0; i < kSteps; ++i) {
+  const int later_steps = setup.settings.kyverno_compat && dice.Chance(30) ? 15 : 0;
+  for (int i = 0; i < kSteps + later_steps; ++i) {
     const bool is_opening = i < 2;
-    out.steps.push_back(
-        {is_opening ? Action::kCreate : choices[dice.Below(choices.size())],
-         is_opening ? i : static_cast<int>(dice.Below(dice.Chance(60) ? 2 : kTriggers)),
-         kRules[dice.Below(kRules.size())], kWaits[dice.Below(kWaits.size())]});
+    (i < kSteps ? out.steps : out.later_steps)
+        .push_back({is_opening ? Action::kCreate : choices[dice.Below(choices.size())],
+                    is_opening ? i : static_cast<int>(dice.Below(dice.Chance(60) ? 2 : kTriggers)),
+                    kRules[dice.Below(kRules.size())], kWaits[dice.Below(kWaits.size())]});
   }
   return out;
 }
@@ -268,11 +298,7 @@ Actor::Actor(Cluster& cluster, const Setup& setup) : cluster_(cluster), setup_(s
                 Generates("Secret", Fill("clone-%1", {kName}),
                           R"("synchronize":true,"clone":{"namespace":"vault","name":"source"})")));
   create_if(setup.mirror != Form::kAbsent, MirrorPolicy(setup.mirror));
-  create_if(setup.budget,
-            ClassicPolicy("budget", "",
-                          R"("preconditions":{"all":[{"key":"{{request.object.spec.replicas}}",
-                             "operator":"GreaterThan","value":1}]},)" +
-                              SynchronizedData("budget", R"({"v":"budget"})")));
+  create_if(setup.budget, BudgetPolicy("none"));
   create_if(setup.owner,
             ClassicPolicy("owner", R"(,"operations":["CREATE"])",
                           SynchronizedData("owner", R"({"v":"{{request.userInfo.username}}"})")));
@@ -315,6 +341,59 @@ void Actor::ToggleSetting(const std::string& name) {
   cluster_.Patch(key, off);
   cluster_.RunFor(kWhileOff);
   cluster_.Patch(key, PasswordPolicy());
+}
+
+void Actor::Rotate() {
+  const std::string data = Fill(R"("stringData":{"v":"login-%1"})", {Next()});
+  if (!cluster_.Patch(kSourceKey, "{" + data + "}").ok())
+    cluster_.Create(Thing("Secret", "vault", "source", data));
+}
+
+// As "Restoring a backup" in docs/controllers.md says.
+void Actor::RestoreNamespace(const Step& step) {
+  constexpr std::uint64_t kUntilPaused = 3000;
+  const auto saved = cluster_.server().objects();
+  std::vector<std::string> backup;
+  std::vector<std::string> generated;
+  for (int number = 0; number < kTriggers; ++number) {
+    if (!cluster_.Delete(TriggerKey(number)).ok()) continue;
+    const doc::Value trigger = saved.at(TriggerKey(number));
+    backup.push_back(BackupOf(trigger));
+    for (const std::string_view rule : kSynchronizedRules) {
+      const auto object = saved.find(ObjectKey(rule, number));
+      if (object == saved.end() ||
+          kube::LabelsOf(object->second).StringAt("generate.kyverno.io/trigger-uid") !=
+              kube::MetadataField(trigger, "uid"))
+        continue;
+      backup.push_back(BackupOf(object->second));
+      generated.push_back(object->first);
+    }
+  }
+  for (const std::string& key : generated) cluster_.Delete(key);
+  if (step.rule == "clone") Rotate();  // so that the backup is out of date
+  cluster_.Pause(true);
+  cluster_.RunFor(kUntilPaused);
+  if (step.trigger % 2 != 0) std::ranges::reverse(backup);
+  for (const std::string& object : backup) cluster_.Create(object, kBackupUser);
+  cluster_.Pause(false);
+}
+
+void Actor::RecreatePolicy(const Step& step) {
+  cluster_.Delete(kBudgetKey);
+  cluster_.RunFor(step.wait);
+  cluster_.Create(BudgetPolicy("web-" + std::to_string(step.trigger)));
+}
+
+// If the manifest has the same content, kubectl adds only its annotation.
+void Actor::ApplyOwn(const Step& step) {
+  const bool is_clone = step.rule == "clone";
+  cluster_.Delete(is_clone ? kSourceKey : kBudgetKey);
+  cluster_.RunFor(kGracePeriod / 4);
+  cluster_.Patch(ObjectKey(is_clone ? "clone" : "budget", step.trigger),
+                 Fill(R"({"metadata":{"annotations":
+          {"kubectl.kubernetes.io/last-applied-configuration":"%1"}}%2})",
+                      {Next(), step.rule == "data" ? R"(,"data":{"v":"own"})" : ""}),
+                 {}, kApplyingUser);
 }
 
 void Actor::PlayOnTrigger(const Step& step) {
@@ -399,9 +478,7 @@ void Actor::Play(const Step& step) {
   } else if (step.action >= kCrash) {
     PlayFault(step);
   } else if (step.action == kRotate) {
-    const std::string data = Fill(R"("stringData":{"v":"login-%1"})", {Next()});
-    if (!cluster_.Patch(kSourceKey, "{" + data + "}").ok())
-      cluster_.Create(Thing("Secret", "vault", "source", data));
+    Rotate();
   } else if (step.action == kEditPolicy) {
     cluster_.Patch(PolicyKeyOf(setup_.data, "data"), DataPolicy());
   } else if (step.action == kRenamePolicy && setup_.password != Form::kAbsent) {
@@ -418,7 +495,13 @@ void Actor::Play(const Step& step) {
                          {std::to_string(step.trigger)}));
   }
   if (step.action == kDeleteSource) cluster_.Delete(kSourceKey);
-  if (step.action == kDeletePolicy) cluster_.Delete("clusterpolicies//budget");
+  if (step.action == kDeletePolicy) cluster_.Delete(kBudgetKey);
+  if (step.action == kRestoreNamespace) RestoreNamespace(step);
+  if (step.action == kRecreatePolicy && setup_.budget) RecreatePolicy(step);
+  if (step.action == kApplyOwn) ApplyOwn(step);
+  if (step.action == kExpire && setup_.settings.cleans_up)
+    cluster_.Patch(TriggerKey(step.trigger),
+                   R"({"metadata":{"labels":{"cleanup.kyverno.io/ttl":"2020-01-01"}}})");
   if (step.action == kDeleteAudit) cluster_.Delete("clusterpolicies//audit");
   if (step.action == kOrphanJob) cluster_.Delete(job);
   if (step.action == kDeleteJob) cluster_.Delete(job, R"({"propagationPolicy":"Background"})");

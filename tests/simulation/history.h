@@ -6,6 +6,7 @@
 // The triggers are the Deployments shop/web-0 to shop/web-3. A rule RULE generates the Secret or
 // ConfigMap shop/RULE-web-N for each.
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -80,6 +81,11 @@ enum class Action : std::uint8_t {
   kDeleteAudit,
   kPause,
   kResume,
+  // What teams do in several requests.
+  kRestoreNamespace,  // it loses its triggers and their objects, and gets them back in a pause
+  kRecreatePolicy,    // of the budget, with an `exclude` for the trigger
+  kApplyOwn,  // a manifest of a clone or budget, after its source or policy has been deleted
+  kExpire,    // the TTL controller deletes the trigger
   // Faults.
   kCrash,    // of the leader, which starts again
   kRestart,  // the same with SIGTERM
@@ -103,6 +109,8 @@ struct Step {
 struct History {
   Setup setup;
   std::vector<Step> steps;
+  // If there are any, the prediction of Kyverno is turned off at rest, and these steps follow.
+  std::vector<Step> later_steps;
 
   static History Draw(std::uint64_t seed);
   // The part of it whose outcome does not depend on timing, so that a real cluster must agree:
@@ -118,6 +126,12 @@ inline constexpr const char* kMirrorKey = "configmaps/vault/data-web-0";
 // Somebody has created it before the rule `data` could.
 inline constexpr const char* kForeignKey = "configmaps/shop/data-web-3";
 
+inline constexpr const char* kBudgetKey = "clusterpolicies//budget";
+inline constexpr const char* kBackupUser = "velero";
+inline constexpr const char* kApplyingUser = "kubectl-client-side-apply";
+inline constexpr std::array<std::string_view, 6> kSynchronizedRules = {
+    "data", "password", "clone", "budget", "owner", "shared"};
+
 // Carries steps out. Each value that it writes is new.
 class Actor {
  public:
@@ -130,6 +144,10 @@ class Actor {
   std::string DataPolicy();
   std::string PasswordPolicy() const;
   void ToggleSetting(const std::string& name);
+  void Rotate();
+  void RestoreNamespace(const Step& step);
+  void RecreatePolicy(const Step& step);
+  void ApplyOwn(const Step& step);
   void PlayOnTrigger(const Step& step);
   void PlayOnObject(const Step& step);
   void PlayFault(const Step& step);

@@ -12,6 +12,7 @@
 #include "background/cluster/objects.h"
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/journal.h"
+#include "causes.h"
 #include "excuses.h"
 #include "go/encoding.h"
 #include "json/json.h"
@@ -20,53 +21,15 @@
 namespace portcullis::simulation {
 namespace {
 
-using background::BacklogState;
-using doc::FieldAt;
-using doc::MapAt;
-using doc::Value;
-using kube::LabelsOf;
-using kube::MetadataField;
-using Listing = std::vector<background::Backlog::Item>;
-
-constexpr std::array<std::string_view, 6> kSynchronizedRules = {"data",   "password", "clone",
-                                                                "budget", "owner",    "shared"};
-
-std::string UidOf(const Value& object) { return std::string(MetadataField(object, "uid")); }
-std::string TriggerUidOf(const Value& object) {
-  return std::string(LabelsOf(object).StringAt("generate.kyverno.io/trigger-uid"));
-}
-std::string SourceUidOf(const Value& object) {
-  return std::string(LabelsOf(object).StringAt("generate.kyverno.io/source-uid"));
-}
-std::string PolicyOf(const Value& object) {
-  return std::string(LabelsOf(object).StringAt("generate.kyverno.io/policy-name"));
-}
-bool IsReleased(const Value& object) {
-  return !FieldAt(object, {"metadata", "annotations", "portcullis/overwrite"}).is_null();
-}
-bool ChangesData(const Write& write) {
-  return !doc::DataEqual(MapAt(write.before, "data"), MapAt(write.after, "data"));
-}
-bool IsByControllers(const Write& write) { return write.request.replica >= 0; }
-bool IsInternal(const Write& write) {
-  return MetadataField(write.object(), "namespace") == "portcullis";
-}
-// Of a generated object: its name up to the first dash.
-std::string RuleOf(const Value& object) {
-  const std::string_view name = MetadataField(object, "name");
-  return std::string(name.substr(0, name.find('-')));
-}
-// "ConfigMap shop/web", as the backlog has it.
-std::string Described(const Value& object) {
-  return std::string(object.StringAt("kind")) + " shop/" +
-         std::string(MetadataField(object, "name"));
-}
-
 // Replays the log, and knows at each write what the policies ask for.
-class Judge {
+class Judge : private Model {
  public:
   Judge(const Setup& setup, const Observations& observations)
-      : setup_(setup), observations_(observations), excuses_(observations) {}
+      : Model(setup),
+        observations_(observations),
+        excuses_(observations),
+        causes_(*this, excuses_),
+        predicts_(setup.settings.kyverno_compat) {}
 
   void See(const Write& write) {
     now_ = write.time;
@@ -78,16 +41,33 @@ class Judge {
       const std::string_view packed = MapAt(write.after, "data").StringAt("checkpoint");
       if (packed != MapAt(write.before, "data").StringAt("checkpoint")) checkpoints_[now_] = packed;
     }
+    if (write.Key() == "leases/portcullis/portcullis") causes_.SeePause(write);
     if (IsInternal(write)) return;
-    if (IsByControllers(write)) {
+    // For the rules, a deletion by the TTL controller is like one by a user.
+    const bool is_expiry =
+        write.after.is_null() && LabelsOf(write.before).Find("cleanup.kyverno.io/ttl") != nullptr;
+    const bool is_by_rule = IsByControllers(write) && !is_expiry;
+    if (IsByControllers(write)) CheckSender(write);
+    if (is_by_rule) {
       Check(write);
     } else {
       NoteWhatIsUnwanted();  // until now
       NoteUsersWrite(write);
     }
-    objects_.erase(write.Key());
-    if (!write.after.is_null()) objects_[write.Key()] = write.after;
-    if (!IsByControllers(write)) NoteWhatIsUnwanted();
+    Store(write);
+    if (is_by_rule) return;
+    NoteWhatIsUnwanted();
+    causes_.See(write);
+  }
+
+  void StopPredicting(const Listing& listing) {
+    predicts_ = false;
+    for (const auto& [key, object] : objects_) {
+      Life& life = lives_[UidOf(object)];
+      life.may_keep_metadata = life.is_edited;
+      if (IsListed(listing, BacklogState::kHeld, RuleOf(object), object))
+        held_at_switch_.insert(UidOf(object));
+    }
   }
 
   void CheckAtRest(const Listing& listing, std::uint64_t now) {
@@ -107,7 +87,9 @@ class Judge {
   }
 
   void Break(int invariant, const std::string& problem) {
-    if (verdict.invariant == 0) verdict = {invariant, problem};
+    if (verdict.invariant != 0) return;
+    verdict.invariant = invariant;
+    verdict.problem = problem;
   }
 
   Verdict verdict;
@@ -118,28 +100,20 @@ class Judge {
     unsigned unused = 0;       // causes that have had no draw
     std::vector<Write> draws;  // that have not been repeated
   };
-  // What the log shows about one generated object, or one that has taken its name.
-  struct Life {
-    bool is_ours = false;
-    bool is_edited = false;          // by a user, at some time
-    bool has_edit = false;           // of its data, which still stands
-    std::uint64_t began = 0;         // when it was created
-    std::uint64_t claimed = 0;       // when it got the labels of its rule and trigger
-    bool is_adopted_unseen = false;  // by another trigger or rule, after an edit
-    std::string predecessor = {};    // the UID of ours, which a user has replaced with this one
-  };
+  // Counts an excuse that applies. Ask only when nothing else allows the outcome.
+  bool Excuse(const std::string& outcome, bool applies) {
+    if (applies) ++verdict.allowances["excuse: " + outcome];
+    return applies;
+  }
+  // `state` is that of the list of triggers. `cause` is empty if the history has none.
+  void NeedCause(const std::string& key, const std::string& state, std::string_view cause) {
+    if (cause.empty()) return Break(5, key + " is " + state + " without a documented cause");
+    ++verdict.allowances[state + ": " + std::string(cause)];
+  }
 
-  Value Find(const std::string& key) const {
-    const auto found = objects_.find(key);
-    return found == objects_.end() ? Value() : found->second;
-  }
-  bool HasPolicy(const std::string& name) const {
-    return !Find("clusterpolicies//" + name).is_null() || !Find("policies/" + name).is_null() ||
-           !Find("generatingpolicies//" + name).is_null();
-  }
   // Rule 3 of docs/holds.md.
-  bool KeepsEdits(std::string_view rule) const {
-    return setup_.settings.kyverno_compat &&
+  bool KeepsEdits(std::string_view rule, const Value& object) const {
+    return (predicts_ || held_at_switch_.contains(UidOf(object))) &&
            (rule == "password" || FormOf(rule) == Form::kOperations);
   }
   // Of an object that has replaced the one with the UID `predecessor`.
@@ -149,34 +123,13 @@ class Judge {
     return key == ObjectKey("data", 0) &&
            (setup_.mirror == Form::kClassic || source == predecessor || source == UidOf(object));
   }
-  Form FormOf(std::string_view rule) const {
-    if (rule == "data") return setup_.data;
-    if (rule == "password") return setup_.password;
-    if (rule == "clone") return setup_.clone;
-    if (rule == "owner") return setup_.owner ? Form::kOperations : Form::kAbsent;
-    return Find("clusterpolicies//" + std::string(rule)).is_null() ? Form::kAbsent : Form::kClassic;
-  }
-  static bool Matches(std::string_view rule, const Value& trigger) {
-    if (trigger.is_null()) return false;
-    if (rule == "budget") return doc::IntegerAt(trigger, {"spec", "replicas"}) > 1;
-    return (rule != "data" && rule != "shared") || LabelsOf(trigger).StringAt("selected") == "yes";
-  }
-  bool IsWanted(std::string_view rule, const Value& trigger) const {
-    return FormOf(rule) != Form::kAbsent && Matches(rule, trigger) &&
-           (rule != "clone" || !Find(kSourceKey).is_null());
-  }
-  Value TriggerWithUid(const std::string& uid) const {
-    for (int trigger = 0; trigger < kTriggers; ++trigger) {
-      if (const Value object = Find(TriggerKey(trigger)); UidOf(object) == uid) return object;
-    }
-    return {};
-  }
-
   void NoteWhatIsUnwanted() {
     for (int number = 0; number < kTriggers; ++number) {
       const Value trigger = Find(TriggerKey(number));
       for (const std::string_view rule : kSynchronizedRules) {
         if (!IsWanted(rule, trigger)) unwanted_[ObjectKey(rule, number)] = now_;
+        if (IsWanted(rule, trigger))
+          lives_[UidOf(Find(ObjectKey(rule, number)))].is_applied = false;
         if (!trigger.is_null() && !Matches(rule, trigger))
           unmatched_[{std::string(rule), UidOf(trigger)}] = now_;
       }
@@ -196,17 +149,22 @@ class Judge {
       // A successor that was never overwritten is as good as ours.
       if (life.is_ours) lost_[key] = life;
       if (life.is_ours && !PolicyOf(object).empty()) lost_[key].predecessor = UidOf(object);
+    } else if (write.request.user == kBackupUser) {
+      lost_.erase(key);
+      life = {.is_ours = true, .began = now_, .claimed = now_, .is_restored = true};
     } else if (write.before.is_null()) {
       const auto lost = lost_.extract(key);
       if (!lost.empty()) life = lost.mapped();
       life.is_ours = life.is_ours && RuleOf(object) != "password" &&
                      !IsCloneSource(key, object, life.predecessor);
       life.is_edited = true;
+      life.replaced = deletions_[key];
+      life.is_taken_over = true;
     } else {
       life.is_edited = true;
       life.has_edit = life.has_edit || ChangesData(write);
-      if (IsReleased(object) || (ChangesData(write) && !setup_.settings.kyverno_compat))
-        AddCredit(key);
+      life.is_applied = life.is_applied || write.request.user == kApplyingUser;
+      if (IsReleased(object) || (ChangesData(write) && !predicts_)) AddCredit(key);
     }
   }
 
@@ -235,7 +193,7 @@ class Judge {
         credit.draws, [&](const Write& draw) { return excuses_.MayRepeat(draw, now_); });
     if (credit.unused != 0) {
       --credit.unused;
-    } else if (repeated != credit.draws.end()) {
+    } else if (Excuse("random values are drawn again", repeated != credit.draws.end())) {
       credit.draws.erase(repeated);
     } else {
       Break(invariant, write.Key() + " has got new random values without a cause");
@@ -258,7 +216,6 @@ class Judge {
   }
 
   void Check(const Write& write) {
-    CheckSender(write);
     const std::string& resource = write.resource->plural;
     if (resource == "policyreports" || write.subresource == "status") return;
     if (LabelsOf(write.object()).Find("tenant") != nullptr)
@@ -283,25 +240,32 @@ class Judge {
     if (ChangesData(write)) {
       // An edit that only removes a key leaves no trace in the object. A rule that overwrites what
       // a deleted rule has left behind knows nothing else about it.
-      const bool may_be_hidden =
-          FieldAt(write.before, {"data", "v"}).is_null() && (is_takeover || MayBeUnknown(life));
-      if (std::exchange(life.has_edit, false) && KeepsEdits(rule) && keeps_trigger &&
-          !IsReleased(write.before) && !may_be_hidden)
+      const bool lacks_key = FieldAt(write.before, {"data", "v"}).is_null();
+      if (std::exchange(life.has_edit, false) && KeepsEdits(rule, write.before) && keeps_trigger &&
+          !IsReleased(write.before) && !(lacks_key && (is_takeover || MayBeUnknown(life))))
         Break(1, write.Key() + " loses an edit that its rule keeps");
       if (rule == "password") UseCredit(write, 3);
+      held_at_switch_.erase(UidOf(write.before));
     }
     if (is_takeover) {
       life.is_adopted_unseen =
           life.is_edited &&
-          (MayBeUnknown(life) || (!keeps_trigger && excuses_.MayAdoptUnseen(life.began, now_)));
+          (life.is_adopted_unseen || excuses_.MayBeUnrecorded(life.claimed, now_) ||
+           (!keeps_trigger &&
+            excuses_.MayAdoptUnseen(deletions_[TriggerUidOf(write.before)], now_)));
+      life.is_taken_over = true;
       life.claimed = now_;
     }
     life.predecessor.clear();
   }
 
   // Whether the leader may not know the object as it was before its edit.
-  bool MayBeUnknown(const Life& life) const {
-    return life.is_adopted_unseen || excuses_.MayBeUnrecorded(life.claimed, now_);
+  bool MayBeUnknown(const Life& life) {
+    return Excuse("an edited object is adopted", life.is_adopted_unseen) || MayBeUnrecorded(life);
+  }
+  bool MayBeUnrecorded(const Life& life) {
+    return Excuse("the next leader does not know an object",
+                  life.is_ours && excuses_.MayBeUnrecorded(life.claimed, now_));
   }
 
   void CheckDeletion(const Write& write, const std::string& rule) {
@@ -312,12 +276,15 @@ class Judge {
     const std::string uid = TriggerUidOf(write.before);
     const Value trigger = TriggerWithUid(uid);
     const auto is_recent = [&](std::uint64_t time) {
-      return excuses_.MayActOnOldState(time, now_);
+      return Excuse("a cause has just ended", excuses_.MayActOnOldState(time, now_));
     };
     const auto has_waited = [&](const std::string& deleted) {
       return deletions_.contains(deleted) && deletions_.at(deleted) + kGracePeriod <= now_;
     };
-    if (rule == "budget" && has_waited("clusterpolicies//budget")) return;
+    if (lives_[UidOf(write.before)].is_applied && !trigger.is_null() &&
+        !unmatched_.contains({rule, uid}))
+      Break(2, write.Key() + " is deleted, although it was applied in its grace period");
+    if (rule == "budget" && causes_.HasLackedRule(write.Key(), now_)) return;
     if (rule == "clone" && has_waited(SourceUidOf(write.before)) &&
         (Find(kSourceKey).is_null() || is_recent(source_missing_)))
       return;
@@ -329,7 +296,7 @@ class Judge {
     }
     if (Matches(rule, trigger) && !is_recent(unmatched_[{rule, uid}]))
       Break(2, write.Key() + " is deleted without a cause, or before the end of its grace period");
-    if (setup_.settings.kyverno_compat && !ended_by_request_.contains({rule, uid}))
+    if (predicts_ && !ended_by_request_.contains({rule, uid}))
       Break(2, write.Key() + " is deleted for a write to a subresource");
   }
 
@@ -341,15 +308,17 @@ class Judge {
     return rule == "owner" ? creators_.at(UidOf(trigger)) : std::string(rule);
   }
 
-  bool IsRight(std::string_view rule, const Value& trigger, const Value& object) const {
+  bool IsRight(std::string_view rule, const Value& trigger, const Value& object,
+               const Life& life) const {
     const Value data = MapAt(object, "data");
     const std::optional<std::string> wanted = WantedValue(rule, trigger);
     const bool has_right_metadata = FieldAt(object, {"metadata", "annotations"}).is_null() &&
                                     LabelsOf(object).StringAt("tier") == (wanted ? "" : "gold");
+    if (!wanted && life.is_restored && !life.has_edit) return true;  // as it was in the backup
     // With the flag, an edit of a password's metadata stays, and is not listed.
     if (!wanted)
       return go::Base64Decode(data.StringAt("v")).value_or("").size() == 16 &&
-             (has_right_metadata || setup_.settings.kyverno_compat);
+             (has_right_metadata || predicts_ || life.may_keep_metadata);
     if (rule == "data") {
       const Value policy =
           Find((setup_.data == Form::kCel ? "generatingpolicies//" : "clusterpolicies//") +
@@ -386,52 +355,72 @@ class Judge {
     return false;
   }
 
+  // Whether the deletion of a removed rule's objects waits for a newer rule that keeps failing for
+  // one of their triggers.
+  bool AwaitsNewerRule(std::string_view rule, const Value& object, const Listing& listing) const {
+    const auto fails_for = [&](const Value& trigger) {
+      return std::ranges::any_of(listing, [&](const background::Backlog::Item& item) {
+        return item.state == BacklogState::kFailed && item.object == Described(trigger) &&
+               causes_.IsNewer(background::PolicyKey::OfRule(item.rule).name, PolicyOf(object));
+      });
+    };
+    for (int number = 0; number < kTriggers && !HasPolicy(PolicyOf(object)); ++number) {
+      if (fails_for(TriggerWithUid(TriggerUidOf(Find(ObjectKey(rule, number)))))) return true;
+    }
+    return false;
+  }
+
+  void CheckHold(const std::string& key, std::string_view rule, const Value& trigger) {
+    const Value object = Find(key);
+    const Life& life = lives_[UidOf(object)];
+    if (!predicts_)
+      return NeedCause(key, "held",
+                       held_at_switch_.contains(UidOf(object)) ? "since before the switch" : "");
+    const std::string_view cause = IsWanted(rule, trigger)
+                                       ? causes_.OfHeldUpdate(rule, trigger, object, life)
+                                       : causes_.OfHeldDeletion(rule, object, life);
+    if (!cause.empty() || !Excuse("marks are lost", MayHaveLostMarks(rule)))
+      NeedCause(key, "held", cause);
+  }
+
   void CheckObject(std::string_view rule, int number, const Listing& listing) {
     const std::string key = ObjectKey(rule, number);
     const Value object = Find(key);
     const Value trigger = Find(TriggerKey(number));
     const Life life = lives_[UidOf(object)];
-    const bool compat = setup_.settings.kyverno_compat;
-    const bool is_held = !object.is_null() && IsListed(listing, BacklogState::kHeld, rule, object);
-    const bool is_unrecorded = life.is_ours && excuses_.MayBeUnrecorded(life.claimed, now_);
-    if (is_held && !compat) return Break(5, key + " is held without --kyverno-compat");
+    const auto is_listed = [&](BacklogState state) {
+      return IsListed(listing, state, rule, object);
+    };
+    if (rule == "shared" && !IsWanted(rule, trigger) && IsWantedByAny(rule)) return;
+    if (is_listed(BacklogState::kHeld)) return CheckHold(key, rule, trigger);
+    if (is_listed(BacklogState::kUnclaimed)) {
+      const std::string_view cause = causes_.OfUnclaimed(rule, trigger, object, life);
+      if (!cause.empty() || IsWanted(rule, trigger) || !MayBeUnrecorded(life))
+        NeedCause(key, "unclaimed", cause);
+      return;
+    }
     if (!IsWanted(rule, trigger)) {
-      const bool is_wanted_by_other =
-          rule == "shared" && IsWanted(rule, TriggerWithUid(TriggerUidOf(object)));
-      if (TriggerUidOf(object).empty() || is_wanted_by_other || is_held) return;
-      // A newer rule that keeps failing may yet take over the objects of a removed one.
-      if (IsListed(listing, BacklogState::kDeleting, rule, object) &&
-          !HasPolicy(PolicyOf(object)) &&
-          std::ranges::count(listing, BacklogState::kFailed, &background::Backlog::Item::state) !=
-              0)
-        return;
-      // Without the flag, only an object whose rule keeps it may outlive its trigger.
-      const bool may_stay = compat || FormOf(rule) == Form::kOperations ||
-                            !HasPolicy(PolicyOf(object)) || is_unrecorded;
-      if (!may_stay || !IsListed(listing, BacklogState::kUnclaimed, rule, object))
+      if (is_listed(BacklogState::kDeleting))
+        return NeedCause(
+            key, "deleting",
+            AwaitsNewerRule(rule, object, listing) ? "a newer rule keeps failing" : "");
+      if (!TriggerUidOf(object).empty())
         Break(5, key + " is no longer generated, but is neither deleted nor listed");
       return;
     }
-    if (IsRight(rule, trigger, object)) return;
-    if (is_held) {
-      if (!(KeepsEdits(rule) && life.is_edited) && TriggerUidOf(object) == UidOf(trigger) &&
-          !MayHaveLostMarks(rule))
-        Break(5, key + " is held, although it has no edit that its rule keeps");
-      return;
-    }
+    if (IsRight(rule, trigger, object, life)) return;
     // Random values cannot be compared with the rule, so only the journal could show the edit.
     if (rule == "password" && life.is_ours && life.is_edited && MayBeUnknown(life)) return;
     const bool has_failed = IsListed(listing, BacklogState::kFailed, rule, trigger);
     // After its grace period, no rule takes over what a removed one has left.
-    if (!PolicyOf(object).empty() && !HasPolicy(PolicyOf(object)) &&
-        (has_failed || IsListed(listing, BacklogState::kUnclaimed, rule, object)))
-      return;
+    if (!PolicyOf(object).empty() && !HasPolicy(PolicyOf(object)) && has_failed) return;
     if (!has_failed) return Break(5, key + " is neither right nor listed");
     // Only a leader that has seen our object go, while it wanted it, knows a successor as an edit.
     const bool may_be_refused =
         !life.predecessor.empty() &&
-        (excuses_.MayMissDeletion(life.began, now_) || unwanted_[key] > life.began ||
-         IsCloneSource(key, object, life.predecessor));
+        (unwanted_[key] > life.began || IsCloneSource(key, object, life.predecessor) ||
+         Excuse("a successor is refused",
+                excuses_.MayMiss(life.replaced, causes_.AfterWorking(life.replaced, 0))));
     if (object.is_null() || (life.is_ours && !may_be_refused))
       Break(5, key + " is not restored, and its trigger is listed as failed");
   }
@@ -457,11 +446,12 @@ class Judge {
     }
   }
 
-  const Setup& setup_;
   const Observations& observations_;
   const Excuses excuses_;
+  Causes causes_;
+  bool predicts_;
+  std::set<std::string> held_at_switch_;  // UIDs
   std::uint64_t now_ = 0;
-  std::map<std::string, Value> objects_;            // by key
   std::map<std::string, Life> lives_;               // by UID
   std::map<std::string, Credit> credits_;           // by key
   std::map<std::string, Life> lost_;                // by key: what a user has deleted
@@ -494,10 +484,12 @@ void Summarize(const std::vector<Write>& log, std::uint64_t start, Verdict& verd
                                 : write.request.user) +
         " " + write.request.method + " " + write.Key() + " " + write.subresource;
     verdict.trace = verdict.trace * 31 + std::hash<std::string>()(line);
+    verdict.trace += std::hash<std::string>()(IsInternal(write) ? "" : write.request.body);
     if (IsInternal(write)) continue;
     const std::string data = json::ToString(MapAt(write.after, "data"));
     verdict.trace = verdict.trace * 31 + std::hash<std::string>()(data);
-    verdict.writes += line + " " + UidOf(write.object()) + " " + data + "\n";
+    verdict.writes +=
+        line + " " + UidOf(write.object()) + " " + TriggerUidOf(write.after) + " " + data + "\n";
   }
 }
 
@@ -514,10 +506,6 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
   Actor actor(cluster, history.setup);
   cluster.StartReplicas();
   cluster.RunFor(kUntilLeading);
-  for (const Step& step : history.steps) actor.Play(step);
-  cluster.Heal();
-  cluster.Pause(false);
-  cluster.RunFor(kUntilRest + (cluster.observations().disruptions.empty() ? 0 : kLongestCall));
 
   Judge judge(history.setup, cluster.observations());
   std::size_t seen = 0;
@@ -532,58 +520,48 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
         judge.Break(invariant, write.Key() + " is written " + when);
     }
   };
-  expect_no_write(0, {});
-  cluster.RunFor(kResyncPeriod + 2000);
-  expect_no_write(5, "long after the last change and fault");
-  judge.CheckAtRest(cluster.Listed(), cluster.now());
-
-  std::set<std::string> held = ListedAs(BacklogState::kHeld, cluster.Listed());
-  // The deletion of a classic policy is a cause of its own, also for an object that is held.
-  for (const std::string& object : ListedAs(BacklogState::kDeleting, cluster.Listed()))
-    held.erase(object);
-  cluster.StopReplicas();
-  cluster.StartReplicas();
-  cluster.RunFor(kUntilLeading + kGracePeriod);
-  expect_no_write(6, "after a restart");
-  for (const std::string& object : held) {
-    // If its trigger is gone, the next leader may list it as an object without a trigger.
-    if (!ListedAs(BacklogState::kHeld, cluster.Listed()).contains(object) &&
-        !ListedAs(BacklogState::kUnclaimed, cluster.Listed()).contains(object))
-      judge.Break(6, "a restart ends the hold of " + object);
+  const auto play_until_rest = [&](const std::vector<Step>& steps) {
+    const std::size_t disruptions = cluster.observations().disruptions.size();
+    for (const Step& step : steps) actor.Play(step);
+    cluster.Heal();
+    cluster.Pause(false);
+    const bool is_disrupted = cluster.observations().disruptions.size() != disruptions;
+    cluster.RunFor(kUntilRest + (is_disrupted ? kLongestCall : 0));
+    expect_no_write(0, {});
+    cluster.RunFor(kResyncPeriod + 2000);
+    expect_no_write(5, "long after the last change and fault");
+    judge.CheckAtRest(cluster.Listed(), cluster.now());
+  };
+  const auto restart = [&](const std::string& occasion, bool stops_predicting) {
+    const Listing before = cluster.Listed();
+    cluster.StopReplicas();
+    if (stops_predicting) cluster.StopPredicting();
+    cluster.StartReplicas();
+    cluster.RunFor(kUntilLeading + kGracePeriod);
+    expect_no_write(6, "after " + occasion);
+    for (const std::string& object : ListedAs(BacklogState::kHeld, before)) {
+      // The deletion of a classic policy is a cause of its own, also for an object that is held.
+      if (!ListedAs(BacklogState::kHeld, cluster.Listed()).contains(object) &&
+          !ListedAs(BacklogState::kDeleting, before).contains(object))
+        judge.Break(6, occasion + " ends the hold of " + object);
+    }
+    for (const background::Backlog::Item& item : before)
+      judge.verdict.listed += "listed before " + occasion + ": " + item.object + " (" + item.rule +
+                              "): " + item.detail + "\n";
+  };
+  play_until_rest(history.steps);
+  if (!history.later_steps.empty()) {
+    restart("the switch", /*stops_predicting=*/true);
+    judge.StopPredicting(cluster.Listed());
+    play_until_rest(history.later_steps);
   }
+  restart("a restart", /*stops_predicting=*/false);
   Summarize(writes, start, judge.verdict);
   for (const background::Backlog::Item& item : cluster.Listed())
-    judge.verdict.writes +=
-        "listed: " + item.object + " (" + item.rule + "): " + item.detail + "\n";
+    judge.verdict.listed +=
+        "listed at the end: " + item.object + " (" + item.rule + "): " + item.detail + "\n";
+  judge.verdict.trace += std::hash<std::string>()(judge.verdict.listed);
   return judge.verdict;
-}
-
-History Shrink(History history, std::uint64_t seed, int invariant, telemetry::Log& log) {
-  const auto attempt = [&](const std::function<void(History&)>& change) {
-    History smaller = history;
-    change(smaller);
-    const bool still_fails = Simulate(smaller, seed, log).invariant == invariant;
-    if (still_fails) history = std::move(smaller);
-    return still_fails;
-  };
-  for (std::size_t count = history.steps.size() / 2; count != 0; count /= 2) {
-    for (std::size_t at = 0; at + count <= history.steps.size();) {
-      const auto drop = [&](History& one) {
-        const auto first = one.steps.begin() + static_cast<std::ptrdiff_t>(at);
-        one.steps.erase(first, first + static_cast<std::ptrdiff_t>(count));
-      };
-      if (!attempt(drop)) at += count;
-    }
-  }
-  for (const auto rule : {&Setup::data, &Setup::password, &Setup::clone, &Setup::mirror}) {
-    if (history.setup.*rule != Form::kAbsent)
-      attempt([&](History& one) { one.setup.*rule = Form::kAbsent; });
-  }
-  for (const auto rule : {&Setup::budget, &Setup::owner, &Setup::shared, &Setup::once,
-                          &Setup::tombstone, &Setup::restart, &Setup::tenant, &Setup::audit}) {
-    if (history.setup.*rule) attempt([&](History& one) { one.setup.*rule = false; });
-  }
-  return history;
 }
 
 }  // namespace portcullis::simulation

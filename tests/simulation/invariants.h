@@ -5,6 +5,7 @@
 // It has its own model of the policies, and never asks the controllers' code what they should do.
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "history.h"
@@ -14,8 +15,11 @@ namespace portcullis::simulation {
 struct Verdict {
   int invariant = 0;  // the first that is broken; 0: none
   std::string problem = {};
-  std::uint64_t trace = 0;  // a hash of all writes and their times
+  std::uint64_t trace = 0;  // a hash of all writes, their times and what was listed
   std::string writes = {};  // those outside our namespace, one on each line
+  std::string listed = {};  // what `portcullis triggers list` has shown at rest
+  // How often each excuse and each documented cause was needed.
+  std::map<std::string, unsigned> allowances = {};
 };
 
 // `seed` chooses the order of threads, and which calls are late or fail. `log` is borrowed.

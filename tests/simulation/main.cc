@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -21,7 +22,7 @@ namespace portcullis::simulation {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: controller_simulator [--verbose] [--no-shrink] COUNT [FIRST_SEED]\n"
+    "usage: controller_simulator [--verbose] [--no-shrink] [--traces] COUNT [FIRST_SEED]\n"
     "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
 
@@ -90,14 +91,17 @@ int PrintTranscript(std::uint64_t seed, telemetry::Log& log) {
 void PrintHistory(const History& history, const Verdict& verdict) {
   std::printf("  setup:%s\n", history.setup.Describe().c_str());
   for (const Step& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
+  for (const Step& step : history.later_steps)
+    std::printf("  after the switch: %s\n", step.Describe().c_str());
   std::printf("  result: %s\n  writes, by milliseconds since the start:\n%s",
-              verdict.problem.c_str(), verdict.writes.c_str());
+              verdict.problem.c_str(), (verdict.writes + verdict.listed).c_str());
 }
 
 int Main(std::vector<std::string> words) {
   if (words == std::vector<std::string>{"--serve"}) return Serve();
   const bool is_verbose = std::erase(words, "--verbose") != 0;
   bool shrinks = std::erase(words, "--no-shrink") == 0;
+  const bool shows_traces = std::erase(words, "--traces") != 0;
   const bool is_transcript = std::erase(words, "--transcript") != 0;
   std::vector<std::uint64_t> numbers;
   for (const std::string& word : words) {
@@ -113,10 +117,17 @@ int Main(std::vector<std::string> words) {
   if (is_transcript) return PrintTranscript(numbers[0], quiet);
   const std::uint64_t first = numbers.size() == 2 ? numbers[1] : 1;
   std::uint64_t failed = 0;
+  std::map<std::string, unsigned> allowances;
+  std::printf("seeds %s to %s\n", std::to_string(first).c_str(),
+              std::to_string(first + numbers[0] - 1).c_str());
   for (std::uint64_t seed = first; seed != first + numbers[0]; ++seed) {
     History history = History::Draw(seed);
     const Verdict verdict = Simulate(history, seed, is_verbose ? loud : quiet);
     if (is_verbose) PrintHistory(history, verdict);
+    if (shows_traces)
+      std::printf("trace %s %s\n", std::to_string(seed).c_str(),
+                  std::to_string(verdict.trace).c_str());
+    for (const auto& [name, count] : verdict.allowances) allowances[name] += count;
     constexpr std::uint64_t kRepeatedEvery = 20;
     if ((seed - first) % kRepeatedEvery == 0 &&
         Simulate(history, seed, quiet).trace != verdict.trace) {
@@ -135,6 +146,7 @@ int Main(std::vector<std::string> words) {
     }
     std::fflush(stdout);
   }
+  for (const auto& [name, count] : allowances) std::printf("%6u %s\n", count, name.c_str());
   std::printf("%s passed, %s failed\n", std::to_string(numbers[0] - failed).c_str(),
               std::to_string(failed).c_str());
   return failed == 0 ? 0 : 1;

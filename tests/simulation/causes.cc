@@ -1,0 +1,133 @@
+#include "causes.h"
+
+#include <algorithm>
+
+#include "kube/lease.h"
+
+namespace portcullis::simulation {
+
+void Causes::See(const Write& write) {
+  using enum Ending::Kind;
+  const Value object = write.object();
+  if (write.resource->plural == "deployments") {
+    if (write.after.is_null()) deleted_triggers_[UidOf(object)] = write.time;
+    for (const std::string_view rule : kSynchronizedRules) {
+      const auto add = [&](Ending::Kind kind) {
+        endings_.push_back({kind, write.time, std::string(rule), UidOf(object)});
+      };
+      if (write.after.is_null()) {
+        add(kTriggerDeleted);
+      } else if (Model::Matches(rule, write.before) && !Model::Matches(rule, write.after)) {
+        add(write.subresource.empty() ? kUpdated : kScaled);
+      }
+    }
+  }
+  if (write.Key() == kSourceKey && write.after.is_null())
+    endings_.push_back({kSource, write.time, "clone", {}});
+  if (!write.resource->plural.ends_with("policies")) return;
+  if (write.before.is_null())
+    policy_versions_[std::string(MetadataField(object, "name"))] = write.version;
+  if (write.after.is_null() || (write.before.is_null() && write.Key() == kBudgetKey))
+    endings_.push_back({kPolicy, write.time, RuleOf(object), {}});
+  for (int number = 0; number < kTriggers && write.Key() == kBudgetKey; ++number) {
+    Span& span = without_rule_[ObjectKey("budget", number)];
+    const bool has_rule = model_.HasBudgetFor("web-" + std::to_string(number));
+    if (has_rule && span.to == 0) span.to = write.time;
+    if (!has_rule && span.to != 0) span = {write.time, 0};
+  }
+}
+
+void Causes::SeePause(const Write& write) {
+  const bool was_paused = !pauses_.empty() && pauses_.back().to == 0;
+  if (kube::PausesControllers(write.after) == was_paused) return;
+  if (was_paused) {
+    pauses_.back().to = write.time;
+  } else {
+    pauses_.push_back({write.time, 0});
+  }
+}
+
+std::uint64_t Causes::AfterWorking(std::uint64_t time, std::uint64_t duration) const {
+  constexpr std::uint64_t kUntilNoticed = 3000;
+  for (const Span& pause : pauses_) {
+    if (pause.from <= time + duration + kUntilNoticed)
+      time = std::max(time, pause.to + kUntilNoticed);
+  }
+  return time + duration;
+}
+
+bool Causes::HasLackedRule(const std::string& key, std::uint64_t now) const {
+  const Span& span = without_rule_.at(key);
+  return span.from != 0 && span.from + kGracePeriod <= now &&
+         (span.to == 0 || excuses_.MayActOnOldState(span.to, now));
+}
+
+bool Causes::IsNewer(const std::string& policy, const std::string& other) const {
+  return policy_versions_.at(policy) > policy_versions_.at(other);
+}
+
+std::vector<Causes::Ending> Causes::EndingsOf(std::string_view rule, const Value& object,
+                                              const Life& life) const {
+  std::vector<Ending> out = endings_;
+  std::erase_if(out, [&](const Ending& one) {
+    return one.rule != rule ||
+           (!one.trigger_uid.empty() && one.trigger_uid != TriggerUidOf(object)) ||
+           !excuses_.MayActOnOldState(one.time, life.began);
+  });
+  return out;
+}
+
+bool Causes::MayBeUnseen(const Ending& ending) const {
+  return excuses_.MayMiss(ending.time,
+                          AfterWorking(ending.time, ending.trigger_uid.empty() ? kGracePeriod : 0));
+}
+
+std::string_view Causes::OfHeldUpdate(std::string_view rule, const Value& trigger,
+                                      const Value& object, const Life& life) const {
+  if (life.is_edited && (rule == "password" || model_.FormOf(rule) == Form::kOperations))
+    return "an edit that the rule keeps";
+  if (rule == "password" && (model_.settings().excludes_user || life.is_taken_over))
+    return "Kyverno might keep the random values";
+  const bool is_left_over =
+      TriggerUidOf(object) != UidOf(trigger) || !model_.HasPolicy(PolicyOf(object));
+  return is_left_over && !life.is_restored ? "it is left from an earlier trigger or policy" : "";
+}
+
+std::string_view Causes::OfHeldDeletion(std::string_view rule, const Value& object,
+                                        const Life& life) const {
+  using enum Ending::Kind;
+  const std::vector<Ending> endings = EndingsOf(rule, object, life);
+  for (const Ending& ending : endings) {
+    if (ending.kind == kScaled) return "the trigger was scaled";
+    if (ending.kind != kPolicy && model_.settings().excludes_user) return "a user is exempt";
+  }
+  if (life.is_taken_over) return "the rule has taken the object over";
+  for (const Ending& ending : endings) {
+    if (MayBeUnseen(ending)) return "no leader saw the cause through";
+    const auto follows_at_once = [&](const Ending& next) {
+      return next.kind != ending.kind && next.time >= ending.time &&
+             next.time <= AfterWorking(ending.time, kGracePeriod / 2) &&
+             (!next.trigger_uid.empty() || !ending.trigger_uid.empty());
+    };
+    if (std::ranges::any_of(endings, follows_at_once)) return "two causes came together";
+  }
+  return {};
+}
+
+std::string_view Causes::OfUnclaimed(std::string_view rule, const Value& trigger,
+                                     const Value& object, const Life& life) const {
+  const bool has_policy = model_.HasPolicy(PolicyOf(object));
+  if (!has_policy && rule == "password") return "the renamed policy has not taken it over";
+  if (has_policy && model_.IsWanted(rule, trigger)) return {};
+  if (life.is_restored && !life.is_taken_over) return "it was restored, and no trigger needs it";
+  if (deleted_triggers_.contains(TriggerUidOf(object)) && model_.FormOf(rule) == Form::kOperations)
+    return "its rule keeps it";
+  for (const Ending& ending : EndingsOf(rule, object, life)) {
+    if (ending.trigger_uid.empty() && life.is_edited) return "somebody else has written it";
+    if (ending.kind == Ending::Kind::kPolicy && MayBeUnseen(ending))
+      return "the last version of its policy is not known";
+  }
+  return {};
+}
+
+}  // namespace portcullis::simulation

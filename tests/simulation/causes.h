@@ -1,0 +1,70 @@
+#ifndef PORTCULLIS_TESTS_SIMULATION_CAUSES_H_
+#define PORTCULLIS_TESTS_SIMULATION_CAUSES_H_
+
+// Finds in a history why an object may be held or unclaimed. Each cause is one that docs/holds.md
+// or docs/controllers.md names. All times are in milliseconds.
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "excuses.h"
+#include "model.h"
+
+namespace portcullis::simulation {
+
+class Causes {
+ public:
+  // Both are borrowed.
+  Causes(const Model& model, const Excuses& excuses) : model_(model), excuses_(excuses) {}
+
+  // Takes a user's write, which the model has already.
+  void See(const Write& write);
+  void SeePause(const Write& write);
+
+  // Each returns the name of a cause, or nothing if there is none. `trigger` is the Deployment that
+  // the object is named after.
+  std::string_view OfHeldUpdate(std::string_view rule, const Value& trigger, const Value& object,
+                                const Life& life) const;
+  std::string_view OfHeldDeletion(std::string_view rule, const Value& object,
+                                  const Life& life) const;
+  std::string_view OfUnclaimed(std::string_view rule, const Value& trigger, const Value& object,
+                               const Life& life) const;
+
+  // Whether no rule has covered the budget with this key for a whole grace period.
+  bool HasLackedRule(const std::string& key, std::uint64_t now) const;
+  bool IsNewer(const std::string& policy, const std::string& other) const;
+  // When the controllers have first worked for `duration` without a pause, from `time` on.
+  std::uint64_t AfterWorking(std::uint64_t time, std::uint64_t duration) const;
+
+ private:
+  // An event after which a rule no longer generates an object.
+  struct Ending {
+    enum class Kind : std::uint8_t { kTriggerDeleted, kUpdated, kScaled, kSource, kPolicy };
+    Kind kind = Kind::kTriggerDeleted;
+    std::uint64_t time = 0;
+    std::string rule;
+    std::string trigger_uid;  // empty: it concerns all triggers
+  };
+  struct Span {
+    std::uint64_t from = 0;
+    std::uint64_t to = 0;  // 0: it has not ended
+  };
+
+  std::vector<Ending> EndingsOf(std::string_view rule, const Value& object, const Life& life) const;
+  bool MayBeUnseen(const Ending& ending) const;
+
+  const Model& model_;
+  const Excuses& excuses_;
+  std::vector<Ending> endings_;
+  std::vector<Span> pauses_;
+  std::map<std::string, Span> without_rule_;               // by the key of a budget
+  std::map<std::string, std::int64_t> policy_versions_;    // of their creation, by name
+  std::map<std::string, std::uint64_t> deleted_triggers_;  // by UID
+};
+
+}  // namespace portcullis::simulation
+
+#endif  // PORTCULLIS_TESTS_SIMULATION_CAUSES_H_
