@@ -163,6 +163,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
       kind.namespaced ? MapAt(document, "metadata").StringAt("namespace", "default") : "";
   TriggerRule out;
   static_cast<policy::FollowUpRule&>(out) = follow_up.rule;
+  out.kind = RuleKindOf(kind.name);
   out.id = RuleId(kind.name, ns, MetadataField(document, "name"), out.name);
   out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
   if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
@@ -238,6 +239,11 @@ bool IsSubresource(const match::ResourcePattern& pattern) {
 
 }  // namespace
 
+RuleKind RuleKindOf(std::string_view policy_kind) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(policy_kind);
+  return kind != nullptr && kind->has_rules ? RuleKind::kClassic : RuleKind::kCel;
+}
+
 std::optional<RuleType> PolicyEntry::TypeOf(std::string_view rule) const {
   if (!info->type->has_rules) return type;
   constexpr std::size_t kTruncated = 63;
@@ -287,7 +293,7 @@ bool TriggerRule::NeedsRecord(Operation operation, std::string_view subresource)
   if (!on_requests) return false;
   if (operation == Operation::kDelete) return on_delete;
   // A watch shows a new ephemeral container, which every classic rule for Pods matches.
-  if (subresource == "ephemeralcontainers" && !name.empty()) return !follows_watch();
+  if (subresource == "ephemeralcontainers" && !is_cel()) return !follows_watch();
   return !subresource.empty() || (operation != Operation::kConnect && !follows_watch());
 }
 
@@ -301,13 +307,13 @@ bool TriggerRule::WantsRecord(Operation operation, std::string_view subresource)
 // is no operation or user to match (pkg/background/common/context.go).
 bool TriggerRule::RerunsInKyverno() const {
   if (!runs_in_background) return false;
-  return name.empty() || ((!has_sources || on_existing) && !names_operations && !reads_requester &&
-                          !has_unsteady_conditions);
+  return is_cel() || ((!has_sources || on_existing) && !names_operations && !reads_requester &&
+                      !has_unsteady_conditions);
 }
 
 std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts) {
   if (!rule.synchronizes || rule.is_volatile || rule.names_operations) return {};
-  if (rule.name.empty())
+  if (rule.is_cel())
     return rule.is_unlisted ? "after a restart, or once the object has been restored"
                             : "once the object has been deleted and restored";
   if (rule.reads_requester || rule.has_unsteady_conditions)
@@ -319,7 +325,7 @@ std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts)
 }
 
 bool TriggerRule::Owns(std::string_view rule) const {
-  return name.empty() || std::ranges::count(WrittenNames(rule), name) != 0;
+  return is_cel() || std::ranges::count(WrittenNames(rule), name) != 0;
 }
 
 std::string RuleId(std::string_view kind, std::string_view ns, std::string_view policy,
@@ -385,7 +391,7 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
     const Value written[] = {Value::String(key), spec};
     for (const Value& excepted : doc::Items(spec, "exceptions")) {
       for (TriggerRule& rule : rules_) {
-        if (!rule.name.empty() && rule.policy->Name() == excepted.StringAt("policyName"))
+        if (!rule.is_cel() && rule.policy->Name() == excepted.StringAt("policyName"))
           rule.exceptions_digest += HashOf(Value::List(written));
       }
     }

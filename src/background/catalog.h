@@ -62,10 +62,17 @@ struct SourcePattern {
   std::string name;
 };
 
+enum class RuleKind : std::uint8_t {
+  kClassic,  // one of the rules of a ClusterPolicy or Policy
+  kCel,      // a whole GeneratingPolicy or MutatingPolicy, so it has no name
+};
+RuleKind RuleKindOf(std::string_view policy_kind);
+
 // A generate or mutate-existing rule of a policy in the catalog.
 struct TriggerRule : policy::FollowUpRule {
   const PolicyEntry* policy = nullptr;
   std::string id;  // RuleId
+  RuleKind kind = RuleKind::kClassic;
   std::int64_t digest = 0;
   // What `digest` is for each spelling and value of orphanDownstreamOnPolicyDelete.
   std::vector<std::int64_t> equal_digests;
@@ -97,6 +104,7 @@ struct TriggerRule : policy::FollowUpRule {
   // With --kyverno-compat, an update of the trigger deletes only if its request was recorded.
   bool deletes_on_record = false;
 
+  bool is_cel() const { return kind == RuleKind::kCel; }
   // Whether a watch tells all that the rule needs to know about creations and updates.
   bool follows_watch() const {
     return on_requests && on_create && !reads_requester && !reads_old_object;

@@ -65,7 +65,7 @@ class Planner {
   }
 
   void PlanRule(const TriggerRule& rule) {
-    cause_ = rule.policy->Describe() + (rule.name.empty() ? "" : ", rule " + rule.name);
+    cause_ = rule.policy->Describe() + (rule.is_cel() ? "" : ", rule " + rule.name);
     RuleRecord record;
     if (!rule.policy->uid.empty()) record.api_version = rule.policy->api_version;
     const base::Result<Moment> since = WrittenAt(client_, rule.id, record);

@@ -40,7 +40,7 @@ std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object)
 // generateExisting, a GeneratingPolicy rewrites its objects also if it does not synchronize.
 bool KyvernoRegenerates(const TriggerRule& rule) {
   return rule.generates && rule.is_volatile &&
-         (rule.synchronizes || (rule.name.empty() && rule.on_existing));
+         (rule.synchronizes || (rule.is_cel() && rule.on_existing));
 }
 
 using GeneratedVisitor =
@@ -138,7 +138,7 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
     NoteRegeneration(rule, {}, findings);
     if (const std::string_view when = WhenKyvernoKeepsEdits(rule); !when.empty())
       findings.Note("edits-undone",
-                    rule.policy->Describe() + (rule.name.empty() ? "" : ", rule " + rule.name),
+                    rule.policy->Describe() + (rule.is_cel() ? "" : ", rule " + rule.name),
                     "Portcullis will undo each later edit of its objects. Kyverno keeps an edit " +
                         std::string(when));
   }
@@ -178,7 +178,7 @@ base::Result<std::vector<background::ObjectRef>> UnlabeledSources(const Survey& 
   std::optional<base::Error> failure;
   const auto add = [&](const TriggerRule& rule, const Value& object, const std::string&) {
     const std::string_view uid = GenerateLabel(object, "source-uid");
-    if (!rule.synchronizes || rule.name.empty() || uid.empty()) return;
+    if (!rule.synchronizes || rule.is_cel() || uid.empty()) return;
     const background::ResourcePtr resource = survey.client.resources()->FindKind(
         match::ApiVersionString(GenerateLabel(object, "source-group"),
                                 GenerateLabel(object, "source-version")),

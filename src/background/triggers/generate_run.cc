@@ -36,15 +36,14 @@ class GenerateRun final : public RuleEvaluation {
   // The rule, and what has happened to the trigger. The caller adds the result and the object.
   Situation Described() const {
     using Event = Situation::Event;
-    Situation out;
-    out.kyverno_compat = view_.kyverno_compat;
-    out.form = rule_.name.empty()     ? Situation::Form::kCel
+    Situation out = prediction_.NewSituation();
+    out.form = rule_.is_cel()         ? Situation::Form::kCel
                : rule_.has_one_target ? Situation::Form::kOneObject
                : rule_.has_loops      ? Situation::Form::kLoop
                                       : Situation::Form::kCloneList;
-    out.upkeep = rule_.synchronizes                    ? Situation::Upkeep::kSynchronized
-                 : rule_.applies && rule_.name.empty() ? Situation::Upkeep::kOnRequest
-                                                       : Situation::Upkeep::kNone;
+    out.upkeep = rule_.synchronizes                ? Situation::Upkeep::kSynchronized
+                 : rule_.applies && rule_.is_cel() ? Situation::Upkeep::kOnRequest
+                                                   : Situation::Upkeep::kNone;
     // A rule that does not synchronize looks at existing triggers only when it is new or edited.
     if (rule_.synchronizes ? Has(kIntroduced) : Has(kExisting) && !rule_.is_unlisted) {
       out.rule_change = Situation::RuleChange::kIntroduced;
@@ -62,13 +61,13 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<void> OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) override {
     if (!rule_.synchronizes || rule_.MatchesEvents() || downstreams().empty()) return {};
     // The watch is about to tell what the trigger was like at its end.
-    if (view_.kyverno_compat && stored.is_null() && task_.watched_version) return {};
+    if (prediction_.NeedsEvidence() && stored.is_null() && task_.watched_version) return {};
     needs_pairing_ = stored.is_null();
     Situation situation = Described();
     situation.event = Situation::Event::kGone;
     situation.result = Result::kNoMatch;
     situation.matches_every_request = rule_.with_trigger == Deletes::kAlways;
-    if (view_.kyverno_compat) {
+    if (prediction_.NeedsEvidence()) {
       PC_ASSIGN(situation.saw_trigger_change, SawDeletion(trigger, stored, owner_.trigger_uid));
     }
     PC_TRY(SettleUnwanted(situation));
@@ -154,10 +153,9 @@ class GenerateRun final : public RuleEvaluation {
            task_.state.marks.doubtful.contains(std::string(MetadataField(live, "uid")));
   }
 
-  // Whether Kyverno may have ignored the request that edited the object or deleted its source. For
-  // a GeneratingPolicy it learns of both from a watch (pkg/background/gpol/dynamic_watcher.go).
+  // Whether Kyverno may have ignored the request that edited the object or deleted its source.
   base::Result<bool> MayMissObject(const ObjectRef& ref, const Value& live) {
-    if (!view_.kyverno_compat || rule_.name.empty()) return false;
+    if (!prediction_.MayIgnoreEditsUnder(rule_)) return false;
     PC_ASSIGN(const bool may_miss_edit, MayBeMissed(*ref.resource, live));
     const std::string_view ns = GenerateLabel(live, "source-namespace");
     if (may_miss_edit || ns.empty()) return may_miss_edit;
@@ -165,13 +163,8 @@ class GenerateRun final : public RuleEvaluation {
     return MayBeMissed(*ref.resource, WithMetadata(live, "namespace", Value::String(ns), arena_));
   }
 
-  // Whether Kyverno surely runs the rule for the request that has caused this run.
-  bool IsRequestedInKyverno() const {
-    const bool is_updated =
-        Has(kUpdated) && !rule_.has_unsteady_conditions &&
-        (rule_.name.empty() || !rule_.names_operations || rule_.after_update == Deletes::kAlways);
-    return !may_miss_trigger_ &&
-           (!task_.request.empty() || update_.matches || Has(kCreated) || is_updated);
+  RunEvidence Evidence() const {
+    return {task_, IsCreation(), update_.matches, may_miss_trigger_, is_exempt_};
   }
 
   // Whether the removed rule that has generated the object would delete it.
@@ -180,14 +173,7 @@ class GenerateRun final : public RuleEvaluation {
     if (task_.removed_rules == nullptr || !task_.removed_rules->contains(id)) return false;
     Remnant remnant;
     remnant.is_clone = !GenerateLabel(live, "source-uid").empty();
-    return FateOfRemnant(id, task_.removed_rules->at(id), remnant, view_.kyverno_compat).action ==
-           Action::kDelete;
-  }
-
-  // A classic rule in Kyverno takes such a source for a downstream, and does not follow it.
-  bool IsGenerated(const Value& source) const {
-    return !rule_.name.empty() && !source.is_null() &&
-           LabelsOf(source).StringAt(kManagedByLabel) == "kyverno";
+    return FateOfRemnant(id, task_.removed_rules->at(id), remnant, view_).action == Action::kDelete;
   }
 
   Owner OwnerOf(const Value& object) const { return Owner::Of(object, *view_.catalog); }
@@ -195,12 +181,11 @@ class GenerateRun final : public RuleEvaluation {
   // The object that the rule has read and copies to `target` as `produced`, or null.
   Value SourceOf(const ObjectRef& target, const Value& produced) const {
     for (const auto& [resource, object, is_by_name] : lookups_.objects) {
-      if (rule_.name.empty()
-              ? resource->name() == target.resource->name() &&
-                    MetadataField(object, "name") == target.name &&
-                    MetadataField(object, "namespace") != target.ns &&
-                    (is_by_name || OwnerOf(object).rule != rule_.id)
-              : MetadataField(object, "uid") == GenerateLabel(produced, "source-uid"))
+      if (rule_.is_cel() ? resource->name() == target.resource->name() &&
+                               MetadataField(object, "name") == target.name &&
+                               MetadataField(object, "namespace") != target.ns &&
+                               (is_by_name || OwnerOf(object).rule != rule_.id)
+                         : MetadataField(object, "uid") == GenerateLabel(produced, "source-uid"))
         return object;
     }
     return {};
@@ -212,7 +197,7 @@ class GenerateRun final : public RuleEvaluation {
     const auto is_it = [&](const RuleLookups::Read& read) {
       return MetadataField(read.object, "uid") == MetadataField(live, "uid");
     };
-    if (!rule_.name.empty() || std::ranges::none_of(lookups_.objects, is_it)) return false;
+    if (!rule_.is_cel() || std::ranges::none_of(lookups_.objects, is_it)) return false;
     // Inline data cannot have these labels, so it is a copy.
     if (OwnerOf(live).rule == rule_.id) return !GenerateLabel(produced, "policy-name").empty();
     const auto payload = [this](const Value& object) {
@@ -298,7 +283,7 @@ class GenerateRun final : public RuleEvaluation {
       return read.resource->name() == ref.resource->name() &&
              read.ns == GenerateLabel(live, "source-namespace");
     };
-    if (out_.matched && !rule_.name.empty() && !IsFresh() &&
+    if (out_.matched && !rule_.is_cel() && !IsFresh() &&
         std::ranges::none_of(out_.sources, is_read))
       return Source::kOther;
     PC_ASSIGN(const bool is_missing, LacksSource(writer_, ref, live));
@@ -326,7 +311,7 @@ class GenerateRun final : public RuleEvaluation {
           "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
     if (!wanted_.insert(ref.Key()).second) return {};
     const Value source = SourceOf(ref, wanted);
-    if (rule_.name.empty())
+    if (rule_.is_cel())
       wanted = WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), source, arena_);
     wanted = Storable(*resource, wanted, arena_);
     PC_ASSIGN(const Value live, writer_.client.Get(ref.Path(), arena_));
@@ -340,10 +325,10 @@ class GenerateRun final : public RuleEvaluation {
     situation.result = Result::kGenerates;
     PC_ASSIGN(situation.owner, OwnershipOfWanted(ref, live, produced.object));
     const bool is_own = situation.owner == Ownership::kOwn;
-    const SyncHistory history = SyncHistory::Of(
-        {task_, view_.kyverno_compat, TriggerObject(), ref, live, wanted, source, is_own});
+    const SyncHistory history =
+        SyncHistory::Of({task_, prediction_, TriggerObject(), ref, live, wanted, source, is_own});
     situation.history = history.state;
-    situation.keeps_edits = rule_.names_operations || history.is_edit_held;
+    situation.keeps_edits = history.is_edit_held;
     if (rule_.is_volatile) {
       // A new trigger or rule has no values of its own yet.
       const bool is_first =
@@ -351,11 +336,7 @@ class GenerateRun final : public RuleEvaluation {
           (IsCreation() || (Has(kIntroduced) && situation.owner == Ownership::kAbandoned));
       situation.values = draws_values_ || is_first ? Values::kOutdated : Values::kKept;
     }
-    situation.reruns_in_kyverno = rule_.RerunsInKyverno() && !is_exempt_;
-    situation.saw_trigger_change =
-        IsRequestedInKyverno() &&
-        (!rule_.is_volatile || IsCreation() || !task_.request.empty() || update_.matches);
-    situation.saw_source = Known(live) != nullptr && Known(live)->saw_source;
+    prediction_.DescribeWanted(Evidence(), Known(live), situation);
     situation.is_doubtful = IsDoubtful(live);
     return SettleWanted(situation, ref, live, wanted, source);
   }
@@ -370,14 +351,9 @@ class GenerateRun final : public RuleEvaluation {
     if (!created.ok())
       return !IsTransient(created.error()) && IsLeaving(ref.ns) ? base::Result<void>()
                                                                 : created.TakeError();
-    // Kyverno remembers the objects of a GeneratingPolicy by UID, and not the new one of an object
-    // that it restores (pkg/background/gpol/dynamic_watcher.go).
-    const bool is_restored = rule_.name.empty() && !IsFresh() &&
-                             !Has(kRuleChanged | kTriggerChanged | kUpdateRecorded) &&
-                             (has_existed || !Has(kSourceChanged | kIntroduced));
     out_.objects.push_back({.ref = ref,
                             .uid = std::string(MetadataField(*created, "uid")),
-                            .saw_source = !is_restored && !IsGenerated(source),
+                            .saw_source = Evidence().FollowsSourceOfCreated(source, has_existed),
                             .created = CreationOf(*created).seconds,
                             .synced = Fingerprint::Of(*created)});
     Written(*created);
@@ -387,11 +363,9 @@ class GenerateRun final : public RuleEvaluation {
   // What the leader must remember of an object that the rule generates.
   Downstream Remembered(const ObjectRef& ref, const Value& live, const Value& source) const {
     const Downstream* known = Known(live);
-    const bool stays_restored = known != nullptr && known->is_confirmed && !known->saw_source &&
-                                rule_.name.empty() && !IsFresh() && !Has(kRuleChanged);
     return {.ref = ref,
             .uid = std::string(MetadataField(live, "uid")),
-            .saw_source = !stays_restored && !IsGenerated(source),
+            .saw_source = Evidence().FollowsSourceOfFound(source, known),
             .is_doubtful = known != nullptr && known->is_doubtful && !IsFresh(),
             .created = CreationOf(live).seconds};
   }
@@ -428,9 +402,7 @@ class GenerateRun final : public RuleEvaluation {
                                     is_whole ? wanted : WithMetadataRestored(live, wanted, arena_),
                                     options));
         out_.uncertain.erase(object.uid);
-        // Kyverno would not have taken it over, so it would not delete it either.
-        if (view_.kyverno_compat && !is_own && (rule_.name.empty() || !IsRequestedInKyverno()))
-          out_.doubtful[object.uid] = true;
+        if (!is_own && prediction_.LosesTakenOver(Evidence())) out_.doubtful[object.uid] = true;
         break;
       }
       case Action::kHoldUpdate: {
@@ -455,8 +427,7 @@ class GenerateRun final : public RuleEvaluation {
     }
     if (!result.stored.is_null()) {
       object.synced = Fingerprint::Of(result.stored);
-      // For a request, a classic rule in Kyverno gives the object its labels again.
-      if (!rule_.name.empty() && IsRequestedInKyverno()) out_.doubtful[object.uid] = false;
+      if (Evidence().RelabelsInKyverno()) out_.doubtful[object.uid] = false;
     }
     out_.objects.push_back(std::move(object));
     if (result.has_differed) Written(live);
@@ -479,10 +450,9 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<Value> RestoreLabels(const Situation& situation, const Decision& decision,
                                     const ObjectRef& ref, const Value& live, const Value& wanted) {
     PC_ASSIGN(const bool may_be_missed, MayMissObject(ref, live));
-    const bool is_overwritten = decision.action == Action::kOverwrite;
-    if (view_.kyverno_compat && (may_be_missed || situation.keeps_edits || !is_overwritten))
+    if (prediction_.LosesUnlabelled(situation, decision.action, may_be_missed))
       out_.doubtful[std::string(MetadataField(live, "uid"))] = true;
-    if (is_overwritten) return live;
+    if (decision.action == Action::kOverwrite) return live;
     return writer_.Update(ref, live, Relabelled(live, wanted, arena_),
                           {.reason = "it has lost the labels of its rule"}, arena_);
   }
@@ -495,11 +465,10 @@ class GenerateRun final : public RuleEvaluation {
   }
 
   base::Result<void> MarkTakeover(const Value& live) {
-    if (!view_.kyverno_compat) return {};
+    if (!prediction_.HoldsUnfollowedObjects()) return {};
     const std::string uid(MetadataField(live, "uid"));
     // Kyverno would have generated it anew, or would have run this rule for it.
-    const bool is_doubtful =
-        !WouldGoWithItsRule(live) && (rule_.name.empty() || !IsRequestedInKyverno());
+    const bool is_doubtful = !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
     out_.doubtful[uid] = is_doubtful;
     out_.wants_takeover = true;
     const SyncMarks& marks = task_.state.marks;
@@ -525,7 +494,7 @@ class GenerateRun final : public RuleEvaluation {
       situation.owner = OwnershipOfUnwanted(known, live);
       PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
       const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
-      situation.history = HistoryOfUnwanted(task_, view_.kyverno_compat, known, is_dropped);
+      situation.history = HistoryOfUnwanted(task_, prediction_, known, is_dropped);
       situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
       situation.is_doubtful = IsDoubtful(live);
       if (known.saw_source && situation.source == Source::kMissing) {

@@ -19,7 +19,7 @@ class MutateExistingRun final : public RuleEvaluation {
 
  private:
   base::Result<void> OnTriggerRead(const ObjectRef& trigger, const Value& stored) override {
-    if (!view_.kyverno_compat) return {};
+    if (!prediction_.NeedsEvidence()) return {};
     PC_ASSIGN(matches_in_kyverno_, MatchesInKyverno(trigger, stored));
     return {};
   }
@@ -31,7 +31,7 @@ class MutateExistingRun final : public RuleEvaluation {
         view_.filter->ExemptsResource(RequestFor(*trigger.resource, stored)))
       return false;
     // Otherwise the rule is evaluated only for the operation that has happened.
-    if (rule_.name.empty() || !Has(kExisting)) return true;
+    if (rule_.is_cel() || !Has(kExisting)) return true;
     const auto matches = [&](Operation operation) -> base::Result<bool> {
       PC_TRY(RunEngine(RequestFor(*trigger.resource, stored, operation),
                        {.rule = rule_.name, .match_only = true}));
@@ -73,7 +73,7 @@ class MutateExistingRun final : public RuleEvaluation {
     PC_ASSIGN(const ResourcePtr resource,
               writer_.client.ResourceOf(object.StringAt("apiVersion"), object.StringAt("kind")));
     // As in Kyverno, resource filters cover the targets of a MutatingPolicy, but not of a rule.
-    if (rule_.name.empty() && view_.filter != nullptr &&
+    if (rule_.is_cel() && view_.filter != nullptr &&
         view_.filter->ExemptsResource(RequestFor(*resource, object)))
       return {};
     const Downstream target{ObjectRef::Of(resource, object),
@@ -84,14 +84,12 @@ class MutateExistingRun final : public RuleEvaluation {
       if (writer_.tenant.empty() ? writer_.plan != nullptr : target.ref.ns == writer_.tenant) {
         PC_ASSIGN(live, writer_.client.Get(target.ref.Path(), arena));
       }
-      Decision decision =
-          DecideTarget({.kyverno_compat = view_.kyverno_compat,
-                        .is_of_cluster_policy =
-                            !writer_.tenant.empty() && IsOfClusterPolicy(live) && IsOriginal(live),
-                        .is_released = IsReleased(object),
-                        .is_unlisted = rule_.is_unlisted || IsLate(object),
-                        .may_be_exempt = may_miss_trigger_ && !Has(kExisting),
-                        .matches_in_kyverno = matches_in_kyverno_});
+      TargetSituation situation = prediction_.DescribeTarget(
+          task_, CreationOf(object), may_miss_trigger_, matches_in_kyverno_);
+      situation.is_of_cluster_policy =
+          !writer_.tenant.empty() && IsOfClusterPolicy(live) && IsOriginal(live);
+      situation.is_released = IsReleased(object);
+      Decision decision = DecideTarget(situation);
       if (decision.reason == Reason::kDiffers && IsFresh())
         decision.reason = Reason::kTriggerChanged;
       if (decision.action == Action::kHoldUpdate)
@@ -121,13 +119,6 @@ class MutateExistingRun final : public RuleEvaluation {
     }
     out_.objects.push_back(target);
     return {};
-  }
-
-  // Kyverno gives a trigger up after five quick attempts (pkg/background/common/util.go).
-  bool IsLate(const Value& target) const {
-    constexpr std::int64_t kSecondsOfAttempts = 2;
-    return task_.overdue_since != 0 &&
-           CreationOf(target).seconds > task_.overdue_since + kSecondsOfAttempts;
   }
 
   std::set<std::string> mutated_;  // UIDs

@@ -2,15 +2,11 @@
 
 #include <optional>
 
+#include "background/triggers/kyverno_prediction.h"
+
 namespace portcullis::background {
 namespace {
 
-template <typename T, typename... Rest>
-bool IsAnyOf(T value, Rest... rest) {
-  return ((value == rest) || ...);
-}
-
-// Paths in comments are those of Kyverno 1.19, below pkg/.
 class Decider : private Situation {
  public:
   explicit Decider(const Situation& situation) : Situation(situation) {}
@@ -19,34 +15,10 @@ class Decider : private Situation {
     if (result == Result::kUnknown) return {};
     if (owner == Owner::kSource) return {Action::kLeave, Reason::kIsSource};
     if (upkeep == Upkeep::kRemoved) return OfRemovedRule();
-    const bool is_wanted = event != Event::kGone && result == Result::kGenerates;
-    const Decision own = is_wanted ? OfWanted() : OfUnwanted();
-    if (!kyverno_compat) return own;
-    if (own.action == Action::kOverwrite) {
-      const std::optional<Reason> obstacle = WhyUpdateIsHeld();
-      if (!obstacle) return own;
-      return {owner == Owner::kOtherTrigger ? Action::kYield : Action::kHoldUpdate, *obstacle};
-    }
-    if (IsAnyOf(own.action, Action::kDelete, Action::kDeleteAfterGrace, Action::kHandOver))
-      return SawCauseOfDeletion(own.reason) ? own : Decision{Action::kHoldDeletion, own.reason};
-    const bool is_unlabelled = IsAnyOf(own.reason, Reason::kOtherName, Reason::kOtherSource) &&
-                               (is_doubtful || rule_change == RuleChange::kIntroduced || IsHeld());
-    if (is_unlabelled || (own.reason == Reason::kUnclaimed && IsHeld()))
-      return {Action::kHoldDeletion, is_unlabelled ? Reason::kOtherName : Reason::kTriggerDeleted};
-    return own;
+    return IsWanted() ? OfWanted() : OfUnwanted();
   }
 
  private:
-  bool IsCel() const { return form == Form::kCel; }
-  bool IsOwn() const {
-    return IsAnyOf(owner, Owner::kOwn, Owner::kShared, Owner::kUnpaired, Owner::kCopy);
-  }
-  bool HasPeriod() const { return IsAnyOf(history, History::kInGrace, History::kGraceOver); }
-  bool IsHeld() const { return history == History::kDeletionHeld; }
-  bool IsEdited() const { return IsAnyOf(history, History::kMetadataEdited, History::kEdited); }
-  bool IsByTrigger() const { return IsAnyOf(event, Event::kChanged, Event::kRequested); }
-  bool Matches() const { return IsAnyOf(result, Result::kOthers, Result::kOthersByLookup); }
-
   Decision Overwrite() const {
     return {Action::kOverwrite, history == History::kReleased        ? Reason::kReleased
                                 : IsByTrigger()                      ? Reason::kTriggerChanged
@@ -71,11 +43,7 @@ class Decider : private Situation {
 
   Decision OfRemovedRule() const {
     if (const std::optional<Reason> lack = LackOfProof()) return {Action::kLeave, *lack};
-    if (source != Source::kNone && !(kyverno_compat && form == Form::kCloneList))
-      return {Action::kLeave, Reason::kKeptByRule};
-    // Kyverno deletes what a GeneratingPolicy has in its memory (background/gpol).
-    if (kyverno_compat && (is_doubtful || (IsCel() && IsHeld())))
-      return {Action::kHoldDeletion, Reason::kRuleRemoved};
+    if (source != Source::kNone) return {Action::kLeave, Reason::kKeptByRule};
     return {history == History::kGraceOver ? Action::kDelete : Action::kDeleteAfterGrace,
             Reason::kRuleRemoved};
   }
@@ -84,26 +52,17 @@ class Decider : private Situation {
   Decision OfWanted() const {
     if (owner == Owner::kAdoptable) return {Action::kRelabel, Reason::kAdopted};
     const bool is_requested = event == Event::kRequested;
-    // Kyverno rewrites what a GeneratingPolicy has made whenever it runs (cel/libs/context.go).
-    const bool is_rewritten =
-        kyverno_compat && IsCel() && IsOwn() && values == Values::kRepeatable &&
-        ((is_requested && saw_trigger_change) || rule_change != RuleChange::kNone);
-    if (upkeep != Upkeep::kSynchronized && !(upkeep == Upkeep::kOnRequest && is_requested) &&
-        !is_rewritten)
+    if (upkeep != Upkeep::kSynchronized && !(upkeep == Upkeep::kOnRequest && is_requested))
       return {Action::kLeave, Reason::kNotSynchronized};
     // Of several triggers with one object, the one that changed last has it.
     if (owner == Owner::kOtherTrigger && !is_requested)
       return {Action::kYield, Reason::kOfAnotherTrigger};
-    if (owner == Owner::kForeign || (owner == Owner::kAbandoned && (!kyverno_compat || IsCel())))
+    if (owner == Owner::kForeign || owner == Owner::kAbandoned)
       return {Action::kRefuse, Reason::kNotGenerated};
     if (values != Values::kKept || history == History::kReleased) return Overwrite();
-    // Its hold must outlast the creation of the trigger that would have taken it over.
-    if (owner == Owner::kAbandoned && history == History::kEdited)
-      return {Action::kHoldUpdate, Reason::kEditOfRandomValues};
     if (!IsOwn()) return {Action::kYield, Reason::kKeepsValues};
     if (IsAnyOf(history, History::kEdited, History::kUpdateHeld)) return Overwrite();
-    if (history == History::kMetadataEdited && !kyverno_compat)
-      return {Action::kRestoreMetadata, Reason::kEdited};
+    if (history == History::kMetadataEdited) return {Action::kRestoreMetadata, Reason::kEdited};
     return {Action::kLeave, Reason::kKeepsValues};
   }
 
@@ -144,79 +103,21 @@ class Decider : private Situation {
     return Matches() && source == Source::kPresent &&
            (history == History::kSourceEdited || form == Form::kCloneList);
   }
-
-  // For an object that would be overwritten without `kyverno_compat`.
-  std::optional<Reason> WhyUpdateIsHeld() const {
-    if (history == History::kReleased) return std::nullopt;
-    const bool is_random = values != Values::kRepeatable;
-    if (!IsOwn()) {
-      // A GeneratingPolicy writes only what has the labels of its trigger (cel/libs/context.go).
-      const bool stays_with_other = owner == Owner::kOtherTrigger && (IsCel() || IsEdited());
-      const bool has_cause = event == Event::kRequested || rule_change != RuleChange::kNone;
-      if (stays_with_other || !has_cause || history == History::kUpdateHeld)
-        return Reason::kOfAnotherTrigger;
-    }
-    if (history == History::kUpdateHeld)
-      return is_random ? Reason::kNeedsNewValues : Reason::kDifferedFirst;
-    if (!is_random)
-      return IsEdited() && keeps_edits ? std::optional(Reason::kEditWithOperations) : std::nullopt;
-    if (history == History::kEdited) return Reason::kEditOfRandomValues;
-    return KyvernoWouldDrawAgain() ? std::nullopt : std::optional(Reason::kNeedsNewValues);
-  }
-
-  // A new password cannot be taken back, so it needs as much certainty as a deletion.
-  bool KyvernoWouldDrawAgain() const {
-    if (is_doubtful || (IsCel() && !IsOwn())) return false;
-    if (saw_trigger_change) return true;
-    return reruns_in_kyverno && IsOwn() &&
-           (rule_change == RuleChange::kEdited ||
-            (history == History::kSourceEdited && saw_source));
-  }
-
-  // For an object that would be deleted without `kyverno_compat`, for this reason.
-  bool SawCauseOfDeletion(Reason reason) const {
-    if (HasPeriod()) return true;  // this was decided when the period began
-    if (is_doubtful) return false;
-    const bool is_older = IsHeld() || rule_change == RuleChange::kIntroduced;
-    if (reason == Reason::kSourceMissing && (event != Event::kGone || IsCel()))
-      return saw_source && !is_older;
-    if (!matches_every_request) return false;
-    // A classic rule finds its objects by their labels, so an earlier hold does not matter.
-    if (event == Event::kGone) return saw_trigger_change && !(IsHeld() && IsCel());
-    if (is_older) return false;
-    // Kyverno deletes all objects of a GeneratingPolicy that is edited (policy/gpol.go). A classic
-    // rule deletes only if it matched the old version of the trigger and does not match the new one
-    // (engine/background.go).
-    if (rule_change == RuleChange::kEdited)
-      return IsCel() && saw_rule_edit && event == Event::kNone;
-    return saw_trigger_change && IsByTrigger() &&
-           (Matches() ? IsCel() : IsAnyOf(result, Result::kNoMatch, Result::kNoMatchByTime));
-  }
 };
 
 }  // namespace
 
+Decision DecideWithoutHolds(const Situation& situation) { return Decider(situation).Run(); }
+
 Decision Decide(const Situation& situation) {
-  Decision out = Decider(situation).Run();
-  if (out.action == Action::kHoldDeletion) {
-    Situation seen = situation;
-    seen.saw_trigger_change = seen.saw_source = seen.saw_rule_edit = true;
-    out.is_in_doubt = Decider(seen).Run().action != out.action;
-  }
-  return out;
+  if (const std::optional<Decision> predicted = PredictedDecision(situation)) return *predicted;
+  return DecideWithoutHolds(situation);
 }
 
 Decision DecideTarget(const TargetSituation& target) {
   if (target.is_of_cluster_policy) return {Action::kLeave, Reason::kOfClusterPolicy};
   if (target.is_released) return {Action::kOverwrite, Reason::kReleased};
-  if (target.kyverno_compat) {
-    if (target.is_unlisted)
-      return {Action::kHoldUpdate, Reason::kUnlisted, target.matches_in_kyverno};
-    if (target.may_be_exempt)
-      return {Action::kHoldUpdate, Reason::kMayBeMissed, target.matches_in_kyverno};
-    if (!target.matches_in_kyverno) return {Action::kHoldUpdate, Reason::kNeedsRequest};
-  }
-  return {Action::kOverwrite, Reason::kDiffers};
+  return PredictedHold(target).value_or(Decision{Action::kOverwrite, Reason::kDiffers});
 }
 
 std::string_view Explain(Reason reason) {

@@ -10,6 +10,11 @@
 
 namespace portcullis::background {
 
+template <typename T, typename... Rest>
+bool IsAnyOf(T value, Rest... rest) {
+  return ((value == rest) || ...);
+}
+
 // Each enum ends with kCount, so that the test can go through all values.
 struct Situation {
   enum class Form : std::uint8_t {
@@ -92,7 +97,7 @@ struct Situation {
     kCount
   };
 
-  bool kyverno_compat = false;
+  bool kyverno_compat = false;  // only kyverno_prediction.cc sets and reads it
 
   Form form = Form::kOneObject;
   Upkeep upkeep = Upkeep::kNone;
@@ -122,6 +127,17 @@ struct Situation {
   bool saw_rule_edit = false;
   // Kyverno may not know the object as one of this rule. That forbids its deletion.
   bool is_doubtful = false;
+
+  bool IsWanted() const { return event != Event::kGone && result == Result::kGenerates; }
+  bool IsCel() const { return form == Form::kCel; }
+  bool IsOwn() const {
+    return IsAnyOf(owner, Owner::kOwn, Owner::kShared, Owner::kUnpaired, Owner::kCopy);
+  }
+  bool HasPeriod() const { return IsAnyOf(history, History::kInGrace, History::kGraceOver); }
+  bool IsHeld() const { return history == History::kDeletionHeld; }
+  bool IsEdited() const { return IsAnyOf(history, History::kMetadataEdited, History::kEdited); }
+  bool IsByTrigger() const { return IsAnyOf(event, Event::kChanged, Event::kRequested); }
+  bool Matches() const { return IsAnyOf(result, Result::kOthers, Result::kOthersByLookup); }
 };
 
 // A target that a mutate-existing rule would change.
@@ -192,6 +208,9 @@ struct Decision {
   bool operator==(const Decision&) const = default;
 };
 
+// What the controllers want by their own rules.
+Decision DecideWithoutHolds(const Situation& situation);
+// The same, with what kyverno_prediction.h changes about it.
 Decision Decide(const Situation& situation);
 Decision DecideTarget(const TargetSituation& target);
 

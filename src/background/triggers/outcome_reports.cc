@@ -13,8 +13,7 @@ void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRu
   const RuleOutcome& outcome = run.outcome;
   const std::string_view component = rule.generates ? "kyverno-generate" : "kyverno-mutate";
   const Subject policy = Subject::Of(*rule.policy);
-  const std::string name =
-      "policy " + rule.policy->Name() + (rule.name.empty() ? "" : "/" + rule.name);
+  const std::string name = "policy " + rule.policy->Name() + (rule.is_cel() ? "" : "/" + rule.name);
   if (outcome.error && !IsTransient(*outcome.error))
     events.Record({component, "PolicyError", "None", policy, outcome.trigger,
                    name + " error: " + outcome.error->message});
@@ -32,7 +31,7 @@ void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRu
   }
   if (run.trigger.resource == nullptr || run.uid.empty()) return;
   // A MutatingPolicy reports on its targets.
-  if (!rule.generates && rule.name.empty() && !outcome.error) {
+  if (!rule.generates && rule.is_cel() && !outcome.error) {
     std::vector<Finding> findings = outcome.findings;
     for (Finding& finding : findings) finding.properties.erase("patched-target");
     for (const Downstream& target : outcome.objects)

@@ -193,7 +193,7 @@ base::Result<std::string> RequestAsSeenBy(const TriggerRule& rule, ClusterClient
                                           const Value& recorded, const ObjectRef& ref,
                                           const Value& stored) {
   PC_ASSIGN(const match::AdmissionRequest request, engine::ReadRequest(recorded));
-  if (!rule.generates || rule.name.empty() || !request.sub_resource.empty() ||
+  if (!rule.generates || rule.is_cel() || !request.sub_resource.empty() ||
       !request.object.is_map() || stored.is_null())
     return json::ToString(recorded);
   base::Arena arena;

@@ -173,8 +173,7 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
   callbacks_.changed();
   std::size_t count = 0;
   for (const auto& [uid, one] : RemnantsOf(id))
-    count +=
-        FateOfRemnant(id, record, one, env_.view->kyverno_compat).action == Action::kDelete ? 1 : 0;
+    count += FateOfRemnant(id, record, one, *env_.view).action == Action::kDelete ? 1 : 0;
   if (count == 0 || env_.grace() == 0) return;
   env_.log.Write(telemetry::Level::kWarning,
                  "the downstreams of a removed rule will be deleted unless a rule takes them over",
@@ -196,7 +195,7 @@ std::vector<Hold> RemovedRules::LeftoversOf(const std::string& id, RuleRecord re
   record.deletes = true;
   std::vector<Hold> out;
   for (const auto& [uid, one] : RemnantsOf(id)) {
-    const Decision fate = FateOfRemnant(id, record, one, env_.view->kyverno_compat);
+    const Decision fate = FateOfRemnant(id, record, one, *env_.view);
     if (fate.action != Action::kLeave) out.push_back({one, fate});
   }
   return out;
@@ -286,8 +285,7 @@ void RemovedRules::List(Backlog& out) const {
         std::string(Explain(Reason::kRuleRemoved)) + "; " +
         (removal.problem.empty() ? "it is deleted after " + removal.end : removal.problem);
     for (const auto& [uid, one] : RemnantsOf(item.first)) {
-      const Hold fate{one,
-                      FateOfRemnant(item.first, record->second, one, env_.view->kyverno_compat)};
+      const Hold fate{one, FateOfRemnant(item.first, record->second, one, *env_.view)};
       if (fate.decision.action == Action::kDelete)
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
       if (fate.decision.action == Action::kHoldDeletion && !held_.Has(item.first, one.ref))

@@ -29,8 +29,7 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     is_exempt_ = is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace);
     out_.unpairs = is_exempt_;
     if (is_exempt_ && std::ranges::count(view_.excluded_namespaces, request.ns) != 0) return {};
-    may_miss_trigger_ = view_.kyverno_compat &&
-                        (is_exempt_ || MayBeOfExcludedUser(view_, *trigger.resource, object));
+    may_miss_trigger_ = prediction_.MayIgnoreChangeOf(*trigger.resource, object, is_exempt_);
     PC_TRY(OnTriggerRead(trigger, object));
     // Only this leader will know whether a rule has deleted such a trigger.
     out_.falls_behind = !downstreams().empty() && !GenerateLabel(object, "policy-name").empty();
@@ -45,10 +44,8 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
   return {};
 }
 
-// Kyverno acts on the DELETE request, and does not notice when the object finally goes. After a
-// rollback, nothing would delete a downstream that had waited for that.
 base::Result<void> RuleEvaluation::OnTerminating(const ObjectRef& trigger, const Value& object) {
-  if (view_.kyverno_compat) return OnTriggerDeleted(trigger, object);
+  if (prediction_.TakesTerminatingForDeleted()) return OnTriggerDeleted(trigger, object);
   PC_ASSIGN(out_.unpairs, IsExcepted(RequestFor(*trigger.resource, object)));
   return {};
 }
@@ -79,7 +76,7 @@ base::Result<bool> RuleEvaluation::SawDeletion(const ObjectRef& trigger, const V
       (rule_.skips_own_requests && writer_.own != nullptr && writer_.own->HasDeleted(uid)))
     return false;
   // A classic rule looks for such a trigger in vain (pkg/background/common/resource.go).
-  if (!rule_.name.empty() && stored.is_null() && !GenerateLabel(last, "policy-name").empty())
+  if (!rule_.is_cel() && stored.is_null() && !GenerateLabel(last, "policy-name").empty())
     return false;
   PC_ASSIGN(const bool may_be_missed, MayBeMissed(*trigger.resource, last));
   if (may_be_missed) return false;

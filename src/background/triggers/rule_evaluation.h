@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "background/triggers/kyverno_prediction.h"
 #include "background/triggers/rule_run.h"
 #include "background/triggers/target_pages.h"
 
@@ -52,8 +53,8 @@ class RuleEvaluation {
   }
   virtual base::Result<void> Write(const policy::ProducedObject& produced) = 0;
 
-  bool Has(unsigned causes) const { return (task_.causes & causes) != 0; }
-  bool IsFresh() const { return Has(kCreated | kUpdated) || !task_.request.empty(); }
+  bool Has(unsigned causes) const { return task_.Has(causes); }
+  bool IsFresh() const { return task_.IsFresh(); }
   const doc::Value& TriggerObject() const {
     return request_.object.is_null() ? request_.old_object : request_.object;
   }
@@ -71,6 +72,7 @@ class RuleEvaluation {
 
   const Writer& writer_;
   const PolicyView& view_;
+  const KyvernoPrediction prediction_{view_};
   const RuleTask& task_;
   const TriggerRule& rule_;
   RuleOutcome& out_;
@@ -84,7 +86,7 @@ class RuleEvaluation {
   bool only_adopts_ = false;  // the trigger is older than the rule
   bool is_excepted_ = false;
   bool is_exempt_ = false;  // Kyverno's webhooks get no request about the trigger
-  // With --kyverno-compat: the trigger's change may have come from a request that Kyverno ignores.
+  // The trigger's change may have come from a request that Kyverno ignores.
   bool may_miss_trigger_ = false;
 
  private:

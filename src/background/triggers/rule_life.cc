@@ -6,6 +6,7 @@
 
 #include "background/policy_metrics.h"
 #include "background/triggers/held_objects.h"
+#include "background/triggers/kyverno_prediction.h"
 #include "background/triggers/rule_run.h"
 #include "schema/names.h"
 
@@ -56,20 +57,18 @@ base::Result<void> CheckDefinition(ClusterClient& client, const ObjectRef& polic
 
 // At the end of the grace period, if the object is an original whose trigger is known.
 Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Remnant& remnant,
-                       bool kyverno_compat) {
-  std::string name;
-  PolicyKey::OfRule(id, &name);
-  Situation out;
-  out.kyverno_compat = kyverno_compat;
-  out.form = name.empty()         ? Situation::Form::kCel
+                       const PolicyView& view) {
+  const bool is_cel = RuleKindOf(PolicyKey::OfRule(id).kind) == RuleKind::kCel;
+  Situation out = KyvernoPrediction(view).NewSituation();
+  out.form = is_cel               ? Situation::Form::kCel
              : record.clones_list ? Situation::Form::kCloneList
                                   : Situation::Form::kOneObject;
   out.upkeep = record.deletes ? Situation::Upkeep::kRemoved : Situation::Upkeep::kNone;
   out.result = Situation::Result::kNoMatch;
   out.source = remnant.is_clone ? Situation::Source::kPresent : Situation::Source::kNone;
   out.owner = remnant.is_source ? Situation::Owner::kSource : Situation::Owner::kOwn;
-  out.history = remnant.is_held && name.empty() ? Situation::History::kDeletionHeld
-                                                : Situation::History::kGraceOver;
+  out.history = remnant.is_held && is_cel ? Situation::History::kDeletionHeld
+                                          : Situation::History::kGraceOver;
   out.is_doubtful = remnant.is_doubtful;
   return out;
 }
@@ -142,8 +141,8 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
 }
 
 Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Remnant& remnant,
-                       bool kyverno_compat) {
-  return Decide(AfterRemoval(id, record, remnant, kyverno_compat));
+                       const PolicyView& view) {
+  return Decide(AfterRemoval(id, record, remnant, view));
 }
 
 base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
@@ -159,8 +158,7 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
 
   const std::string selector = std::string(kPolicyNameLabel) + "=" + ref.name;
   const ListOptions options{.ns = ref.ns, .label_selector = selector, .metadata_only = true};
-  // Kyverno takes no notice of the edit (policy/policy_controller.go, updatePolicy).
-  const bool is_unnoticed = !policy.is_null() && !RunsInBackground(policy);
+  const bool is_unnoticed = KyvernoPrediction(view).LosesAtRemoval(policy);
   std::optional<base::Error> failure;
   for (const ResourcePtr& watched : generated) {
     const ResourcePtr resource = client.resources()->Served(*watched);
@@ -177,7 +175,7 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       remnant.is_doubtful = remnant.is_doubtful || is_unnoticed || record.lacks_marks;
       const base::Result<void> deleted =
           SettleRemnant(writer, id, ObjectRef::Of(resource, object), object, remnant,
-                        AfterRemoval(id, record, remnant, view.kyverno_compat));
+                        AfterRemoval(id, record, remnant, view));
       if (!deleted.ok()) failure = deleted.error();
       return !writer.may_write || writer.may_write();
     });

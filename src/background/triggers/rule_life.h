@@ -37,7 +37,7 @@ struct Remnant : Downstream {
 
 // What becomes of it after the grace period, as far as the watch can tell.
 Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Remnant& remnant,
-                       bool kyverno_compat);
+                       const PolicyView& view);
 
 // Deletes the downstreams of a removed rule. `known` has those that the watch shows, by UID. False:
 // the policy has the rule again. Fails with kNotFound if its CRD is gone.

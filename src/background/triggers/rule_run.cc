@@ -35,7 +35,9 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
 }
 
 SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const RuleOutcome& outcome,
-                     bool kyverno_compat) {
+                     const PolicyView& view) {
+  const KyvernoPrediction prediction(view);
+  const bool holds = prediction.HoldsUnfollowedObjects();
   SyncMarks out = state.marks;
   out.awaits_source = out.awaits_source || outcome.awaits_source;
   for (const auto& [uid, is_doubtful] : outcome.doubtful) {
@@ -46,9 +48,8 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
     if (object.synced.is_known()) out.held_updates.erase(object.uid);
   }
   if (outcome.is_conclusive) {
-    std::erase_if(out.held_updates, [&](const auto& item) {
-      return !kyverno_compat || state.Find(item.first) == nullptr;
-    });
+    std::erase_if(out.held_updates,
+                  [&](const auto& item) { return !holds || state.Find(item.first) == nullptr; });
   }
   for (const auto& [uid, hold] : outcome.held_updates) out.held_updates[uid] = hold;
 
@@ -60,11 +61,11 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
     const bool has_compared_all = (outcome.is_conclusive && outcome.matched) ||
                                   std::ranges::none_of(state.objects, is_uncompared);
     out.needs_comparison =
-        kyverno_compat && (outcome.wants_takeover || (task.needs_comparison && !has_compared_all));
+        holds && (outcome.wants_takeover || (task.needs_comparison && !has_compared_all));
   }
   out.is_behind = (out.is_behind && !outcome.is_conclusive) || out.needs_comparison ||
-                  !out.held_updates.empty() ||
-                  (kyverno_compat && (outcome.falls_behind || !outcome.held.empty()));
+                  !out.held_updates.empty() || !outcome.held.empty() ||
+                  prediction.FallsBehind(outcome);
   return out;
 }
 

@@ -81,6 +81,10 @@ struct RuleTask {
   std::int64_t rule_version = 0;    // a resourceVersion of the policy since its last edit
   bool saw_rule_edit = false;       // this leader has had an earlier version of the rule
   std::string last_state = {};      // of a deleted trigger, as JSON; empty: no watch has shown it
+
+  bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
+  // Whether it runs for a request about the trigger.
+  bool IsFresh() const { return Has(kCreated | kUpdated) || !request.empty(); }
 };
 
 struct RuleOutcome {
@@ -119,7 +123,7 @@ struct RuleOutcome {
 
 // The marks that a synchronized rule needs after a run. `state` has learned the outcome's objects.
 SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const RuleOutcome& outcome,
-                     bool kyverno_compat);
+                     const PolicyView& view);
 
 // `object` is the trigger as it is stored now; null if the API server says that `uid` is gone.
 RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,

@@ -8,18 +8,14 @@ namespace {
 
 using doc::Value;
 
-bool HasCause(const RuleTask& task, unsigned causes) { return (task.causes & causes) != 0; }
-
 // What the object alone shows, if this leader has not seen it in sync.
 bool LooksEdited(const SyncHistory::Inputs& in) {
-  // Without the flag an edit would be undone, and an upgrade must not draw new values for an old
-  // one.
-  if (in.task.rule->is_volatile) return in.kyverno_compat && HasBodyOfOthers(in.live);
+  if (in.task.rule->is_volatile) return in.prediction.HoldsOldEditOf(in.live);
   if (IsWrittenByOthers(in.live)) return true;
   // If nothing that it is made from is newer, a difference comes from an edit that removed fields.
   constexpr unsigned kChanges =
       kCreated | kUpdated | kTriggerChanged | kUpdateRecorded | kSourceChanged | kRuleChanged;
-  return in.is_own && in.task.request.empty() && !HasCause(in.task, kChanges) &&
+  return in.is_own && in.task.request.empty() && !in.task.Has(kChanges) &&
          CreationOf(in.live).version >
              std::max({CreationOf(in.trigger).version, CreationOf(in.source).version,
                        in.task.rule_version});
@@ -49,7 +45,7 @@ Situation::History EditOf(const SyncHistory::Inputs& in, const Fingerprint& sync
         CanBeEdited(in.live, in.wanted, ObjectPart::kMetadata))
       return kMetadataEdited;
   }
-  return HasCause(in.task, kSourceChanged) ? kSourceEdited : kInSync;
+  return in.task.Has(kSourceChanged) ? kSourceEdited : kInSync;
 }
 
 // Whether a difference may come from a change that was for Portcullis to carry out, such as one
@@ -58,9 +54,8 @@ bool HasChangedSinceStart(const SyncHistory::Inputs& in) {
   const auto is_newer = [&](const Value& object) {
     return !object.is_null() && LastWriteOf(object).by_anyone > in.task.followed_since;
   };
-  return HasCause(in.task, kSourceChanged) ||
-         (HasCause(in.task, kRuleChanged) && in.task.saw_rule_edit) || !in.task.request.empty() ||
-         is_newer(in.trigger) || is_newer(in.source);
+  return in.task.Has(kSourceChanged) || (in.task.Has(kRuleChanged) && in.task.saw_rule_edit) ||
+         !in.task.request.empty() || is_newer(in.trigger) || is_newer(in.source);
 }
 
 }  // namespace
@@ -71,7 +66,7 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   const std::string uid(MetadataField(in.live, "uid"));
   const Fingerprint synced = in.is_own ? LastFingerprint(in, uid) : Fingerprint();
   const Situation::History edit = EditOf(in, synced);
-  if (!in.kyverno_compat) return {edit};
+  if (!in.prediction.HoldsUnfollowedObjects()) return {edit};
   const bool is_random = in.task.rule->is_volatile;
 
   if (const auto hold = in.task.state.marks.held_updates.find(uid);
@@ -88,7 +83,7 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   // New random values always differ, so there is nothing to compare.
   if (!in.task.needs_comparison || synced.is_known() || (is_random && in.is_own)) return {edit};
   if (IsWrittenByOthers(in.live) || !HasChangedSinceStart(in)) return {kUpdateHeld};
-  return {HasCause(in.task, kSourceChanged) ? kSourceEdited : kInSync};
+  return {in.task.Has(kSourceChanged) ? kSourceEdited : kInSync};
 }
 
 UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const Value& live,
@@ -102,12 +97,13 @@ UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const Value
           is_stale_clone ? Fingerprint::Of(source).body : 0};
 }
 
-Situation::History HistoryOfUnwanted(const RuleTask& task, bool kyverno_compat,
+Situation::History HistoryOfUnwanted(const RuleTask& task, const KyvernoPrediction& prediction,
                                      const Downstream& object, bool is_dropped) {
   using enum Situation::History;
   if (object.grace) return object.grace->is_over ? kGraceOver : kInGrace;
-  if (kyverno_compat && task.state.MayHoldDeletionOf(object) && !is_dropped) return kDeletionHeld;
-  return HasCause(task, kSourceChanged) ? kSourceEdited : kInSync;
+  if (prediction.HoldsUnfollowedObjects() && task.state.MayHoldDeletionOf(object) && !is_dropped)
+    return kDeletionHeld;
+  return task.Has(kSourceChanged) ? kSourceEdited : kInSync;
 }
 
 }  // namespace portcullis::background

@@ -4,6 +4,7 @@
 // Finds out what has happened to a generated object since it last agreed with its rule: whether
 // somebody has edited it, and whether a hold still stands (docs/holds.md). Pure functions.
 
+#include "background/triggers/kyverno_prediction.h"
 #include "background/triggers/rule_run.h"
 
 namespace portcullis::background {
@@ -13,7 +14,7 @@ struct SyncHistory {
   // All are borrowed.
   struct Inputs {
     const RuleTask& task;
-    bool kyverno_compat;
+    const KyvernoPrediction& prediction;
     const doc::Value& trigger;
     const ObjectRef& ref;
     const doc::Value& live;
@@ -33,7 +34,7 @@ UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const doc::
 
 // Of an object that the rule no longer generates. `is_dropped`: a recorded update shows that the
 // rule generated it until then, which ends the hold that the watch's event has caused.
-Situation::History HistoryOfUnwanted(const RuleTask& task, bool kyverno_compat,
+Situation::History HistoryOfUnwanted(const RuleTask& task, const KyvernoPrediction& prediction,
                                      const Downstream& object, bool is_dropped);
 
 }  // namespace portcullis::background

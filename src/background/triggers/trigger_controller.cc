@@ -64,7 +64,7 @@ void TriggerController::Load() {
     for (auto& [id, record] : checkpoint_.rules) {
       store_->Load(id);
       // No leader has seen this rule go, so the deletion of its objects is held.
-      if (env_.view->kyverno_compat && !record.is_removed &&
+      if (prediction().HoldsUnfollowedObjects() && !record.is_removed &&
           std::ranges::count(env_.view->catalog->rules(), id, &TriggerRule::id) == 0)
         record.lacks_marks = true;
     }
@@ -339,7 +339,7 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
                                      // It may be generating for this trigger right now.
                                      (change.type == Type::kDeleted && queue_->Has(trigger.uid)))) {
       item.causes = is_skipped ? kResync : kTriggerChanged;
-      if (env_.view->kyverno_compat && !change.last_state.is_null())
+      if (prediction().NeedsEvidence() && !change.last_state.is_null())
         item.last_state = json::ToString(change.object.resource->Typed(change.last_state, arena));
     }
     if (item.causes != 0) queue_->Add(trigger.uid, change.object, std::move(item));
@@ -443,7 +443,7 @@ void TriggerController::NoteProgress() {
 Checkpoint TriggerController::StorableCheckpoint() const {
   Checkpoint out = checkpoint_;
   for (auto& [id, record] : out.rules) {
-    if (!env_.view->kyverno_compat || !store_->HasUnsavedMarks(id)) continue;
+    if (!prediction().HoldsUnfollowedObjects() || !store_->HasUnsavedMarks(id)) continue;
     record.lacks_marks = true;
     const auto old = saved_.rules.find(id);
     if (old != saved_.rules.end() && old->second.policy_uid == record.policy_uid &&

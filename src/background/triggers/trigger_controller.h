@@ -16,6 +16,7 @@
 
 #include "background/triggers/backlog_publisher.h"
 #include "background/triggers/checkpoint.h"
+#include "background/triggers/kyverno_prediction.h"
 #include "background/triggers/paused_pairing.h"
 #include "background/triggers/removed_rules.h"
 #include "background/triggers/request_inbox.h"
@@ -58,6 +59,8 @@ class TriggerController {
   static bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
     return rule.policy->info->ns.empty() || rule.policy->info->ns == object.ns;
   }
+
+  KyvernoPrediction prediction() const { return KyvernoPrediction(*env_.view); }
 
   void Load();
   void ReconcileRule(const std::string& id, const controllers::WorkQueue::Done& done);

@@ -428,8 +428,7 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   parts_.held.Learn(owner, outcome);
   if (!rule.synchronizes) return;
   parts_.generated.Learn(owner, outcome);
-  parts_.store.SetMarks(
-      owner, MarksAfter(parts_.states.Of(owner), task, outcome, run.view->kyverno_compat));
+  parts_.store.SetMarks(owner, MarksAfter(parts_.states.Of(owner), task, outcome, *run.view));
   if (outcome.unpairs) {
     parts_.generated.Unpair(owner);
   } else if (outcome.has_trigger) {

@@ -34,10 +34,9 @@ void TriggerController::SweepNew() {
     NoteTarget(*state->rule);
     for (const auto& [path, resource] : state->resources) {
       if (!triggers_.IsSynced(path) || !state->swept.insert(path).second) continue;
-      if (state->followed.empty() && env_.view->kyverno_compat) {
+      if (state->followed.empty()) {
         WarnOfUndoneEdits(*state);
-        // After a start, Kyverno finds a GeneratingPolicy's objects by listing its triggers.
-        if (state->rule->is_unlisted) generated_.Doubt(id);
+        if (prediction().LosesAtStart(*state->rule)) generated_.Doubt(id);
       }
       FindLostTriggers(state);
       Sweep(state, path, /*is_resync=*/false);
@@ -49,7 +48,8 @@ void TriggerController::SweepNew() {
 
 // Any of the rule's triggers may be behind. A run that finds no difference removes the mark.
 void TriggerController::ReplaceLostMarks(const std::string& id) {
-  if (!std::exchange(checkpoint_.rules[id].lacks_marks, false) || !env_.view->kyverno_compat)
+  if (!std::exchange(checkpoint_.rules[id].lacks_marks, false) ||
+      !prediction().HoldsUnfollowedObjects())
     return;
   for (const std::string& uid : generated_.TriggersOf(id)) {
     SyncMarks marks = states_.Of({id, uid}).marks;
@@ -58,12 +58,11 @@ void TriggerController::ReplaceLostMarks(const std::string& id) {
   }
 }
 
-// Kyverno takes its labels off the objects of a rule that gets another target or source
-// (pkg/policy/generate.go, unlabelDownstream).
 void TriggerController::NoteTarget(const TriggerRule& rule) {
-  const std::int64_t before =
-      std::exchange(checkpoint_.rules[rule.id].target_digest, rule.target_digest);
-  if (before == 0 || before == rule.target_digest || !env_.view->kyverno_compat) return;
+  RuleRecord& record = checkpoint_.rules[rule.id];
+  const bool are_lost = prediction().LosesAtEdit(rule, record);
+  record.target_digest = rule.target_digest;
+  if (!are_lost) return;
   generated_.ForEach(rule.id, [this](const Owner& owner, const Downstream& object) {
     SyncMarks marks = states_.Of(owner).marks;
     marks.doubtful.insert(object.uid);
@@ -74,8 +73,8 @@ void TriggerController::NoteTarget(const TriggerRule& rule) {
 void TriggerController::WarnOfUndoneEdits(const RuleState& state) {
   const TriggerRule& rule = *state.rule;
   const auto has_doubts = [](const auto& item) { return !item.second.marks.doubtful.empty(); };
-  const std::string_view when =
-      WhenKyvernoKeepsEdits(rule, std::ranges::any_of(states_.OfRule(rule.id), has_doubts));
+  const std::string_view when = prediction().WhenEditsWereKept(
+      rule, std::ranges::any_of(states_.OfRule(rule.id), has_doubts));
   if (when.empty()) return;
   env_.log.Write(state.is_compared ? telemetry::Level::kInfo : telemetry::Level::kWarning,
                  "edits of this rule's objects are undone, also where Kyverno and Portcullis 0.1 "

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "background/triggers/kyverno_prediction.h"
 #include "background/triggers/rule_run.h"
 
 namespace portcullis::background {
@@ -57,7 +58,8 @@ void TriggerWatches::OnEvent(Watched& watched, const Informer::Key& key, const T
     changed_({Change::Type::kDeleted, ref, *before, false, watched.informer->deleted()});
   }
   if (after == nullptr) return;
-  if (is_same && after->is_terminating && !before->is_terminating && env_.view->kyverno_compat)
+  if (is_same && after->is_terminating && !before->is_terminating &&
+      KyvernoPrediction(*env_.view).TakesTerminatingForDeleted())
     changed_({Change::Type::kDeleted, ref, *after});
   watched.by_uid.emplace(after->uid, key);
   // Clients can write any time into managedFields.

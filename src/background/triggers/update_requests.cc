@@ -37,7 +37,7 @@ base::Result<DatedNames> OldestFirst(ClusterClient& client, const ApiResource& r
 const TriggerRule* RequestedRule(const Catalog& catalog, const Value& spec, std::string_view name) {
   const std::string_view type = spec.StringAt("requestType");
   for (const TriggerRule& rule : catalog.rules()) {
-    const std::string_view its_type = rule.name.empty()
+    const std::string_view its_type = rule.is_cel()
                                           ? (rule.generates ? "cel-generate" : "cel-mutate")
                                           : (rule.generates ? "generate" : "mutate");
     if (type == its_type && rule.policy->Name() == spec.StringAt("policy") && rule.Owns(name))
