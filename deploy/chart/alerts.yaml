@@ -186,6 +186,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Objects of {{ $labels.kind }} {{ $labels.policy }} are not kept up to date. portcullis triggers list shows why, and what to do.
+      - alert: PortcullisObjectsUnclaimed
+        expr: max by (kind, policy) (portcullis_controller_backlog{state="unclaimed"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Objects that {{ $labels.kind }} {{ $labels.policy }} generated no longer follow any rule. portcullis triggers list shows why, and what to do.
       - alert: PortcullisRunawayWrites
         expr: sum by (kind, policy) (rate(portcullis_controller_policy_writes_total[5m])) > 0.25
         for: 1h

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "background/cleanup/deletion.h"
+#include "background/triggers/kyverno_prediction.h"
 #include "background/triggers/rule_life.h"
 #include "background/triggers/rule_run.h"
 #include "background/triggers/trigger_watches.h"
@@ -89,7 +90,8 @@ class Planner {
       RuleTask task{.rule = &rule,
                     .causes = rule.synchronizes ? StandingCauses(trigger, rule, *since) : kExisting,
                     .lost_triggers = lost,
-                    .needs_comparison = rule.synchronizes,
+                    .needs_comparison =
+                        rule.synchronizes && KyvernoPrediction(view_).HoldsUnfollowedObjects(),
                     .followed_since = NowSeconds()};
       if (const auto found = downstreams_.find({rule.id, trigger.uid});
           found != downstreams_.end() && rule.synchronizes)

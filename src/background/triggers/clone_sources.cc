@@ -9,6 +9,64 @@
 
 namespace portcullis::background {
 
+using doc::Value;
+
+namespace {
+
+Value TrackingOf(const Value& object) {
+  return FieldAt(object, {"metadata", "annotations", kTrackingAnnotation});
+}
+
+}  // namespace
+
+Value SourceOf(const Catalog& catalog, const TriggerRule& rule, const RuleLookups& lookups,
+               const ObjectRef& target, const Value& produced) {
+  for (const auto& [resource, object, is_by_name] : lookups.objects) {
+    if (rule.is_cel() ? resource->name() == target.resource->name() &&
+                            MetadataField(object, "name") == target.name &&
+                            MetadataField(object, "namespace") != target.ns &&
+                            (is_by_name || Owner::Of(object, catalog).rule != rule.id)
+                      : MetadataField(object, "uid") == GenerateLabel(produced, "source-uid"))
+      return object;
+  }
+  return {};
+}
+
+bool IsOwnSource(const Catalog& catalog, const TriggerRule& rule, const RuleLookups& lookups,
+                 const Value& live, const Value& produced) {
+  const auto is_it = [&](const RuleLookups::Read& read) {
+    return MetadataField(read.object, "uid") == MetadataField(live, "uid");
+  };
+  if (!rule.is_cel() || std::ranges::none_of(lookups.objects, is_it)) return false;
+  // Inline data cannot have these labels, so it is a copy.
+  if (Owner::Of(live, catalog).rule == rule.id)
+    return !GenerateLabel(produced, "policy-name").empty();
+  base::Arena arena;
+  const auto payload = [&](const Value& object) {
+    return doc::WithoutEntry(arena, ContentOf(object, arena), "metadata");
+  };
+  return doc::DataEqual(payload(live), payload(produced)) || lookups.HasReadByName(live);
+}
+
+Value WithoutTracking(const Value& clone, const Value& source, base::Arena& arena) {
+  const bool is_copied =
+      !TrackingOf(source).is_null() && doc::DataEqual(TrackingOf(clone), TrackingOf(source));
+  return is_copied ? WithAnnotation(clone, kTrackingAnnotation, {}, arena) : clone;
+}
+
+Value WithEarlierTracking(const RuleTask& task, const Decision& decision, const Value& live,
+                          const Value& wanted, const Value& source, base::Arena& arena) {
+  const Value copied = TrackingOf(source);
+  if (copied.is_null() || !TrackingOf(wanted).is_null() || IsReleased(live)) return wanted;
+  const bool has_it = doc::DataEqual(TrackingOf(live), copied);
+  const bool has_cause = task.Has(kSourceChanged | kRuleChanged | kObjectEdited);
+  const bool was_held =
+      task.state.marks.held_updates.contains(std::string(MetadataField(live, "uid")));
+  const bool counts = decision.action == Action::kHoldUpdate ? has_it || (was_held && !has_cause)
+                                                             : has_it && !has_cause;
+  return counts ? WithAnnotation(wanted, kTrackingAnnotation, copied, arena) : wanted;
+}
+
 base::Result<bool> IsCloneSource(ClusterClient& client, const Catalog& catalog,
                                  const TriggerRule& asking, const ObjectRef& ref,
                                  const doc::Value& live, std::string_view former_uid) {

@@ -8,8 +8,26 @@
 
 #include "background/catalog.h"
 #include "background/cluster/writer.h"
+#include "background/triggers/rule_lookups.h"
+#include "background/triggers/rule_run.h"
 
 namespace portcullis::background {
+
+// The object that the rule has read and copies to `target` as `produced`, or null.
+doc::Value SourceOf(const Catalog& catalog, const TriggerRule& rule, const RuleLookups& lookups,
+                    const ObjectRef& target, const doc::Value& produced);
+// Whether a GeneratingPolicy copies `live` onto itself, as one does that copies a Secret to every
+// namespace. `produced` is what the policy has made, without our labels.
+bool IsOwnSource(const Catalog& catalog, const TriggerRule& rule, const RuleLookups& lookups,
+                 const doc::Value& live, const doc::Value& produced);
+
+// The clone without the kTrackingAnnotation of its source.
+doc::Value WithoutTracking(const doc::Value& clone, const doc::Value& source, base::Arena& arena);
+// Kyverno and earlier releases copy that annotation. This puts it back into `wanted` where its
+// absence alone would update `live`, or would begin or end a hold.
+doc::Value WithEarlierTracking(const RuleTask& task, const Decision& decision,
+                               const doc::Value& live, const doc::Value& wanted,
+                               const doc::Value& source, base::Arena& arena);
 
 // True if the `clone` or `cloneList` of a rule other than `asking` can name the object, or if a
 // clone was made from it or from its predecessor, which had the UID `former_uid`.

@@ -109,6 +109,16 @@ bool IsValueEdited(const Value& object, std::string_view field, std::string_view
       });
 }
 
+// Whether an entry of managedFields has fields that a manifest sets, unlike a finalizer.
+bool OwnsContent(const Value& entry) {
+  const auto has_members = [](const doc::MapEntry& field) {
+    const std::string_view name = field.key.as_string();
+    if (name != "f:metadata") return name != "f:status";
+    return MapAt(field.value, "f:labels").size() + MapAt(field.value, "f:annotations").size() != 0;
+  };
+  return std::ranges::any_of(MapAt(entry, "fieldsV1").as_map(), has_members);
+}
+
 }  // namespace
 
 FieldLayout FieldLayout::Of(const Value& object) {
@@ -141,7 +151,8 @@ Owner Owner::Of(const Value& object, const Catalog& catalog) {
   // ExternalSecret.
   if (HasController(object) && !LastWriteOf(object).by_controllers) return {};
   Owner out{{}, std::string(GenerateLabel(object, "trigger-uid"))};
-  if (!rule.empty()) {
+  // A stored classic policy can have a rule whose name is empty.
+  if (LabelsOf(object).Find("generate.kyverno.io/rule-name") != nullptr) {
     out.rule = RuleId(ns.empty() ? "ClusterPolicy" : "Policy", ns, policy, rule);
     return out;
   }
@@ -177,6 +188,22 @@ bool HasBodyOfOthers(const Value& object) {
   return std::ranges::any_of(EntriesOfOthers(object, ObjectPart::kBody), [&](const Value& entry) {
     return SecondsOf(entry.StringAt("time")) >= since;
   });
+}
+
+bool IsAppliedByOthers(const Value& object) {
+  // Whoever has restored the object from a backup has written it at its creation.
+  const std::int64_t since =
+      std::max(LastWriteOf(object).of_controllers, CreationOf(object).seconds + 1);
+  const auto has_applied = [since](const Value& entry) {
+    const std::string_view manager = entry.StringAt("manager");
+    if (IsControllersManager(manager) || manager.starts_with("kube-") ||
+        manager == "clusterrole-aggregation-controller" || !entry.StringAt("subresource").empty() ||
+        !OwnsContent(entry))
+      return false;
+    // A server-side apply that changes no value gets no time.
+    return entry.StringAt("time").empty() || SecondsOf(entry.StringAt("time")) >= since;
+  };
+  return std::ranges::any_of(doc::Items(MapAt(object, "metadata"), "managedFields"), has_applied);
 }
 
 bool CanBeEdited(const Value& live, const Value& wanted, ObjectPart part) {
@@ -367,11 +394,16 @@ bool IsReleased(const Value& object) {
   return MapAt(MapAt(object, "metadata"), "annotations").StringAt(kOverwriteAnnotation) == "true";
 }
 
+Value WithAnnotation(const Value& object, std::string_view key, const Value& value,
+                     base::Arena& arena) {
+  const Value before = MapAt(MapAt(object, "metadata"), "annotations");
+  const Value after = value.is_null() ? doc::WithoutEntry(arena, before, key)
+                                      : doc::WithEntry(arena, before, key, value);
+  return WithMetadata(object, "annotations", after.size() == 0 ? Value() : after, arena);
+}
+
 Value WithoutRelease(const Value& object, base::Arena& arena) {
-  if (!IsReleased(object)) return object;
-  const Value others = doc::WithoutEntry(arena, MapAt(MapAt(object, "metadata"), "annotations"),
-                                         kOverwriteAnnotation);
-  return WithMetadata(object, "annotations", others.size() == 0 ? Value() : others, arena);
+  return IsReleased(object) ? WithAnnotation(object, kOverwriteAnnotation, {}, arena) : object;
 }
 
 base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,

@@ -76,11 +76,20 @@ struct Downstream {
   // Set until the watch shows it: for how many minutes it has been expected.
   std::optional<unsigned> expected_for = {};
   std::optional<GracePeriod> grace = {};
-  std::string heir = {};  // the UID of another trigger for which the rule generates it too
+  std::string heir = {};    // the UID of another trigger for which the rule generates it too
+  bool is_applied = false;  // IsAppliedByOthers, as far as the watch shows
+  // This leader saw its policy go and come back, and the new rule has not generated it.
+  bool is_of_deleted_policy = false;
+  // Why it stays, although its trigger exists and its rule no longer generates it.
+  std::optional<Reason> left_because = {};
 };
 
 inline constexpr std::string_view kUnclaimedMessage =
     "a generated object is kept, because its trigger is unknown";
+
+inline constexpr std::string_view kAppliedDetail =
+    "no rule generates it now, but it is kept, because somebody else has applied or edited it; to "
+    "make it yours, remove its label generate.kyverno.io/policy-name";
 
 // What the labels of a generated object say about its origin.
 struct Owner {
@@ -115,6 +124,9 @@ bool HasController(const doc::Value& object);
 bool IsWrittenByOthers(const doc::Value& object);
 // The same for the fields outside `metadata` and `status`.
 bool HasBodyOfOthers(const doc::Value& object);
+// Whether somebody has applied a manifest over the object or edited it, and no rule has undone
+// that. It is then not deleted after a grace period. It needs only the metadata.
+bool IsAppliedByOthers(const doc::Value& object);
 // Whether a new layout of this part can come from an edit: others have written some of its fields,
 // or it lacks some of those in `wanted`.
 bool CanBeEdited(const doc::Value& live, const doc::Value& wanted, ObjectPart part);
@@ -127,6 +139,12 @@ doc::Value WithMetadataRestored(const doc::Value& live, const doc::Value& wanted
 // What a rule has made, as the API server would store it: without status, server metadata and
 // stringData.
 doc::Value Storable(const ApiResource& resource, const doc::Value& generated, base::Arena& arena);
+
+// Argo CD would delete a clone that has this annotation with the Application of its source.
+inline constexpr std::string_view kTrackingAnnotation = "argocd.argoproj.io/tracking-id";
+// A null `value` removes the annotation.
+doc::Value WithAnnotation(const doc::Value& object, std::string_view key, const doc::Value& value,
+                          base::Arena& arena);
 
 // `wanted`, with the parts of `live` that belong to Kubernetes and other controllers.
 doc::Value Replacement(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);

@@ -71,8 +71,8 @@ class GenerateRun final : public RuleEvaluation {
       PC_ASSIGN(situation.saw_trigger_change, SawDeletion(trigger, stored, owner_.trigger_uid));
     }
     PC_TRY(SettleUnwanted(situation));
-    out_.unpairs =
-        out_.obsolete.empty() && (!situation.matches_every_request || !out_.held.empty());
+    out_.unpairs = out_.obsolete.empty() &&
+                   (!situation.matches_every_request || !out_.held.empty() || is_kept_for_user_);
     out_.is_conclusive = true;
     return {};
   }
@@ -178,32 +178,19 @@ class GenerateRun final : public RuleEvaluation {
 
   Owner OwnerOf(const Value& object) const { return Owner::Of(object, *view_.catalog); }
 
-  // The object that the rule has read and copies to `target` as `produced`, or null.
-  Value SourceOf(const ObjectRef& target, const Value& produced) const {
-    for (const auto& [resource, object, is_by_name] : lookups_.objects) {
-      if (rule_.is_cel() ? resource->name() == target.resource->name() &&
-                               MetadataField(object, "name") == target.name &&
-                               MetadataField(object, "namespace") != target.ns &&
-                               (is_by_name || OwnerOf(object).rule != rule_.id)
-                         : MetadataField(object, "uid") == GenerateLabel(produced, "source-uid"))
-        return object;
-    }
-    return {};
+  bool HasLostTrigger(const Owner& owner) const {
+    return owner.trigger_uid.empty() ||
+           (task_.lost_triggers != nullptr && task_.lost_triggers->contains(owner.trigger_uid));
   }
 
-  // Whether a GeneratingPolicy copies `live` onto itself, as one does that copies a Secret to every
-  // namespace. `produced` is what the policy has made, without our labels.
-  bool IsOwnSource(const Value& live, const Value& produced) {
-    const auto is_it = [&](const RuleLookups::Read& read) {
-      return MetadataField(read.object, "uid") == MetadataField(live, "uid");
-    };
-    if (!rule_.is_cel() || std::ranges::none_of(lookups_.objects, is_it)) return false;
-    // Inline data cannot have these labels, so it is a copy.
-    if (OwnerOf(live).rule == rule_.id) return !GenerateLabel(produced, "policy-name").empty();
-    const auto payload = [this](const Value& object) {
-      return doc::WithoutEntry(arena_, ContentOf(object, arena_), "metadata");
-    };
-    return doc::DataEqual(payload(live), payload(produced)) || lookups_.HasReadByName(live);
+  // Whether it comes from a backup, and follows this trigger from now on. IsAdoptable covers those
+  // with random values. One that may be held is not taken over.
+  bool IsRestored(const Value& live) const {
+    const Owner owner = OwnerOf(live);
+    return rule_.synchronizes && !rule_.is_volatile && !rule_.MatchesEvents() &&
+           owner.rule == rule_.id && owner != owner_ && !IsOriginal(live) &&
+           Known(live) == nullptr && (!only_adopts_ || HasLostTrigger(owner)) &&
+           !task_.needs_comparison && !task_.state.marks.is_behind;
   }
 
   // Whether only the labels of an object must change to make it this rule's, for this trigger.
@@ -241,20 +228,16 @@ class GenerateRun final : public RuleEvaluation {
                                             const Value& produced) {
     PC_ASSIGN(const bool is_adoptable, IsAdoptable(ref, live));
     if (is_adoptable) return Ownership::kAdoptable;
-    if (IsOwnSource(live, produced)) return Ownership::kSource;
+    if (IsOwnSource(*view_.catalog, rule_, lookups_, live, produced)) return Ownership::kSource;
     const Owner owner = OwnerOf(live);
     // An edit may have removed or changed its labels.
     const bool is_relabelled =
         Known(live) != nullptr && (owner.rule != rule_.id || Has(kObjectEdited));
-    if (owner == owner_ || is_relabelled) return Ownership::kOwn;
+    if (owner == owner_ || is_relabelled || IsRestored(live)) return Ownership::kOwn;
     PC_ASSIGN(const bool is_successor, ReplacesOurs(ref, live));
     if (is_successor) return Ownership::kOwn;
-    if (owner.rule == rule_.id) {
-      const bool is_lost =
-          owner.trigger_uid.empty() ||
-          (task_.lost_triggers != nullptr && task_.lost_triggers->contains(owner.trigger_uid));
-      return is_lost ? Ownership::kLostTrigger : Ownership::kOtherTrigger;
-    }
+    if (owner.rule == rule_.id)
+      return HasLostTrigger(owner) ? Ownership::kLostTrigger : Ownership::kOtherTrigger;
     const bool is_abandoned =
         !only_adopts_ && !owner.rule.empty() &&
         std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
@@ -310,10 +293,11 @@ class GenerateRun final : public RuleEvaluation {
           base::ErrorCode::kInvalid,
           "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
     if (!wanted_.insert(ref.Key()).second) return {};
-    const Value source = SourceOf(ref, wanted);
+    const Value source = SourceOf(*view_.catalog, rule_, lookups_, ref, wanted);
     if (rule_.is_cel())
       wanted = WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), source, arena_);
     wanted = Storable(*resource, wanted, arena_);
+    if (!source.is_null()) wanted = WithoutTracking(wanted, source, arena_);
     PC_ASSIGN(const Value live, writer_.client.Get(ref.Path(), arena_));
     for (const Downstream& known : downstreams()) {
       if (known.ref.Key() == ref.Key() && known.uid != MetadataField(live, "uid"))
@@ -327,7 +311,7 @@ class GenerateRun final : public RuleEvaluation {
     const bool is_own = situation.owner == Ownership::kOwn;
     const SyncHistory history =
         SyncHistory::Of({task_, prediction_, TriggerObject(), ref, live, wanted, source, is_own});
-    situation.history = history.state;
+    situation.history = IsRestored(live) ? History::kInSync : history.state;
     situation.keeps_edits = history.is_edit_held;
     if (rule_.is_volatile) {
       // A new trigger or rule has no values of its own yet.
@@ -371,15 +355,18 @@ class GenerateRun final : public RuleEvaluation {
   }
 
   base::Result<void> SettleWanted(const Situation& situation, const ObjectRef& ref, Value live,
-                                  const Value& wanted, const Value& source) {
+                                  Value wanted, const Value& source) {
     const Decision decision = Decide(situation);
+    wanted = WithEarlierTracking(task_, decision, live, wanted, source, arena_);
     const bool is_own = situation.owner == Ownership::kOwn;
     Downstream object = Remembered(ref, live, source);
     SyncOptions options{.applies = rule_.applies,
                         .is_resync = situation.event == Situation::Event::kNone &&
                                      !Has(kSourceChanged | kRuleChanged | kObjectEdited),
                         .reason = Explain(decision.reason)};
-    if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
+    if (is_own && IsRestored(live)) {
+      out_.doubtful[object.uid] = prediction_.LosesRestored(rule_);
+    } else if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
       PC_ASSIGN(live, RestoreLabels(situation, decision, ref, live, wanted));
     }
     Synchronized result{false, live};
@@ -436,7 +423,9 @@ class GenerateRun final : public RuleEvaluation {
 
   base::Result<Synchronized> Overwrite(const ObjectRef& ref, Value live, const Value& wanted,
                                        const SyncOptions& options) {
-    if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
+    // Whoever may edit the object may keep it in deletion with a finalizer.
+    if (IsTerminating(live) && Known(live) == nullptr)
+      return Transient(ref.Describe() + " is still being deleted");
     if (Has(kSourceChanged | kObjectEdited)) PC_TRY(CheckPolicyIsCurrent());
     // Server-side apply would leave the annotation.
     if (IsReleased(live) && rule_.applies) {
@@ -488,9 +477,18 @@ class GenerateRun final : public RuleEvaluation {
     for (const Downstream& known : downstreams()) {
       if (wanted_.contains(known.ref.Key())) continue;
       PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
-      if (MetadataField(live, "uid") != known.uid) out_.vanished.insert(known.uid);
+      if (MetadataField(live, "uid") != known.uid || OwnerOf(live).rule.empty())
+        out_.vanished.insert(known.uid);
       if (live.is_null()) continue;
+      if (known.grace && IsAppliedByOthers(live)) {
+        // Its grace period never ends, and it outlives its trigger.
+        is_kept_for_user_ = true;
+        if (of_run.event != Situation::Event::kGone)
+          out_.obsolete.emplace_back(known, known.grace->reason);
+        continue;
+      }
       Situation situation = of_run;
+      prediction_.DescribeUnwanted(known, situation);
       situation.owner = OwnershipOfUnwanted(known, live);
       PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
       const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
@@ -512,9 +510,20 @@ class GenerateRun final : public RuleEvaluation {
       }
       out_.awaits_source = out_.awaits_source || (decision.reason == Reason::kSourceMissing &&
                                                   of_run.event != Situation::Event::kGone);
+      NoteIfLeft(situation, decision, known);
       PC_TRY(CarryOut(decision, known, live));
     }
     return {};
+  }
+
+  void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known) {
+    // A random name differs in each run, and "if it does not exist yet" is meant to turn false.
+    if (decision.action != Action::kLeave || (rule_.is_volatile && out_.matched) ||
+        situation.result == Result::kNoMatchByOwnOutput)
+      return;
+    if (decision.reason == Reason::kKeptByRule) out_.left[known.uid] = Reason::kNoLongerGenerated;
+    if (IsAnyOf(decision.reason, Reason::kOtherName, Reason::kOtherSource))
+      out_.left[known.uid] = decision.reason;
   }
 
   // Whether the rule has read a Namespace that changed after the downstream was written.
@@ -552,6 +561,7 @@ class GenerateRun final : public RuleEvaluation {
   RuleLookups lookups_;
   std::set<std::string> wanted_;  // ObjectRef::Key
   bool is_current_ = false;
+  bool is_kept_for_user_ = false;  // some object is, because they have applied it
   RecordedUpdate update_;
   bool draws_values_ = false;   // the objects get new random values, where Decide allows it
   bool keeps_values_ = false;   // they have some, and keep them

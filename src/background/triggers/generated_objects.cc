@@ -68,7 +68,8 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
                 CreationOf(object),
                 SourceKey(owner.rule, GenerateLabel(object, "source-uid")),
                 last.of_controllers > last.by_others,
-                FieldLayout::Of(object)};
+                FieldLayout::Of(object),
+                IsAppliedByOthers(object)};
   };
   watched.informer.emplace(env_.client.api(), env_.complaints,
                            kube::WatchTarget{.path = resource->Path(),
@@ -214,6 +215,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
       if (former != nullptr) known->synced = former->synced;
     }
     known->is_confirmed = true;
+    known->is_of_deleted_policy = false;
     known->saw_source = object.saw_source;
     known->is_doubtful = known->is_doubtful && object.is_doubtful;
     if (!object.synced.is_known()) continue;
@@ -222,6 +224,8 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   }
   for (Downstream& known : state.objects) {
     if (outcome.uncertain.contains(known.uid)) known.synced.ForgetValues();
+    if (outcome.is_conclusive) known.left_because.reset();
+    if (outcome.left.contains(known.uid)) known.left_because = outcome.left.at(known.uid);
   }
   state.drawn_version = std::max(state.drawn_version, outcome.drawn_version);
   Pair(owner, outcome.objects);
@@ -305,6 +309,8 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
     clones_.erase(before->source);
   const bool is_same = before != nullptr && after != nullptr && before->uid == after->uid;
   if (is_same && before->owner == after->owner) {
+    if (Downstream* known = states_.Edit(after->owner).Find(after->uid))
+      known->is_applied = after->is_applied;
     if (before->content != after->content) OnWritten(ref, *after);
     return;
   }
@@ -345,6 +351,7 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
   Downstream* known = state.Find(after.uid);
   if (known == nullptr) known = &state.objects.emplace_back(Downstream{ref, after.uid});
   known->expected_for.reset();
+  known->is_applied = after.is_applied;
   known->created = after.created.seconds;
   const Pairing* stored = StoredPairingOf(ref, after);
   known->is_paired = known->is_paired || stored != nullptr;

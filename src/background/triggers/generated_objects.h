@@ -95,6 +95,7 @@ class GeneratedObjects {
     std::size_t source = 0;         // SourceKey; 0: it is no clone
     bool is_by_controller = false;  // its last write, which may be Kyverno's
     FieldLayout layout;
+    bool is_applied = false;  // IsAppliedByOthers
   };
   struct Downstreams {
     ResourcePtr resource;

@@ -7,6 +7,7 @@
 
 #include "background/reports/events.h"
 #include "background/triggers/decisions.h"
+#include "background/triggers/held_objects.h"
 #include "go/time.h"
 
 namespace portcullis::background {
@@ -44,6 +45,7 @@ void GracePeriods::Learn(const PolicyEntry& policy, const Owner& owner, const Ru
     object.grace = GracePeriod{due->second};
     GracePeriod& period = *object.grace;
     Begin(period);
+    if (object.is_applied) continue;
     env_.log.Write(telemetry::Level::kWarning, "an object will be deleted",
                    {{"object", object.ref.Describe()},
                     {"policy", policy.Describe()},
@@ -83,6 +85,9 @@ void GracePeriods::Check() {
 
 void GracePeriods::List(Backlog& out) const {
   ForEach([&](const Owner& owner, const Downstream& object) {
+    if (object.is_applied)
+      return out.Add(BacklogState::kUnclaimed, owner.rule, object.ref, kAppliedDetail,
+                     DeleteCommand(object.ref));
     out.Add(BacklogState::kDeleting, owner.rule, object.ref,
             std::string(object.grace->reason) + "; it is deleted after " + object.grace->end);
   });

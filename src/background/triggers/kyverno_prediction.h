@@ -46,6 +46,11 @@ class KyvernoPrediction {
   Situation NewSituation() const { return {.kyverno_compat = is_on_}; }
   // Adds the evidence about an object that the rule generates.
   void DescribeWanted(const RunEvidence& run, const Downstream* known, Situation& out) const;
+  // The same for one that it no longer generates. If Kyverno has deleted the object with an earlier
+  // policy, nothing is left to predict.
+  void DescribeUnwanted(const Downstream& known, Situation& out) const {
+    out.kyverno_compat = is_on_ && !known.is_of_deleted_policy;
+  }
   // `created` is the creation of the target.
   TargetSituation DescribeTarget(const RuleTask& task, const Moment& created, bool may_be_ignored,
                                  bool matches_in_kyverno) const;
@@ -74,6 +79,8 @@ class KyvernoPrediction {
   // delete it.
 
   bool LosesTakenOver(const RunEvidence& run) const { return is_on_ && !run.RelabelsInKyverno(); }
+  // A GeneratingPolicy writes only what has the labels of its trigger.
+  bool LosesRestored(const TriggerRule& rule) const { return is_on_ && rule.is_cel(); }
   // Somebody has removed the rule's labels.
   bool LosesUnlabelled(const Situation& situation, Action action, bool may_be_ignored) const;
   bool LosesAtStart(const TriggerRule& rule) const;

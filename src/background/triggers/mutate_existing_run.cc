@@ -54,6 +54,7 @@ class MutateExistingRun final : public RuleEvaluation {
   base::Result<void> OnEvaluated() override {
     for (const Downstream& target : task_.mutated) mutated_.insert(target.uid);
     out_.is_conclusive = Has(kExisting) && !out_.error;
+    out_.discard_request = out_.error && answer_.produced.empty() && LacksTargetOfDeletion();
     if (rule_.mutates_trigger && answer_.mutated && !out_.error)
       return Write({.policy = rule_.policy->info, .rule = {}, .object = answer_.object});
     WriteProduced();
@@ -119,6 +120,16 @@ class MutateExistingRun final : public RuleEvaluation {
     }
     out_.objects.push_back(target);
     return {};
+  }
+
+  // The expression of a MutatingPolicy fails if its target has gone with the trigger. A retry would
+  // only find a later object of that name.
+  bool LacksTargetOfDeletion() const {
+    const auto is_missing = [](const auto& item) {
+      return !item.second->target.empty() && item.second->response.status == 404;
+    };
+    return rule_.is_cel() && request_.operation == match::Operation::kDelete &&
+           std::ranges::any_of(evaluator_.memo().fetches, is_missing);
   }
 
   std::set<std::string> mutated_;  // UIDs

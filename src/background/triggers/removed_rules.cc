@@ -29,7 +29,7 @@ const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const R
 
 RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
                            const GeneratedObjects& generated, const HeldObjects& held,
-                           const TriggerStates& states, Callbacks callbacks)
+                           TriggerStates& states, Callbacks callbacks)
     : env_(env),
       records_(records),
       generated_(generated),
@@ -48,6 +48,19 @@ void RemovedRules::OnUnloaded(const std::string& id) {
 void RemovedRules::OnLoaded(const std::string& id) {
   if (records_.contains(id) && records_.at(id).has_ended) records_.erase(id);
   End(id, /*is_gone=*/false);
+}
+
+void RemovedRules::OnRecreated(const std::string& id) {
+  if (!records_.contains(id)) return;
+  const std::map<std::string, Remnant> remnants = RemnantsOf(id);
+  for (auto& [owner, state] : states_.OfRule(id)) {
+    for (Downstream& object : state.objects) {
+      const auto remnant = remnants.find(object.uid);
+      object.is_of_deleted_policy =
+          remnant != remnants.end() &&
+          FateOfRemnant(id, records_.at(id), remnant->second, *env_.view).action == Action::kDelete;
+    }
+  }
 }
 
 void RemovedRules::End(const std::string& id, bool is_gone) {
@@ -216,8 +229,8 @@ void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const
   writer.may_write = [leads = writer.may_write, weak] { return leads() && !weak.expired(); };
   jobs_.Run(
       [id, record, writer, known = RemnantsOf(id), view = env_.view,
-       resources = generated_.resources()](Environment&) {
-        return DeleteWithRule(writer, *view, id, record, resources, known);
+       resources = generated_.resources()](Environment& env) {
+        return DeleteWithRule(writer, *view, id, record, resources, known, env.grace() != 0);
       },
       [this, id, done, weak](const base::Result<bool>& deleted) {
         if (weak.expired()) return done({});
@@ -273,7 +286,9 @@ void RemovedRules::List(Backlog& out) const {
       if (held_.Has(id, kept.object.ref)) continue;
       const bool is_held = kept.decision.action == Action::kHoldDeletion;
       out.Add(is_held ? BacklogState::kHeld : BacklogState::kUnclaimed, id, kept.object.ref,
-              is_held ? DetailOf(kept) : "its rule was removed, and no rule has taken it over",
+              is_held                  ? DetailOf(kept)
+              : kept.object.is_applied ? std::string(kAppliedDetail)
+                                       : "its rule was removed, and no rule has taken it over",
               DeleteCommand(kept.object.ref));
     }
   }
@@ -286,7 +301,10 @@ void RemovedRules::List(Backlog& out) const {
         (removal.problem.empty() ? "it is deleted after " + removal.end : removal.problem);
     for (const auto& [uid, one] : RemnantsOf(item.first)) {
       const Hold fate{one, FateOfRemnant(item.first, record->second, one, *env_.view)};
-      if (fate.decision.action == Action::kDelete)
+      if (fate.decision.action == Action::kDelete && one.is_applied)
+        out.Add(BacklogState::kUnclaimed, item.first, one.ref, kAppliedDetail,
+                DeleteCommand(one.ref));
+      if (fate.decision.action == Action::kDelete && !one.is_applied)
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
       if (fate.decision.action == Action::kHoldDeletion && !held_.Has(item.first, one.ref))
         out.Add(BacklogState::kHeld, item.first, one.ref, DetailOf(fate), CommandFor(fate));

@@ -37,11 +37,14 @@ class RemovedRules {
 
   // The references are borrowed. `records` are those of the checkpoint.
   RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
-               const GeneratedObjects& generated, const HeldObjects& held,
-               const TriggerStates& states, Callbacks callbacks);
+               const GeneratedObjects& generated, const HeldObjects& held, TriggerStates& states,
+               Callbacks callbacks);
 
   void OnUnloaded(const std::string& id);
   void OnLoaded(const std::string& id);
+  // Call it before OnLoaded if this leader has seen the rule go. Kyverno has then deleted its
+  // objects, so their deletion is not held if the rule that has come back does not generate them.
+  void OnRecreated(const std::string& id);
   // Starts all grace periods again.
   void Restart();
   void RetryFailed();
@@ -85,7 +88,7 @@ class RemovedRules {
   std::map<std::string, RuleRecord>& records_;
   const GeneratedObjects& generated_;
   const HeldObjects& held_;
-  const TriggerStates& states_;
+  TriggerStates& states_;
   const Callbacks callbacks_;
   // A job may end after its rule has come back, so it holds its entry weakly.
   std::map<std::string, std::shared_ptr<Removal>> removals_;

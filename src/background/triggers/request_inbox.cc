@@ -68,19 +68,29 @@ std::string RivalKey(const match::AdmissionRequest& request) {
   return std::string(uid.empty() ? request.uid : uid).append(request.sub_resource);
 }
 
-base::Result<bool> IsOwnRequest(ClusterClient& client, const match::AdmissionRequest& request) {
+// Cleanup deletes with the same account, but `skipBackgroundRequests` does not cover that.
+// `is_inherited`: the request is older than this leader, so only its form can tell.
+bool MayBeDeletionByRule(const OwnWrites& own, const match::AdmissionRequest& request,
+                         bool is_inherited) {
+  if (FieldAt(request.options, {"preconditions", "resourceVersion"}).is_null()) return false;
+  return own.HasDeleted(MetadataField(request.old_object, "uid")) ||
+         (is_inherited && LabelsOf(request.old_object).Find(kPolicyNameLabel) != nullptr &&
+          request.options.StringAt("propagationPolicy") == "Background");
+}
+
+base::Result<bool> IsOwnRequest(Environment& env, const match::AdmissionRequest& request,
+                                bool is_inherited) {
   const std::string_view user = request.user_info.StringAt("username");
-  const bool may_be =
-      request.operation == match::Operation::kDelete
-          ? !FieldAt(request.options, {"preconditions", "resourceVersion"}).is_null()
-          : request.options.StringAt("fieldManager") == kFieldManager;
+  const bool may_be = request.operation == match::Operation::kDelete
+                          ? MayBeDeletionByRule(env.own_writes, request, is_inherited)
+                          : request.options.StringAt("fieldManager") == kFieldManager;
   if (!may_be) return false;
   base::Arena arena;
   const kube::ApiAnswer self =
-      client.Call({.target = "/apis/authentication.k8s.io/v1/selfsubjectreviews",
-                   .method = "POST",
-                   .body = "{}"},
-                  arena);
+      env.client.Call({.target = "/apis/authentication.k8s.io/v1/selfsubjectreviews",
+                       .method = "POST",
+                       .body = "{}"},
+                      arena);
   if (self.is_absent()) return true;  // Kubernetes 1.27
   if (!self.ok()) return ErrorOf("identify the service account", self);
   return FieldAt(self.object, {"status", "userInfo"}).StringAt("username") == user;
@@ -190,7 +200,7 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     for (const Value& id : doc::Items(record->entry, "excludedFrom")) {
       if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
     }
-    PC_ASSIGN(const bool is_own, IsOwnRequest(env.client, request));
+    PC_ASSIGN(const bool is_own, IsOwnRequest(env, request, time <= batch.leads_since));
     const Value trigger = !request.sub_resource.empty() ? stored[ref.Path()]
                           : request.object.is_null()    ? request.old_object
                                                         : request.object;
@@ -235,8 +245,9 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
        ++at)
     done_before.insert(*at);
   jobs_.Run(
-      [key, object, done_before, view = env_.view](Environment& env) {
+      [key, object, done_before, view = env_.view, began = began_](Environment& env) {
         auto batch = std::make_shared<Batch>();
+        batch->leads_since = began;
         batch->shard = static_cast<std::size_t>(key.front() - '0');
         if (const base::Result<void> read = Read(env, *view, object, done_before, *batch);
             !read.ok()) {

@@ -5,6 +5,7 @@
 // that were not rejected. An entry is removed after it has been handled. Thread of the loop only.
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
@@ -13,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "background/cluster/objects.h"
 #include "background/triggers/journal.h"
 #include "background/triggers/journal_guard.h"
 
@@ -24,7 +26,7 @@ struct AcceptedRequest {
   std::string uid;
   std::string rule;
   std::string request;     // JSON
-  bool is_own = false;     // a controller sent it
+  bool is_own = false;     // a generate or mutate-existing rule sent it
   bool is_update = false;  // of the whole object
 };
 
@@ -50,6 +52,7 @@ class RequestInbox {
     std::deque<AcceptedRequest> accepted;
     std::vector<std::string> decided;  // keys
     bool waits = false;
+    std::int64_t leads_since = 0;  // seconds
   };
 
   static base::Result<void> Read(Environment& env, const PolicyView& view,
@@ -70,6 +73,7 @@ class RequestInbox {
   std::set<std::string> removed_;
   std::deque<std::string> removed_in_order_;
   bool is_stopped_ = false;
+  const std::int64_t began_ = NowSeconds();
   Jobs jobs_;
   controllers::WorkQueue queue_;  // by shard and object
 };

@@ -79,7 +79,7 @@ base::Result<void> SettleRemnant(const Writer& writer, const std::string& id, co
   const Decision at_most = Decide(situation);
   if (at_most.action == Action::kHoldDeletion && writer.log != nullptr)
     Announce(*writer.log, PolicyKey::OfRule(id).Describe(), {{ref, known.uid}, at_most});
-  if (at_most.action != Action::kDelete) return {};
+  if (at_most.action != Action::kDelete || known.is_applied) return {};
   if (!known.is_confirmed && !IsOriginal(object)) {
     situation.owner = Situation::Owner::kCopy;
   } else if (!known.is_paired) {
@@ -148,7 +148,8 @@ Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Re
 base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
                                   const std::string& id, const RuleRecord& record,
                                   std::span<const ResourcePtr> generated,
-                                  const std::map<std::string, Remnant>& known) {
+                                  const std::map<std::string, Remnant>& known,
+                                  bool had_grace_period) {
   ClusterClient& client = writer.client;
   base::Arena arena;
   PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
@@ -172,6 +173,7 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       const auto seen = known.find(std::string(MetadataField(object, "uid")));
       Remnant remnant = seen == known.end() ? Remnant() : seen->second;
       remnant.is_clone = !GenerateLabel(object, "source-uid").empty();
+      remnant.is_applied = had_grace_period && IsAppliedByOthers(object);
       remnant.is_doubtful = remnant.is_doubtful || is_unnoticed || record.lacks_marks;
       const base::Result<void> deleted =
           SettleRemnant(writer, id, ObjectRef::Of(resource, object), object, remnant,

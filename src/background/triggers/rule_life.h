@@ -44,7 +44,8 @@ Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Re
 base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
                                   const std::string& id, const RuleRecord& record,
                                   std::span<const ResourcePtr> generated,
-                                  const std::map<std::string, Remnant>& known);
+                                  const std::map<std::string, Remnant>& known,
+                                  bool had_grace_period);
 
 }  // namespace portcullis::background
 

@@ -110,11 +110,12 @@ struct RuleOutcome {
   std::map<std::string, bool> doubtful;  // by UID, the objects that now are, or no longer are
   // Downstreams whose deletion must wait, each with a literal that says why it is due.
   std::vector<std::pair<Downstream, std::string_view>> obsolete;
+  std::map<std::string, Reason> left;  // by UID, for Downstream::left_because
   Subject trigger;
   std::vector<Finding> findings;
   // That it generates or mutates. Those that agree with the rule now have a fingerprint.
   std::vector<Downstream> objects;
-  std::set<std::string> vanished;    // UIDs of the task's objects that no longer exist
+  std::set<std::string> vanished;    // UIDs of the task's objects that are gone or unlabelled
   std::set<std::string> uncertain;   // UIDs of unedited objects whose update may have been stored
   std::vector<ObjectRef> contested;  // that it would generate, but another trigger or rule has
   std::vector<Subject> written;

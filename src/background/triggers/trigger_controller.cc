@@ -124,8 +124,11 @@ void TriggerController::Update() {
       continue;
     }
     std::shared_ptr<RuleState>& state = rules_[rule.id];
-    if (state == nullptr || state->policy_uid != rule.policy->uid)
-      state = std::make_shared<RuleState>();
+    const bool is_replaced = state != nullptr && state->policy_uid != rule.policy->uid;
+    if (is_replaced || removed_.confirmed()->contains(rule.id) ||
+        (removed_.IsUnderWay(rule.id) && checkpoint_.rules[rule.id].policy_uid != rule.policy->uid))
+      removed_.OnRecreated(rule.id);
+    if (state == nullptr || is_replaced) state = std::make_shared<RuleState>();
     removed_.OnLoaded(rule.id);
     store_->Load(rule.id);
     state->id = rule.id;

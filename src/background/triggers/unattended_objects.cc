@@ -16,8 +16,10 @@ void UnattendedObjects::List(const std::vector<const TriggerRule*>& rules, Backl
   const Keys had_no_trigger = std::exchange(without_trigger_, {});
   const Keys had_no_request = std::exchange(without_request_, {});
   for (const TriggerRule* rule : rules) {
-    if (rule->synchronizes && !rule->MatchesEvents())
+    if (rule->synchronizes && !rule->MatchesEvents()) {
       ListWithoutTrigger(*rule, had_no_trigger, out);
+      ListLeftBehind(*rule, out);
+    }
     if (!DependsOnRequest(*rule)) continue;
     ListWithoutRequest(*rule, had_no_request, out);
     ListUnrestored(*rule, out);
@@ -37,6 +39,17 @@ void UnattendedObjects::OnDeparted(const TriggerRule& rule, const Owner& owner,
       telemetry::Level::kWarning,
       "a generated object is gone, and its rule lacks the request that it needs to restore it",
       {{"object", former.ref.Describe()}, {"policy", rule.policy->Describe()}});
+}
+
+void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) const {
+  for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) {
+    for (const Downstream& object : state.objects) {
+      if (!object.left_because || parts_.triggers.Find(owner.trigger_uid) == nullptr) continue;
+      out.Add(BacklogState::kUnclaimed, rule.id, object.ref,
+              "it is kept, but not updated: " + std::string(Explain(*object.left_because)),
+              DeleteCommand(object.ref));
+    }
+  }
 }
 
 void UnattendedObjects::ListUnrestored(const TriggerRule& rule, Backlog& out) const {

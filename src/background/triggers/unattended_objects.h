@@ -2,7 +2,7 @@
 #define PORTCULLIS_BACKGROUND_TRIGGERS_UNATTENDED_OBJECTS_H_
 
 // Reports the downstreams that a synchronized rule cannot keep up to date, because their trigger or
-// its request is unknown. Thread of the loop only.
+// its request is unknown, or because it no longer generates them. Thread of the loop only.
 
 #include <set>
 #include <string>
@@ -29,6 +29,7 @@ class UnattendedObjects {
 
   void ListWithoutTrigger(const TriggerRule& rule, const Keys& logged, Backlog& out);
   void ListWithoutRequest(const TriggerRule& rule, const Keys& logged, Backlog& out);
+  void ListLeftBehind(const TriggerRule& rule, Backlog& out) const;
   void ListUnrestored(const TriggerRule& rule, Backlog& out) const;
 
   Environment& env_;

@@ -31,8 +31,13 @@ void AddTargetsOfKind(ObjectName name, const Value* selector, RuleRun& run, Targ
     if (object.found()) {
       out.objects.push_back(object.object);
     } else {
-      // Kyverno leaves out what stands before the colon.
       const bool missing = object.state == provider::Lookup::State::kNotFound;
+      // It has gone with the trigger. A retry would only find a later object of that name.
+      const match::AdmissionRequest& request = run.request.request;
+      if (missing && run.request.reconciling != nullptr &&
+          (request.operation == match::Operation::kDelete || request.sub_resource == "eviction"))
+        return;
+      // Kyverno leaves out what stands before the colon.
       out.error = run.Join({missing ? ": " : "", object.error});
     }
     return;

@@ -130,7 +130,13 @@ void ValidateCleanup(const Value& document, const Surroundings& surroundings, Fi
     errors.PlaceLast("spec.exclude");
   }
   // With a default, such a condition would select the objects that it is meant to keep.
-  if (const Reads reads = ReadsOfRule(*spec); reads.object || reads.old_object) {
+  if (const Reads reads = ReadsOfRule(*spec); reads.object && reads.old_object && reads.requester) {
+    // A query that cannot be parsed counts as reading all of these.
+    errors.Refused("spec.conditions",
+                   "a variable has a syntax error, or reads the whole request, but a cleanup "
+                   "policy has no request.object",
+                   "check the expressions with nested {{ }}, and read the object as `target`");
+  } else if (reads.object || reads.old_object) {
     errors.Refused("spec.conditions", "a cleanup policy has no request.object or request.oldObject",
                    "read the object as `target`, as in {{ target.metadata.name }}");
   }
