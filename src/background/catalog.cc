@@ -6,6 +6,7 @@
 
 #include "analysis/analysis.h"
 #include "background/cluster/objects.h"
+#include "json/json.h"
 #include "model/field_names.h"
 #include "model/policy.h"
 #include "policy/common/verdict.h"
@@ -86,6 +87,15 @@ std::vector<SourcePattern> SourcePatternsOf(const model::Generation& generate) {
     }
   }
   return out;
+}
+
+// The keys and values of labels never have the characters that begin a variable or reference.
+bool IsConstantSelector(const Value& part) {
+  if (part.is_string()) return part.as_string().find_first_of("{$") == std::string_view::npos;
+  if (part.is_list()) return std::ranges::all_of(part.as_list(), IsConstantSelector);
+  return !part.is_map() || std::ranges::all_of(part.as_map(), [](const doc::MapEntry& entry) {
+    return IsConstantSelector(entry.key) && IsConstantSelector(entry.value);
+  });
 }
 
 // Kyverno keeps the context and `images` of the new trigger when it turns to the old one, so each
@@ -189,6 +199,10 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
     const model::Rule decoded = model::DecodeRule(follow_up.written);
     out.has_loops = decoded.generate.has_loops;
     out.source_patterns = SourcePatternsOf(decoded.generate);
+    const Value selector = FieldAt(decoded.generate.clone_list.value, {"selector"});
+    if (selector.is_map() && IsConstantSelector(selector) && !out.has_loops &&
+        doc::Items(follow_up.written, "context").empty())
+      out.source_selector = json::ToString(selector);
   }
   out.can_stop_generating = out.synchronizes && out.after_update == Deletes::kAlways &&
                             (!kind.has_rules || out.tells_apart != nullptr ||

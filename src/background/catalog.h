@@ -84,6 +84,8 @@ struct TriggerRule : policy::FollowUpRule {
   std::uint64_t exceptions_digest = 0;  // of the classic exceptions that name its policy
   std::vector<match::Rule> resources;
   std::vector<SourcePattern> source_patterns;  // of a classic rule
+  // The selector of its cloneList as JSON, if that is constant and the rule lists nothing else.
+  std::string source_selector;
   Deletes with_trigger = Deletes::kAlways;
   Deletes after_update = Deletes::kAlways;  // that makes the downstream obsolete
   bool has_loops = false;         // Kyverno keeps what an element of `foreach` has generated

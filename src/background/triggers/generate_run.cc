@@ -426,7 +426,12 @@ class GenerateRun final : public RuleEvaluation {
     // Whoever may edit the object may keep it in deletion with a finalizer.
     if (IsTerminating(live) && Known(live) == nullptr)
       return Transient(ref.Describe() + " is still being deleted");
-    if (Has(kSourceChanged | kObjectEdited)) PC_TRY(CheckPolicyIsCurrent());
+    const std::int64_t newest = lookups_.NewestVersion();
+    if (Has(kObjectEdited) ||
+        (Has(kSourceChanged) && (newest == 0 || newest != task_.checked_source))) {
+      PC_TRY(CheckPolicyIsCurrent());
+      out_.checked_source = newest;
+    }
     // Server-side apply would leave the annotation.
     if (IsReleased(live) && rule_.applies) {
       PC_ASSIGN(live, writer_.Update(ref, live, WithoutRelease(live, arena_), {}, arena_));

@@ -4,9 +4,13 @@
 #include <cstddef>
 
 #include "background/cluster/permissions.h"
+#include "json/json.h"
+#include "policy/kyverno/classic/match.h"
 
 namespace portcullis::background {
 namespace {
+
+constexpr std::uint64_t kUntilAnswered = 20;
 
 base::Result<std::vector<ResourcePtr>> ResourcesWithDownstreams(ClusterClient& client) {
   PC_ASSIGN(const std::vector<ResourcePtr> candidates, DeletableResources(client));
@@ -339,8 +343,20 @@ void GeneratedObjects::OnWritten(const ObjectRef& ref, const Seen& after) {
   if (Downstream* known = states_.Edit(after.owner).Find(after.uid);
       known != nullptr && is_by_kyverno)
     known->synced.ForgetValues();
-  callbacks_.notify(after.owner, is_own == false && !is_by_kyverno ? kObjectEdited : kResync,
-                    nullptr);
+  if (is_own.has_value())
+    return callbacks_.notify(after.owner, is_by_kyverno ? kResync : kObjectEdited, nullptr);
+  unanswered_.emplace_back(ref, after);
+  answers_.StartWithin(kUntilAnswered);
+}
+
+void GeneratedObjects::CheckUnanswered() {
+  for (const auto& [ref, seen] : std::exchange(unanswered_, {})) {
+    const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), seen.created.version);
+    if (!is_own.has_value()) unanswered_.emplace_back(ref, seen);
+    // It may still be our write, if the answer was lost.
+    if (is_own == false) callbacks_.notify(seen.owner, kResync, nullptr);
+  }
+  if (!unanswered_.empty()) answers_.StartWithin(kUntilAnswered);
 }
 
 void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const Seen* before,
@@ -370,7 +386,17 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
   callbacks_.notify(after.owner, kResync, nullptr);
 }
 
-void GeneratedObjects::Depend(const Owner& owner, const ObjectRef& source, std::uint64_t read_at) {
+bool GeneratedObjects::Labels::MayMatch(const std::string& selector) const {
+  if (json == nullptr || selector.empty()) return true;
+  base::Arena arena;
+  const auto parsed = [&](const std::string& text) {
+    return json::Parse(text, arena).value_or(doc::Value::EmptyMap());
+  };
+  return policy::kyverno::classic::WildcardSelector::Compile(parsed(selector))
+      .Matches(parsed(*json));
+}
+
+void GeneratedObjects::Depend(const Owner& owner, const SourceRef& source, std::uint64_t read_at) {
   Sources& sources = sources_[source.resource->name()];
   if (!sources.informer) {
     sources.resource = source.resource;
@@ -381,18 +407,25 @@ void GeneratedObjects::Depend(const Owner& owner, const ObjectRef& source, std::
         for (const Owner& one : owners) callbacks_.notify(one, kResync, nullptr);
       }
     };
-    sources.informer.emplace(
-        env_.client.api(), env_.complaints,
-        kube::WatchTarget{.path = source.resource->Path(),
-                          .metadata_only = true,
-                          .limit = env_.watch_limit,
-                          .is_urgent = true},
-        [](const doc::Value&, const bool*) { return true; }, changed);
-    sources.informer->Observe([this, &sources](const Key& key, const bool*, const bool*) {
-      OnSource(sources, {sources.resource, key.first, key.second});
-    });
+    const auto store = [&selected = sources.selected_namespaces](const doc::Value& object,
+                                                                 const Labels*) {
+      if (!selected.contains("") && !selected.contains(MetadataField(object, "namespace")))
+        return Labels();
+      return Labels{std::make_unique<const std::string>(json::ToString(LabelsOf(object)))};
+    };
+    sources.informer.emplace(env_.client.api(), env_.complaints,
+                             kube::WatchTarget{.path = source.resource->Path(),
+                                               .metadata_only = true,
+                                               .limit = env_.watch_limit,
+                                               .is_urgent = true},
+                             store, changed);
+    sources.informer->Observe(
+        [this, &sources](const Key& key, const Labels* before, const Labels* after) {
+          OnSource(sources, {sources.resource, key.first, key.second}, before, after);
+        });
   }
-  sources.dependents[{source.ns, source.name}].insert(owner);
+  if (!source.selector.empty()) sources.selected_namespaces.insert(source.ns);
+  sources.dependents[{Key(source.ns, source.name), source.selector}].insert(owner);
   for (const auto& [time, key] : sources.recent) {
     if (time > read_at && (source.ns.empty() || source.ns == key.first) &&
         (source.name.empty() || source.name == key.second))
@@ -408,7 +441,8 @@ void GeneratedObjects::NotifyOfSource(const Owner& owner, const ObjectRef& sourc
       owner, seen != nullptr && seen->owner.rule == owner.rule ? kResync : kSourceChanged, nullptr);
 }
 
-void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref) {
+void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref, const Labels* before,
+                                const Labels* after) {
   const Key key(ref.ns, ref.name);
   constexpr std::size_t kMaxRecent = 512;
   if (!sources.informer->is_synced()) return;
@@ -418,9 +452,14 @@ void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref) {
     sources.recent.pop_front();
   }
   for (const Key& read : {key, Key(key.first, {}), Key()}) {
-    const auto found = sources.dependents.find(read);
-    if (found == sources.dependents.end()) continue;
-    for (const Owner& owner : found->second) NotifyOfSource(owner, ref);
+    for (auto at = sources.dependents.lower_bound({read, ""});
+         at != sources.dependents.end() && at->first.first == read; ++at) {
+      const auto is_selected = [&](const Labels* labels) {
+        return labels != nullptr && labels->MayMatch(at->first.second);
+      };
+      if (!is_selected(before) && !is_selected(after)) continue;
+      for (const Owner& owner : at->second) NotifyOfSource(owner, ref);
+    }
   }
 }
 

@@ -7,6 +7,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -82,7 +83,7 @@ class GeneratedObjects {
   // Counts the changes of sources.
   std::uint64_t clock() const { return clock_; }
   // Notifies at each change of the source after `read_at` on that clock.
-  void Depend(const Owner& owner, const ObjectRef& source, std::uint64_t read_at);
+  void Depend(const Owner& owner, const SourceRef& source, std::uint64_t read_at);
   // Forgets the dependencies for which `keep` is false, and stops watching what is unused.
   void Retain(const std::function<bool(const Owner&)>& keep);
 
@@ -102,10 +103,18 @@ class GeneratedObjects {
     std::optional<kube::Informer<Seen>> informer;
   };
   using Key = kube::Informer<Seen>::Key;
+  // Of a possible source. They are kept only where a rule selects by them.
+  struct Labels {
+    std::unique_ptr<const std::string> json;  // null: they are not known
+
+    bool MayMatch(const std::string& selector) const;
+  };
   struct Sources {
     ResourcePtr resource;
-    std::optional<kube::Informer<bool>> informer;
-    std::map<Key, std::set<Owner>> dependents;  // an empty name or namespace stands for all
+    std::optional<kube::Informer<Labels>> informer;
+    // By key and SourceRef::selector. An empty name or namespace stands for all.
+    std::map<std::pair<Key, std::string>, std::set<Owner>> dependents;
+    std::set<std::string, std::less<>> selected_namespaces;  // in which a selector is used
     std::deque<std::pair<std::uint64_t, Key>> recent;
     std::uint64_t known_since = 0;  // `recent` has all later changes
   };
@@ -115,10 +124,11 @@ class GeneratedObjects {
   const Pairing* StoredPairingOf(const ObjectRef& ref, const Seen& seen) const;
   void OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after);
   void OnWritten(const ObjectRef& ref, const Seen& after);
+  void CheckUnanswered();
   // `former` is the same object under its last labels, or null.
   void OnAppeared(const ObjectRef& ref, const Seen& after, const Seen* before,
                   const Downstream* former);
-  void OnSource(Sources& sources, const ObjectRef& ref);
+  void OnSource(Sources& sources, const ObjectRef& ref, const Labels* before, const Labels* after);
   void NotifyOfSource(const Owner& owner, const ObjectRef& source) const;
   const Seen* Find(const ObjectRef& ref) const;
   // Returns the keys of the objects that it has contested.
@@ -137,6 +147,9 @@ class GeneratedObjects {
   std::map<std::string, std::set<Owner>> contenders_;
   std::map<std::string, Sources> sources_;
   std::uint64_t clock_ = 0;
+  // Changes that the watch has shown before the answer to our own write of that object.
+  std::vector<std::pair<ObjectRef, Seen>> unanswered_;
+  net::Timer answers_{env_.loop(), [this] { CheckUnanswered(); }};
   net::Timer retry_;
   Jobs jobs_;
 };

@@ -6,6 +6,8 @@
 
 #include "background/cluster/objects.h"
 #include "go/url.h"
+#include "json/json.h"
+#include "schema/names.h"
 #include "world/api_path.h"
 
 namespace portcullis::background {
@@ -20,6 +22,28 @@ bool HasOutputOf(const Value& answer, std::string_view policy) {
   };
   if (answer.is_list()) return std::ranges::any_of(answer.as_list(), is_output);
   return is_output(answer) || std::ranges::any_of(doc::Items(answer, "items"), is_output);
+}
+
+// The equalities in the `labelSelector` of a list request, for SourceRef::selector.
+std::string EqualitiesOf(const std::string& target, base::Arena& arena) {
+  const std::size_t mark = target.find('?');
+  if (mark == std::string::npos) return {};
+  doc::MapBuilder labels;
+  for (const auto& [option, selector] : go::ParseQuery(target.substr(mark + 1))) {
+    if (option != "labelSelector") continue;
+    for (std::string_view rest = arena.CopyString(selector); !rest.empty();) {
+      const std::string_view term = rest.substr(0, rest.find(','));
+      rest.remove_prefix(std::min(term.size() + 1, rest.size()));
+      const std::size_t sign = term.find('=');
+      if (sign != std::string_view::npos && schema::IsQualifiedName(term.substr(0, sign)) &&
+          schema::IsLabelValue(term.substr(sign + 1)))
+        labels.Set(term.substr(0, sign), Value::String(term.substr(sign + 1)));
+    }
+    break;  // the API server reads only the first
+  }
+  return labels.size() == 0
+             ? ""
+             : json::ToString(MapWithoutUnset(arena, {{"matchLabels", labels.Build(arena)}}));
 }
 
 }  // namespace
@@ -39,7 +63,10 @@ RuleLookups RuleLookups::Of(const lookup::Memo& memo, const TriggerRule& rule, s
         served.Find(name.resource.group, name.resource.version, name.resource.resource);
     const base::Result<std::string> object = go::PathUnescape(name.name);
     if (resource == nullptr || !resource->is_stored || !object.ok()) continue;
-    out.sources.push_back({resource, std::string(name.ns), *object});
+    out.sources.push_back({{resource, std::string(name.ns), *object}});
+    if (object->empty())
+      out.sources.back().selector =
+          rule.source_selector.empty() ? EqualitiesOf(fetch->target, arena) : rule.source_selector;
     out.misses_object = out.misses_object || fetch->response.status == 404;
     if (fetch->response.status != 200) continue;
     const Value read = kube::ReadAnswer(fetch->response, arena).object;
@@ -53,6 +80,12 @@ bool RuleLookups::HasReadByName(const Value& object) const {
   return std::ranges::any_of(objects, [&](const Read& read) {
     return read.is_by_name && MetadataField(read.object, "uid") == MetadataField(object, "uid");
   });
+}
+
+std::int64_t RuleLookups::NewestVersion() const {
+  std::int64_t out = 0;
+  for (const Read& read : objects) out = std::max(out, CreationOf(read.object).version);
+  return out;
 }
 
 bool ShowsOutputOf(const lookup::Memo& memo, std::string_view policy) {

@@ -3,6 +3,8 @@
 
 // What an evaluation of a generate rule has looked up, as objects.
 
+#include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -11,6 +13,12 @@
 #include "lookup/session.h"
 
 namespace portcullis::background {
+
+// An object that a rule has read. Without a name, it is a whole collection.
+struct SourceRef : ObjectRef {
+  // For a collection: a LabelSelector as JSON. Other objects do not matter. Empty: all do.
+  std::string selector = {};
+};
 
 struct RuleLookups {
   struct Read {
@@ -25,11 +33,13 @@ struct RuleLookups {
                         const ApiResources& served, base::Arena& arena);
   // Whether the rule has asked for this very object, and has not only found it in a list.
   bool HasReadByName(const doc::Value& object) const;
+  // The highest resourceVersion among `objects`, or 0.
+  std::int64_t NewestVersion() const;
 
   bool has_any = false;
   // The rest is only filled in for a rule that may clone.
   bool misses_object = false;
-  std::vector<ObjectRef> sources;  // without a name: a whole collection
+  std::vector<SourceRef> sources;
   std::vector<Read> objects;
 };
 

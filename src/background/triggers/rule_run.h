@@ -19,6 +19,7 @@
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/downstream.h"
 #include "background/triggers/object_decision.h"
+#include "background/triggers/rule_lookups.h"
 #include "background/triggers/trigger_state.h"
 
 namespace portcullis::background {
@@ -71,6 +72,9 @@ struct RuleTask {
   std::optional<std::int64_t> watched_version = {};
   // When work that has failed or was kept should have run, in seconds. Otherwise 0.
   std::int64_t overdue_since = 0;
+  // The resourceVersion of a source that a job has read, and after which it has found the policy
+  // unchanged. The other clones of that version need not ask again.
+  std::int64_t checked_source = 0;
   bool stores_marks = false;  // false in a plan, which has no journal
 
   // The rest matter only with --kyverno-compat.
@@ -119,7 +123,8 @@ struct RuleOutcome {
   std::set<std::string> uncertain;   // UIDs of unedited objects whose update may have been stored
   std::vector<ObjectRef> contested;  // that it would generate, but another trigger or rule has
   std::vector<Subject> written;
-  std::vector<ObjectRef> sources;  // without a name: a whole collection
+  std::vector<SourceRef> sources;
+  std::int64_t checked_source = 0;  // as in RuleTask; 0: it has checked none
 };
 
 // The marks that a synchronized rule needs after a run. `state` has learned the outcome's objects.

@@ -352,6 +352,7 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
     if (outcome.unpairs && !outcome.has_trigger && run.tasks[number].request.empty())
       NoteLostTrigger(*item.rule, run.uid);
     Learn(run, run.tasks[number], outcome);
+    if (outcome.checked_source != 0) item.rule->checked_source = outcome.checked_source;
     // What it contests may have lost its trigger during the run.
     if (!outcome.contested.empty() && run.tasks[number].lost_triggers != item.rule->lost_triggers)
       Add(run.uid, run.trigger, {item.rule, kResync});
@@ -388,7 +389,7 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   } else if (outcome.has_trigger) {
     parts_.generated.Pair(owner, task.state.objects);
   }
-  for (const ObjectRef& source : outcome.sources)
+  for (const SourceRef& source : outcome.sources)
     parts_.generated.Depend(owner, source, run.source_clock);
   parts_.grace_periods.Learn(*rule.policy, owner, outcome,
                              !outcome.is_cut_short && task.request.empty());

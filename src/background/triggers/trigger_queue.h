@@ -39,6 +39,7 @@ struct ActiveRule {
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
   // One trigger of the current sweep has done what all others would do.
   mutable bool is_sweep_done = false;
+  mutable std::int64_t checked_source = 0;  // as in RuleTask
 };
 
 // Logs that a trigger which has failed, or was recorded, will never run. `rule` is a RuleId.

@@ -33,6 +33,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   for (Downstream& object : task.state.objects) object = parts_.generated.Completed(owner, object);
   task.unlisted = parts_.generated.UnlistedOf(active.id);
   task.stores_marks = true;
+  task.checked_source = active.checked_source;
   task.needs_comparison = (predicts && !active.is_compared) || task.state.marks.needs_comparison;
   task.followed_since = active.followed_since;
   task.rule_version = active.written.version;
