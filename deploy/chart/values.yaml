@@ -34,12 +34,14 @@ exceptionNamespaces: []
 # Apply a PolicyException in any other namespace to that namespace, for policies that allow it.
 selfServiceExceptions: false
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
-# The controllers then delete and overwrite objects only where Kyverno does (docs/controllers.md).
 kyvernoCompat: false
 # That ConfigMap as NAMESPACE/NAME. If empty, kyverno/kyverno. The controllers wait while Kyverno's run in that namespace.
 kyvernoConfig: ""
 # The data of that ConfigMap. If not empty, the release has a ConfigMap of its own with it, and Kyverno's is not read.
 kyvernoSettings: {}
+# Whether the controllers delete and overwrite objects only where Kyverno would (docs/holds.md). If null, it follows kyvernoCompat.
+# The last step of a migration sets it to false. Exemptions, permissions, webhook names and existing holds then stay.
+predictKyverno: null
 # Log and count what would be denied or changed, but admit every request unchanged. No controller may be enabled.
 observe: false
 

@@ -368,7 +368,7 @@ bool RunsInBackground(const Value& policy) {
 }
 
 Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
-                 bool spares_users, bool kyverno_compat)
+                 bool spares_users, bool predicts_kyverno)
     : snapshot_(std::move(snapshot)), files_(builder.context()) {
   for (const engine::PolicySet::Member& member : snapshot_->policies->families()) {
     for (std::size_t i = 0; i < member.set->size(); ++i) {
@@ -381,7 +381,7 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
   }
   for (TriggerRule& rule : rules_) {
     rule.reads_requester = rule.reads_requester || (spares_users && !rule.generates);
-    rule.deletes_on_record = kyverno_compat && rule.can_stop_generating;
+    rule.deletes_on_record = predicts_kyverno && rule.can_stop_generating;
   }
   const auto key_of = [](const Value& document) {
     return std::string(MetadataField(document, "namespace"))

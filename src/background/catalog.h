@@ -156,7 +156,7 @@ class Catalog {
   // `snapshot` is what `builder` has built; the builder is not kept. `spares_users`: the requests
   // of some users must mutate no targets, so mutate-existing rules need them recorded.
   Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
-          bool spares_users = false, bool kyverno_compat = false);
+          bool spares_users = false, bool predicts_kyverno = false);
   Catalog(const Catalog&) = delete;
   Catalog& operator=(const Catalog&) = delete;
 

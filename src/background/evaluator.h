@@ -40,6 +40,7 @@ struct PolicyView {
   bool success_events = false;
   std::string success_actions = {};  // comma-separated; empty: all
   std::string own_namespace = {};    // of the server; it is among the excluded ones
+  bool stops_predicting = false;     // --predict-kyverno=false
 };
 using ViewPtr = std::shared_ptr<const PolicyView>;
 

@@ -25,6 +25,7 @@ background::ViewPtr ViewOf(const ServerOptions& options, const ServerState& stat
   view->types_for = std::bind_front(&CrdSchemas::TypesFor, generation->schemas);
   view->memory = state.budgets.policy_memory / 2;
   view->kyverno_compat = options.kyverno_compat;
+  view->stops_predicting = options.stops_predicting;
   view->success_events = options.tuning.success_events || settings.success_events();
   view->success_actions = settings.success_actions();
   return view;

@@ -104,6 +104,7 @@ struct FolderOptions {
   webhooks::RequestFilter filter = {};
   controllers::Selection controllers = {};
   bool kyverno_compat = false;
+  bool stops_predicting = false;  // --predict-kyverno=false
 };
 
 class PolicyFolder {

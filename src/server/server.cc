@@ -290,7 +290,8 @@ base::Result<void> Server::Run() {
                                              .cached_look_ups = options_.cached_look_ups,
                                              .filter = options_.filter,
                                              .controllers = options_.controllers,
-                                             .kyverno_compat = options_.kyverno_compat},
+                                             .kyverno_compat = options_.kyverno_compat,
+                                             .stops_predicting = options_.stops_predicting},
                                             cluster_ == nullptr ? nullptr : &cluster_->source()),
                                on_loaded);
   ResumeAccepting();

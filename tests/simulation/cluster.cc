@@ -276,7 +276,8 @@ const Cluster::Policies& Cluster::CurrentPolicies() {
   view->filter = &filter_;
   view->excluded_namespaces = {"portcullis"};
   view->own_namespace = "portcullis";
-  view->kyverno_compat = predicts_kyverno_;
+  view->kyverno_compat = settings_.kyverno_compat;
+  view->stops_predicting = !predicts_kyverno_;
   out.webhooks = view->catalog->RecordingNeeds(EnabledControllers(), out.builder);
   out.view = std::move(view);
   return out;

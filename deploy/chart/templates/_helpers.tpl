@@ -191,6 +191,11 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- if .Values.kyvernoSettings }}
 - --kyverno-namespace={{ .Values.kyvernoConfig | default "kyverno/kyverno" | dir }}
 {{- end }}
+{{- if kindIs "bool" .Values.predictKyverno }}
+- --predict-kyverno={{ .Values.predictKyverno }}
+{{- end }}
+{{- else if and .Values.kyvernoSettings (kindIs "bool" .Values.predictKyverno) }}
+{{- fail "without kyvernoCompat, the exemptions in kyvernoSettings would be lost: keep kyvernoCompat=true, and set predictKyverno=false to finish the migration. To drop those exemptions, remove kyvernoSettings" }}
 {{- end }}
 {{- if .Values.observe }}
 {{- if include "portcullis.controllers" . }}

@@ -14,18 +14,26 @@ std::uint64_t StoredHash(const Value& value) {
   return value.is_int() ? static_cast<std::uint64_t>(value.as_int()) : 0;
 }
 
+std::set<std::string> ReadUids(const Value& holder, std::string_view field) {
+  std::set<std::string> out;
+  for (const Value& uid : doc::Items(holder, field)) {
+    if (uid.is_string()) out.emplace(uid.as_string());
+  }
+  return out;
+}
+
+// Null if there are none.
+Value UidsValue(const std::set<std::string>& all, base::Arena& arena) {
+  doc::ListBuilder out;
+  for (const std::string& uid : all) out.Add(Value::String(uid));
+  return all.empty() ? Value() : out.Build(arena);
+}
+
 std::map<std::string, Pairing> ReadPairings(const Value& stored) {
-  const auto uids = [](const Value& pairing, std::string_view field) {
-    std::set<std::string> out;
-    for (const Value& uid : doc::Items(pairing, field)) {
-      if (uid.is_string()) out.emplace(uid.as_string());
-    }
-    return out;
-  };
   std::map<std::string, Pairing> out;
   for (const auto& [resource, one] : stored.as_map()) {
     Pairing& pairing = out[std::string(resource.as_string())] = {
-        IntegerAt(one, {"before"}), uids(one, "except"), uids(one, "newest")};
+        IntegerAt(one, {"before"}), ReadUids(one, "except"), ReadUids(one, "newest")};
     if (!FieldAt(one, {"layouts"}).is_list()) continue;
     std::set<std::uint64_t>& layouts = pairing.layouts.emplace();
     for (const Value& layout : doc::Items(one, "layouts")) layouts.insert(StoredHash(layout));
@@ -35,11 +43,6 @@ std::map<std::string, Pairing> ReadPairings(const Value& stored) {
 
 // Null if there are none.
 Value PairingsValue(const std::map<std::string, Pairing>& pairings, base::Arena& arena) {
-  const auto uids = [&](const std::set<std::string>& all) {
-    doc::ListBuilder out;
-    for (const std::string& uid : all) out.Add(Value::String(uid));
-    return all.empty() ? Value() : out.Build(arena);
-  };
   const auto hashes = [&](const std::set<std::uint64_t>& all) {
     doc::ListBuilder out;
     for (const std::uint64_t hash : all) out.Add(HashValue(hash));
@@ -49,8 +52,8 @@ Value PairingsValue(const std::map<std::string, Pairing>& pairings, base::Arena&
   for (const auto& [resource, one] : pairings)
     out.Set(resource,
             MapWithoutUnset(arena, {{"before", Value::Int(one.before)},
-                                    {"except", uids(one.unpaired)},
-                                    {"newest", uids(one.newest)},
+                                    {"except", UidsValue(one.unpaired, arena)},
+                                    {"newest", UidsValue(one.newest, arena)},
                                     {"layouts", one.layouts ? hashes(*one.layouts) : Value()}}));
   return pairings.empty() ? Value() : out.Build(arena);
 }
@@ -85,7 +88,8 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
                                               BoolAt(rule, {"compared"}),
                                               BoolAt(rule, {"listsObjects"}),
                                               BoolAt(rule, {"ended"}),
-                                              IntegerAt(rule, {"contentDigest"})};
+                                              IntegerAt(rule, {"contentDigest"}),
+                                              ReadUids(rule, "heldTargets")};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
@@ -127,6 +131,7 @@ std::string Checkpoint::ToJson() const {
                              {"compared", rule.is_compared ? Value::Bool(true) : Value()},
                              {"listsObjects", rule.lists_objects ? Value::Bool(true) : Value()},
                              {"ended", rule.has_ended ? Value::Bool(true) : Value()},
+                             {"heldTargets", UidsValue(rule.held_targets, arena)},
                              {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;

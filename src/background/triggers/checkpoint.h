@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -38,6 +39,7 @@ struct RuleRecord {
   bool lists_objects = false;
   bool has_ended = false;           // its grace period is over, and only that list is left of it
   std::int64_t content_digest = 0;  // of the version that `digest` names; 0: none, or not known
+  std::set<std::string> held_targets = {};  // UIDs, for a mutate-existing rule
 
   bool operator==(const RuleRecord&) const = default;
 };

@@ -459,8 +459,12 @@ class GenerateRun final : public RuleEvaluation {
   }
 
   base::Result<void> MarkTakeover(const Value& live) {
-    if (!prediction_.HoldsUnfollowedObjects()) return {};
     const std::string uid(MetadataField(live, "uid"));
+    if (const UpdateHold* hold = task_.StoredHoldOf(uid)) {
+      out_.held_updates[uid] = *hold;
+      return AwaitMarks(task_.state.marks.held_updates.contains(uid));
+    }
+    if (!prediction_.HoldsUnfollowedObjects()) return {};
     // Kyverno would have generated it anew, or would have run this rule for it.
     const bool is_doubtful = !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
     out_.doubtful[uid] = is_doubtful;
@@ -497,7 +501,7 @@ class GenerateRun final : public RuleEvaluation {
       situation.owner = OwnershipOfUnwanted(known, live);
       PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
       const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
-      situation.history = HistoryOfUnwanted(task_, prediction_, known, is_dropped);
+      situation.history = HistoryOfUnwanted(task_, known, is_dropped);
       situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
       situation.is_doubtful = IsDoubtful(live);
       if (known.saw_source && situation.source == Source::kMissing) {

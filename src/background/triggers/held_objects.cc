@@ -1,5 +1,6 @@
 #include "background/triggers/held_objects.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <set>
 
@@ -85,6 +86,40 @@ void HeldObjects::Retain(const std::function<bool(const Owner&, const Downstream
     if (has_passed_on || !keep(owner, hold.object)) ended.push_back(key);
   }
   for (const Key& key : ended) End(key);
+}
+
+void HeldObjects::LearnTargets(const std::string& rule, const RuleOutcome& outcome) {
+  constexpr std::size_t kMaxStored = 5000;  // of all rules; the checkpoint must fit into a Secret
+  if (!records_.contains(rule)) return;
+  if (outcome.is_conclusive) swept_.insert(rule);
+  if (outcome.error) failed_.insert(rule);
+  std::set<std::string>& stored = records_.at(rule).held_targets;
+  for (const Downstream& target : outcome.objects) {
+    if (!Has(rule, target.ref)) stored.erase(target.uid);
+  }
+  if (outcome.held.empty()) return;
+  std::size_t count = 0;
+  for (const auto& [id, record] : records_) count += record.held_targets.size();
+  for (const Hold& hold : outcome.held) {
+    if (count < kMaxStored && stored.insert(hold.object.uid).second) ++count;
+  }
+}
+
+std::set<std::string> HeldObjects::TargetsOf(const std::string& rule) const {
+  return records_.contains(rule) ? records_.at(rule).held_targets : std::set<std::string>();
+}
+
+void HeldObjects::OnResync() {
+  std::set<std::string> held;
+  for (const auto& [key, owner] : owners_)
+    held.insert(states_.Of(owner).holds.at(key.second).object.uid);
+  for (auto& [id, record] : records_) {
+    if (swept_.contains(id) && !failed_.contains(id))
+      std::erase_if(record.held_targets,
+                    [&](const std::string& uid) { return !held.contains(uid); });
+  }
+  swept_.clear();
+  failed_.clear();
 }
 
 std::vector<Owner> HeldObjects::owners() const {

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,8 +19,9 @@ namespace portcullis::background {
 
 class HeldObjects {
  public:
-  // Both are borrowed.
-  HeldObjects(Environment& env, TriggerStates& states) : env_(env), states_(states) {}
+  // All are borrowed. `records` are those of the checkpoint.
+  HeldObjects(Environment& env, TriggerStates& states, std::map<std::string, RuleRecord>& records)
+      : env_(env), states_(states), records_(records) {}
 
   bool Has(const std::string& rule, const ObjectRef& object) const {
     return owners_.contains({rule, object.Key()});
@@ -29,6 +31,11 @@ class HeldObjects {
   // Ends the holds for which `keep` is false, and those of deletions whose object has passed to
   // another trigger or rule.
   void Retain(const std::function<bool(const Owner&, const Downstream&)>& keep);
+  // The next three keep RuleRecord::held_targets, so that those holds outlast the prediction.
+  void LearnTargets(const std::string& rule, const RuleOutcome& outcome);
+  std::set<std::string> TargetsOf(const std::string& rule) const;
+  // Forgets the targets that the passes since the last call have not held again.
+  void OnResync();
   std::vector<Owner> owners() const;
   // Also logs those that it lists for the first time.
   void List(Backlog& out);
@@ -40,6 +47,10 @@ class HeldObjects {
 
   Environment& env_;
   TriggerStates& states_;
+  std::map<std::string, RuleRecord>& records_;
+  // The mutate-existing rules that this leader has run for existing triggers, and those of them
+  // that have failed since the last resync.
+  std::set<std::string> swept_, failed_;
   // Whose record has each hold. Several triggers of a rule may hold one object, which is listed
   // once.
   std::map<Key, Owner> owners_;

@@ -26,12 +26,10 @@ class Predictor : private Situation {
     }
     if (IsAnyOf(own.action, Action::kDelete, Action::kDeleteAfterGrace, Action::kHandOver))
       return SawCauseOfDeletion(own.reason) ? own : Decision{Action::kHoldDeletion, own.reason};
-    if (upkeep == Upkeep::kRemoved) return own;
-    const bool is_unlabelled = IsAnyOf(own.reason, Reason::kOtherName, Reason::kOtherSource) &&
-                               (is_doubtful || rule_change == RuleChange::kIntroduced || IsHeld());
-    if (is_unlabelled || (own.reason == Reason::kUnclaimed && IsHeld()))
-      return {Action::kHoldDeletion, is_unlabelled ? Reason::kOtherName : Reason::kTriggerDeleted};
-    return own;
+    if (IsAnyOf(own.reason, Reason::kOtherName, Reason::kOtherSource) &&
+        (is_doubtful || rule_change == RuleChange::kIntroduced))
+      return {Action::kHoldDeletion, Reason::kOtherName};
+    return own.action == Action::kLeave ? WithStoredHold(*this, own) : own;
   }
 
  private:

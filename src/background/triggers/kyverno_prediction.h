@@ -41,7 +41,8 @@ struct RunEvidence {
 class KyvernoPrediction {
  public:
   // `view` is borrowed.
-  explicit KyvernoPrediction(const PolicyView& view) : view_(view), is_on_(view.kyverno_compat) {}
+  explicit KyvernoPrediction(const PolicyView& view)
+      : view_(view), is_on_(view.kyverno_compat && !view.stops_predicting) {}
 
   Situation NewSituation() const { return {.kyverno_compat = is_on_}; }
   // Adds the evidence about an object that the rule generates.
@@ -72,6 +73,9 @@ class KyvernoPrediction {
   // Whether what differs from a rule is held if no leader has followed the object so far: at a
   // cut-over, after a takeover, or when marks are lost.
   bool HoldsUnfollowedObjects() const { return is_on_; }
+  // Whether it decides in each run about the holds of objects that belong to another trigger or
+  // rule, and of targets. Otherwise only the journal can show them.
+  bool FindsHoldsAgain() const { return is_on_; }
   // Whether the next leader must hold the deletions that it finds due for this trigger.
   bool FallsBehind(const RuleOutcome& outcome) const { return is_on_ && outcome.falls_behind; }
 

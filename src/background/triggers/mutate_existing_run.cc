@@ -90,6 +90,7 @@ class MutateExistingRun final : public RuleEvaluation {
       situation.is_of_cluster_policy =
           !writer_.tenant.empty() && IsOfClusterPolicy(live) && IsOriginal(live);
       situation.is_released = IsReleased(object);
+      situation.is_held = !IsFresh() && task_.held_targets.contains(target.uid);
       Decision decision = DecideTarget(situation);
       if (decision.reason == Reason::kDiffers && IsFresh())
         decision.reason = Reason::kTriggerChanged;

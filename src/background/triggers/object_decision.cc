@@ -109,14 +109,46 @@ class Decider : private Situation {
 
 Decision DecideWithoutHolds(const Situation& situation) { return Decider(situation).Run(); }
 
+Decision WithStoredHold(const Situation& situation, const Decision& own) {
+  using Ownership = Situation::Owner;
+  const bool removes =
+      IsAnyOf(own.action, Action::kDelete, Action::kDeleteAfterGrace, Action::kHandOver);
+  if (situation.upkeep == Situation::Upkeep::kRemoved) {
+    const bool was_due = removes || (own.reason == Reason::kKeptByRule &&
+                                     situation.form == Situation::Form::kCloneList);
+    return was_due && (situation.is_doubtful || situation.IsHeld())
+               ? Decision{Action::kHoldDeletion, Reason::kRuleRemoved}
+               : own;
+  }
+  if (situation.IsHeld()) {
+    if (removes) return {Action::kHoldDeletion, own.reason, /*is_in_doubt=*/true};
+    if (own.reason == Reason::kUnclaimed) return {Action::kHoldDeletion, Reason::kTriggerDeleted};
+    if (IsAnyOf(own.reason, Reason::kOtherName, Reason::kOtherSource))
+      return {Action::kHoldDeletion, Reason::kOtherName};
+  }
+  const bool wants_it = own.action == Action::kOverwrite ||
+                        (own.action == Action::kRefuse && situation.owner == Ownership::kAbandoned);
+  if (!wants_it) return own;
+  const bool is_random = situation.values != Situation::Values::kRepeatable;
+  if (situation.IsEdited() && situation.keeps_edits)
+    return {Action::kHoldUpdate,
+            is_random ? Reason::kEditOfRandomValues : Reason::kEditWithOperations};
+  if (situation.history != Situation::History::kUpdateHeld) return own;
+  if (situation.IsOwn())
+    return {Action::kHoldUpdate, is_random ? Reason::kNeedsNewValues : Reason::kDifferedFirst};
+  return {situation.owner == Ownership::kOtherTrigger ? Action::kYield : Action::kHoldUpdate,
+          Reason::kOfAnotherTrigger};
+}
+
 Decision Decide(const Situation& situation) {
   if (const std::optional<Decision> predicted = PredictedDecision(situation)) return *predicted;
-  return DecideWithoutHolds(situation);
+  return WithStoredHold(situation, DecideWithoutHolds(situation));
 }
 
 Decision DecideTarget(const TargetSituation& target) {
   if (target.is_of_cluster_policy) return {Action::kLeave, Reason::kOfClusterPolicy};
   if (target.is_released) return {Action::kOverwrite, Reason::kReleased};
+  if (target.is_held) return {Action::kHoldUpdate, Reason::kDiffers, /*is_in_doubt=*/true};
   return PredictedHold(target).value_or(Decision{Action::kOverwrite, Reason::kDiffers});
 }
 

@@ -113,7 +113,8 @@ struct Situation {
   Owner owner = Owner::kForeign;
   History history = History::kInSync;
 
-  // The rest matter only with `kyverno_compat`.
+  // The rest are evidence for the prediction. Without it, the first and the last stand for holds
+  // that it has left.
 
   // The rule is classic and names `operations`, or an edit of the object is held already.
   bool keeps_edits = false;
@@ -148,6 +149,7 @@ struct TargetSituation {
   bool is_unlisted = false;           // Kyverno would not have found it
   bool may_be_exempt = false;         // the cause is a request that Kyverno may have ignored
   bool matches_in_kyverno = true;     // false: there it needs a request, and this run has none
+  bool is_held = false;               // by an earlier run, and no request has come since
 };
 
 enum class Action : std::uint8_t {
@@ -210,7 +212,9 @@ struct Decision {
 
 // What the controllers want by their own rules.
 Decision DecideWithoutHolds(const Situation& situation);
-// The same, with what kyverno_prediction.h changes about it.
+// `own`, unless the object is held already. Such a hold lasts until its user ends it.
+Decision WithStoredHold(const Situation& situation, const Decision& own);
+// The decision, with those holds and with what kyverno_prediction.h changes about it.
 Decision Decide(const Situation& situation);
 Decision DecideTarget(const TargetSituation& target);
 

@@ -80,7 +80,8 @@ const char* Broken(const Situation& s, Decision d) {
   if (d.action == Action::kLeave) return nullptr;
   if (s.result == RuleResult::kUnknown) return "without a result nothing happens";
   if (d.reason == Reason::kNoEvidence) return "each action has a reason";
-  if (Holds(d.action) && !s.kyverno_compat) return "only --kyverno-compat holds";
+  const bool was_held = s.history == History::kUpdateHeld || s.IsHeld();
+  if (Holds(d.action) && !s.kyverno_compat && !was_held) return "only the prediction begins a hold";
   if (Removes(d.action)) return BrokenByDeletion(s, d);
   return d.action == Action::kOverwrite ? BrokenByOverwrite(s) : nullptr;
 }
@@ -142,7 +143,13 @@ TEST(ObjectDecision, InvariantsHoldInEverySituation) {
   };
   do {
     ++count;
-    const Decision own = note(Decide(s));
+    const Decision own = note(DecideWithoutHolds(s));
+    const Decision kept = Decide(s);
+    if (const char* broken = Broken(s, kept)) FAIL() << broken << ": " << Shown(s);
+    if (s.IsHeld()                          ? Removes(kept.action)
+        : s.history == History::kUpdateHeld ? kept.action == Action::kOverwrite
+                                            : kept != own)
+      FAIL() << "without the prediction, exactly the stored holds stay: " << Shown(s);
     const Decision sure = note(Decide(WithoutDoubt(s)));
     if (const char* broken = Broken(s, own)) FAIL() << broken << ": " << Shown(s);
     Situation compat = s;
@@ -212,7 +219,7 @@ TEST(ObjectDecision, DocumentedCases) {
     s.rule_change = RuleChange::kEdited;
     s.source = Source::kOther;
   });
-  expect("a stale clone at a cut-over", kOverwrite, kHoldUpdate, [](Situation& s) {
+  expect("a stale clone at a cut-over", kHoldUpdate, kHoldUpdate, [](Situation& s) {
     s.rule_change = RuleChange::kIntroduced;
     s.history = History::kUpdateHeld;
   });

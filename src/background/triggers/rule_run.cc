@@ -37,7 +37,7 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
 SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const RuleOutcome& outcome,
                      const PolicyView& view) {
   const KyvernoPrediction prediction(view);
-  const bool holds = prediction.HoldsUnfollowedObjects();
+
   SyncMarks out = state.marks;
   out.awaits_source = out.awaits_source || outcome.awaits_source;
   for (const auto& [uid, is_doubtful] : outcome.doubtful) {
@@ -46,10 +46,11 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
   }
   for (const Downstream& object : outcome.objects) {
     if (object.synced.is_known()) out.held_updates.erase(object.uid);
+    if (!prediction.NeedsEvidence()) out.doubtful.erase(object.uid);
   }
   if (outcome.is_conclusive) {
     std::erase_if(out.held_updates,
-                  [&](const auto& item) { return !holds || state.Find(item.first) == nullptr; });
+                  [&](const auto& item) { return state.Find(item.first) == nullptr; });
   }
   for (const auto& [uid, hold] : outcome.held_updates) out.held_updates[uid] = hold;
 
@@ -60,8 +61,7 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
   if (!is_trigger_gone) {
     const bool has_compared_all = (outcome.is_conclusive && outcome.matched) ||
                                   std::ranges::none_of(state.objects, is_uncompared);
-    out.needs_comparison =
-        holds && (outcome.wants_takeover || (task.needs_comparison && !has_compared_all));
+    out.needs_comparison = outcome.wants_takeover || (task.needs_comparison && !has_compared_all);
   }
   out.is_behind = (out.is_behind && !outcome.is_conclusive) || out.needs_comparison ||
                   !out.held_updates.empty() || !outcome.held.empty() ||

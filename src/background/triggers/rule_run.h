@@ -77,7 +77,11 @@ struct RuleTask {
   std::int64_t checked_source = 0;
   bool stores_marks = false;  // false in a plan, which has no journal
 
-  // The rest matter only with --kyverno-compat.
+  // The next two are what the prediction has left, by UID. They are not set while it is on.
+  std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};  // of any rule
+  std::set<std::string> held_targets = {};
+
+  // The rest are evidence for the prediction.
 
   // An object that this leader has not compared with the rule may have differed for a long time.
   bool needs_comparison = false;
@@ -86,6 +90,12 @@ struct RuleTask {
   bool saw_rule_edit = false;       // this leader has had an earlier version of the rule
   std::string last_state = {};      // of a deleted trigger, as JSON; empty: no watch has shown it
 
+  // Null: it is not among `all_held_updates`.
+  const UpdateHold* StoredHoldOf(const std::string& uid) const {
+    return all_held_updates != nullptr && all_held_updates->contains(uid)
+               ? &all_held_updates->at(uid)
+               : nullptr;
+  }
   bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
   // Whether it runs for a request about the trigger.
   bool IsFresh() const { return Has(kCreated | kUpdated) || !request.empty(); }

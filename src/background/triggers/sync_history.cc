@@ -66,7 +66,10 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   const std::string uid(MetadataField(in.live, "uid"));
   const Fingerprint synced = in.is_own ? LastFingerprint(in, uid) : Fingerprint();
   const Situation::History edit = EditOf(in, synced);
-  if (!in.prediction.HoldsUnfollowedObjects()) return {edit};
+  // The journal says only that this trigger has held something.
+  if (!in.is_own && !in.prediction.FindsHoldsAgain() &&
+      (in.task.state.marks.is_behind || in.task.StoredHoldOf(uid) != nullptr))
+    return {kUpdateHeld};
   const bool is_random = in.task.rule->is_volatile;
 
   if (const auto hold = in.task.state.marks.held_updates.find(uid);
@@ -97,12 +100,11 @@ UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const Value
           is_stale_clone ? Fingerprint::Of(source).body : 0};
 }
 
-Situation::History HistoryOfUnwanted(const RuleTask& task, const KyvernoPrediction& prediction,
-                                     const Downstream& object, bool is_dropped) {
+Situation::History HistoryOfUnwanted(const RuleTask& task, const Downstream& object,
+                                     bool is_dropped) {
   using enum Situation::History;
   if (object.grace) return object.grace->is_over ? kGraceOver : kInGrace;
-  if (prediction.HoldsUnfollowedObjects() && task.state.MayHoldDeletionOf(object) && !is_dropped)
-    return kDeletionHeld;
+  if (task.state.MayHoldDeletionOf(object) && !is_dropped) return kDeletionHeld;
   return task.Has(kSourceChanged) ? kSourceEdited : kInSync;
 }
 

@@ -34,8 +34,8 @@ UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const doc::
 
 // Of an object that the rule no longer generates. `is_dropped`: a recorded update shows that the
 // rule generated it until then, which ends the hold that the watch's event has caused.
-Situation::History HistoryOfUnwanted(const RuleTask& task, const KyvernoPrediction& prediction,
-                                     const Downstream& object, bool is_dropped);
+Situation::History HistoryOfUnwanted(const RuleTask& task, const Downstream& object,
+                                     bool is_dropped);
 
 }  // namespace portcullis::background
 

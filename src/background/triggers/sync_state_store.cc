@@ -100,6 +100,7 @@ SyncStateStore::SyncStateStore(Environment& env, TriggerStates& states,
       }) {}
 
 void SyncStateStore::Load(const std::string& rule) {
+  held_updates_.reset();
   for (const JournalPart part : kAllParts) {
     const std::string prefix = JournalKeyOf({rule, {}}, part);
     auto entry = unloaded_.lower_bound(prefix);
@@ -137,6 +138,7 @@ void SyncStateStore::WithdrawOffer(const Owner& owner) {
 void SyncStateStore::SetMarks(const Owner& owner, SyncMarks marks) {
   if (marks == states_.Of(owner).marks) return;
   TriggerState& state = states_.Edit(owner);
+  if (marks.held_updates != state.marks.held_updates) held_updates_.reset();
   TriggerState before;
   before.marks = std::exchange(state.marks, std::move(marks));
   for (const JournalPart part : kMarkParts) {
@@ -144,6 +146,14 @@ void SyncStateStore::SetMarks(const Owner& owner, SyncMarks marks) {
     state.unsaved_marks.insert(part);
     Save({owner, part});
   }
+}
+
+std::shared_ptr<const std::map<std::string, UpdateHold>> SyncStateStore::HeldUpdates() {
+  if (held_updates_ != nullptr) return held_updates_;
+  auto all = std::make_shared<std::map<std::string, UpdateHold>>();
+  for (const auto& [owner, state] : states_.all())
+    all->insert(state.marks.held_updates.begin(), state.marks.held_updates.end());
+  return held_updates_ = std::move(all);
 }
 
 bool SyncStateStore::HasUnsavedMarks(const std::string& rule) const {
@@ -194,6 +204,7 @@ void SyncStateStore::Tidy(const std::function<bool(const Owner&)>& is_needed) {
     state.request.clear();
     state.offered_request.clear();
     state.marks = {};
+    held_updates_.reset();
     for (const JournalPart part : kAllParts) {
       if (!EncodeJournalPart(before, part).empty()) Save({owner, part});
     }

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -43,6 +44,9 @@ class SyncStateStore {
   void WithdrawOffer(const Owner& owner);
   void SetMarks(const Owner& owner, SyncMarks marks);
 
+  // Of all rules and triggers, by UID. After a change of them, it goes through all records.
+  std::shared_ptr<const std::map<std::string, UpdateHold>> HeldUpdates();
+
   bool HasUnsavedMarks(const std::string& rule) const;
   // Whether a write is under way: of one of the owner's marks, or of anything.
   bool IsSavingMarks(const Owner& owner) const;
@@ -68,6 +72,7 @@ class SyncStateStore {
   std::map<std::string, std::string> unloaded_;  // by key
   std::map<Entry, Pending> pending_;
   std::set<Entry> failed_;
+  std::shared_ptr<const std::map<std::string, UpdateHold>> held_updates_;  // null: out of date
   // What the last Tidy found unneeded. It must be so twice in a row, since the watch may lag.
   std::set<Owner> unneeded_;
   bool has_tidied_ = false;

@@ -218,6 +218,7 @@ void TriggerController::ReconcileRule(const std::string& id,
               RuleRecord& record = checkpoint_.rules[id];
               const RuleRecord old = std::exchange(record, fresh);
               record.paired = old.paired;
+              record.held_targets = old.held_targets;
               record.lacks_marks = old.lacks_marks;
               // A record with another policy UID is of a rule that has come back, and so begins
               // anew.

@@ -103,7 +103,7 @@ class TriggerController {
   TriggerWatches triggers_;
   GeneratedObjects generated_;
   PausedPairing pairing_{env_, triggers_, generated_};
-  HeldObjects held_{env_, states_};
+  HeldObjects held_{env_, states_, checkpoint_.rules};
   RemovedRules removed_;
   GracePeriods grace_periods_;
   // These exist once the journal is loaded.

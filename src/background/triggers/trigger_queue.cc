@@ -381,6 +381,7 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   const Owner owner{rule.id, run.uid};
   if (outcome.has_written) ++writes_[run.uid];
   parts_.held.Learn(owner, outcome);
+  if (!rule.generates) parts_.held.LearnTargets(rule.id, outcome);
   if (!rule.synchronizes) return;
   parts_.generated.Learn(owner, outcome);
   parts_.store.SetMarks(owner, MarksAfter(parts_.states.Of(owner), task, outcome, *run.view));

@@ -48,9 +48,7 @@ void TriggerController::SweepNew() {
 
 // Any of the rule's triggers may be behind. A run that finds no difference removes the mark.
 void TriggerController::ReplaceLostMarks(const std::string& id) {
-  if (!std::exchange(checkpoint_.rules[id].lacks_marks, false) ||
-      !prediction().HoldsUnfollowedObjects())
-    return;
+  if (!std::exchange(checkpoint_.rules[id].lacks_marks, false)) return;
   for (const std::string& uid : generated_.TriggersOf(id)) {
     SyncMarks marks = states_.Of({id, uid}).marks;
     marks.is_behind = marks.needs_comparison = true;
@@ -166,6 +164,7 @@ void TriggerController::NoteRecentTriggers(const std::set<std::string>& paths) {
 
 void TriggerController::Resync() {
   if (has_searched_) generated_.Search();
+  if (queued() == 0) held_.OnResync();
   for (const auto& [id, state] : rules_) {
     FindLostTriggers(state);
     for (const std::string& path : state->swept) Sweep(state, path, /*is_resync=*/true);

@@ -12,7 +12,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
                                const Trigger* known) const {
   const ActiveRule& active = *item.rule;
   const Owner owner{active.id, uid};
-  const bool predicts = KyvernoPrediction(*env_.view).HoldsUnfollowedObjects();
+  const KyvernoPrediction prediction(*env_.view);
   RuleTask task{.rule = active.rule,
                 .causes = item.causes,
                 .lost_triggers = active.lost_triggers,
@@ -23,6 +23,10 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   if (!active.rule->generates) task.mutated = item.objects;
   if (item.failures.attempts != 0 || !item.kept_key.empty())
     task.overdue_since = item.order / 1'000'000;
+  if (!prediction.FindsHoldsAgain()) {
+    task.held_targets = parts_.held.TargetsOf(active.id);
+    if (active.rule->synchronizes) task.all_held_updates = parts_.store.HeldUpdates();
+  }
   if (!active.rule->synchronizes) return task;
   task.state = parts_.states.Of(owner);
   for (Downstream former : item.objects) {
@@ -34,7 +38,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.unlisted = parts_.generated.UnlistedOf(active.id);
   task.stores_marks = true;
   task.checked_source = active.checked_source;
-  task.needs_comparison = (predicts && !active.is_compared) || task.state.marks.needs_comparison;
+  task.needs_comparison = (prediction.HoldsUnfollowedObjects() && !active.is_compared) ||
+                          task.state.marks.needs_comparison;
   task.followed_since = active.followed_since;
   task.rule_version = active.written.version;
   task.saw_rule_edit = active.saw_edit;

@@ -36,6 +36,7 @@ struct ServeArgs {
   bool cached_look_ups = false;
   registry::Options registry;
   std::string kyverno_namespace;
+  std::string predicts_kyverno;  // "true" or "false"; empty: as --kyverno-compat
   std::vector<std::string> controllers;
   std::string controllers_role = "both";
   std::string resync_interval = "1h";

@@ -152,6 +152,7 @@ int RunServe(const Args& args) {
     options.registry.secret_namespace = options.service->service_namespace;
   options.cached_look_ups = given.cached_look_ups;
   options.kyverno_compat = args.kyverno_compat;
+  options.stops_predicting = given.predicts_kyverno == "false";
   if (!ReadKyvernoConfig(args.kyverno_config, options)) return kExitInput;
   options.kyverno_namespace =
       given.kyverno_namespace.empty() ? options.kyverno_config_namespace : given.kyverno_namespace;

@@ -98,6 +98,11 @@ void AddServeMigration(FlagGroup flags, Args& args) {
   flags.Add("--kyverno-compat", &args.kyverno_compat,
             "act as Kyverno does: follow its ConfigMap, use its webhook names, and delete and "
             "overwrite generated objects where it would");
+  flags
+      .Add("--predict-kyverno true|false", &serve.predicts_kyverno,
+           "whether the controllers delete and overwrite only where Kyverno would; with false, "
+           "existing holds and the rest of --kyverno-compat stay (default: true with that flag)")
+      .Needs("--kyverno-compat");
   flags.Add("--kyverno-config NAMESPACE/NAME", &args.kyverno_config, "the ConfigMap to follow")
       .Needs("--kyverno-compat");
   flags
