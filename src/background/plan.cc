@@ -99,6 +99,7 @@ class Planner {
       is_shown_ = Includes(object);
       if (lost->empty() && (!is_shown_ || (task.causes == 0 && task.state.objects.empty()))) return;
       if (rule.synchronizes) task.causes |= kIntroduced;
+      if (sink_.recall) sink_.recall({rule.id, trigger.uid}, task);
       const ObjectRef ref = ObjectRef::Of(resource, object);
       const RuleOutcome outcome = RunRule(writer_, view_, task, ref, trigger.uid, object);
       for (const Hold& hold : outcome.held) {

@@ -21,6 +21,8 @@ struct PlanSink {
   std::function<bool(const doc::Value& object)> includes = {};
   // A change that --kyverno-compat prevents. May be unset.
   std::function<void(const std::string& cause, const Hold& hold)> hold = {};
+  // Adds what the journal has on the rule and trigger. Unset: the controllers have never run.
+  std::function<void(const Owner& owner, RuleTask& task)> recall = {};
 };
 
 // What the enabled controllers would write when they first start, and what cleanup policies would

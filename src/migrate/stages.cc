@@ -26,8 +26,8 @@ Value ExtraBinding(const Value& binding, base::Arena& arena) {
 
 std::string_view FileOf(Stage stage) {
   constexpr std::string_view kFiles[] = {"stage-1-observe.yaml", "stage-2-enforce.yaml",
-                                         "stage-3-controllers.yaml",
-                                         "stage-4-without-kyverno.yaml"};
+                                         "stage-3-controllers.yaml", "stage-4-without-kyverno.yaml",
+                                         "stage-5-without-prediction.yaml"};
   return kFiles[static_cast<std::size_t>(stage)];
 }
 
@@ -37,7 +37,8 @@ Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena) {
                                                        : MapAt(values.controllers, "controllers"));
   // Helm changes the Lease also if the guard refuses the first stage, so that one must not pause.
   controllers.Set("paused", Value::Bool(stage == Stage::kEnforce));
-  if (stage == Stage::kWithoutKyverno) {
+  if (stage == Stage::kWithoutPrediction) out.Set("predictKyverno", Value::Bool(false));
+  if (stage >= Stage::kWithoutKyverno) {
     controllers.Remove("updateRequestsFrom");
     out.Set("kyvernoSettings", values.settings);
   }

@@ -12,9 +12,15 @@
 
 namespace portcullis::migrate {
 
-enum class Stage : std::uint8_t { kObserve, kEnforce, kControllers, kWithoutKyverno };
+enum class Stage : std::uint8_t {
+  kObserve,
+  kEnforce,
+  kControllers,
+  kWithoutKyverno,
+  kWithoutPrediction
+};
 inline constexpr std::array kStages = {Stage::kObserve, Stage::kEnforce, Stage::kControllers,
-                                       Stage::kWithoutKyverno};
+                                       Stage::kWithoutKyverno, Stage::kWithoutPrediction};
 
 std::string_view FileOf(Stage stage);
 Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena);

@@ -95,6 +95,7 @@ class StatusReader {
     }
     CheckRollout(*portcullis_.webhook);
     out_.observes = portcullis_.webhook->program().Switch("observe", false);
+    out_.plans_to_stop_predicting = portcullis_.webhook->program().Switch("predict-kyverno", false);
     if (out_.observes) enforces = {"Portcullis only observes"};
     if (!portcullis_.webhook->IsAvailable())
       enforces.emplace_back("Portcullis has no available Pod");
@@ -249,11 +250,12 @@ Reasons Engines(bool kyverno, bool portcullis) {
 }  // namespace
 
 std::string_view ScriptOf(Step step) {
-  constexpr std::string_view kScripts[] = {"observe.sh",   "cut-over.sh",
-                                           "cut-over.sh",  "cut-over.sh",
-                                           "uninstall.sh", "rollback.sh",
-                                           "rollback.sh",  "",
-                                           "finish.sh",    ""};
+  constexpr std::string_view kScripts[] = {"observe.sh",        "cut-over.sh",
+                                           "cut-over.sh",       "cut-over.sh",
+                                           "uninstall.sh",      "rollback.sh",
+                                           "rollback.sh",       "",
+                                           "finish.sh",         "",
+                                           "stop-predicting.sh"};
   return kScripts[static_cast<std::size_t>(step)];
 }
 
@@ -272,6 +274,8 @@ std::string CommitOf(Step step) {
       return commit(Stage::kWithoutKyverno) + ", then uninstall.sh";
     case Step::kFinish:
       return "remove Kyverno from Git, then finish.sh";
+    case Step::kStopPredicting:
+      return "stop-predicting.sh, then " + commit(Stage::kWithoutPrediction);
     default:
       return std::string(ScriptOf(step));
   }
@@ -286,7 +290,8 @@ Reasons Status::RunningControllers() const {
 }
 
 Step Status::Next() const {
-  if (!has_kyverno) return keeps_policies ? Step::kFinish : Step::kNone;
+  if (!has_kyverno && keeps_policies) return Step::kFinish;
+  if (!has_kyverno) return plans_to_stop_predicting ? Step::kStopPredicting : Step::kNone;
   if (!has_portcullis) return Step::kObserve;
   if (observes) return kyverno_lacks_controllers ? Step::kStartKyvernoControllers : Step::kEnforce;
   if (!kyverno_is_stopped.empty()) return Step::kStopKyverno;
@@ -297,6 +302,7 @@ std::string_view Status::Phase() const {
   switch (Next()) {
     case Step::kNone:
     case Step::kFinish:
+    case Step::kStopPredicting:
       return has_portcullis ? "done" : "none";
     case Step::kObserve:
       return "kyverno";
@@ -335,6 +341,7 @@ Reasons Status::Obstacles(Step step) const {
       return out;
     case Step::kRemoveFromGit:
     case Step::kFinish:
+    case Step::kStopPredicting:
       if (has_kyverno) add({"Kyverno is still installed; run uninstall.sh"});
       add(portcullis_enforces);
       return out;

@@ -27,13 +27,15 @@ enum class Step : std::uint8_t {
   kRemoveFromGit,  // see RemovalObstacles
   kFinish,         // see FinishObstacles
   kNone,
+  kStopPredicting,  // see prediction_end.h
 };
-inline constexpr std::array<std::string_view, 10> kStepNames = {
-    "observe",      "enforce",
-    "stop-kyverno", "start-controllers",
-    "uninstall",    "start-kyverno-controllers",
-    "roll-back",    "remove-from-git",
-    "finish",       "none"};
+inline constexpr std::array<std::string_view, 11> kStepNames = {
+    "observe",        "enforce",
+    "stop-kyverno",   "start-controllers",
+    "uninstall",      "start-kyverno-controllers",
+    "roll-back",      "remove-from-git",
+    "finish",         "none",
+    "stop-predicting"};
 // The generated script that takes the step.
 std::string_view ScriptOf(Step step);
 // What takes it in a migration by commits: a file of values, a script, or both.
@@ -58,8 +60,10 @@ struct Status {
   bool has_controllers = false;  // also paused ones, and Pods that are still stopping
   bool has_leader = false;
   bool is_paused = false;
-  bool waits_for_kyverno = false;     // its controllers do, because those of Kyverno run
-  bool keeps_policies = false;        // keep-policies.yaml is applied
+  bool waits_for_kyverno = false;  // its controllers do, because those of Kyverno run
+  bool keeps_policies = false;     // keep-policies.yaml is applied
+  // It has predictKyverno: true. The plans of earlier releases lack that value and its step.
+  bool plans_to_stop_predicting = false;
   std::vector<std::string> prunable;  // once Kyverno is gone: why its CRDs are in danger
 
   std::vector<std::string> Enforcing() const;

@@ -57,6 +57,7 @@ class ValueChooser {
     return MapWithoutUnset(
         arena_, {{"image", image},
                  {"kyvernoCompat", Value::Bool(true)},
+                 {"predictKyverno", Value::Bool(true)},
                  {"kyvernoConfig", config == "kyverno/kyverno" ? std::string() : config},
                  {"lookUp", doc::MakeStringList(arena_, look_ups.granted)},
                  {"parameters", TextListOrNull(arena_, look_ups.parameters)},

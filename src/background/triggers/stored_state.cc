@@ -9,21 +9,21 @@
 
 namespace portcullis::background {
 
-base::Result<StoredState> ReadState(Environment& env) {
+base::Result<StoredState> ReadState(ClusterClient& client, const RuntimeOptions& place) {
   StoredState out;
-  PC_ASSIGN(const auto entries, ReadJournal(env.client, env, kCheckpointShard));
+  PC_ASSIGN(const auto entries, ReadJournal(client, place, kCheckpointShard));
   if (const auto found = entries.find(kCheckpointKey); found != entries.end()) {
     base::Result<Checkpoint> parsed = Checkpoint::Parse(found->second);
     if (!parsed.ok())
       return base::Error(base::ErrorCode::kInvalid,
-                         "data.checkpoint of the Secret " + JournalName(env, kCheckpointShard) +
+                         "data.checkpoint of the Secret " + JournalName(place, kCheckpointShard) +
                              ": " + parsed.error().message + "; remove that key to start again");
     out.checkpoint = std::move(*parsed);
   }
   if (const auto found = entries.find(kBacklogKey); found != entries.end())
     out.backlog = found->second;
   for (const std::size_t shard : kOriginShards) {
-    PC_ASSIGN(auto origins, ReadJournal(env.client, env, shard));
+    PC_ASSIGN(auto origins, ReadJournal(client, place, shard));
     out.origins.merge(origins);
   }
   return out;

@@ -22,7 +22,7 @@ struct StoredState {
 };
 
 // Blocks.
-base::Result<StoredState> ReadState(Environment& env);
+base::Result<StoredState> ReadState(ClusterClient& client, const RuntimeOptions& place);
 
 // Says that earlier triggers of these policies do not run, for this reason.
 void WarnOfUnknownTriggers(Environment& env, std::string_view reason,

@@ -52,7 +52,8 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
 }
 
 void TriggerController::Load() {
-  jobs_.Run(&ReadState, [this](base::Result<StoredState> state) {
+  const auto read = [](Environment& env) { return ReadState(env.client, env); };
+  jobs_.Run(read, [this](base::Result<StoredState> state) {
     env_.complaints.Tell("read the journal", state.ok() ? "" : state.error().message);
     if (!state.ok()) return load_.Start(1000);
     saved_ = checkpoint_ = state->checkpoint;

@@ -150,6 +150,9 @@ class MigrationPlanner {
       if (file.text.starts_with("#!"))
         fs::permissions(directory / file.name, fs::perms::owner_exec, fs::perm_options::add, error);
     }
+    if (const fs::path own = directory / "my-values.yaml"; !fs::exists(own, error))
+      PC_TRY(base::WriteWhole(
+          own.string(), "# Your own chart values. `portcullis migrate plan` keeps this file.\n"));
     PC_ASSIGN(const std::vector<std::string> replaced,
               migrate::FindReplacedLists(directory.string()));
     for (const std::string& problem : replaced)

@@ -20,6 +20,7 @@
 #include "migrate/controller_changes.h"
 #include "migrate/leftovers.h"
 #include "migrate/own_values.h"
+#include "migrate/prediction_end.h"
 #include "migrate/protection.h"
 #include "migrate/status.h"
 #include "migrate/values.h"
@@ -33,6 +34,8 @@ struct MigrationVerdict {
   migrate::Status status;
   migrate::Step step = migrate::Step::kNone;
   std::vector<std::string> obstacles;
+  bool lists_effects = false;
+  std::vector<migrate::Effect> effects;
 };
 
 // The plan's objects that must stay. Without a plan, only Kyverno's namespace can be known.
@@ -74,6 +77,13 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
                  ? out.status.Next()
                  : static_cast<migrate::Step>(named - migrate::kStepNames.begin());
   out.obstacles = out.status.Obstacles(out.step);
+  if (out.step == migrate::Step::kStopPredicting && !args.migrate.step.empty() &&
+      out.obstacles.empty()) {
+    const migrate::Program server = out.found.portcullis.webhook->program();
+    out.lists_effects = server.Switch("predict-kyverno", server.Switch("kyverno-compat", false));
+    // Only running controllers have found and stored all holds.
+    if (out.status.has_controllers) out.obstacles = out.status.Obstacles(migrate::Step::kUninstall);
+  }
   if (out.step == migrate::Step::kUninstall) {
     PC_ASSIGN(const bool is_outdated, HasOutdatedSettings(args, site, out.found, arena));
     if (is_outdated)
@@ -96,6 +106,33 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
   return out;
 }
 
+doc::Value EffectsDocument(const std::vector<migrate::Effect>& effects, base::Arena& arena) {
+  doc::ListBuilder out;
+  for (const migrate::Effect& one : effects)
+    out.Add(doc::MapWithoutUnset(arena, {{"type", one.type},
+                                         {"subject", one.subject},
+                                         {"message", one.message},
+                                         {"advice", one.advice}}));
+  return out.Build(arena);
+}
+
+void PrintEffects(const std::vector<migrate::Effect>& effects) {
+  for (const auto& [type, title] :
+       {std::pair("held", "Held objects"), std::pair("change", "Other objects that will change"),
+        std::pair("rule", "Rules that will behave differently"),
+        std::pair("unknown", "Not checked")}) {
+    const bool has_any =
+        std::ranges::count(effects, std::string_view(type), &migrate::Effect::type) != 0;
+    std::printf("\n%s%s\n", title, has_any ? "" : ": none");
+    for (const migrate::Effect& one : effects) {
+      if (one.type == type)
+        std::printf("  %s\n    %s\n",
+                    report::PrintableLine(one.subject + ": " + one.message).c_str(),
+                    report::PrintableLine(one.advice).c_str());
+    }
+  }
+}
+
 void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
   const migrate::Status& status = verdict.status;
   const std::string step(migrate::kStepNames[static_cast<std::size_t>(verdict.step)]);
@@ -112,15 +149,18 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
                                      {"reasons", doc::MakeStringList(arena, verdict.obstacles)}});
     const auto pending = static_cast<std::int64_t>(status.pending_requests);
     return PrintMachineDocument(
-        args, doc::MapWithoutUnset(
-                  arena, {{"schema", "portcullis/migration-status/v1"},
-                          {"phase", status.Phase()},
-                          {"enforcing", doc::MakeStringList(arena, status.Enforcing())},
-                          {"controllers", doc::MakeStringList(arena, status.RunningControllers())},
-                          {"pendingUpdateRequests", doc::Value::Int(pending)},
-                          {"synchronizer", synchronizer},
-                          {"next", next},
-                          {"problems", doc::MakeStringList(arena, status.Problems())}}));
+        args,
+        doc::MapWithoutUnset(
+            arena, {{"schema", "portcullis/migration-status/v1"},
+                    {"phase", status.Phase()},
+                    {"enforcing", doc::MakeStringList(arena, status.Enforcing())},
+                    {"controllers", doc::MakeStringList(arena, status.RunningControllers())},
+                    {"pendingUpdateRequests", doc::Value::Int(pending)},
+                    {"synchronizer", synchronizer},
+                    {"next", next},
+                    {"effects", verdict.lists_effects ? EffectsDocument(verdict.effects, arena)
+                                                      : doc::Value()},
+                    {"problems", doc::MakeStringList(arena, status.Problems())}}));
   }
   const auto line = [](const char* label, const std::string& text) {
     std::printf("%-13s%s\n", label, text.empty() ? "none" : report::PrintableLine(text).c_str());
@@ -136,6 +176,7 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
            : step + (means.empty() ? "" : " (" + means + ")") +
                  (verdict.obstacles.empty() ? " is safe" : " is not safe"));
   for (const std::string& obstacle : verdict.obstacles) line("", "- " + obstacle);
+  if (verdict.lists_effects) PrintEffects(verdict.effects);
 }
 
 // One line for each: the namespace or `-`, and RESOURCE/NAME as kubectl takes it.
@@ -214,6 +255,17 @@ int RunMigrateStatus(const Args& args) {
     const migrate::Survey* survey = site.Survey(found);
     if (survey == nullptr) return kExitInput;
     verdict->obstacles = migrate::RollbackObstacles(*survey);
+  }
+  if (verdict->lists_effects) {
+    const background::PolicyView* view = site.LoadInstalled(found.portcullis);
+    if (view == nullptr) return kExitInput;
+    auto effects =
+        migrate::EffectsOfEndingPrediction(site.cluster().client(), found.portcullis, *view);
+    if (!effects.ok()) {
+      sink.Error(effects.error());
+      return kExitInput;
+    }
+    verdict->effects = std::move(*effects);
   }
   PrintMigrationStatus(args, *verdict);
   const bool has_problems = args.migrate.step.empty() && !verdict->status.Problems().empty();

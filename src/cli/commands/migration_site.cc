@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/join.h"
 #include "migrate/own_values.h"
 
 namespace portcullis::cli {
@@ -46,6 +47,20 @@ const migrate::Survey* MigrationSite::Survey(const migrate::Installation& found)
   cluster_->Load(inputs_);
   survey.SetPolicies(inputs_.builder(), cluster_->view());
   return sink_.errors() == 0 ? &survey : nullptr;
+}
+
+const background::PolicyView* MigrationSite::LoadInstalled(const migrate::Portcullis& portcullis) {
+  const migrate::Program server = portcullis.webhook->program();
+  const auto items = [&](std::string_view flag) {
+    return migrate::CommaItems(base::Join(server.FlagValues(flag), ","));
+  };
+  args_.kyverno_config = server.Flag("kyverno-config", "kyverno/kyverno");
+  args_.excluded_namespaces = items("exclude-namespaces");
+  args_.excluded_namespaces.push_back(portcullis.ns);
+  inputs_.builder().exceptions() = world::ExceptionSettings::OfServer(
+      items("exception-namespace"), server.Switch("self-service-exceptions", false));
+  cluster_->Load(inputs_);
+  return sink_.errors() == 0 ? &cluster_->view() : nullptr;
 }
 
 }  // namespace portcullis::cli

@@ -25,6 +25,10 @@ class MigrationSite {
   // Call it once. `found` is borrowed, and has Kyverno's admission controller. Null after an error.
   const migrate::Survey* Survey(const migrate::Installation& found);
 
+  // In place of Survey: the policies as the installed server loads them. `portcullis` has its
+  // webhook. Null after an error.
+  const background::PolicyView* LoadInstalled(const migrate::Portcullis& portcullis);
+
  private:
   Args args_;  // the cluster sees later changes
   DiagnosticSink& sink_;

@@ -114,7 +114,7 @@ void DeclareMigrateStatus(Command& migrate, Parsed& parsed) {
            "check this step instead of the next one; enforce, stop-kyverno and start-controllers "
            "are the parts of cut-over.sh")
       .OneOf({"observe", "enforce", "stop-kyverno", "start-controllers", "uninstall", "roll-back",
-              "start-kyverno-controllers", "remove-from-git", "finish"});
+              "start-kyverno-controllers", "remove-from-git", "finish", "stop-predicting"});
   flags.Add("--plan DIR", &args.migrate.directory,
             "also check the files and the kept objects of the plan in this directory");
   flags.Add("--unlabeled-sources", &args.migrate.lists_sources,
@@ -129,9 +129,9 @@ void DeclareMigrate(Command& program, Parsed& parsed) {
   Command& migrate = program.Add(
       {.name = "migrate",
        .summary = "Plan and check a migration from Kyverno, read-only",
-       .note =
-           "`migrate plan -o DIR` writes the scripts that change the cluster. Run observe.sh, "
-           "cut-over.sh and uninstall.sh in that order. Until the last, rollback.sh goes back."});
+       .note = "`migrate plan -o DIR` writes the scripts that change the cluster. Run observe.sh, "
+               "cut-over.sh, uninstall.sh and stop-predicting.sh in that order. Until the "
+               "uninstall, rollback.sh goes back."});
   DeclareMigrateCheck(migrate, parsed);
   DeclareMigratePlan(migrate, parsed);
   DeclareMigrateStatus(migrate, parsed);

@@ -56,7 +56,9 @@ if [[ -n $release ]]; then
   for place in $places; do
     metadata=$(helm get metadata "$release" --namespace "$place")
     grep --quiet --line-regexp --fixed-strings "NAMESPACE: $release_namespace" <<< "$metadata" || continue
-    if grep --quiet --line-regexp 'CHART: kyverno' <<< "$metadata"; then
+    # A chart that wraps Kyverno's can have the same name.
+    manifest=$(helm get manifest "$release" --namespace "$place")
+    if grep --quiet --line-regexp 'CHART: kyverno' <<< "$metadata" && ! grep --quiet -E '^# Source: kyverno/charts/[^/]+/templates/admission-controller/' <<< "$manifest"; then
       kubectl --namespace "$place" delete secrets,configmaps --selector "owner=helm,name=$release"
     else
       echo "warning: the release $release has more than Kyverno; do not uninstall it. Remove Kyverno from the chart, and upgrade it" >&2
