@@ -40,6 +40,7 @@ FAULTS = {
     "PortcullisTriggersFailing": ('portcullis_controller_backlog.*"failed"', "1+0x120"),
     "PortcullisDeletionPending": ('portcullis_controller_backlog.*"deleting"', "1+0x120"),
     "PortcullisObjectsHeld": ('portcullis_controller_backlog.*"held"', "1+0x120"),
+    "PortcullisObjectsUnclaimed": ('portcullis_controller_backlog.*"unclaimed"', "1+0x120"),
     "PortcullisRunawayWrites": ("portcullis_controller_policy_writes_total", "0+60x120"),
     "PortcullisReplicaSetsMutated": ("portcullis_mutated_replicasets_total", "0+60x120"),
 }

@@ -388,6 +388,8 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
       call->End();
     });
   } else if (call->request.method == "GET") {
+    if (call->request.target.find("/deployments/") != std::string::npos)
+      ++observations_.trigger_reads;
     Answer(call, server_.Handle(call->request));
   } else {
     scheduler_.Start([this, call] { Answer(call, server_.Handle(call->request)); });

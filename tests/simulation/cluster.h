@@ -57,6 +57,7 @@ struct Observations {
   std::set<std::int64_t> unanswered;  // the resourceVersions of writes whose answer was lost
   // For each replica, when it was told that the controllers are paused, or no longer are.
   std::array<std::map<std::uint64_t, bool>, 2> pauses;
+  unsigned trigger_reads = 0;  // by the replicas; each run of a rule begins with one
 };
 
 class Cluster {

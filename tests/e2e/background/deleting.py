@@ -1,6 +1,8 @@
 """A generated object is deleted only for a cause that was observed, and only after the grace period unless that cause is its trigger."""
 
 import itertools
+import json
+import pathlib
 import time
 
 from background.common import (GRACE, LABEL, TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, restore, rule_policy, settle, start, stop, stored,
@@ -106,6 +108,26 @@ def test_a_restore_beside_the_original(site, ns):
     becomes("the original goes with its trigger", lambda: data_of(site, "cel-a", ns), None)
     settle(replica, 2)
     check("the copies keep their data", [data_of(site, name, there) for name in ("random-a", "cel-a")] == [backup["data"] for backup in backups])
+
+
+def test_an_applied_object_outlives_its_grace_period(site, ns):
+    replica, policy = start(site, GRACE + "1h"), generates("p", ns, V1)
+    nameless = generates("nameless", ns, V1, rule={"name": ""})
+    check("a new generate rule needs a name", "spec.rules[0].name" in site.create(nameless).message)
+    site.enact(policy)
+    ways = {"client": "--server-side=false", "server": "--server-side"}
+    site.put(*(account(name, ns) for name in (*ways, "untouched")))
+    settle(replica, timers=1)  # timestamps have whole seconds
+    site.remove(policy)
+    becomes("all wait", lambda: len(backlog(site, "deleting")), 3)
+    for name, flag in ways.items():
+        manifest = pathlib.Path(site.work) / "own.json"
+        manifest.write_text(json.dumps(thing("ConfigMap", f"p-{name}", ns, data=V1)))
+        site.kubectl("apply", flag, "--validate=false", "-f", manifest)
+    stop(replica)
+    start(site)
+    becomes("the next leader deletes the untouched one", lambda: data_of(site, "p-untouched", ns), None)
+    becomes("and lists the others", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/p-{name}" for name in ways])
 
 
 def test_a_namespace_label_waits(site, ns):
@@ -322,14 +344,15 @@ def test_what_kyverno_keeps_is_kept(site, ns):
     site.remove(account("deleted", ns))
     site.patch(account("changed", ns), account("changed", ns, on="no"))
     kept = ["creates", "excepted", "namespaced", "updates"]
-    becomes("what outlives its trigger is listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/{name}-deleted" for name in kept])
+    unmatched = [f"ConfigMap {ns}/{name}-changed" for name in ("creates", "namespaced")]
+    becomes("what no longer follows its rule is listed", lambda: backlog(site, "unclaimed"), sorted(unmatched + [f"ConfigMap {ns}/{name}-deleted" for name in kept]))
     becomes("rules that match the requests delete", lambda: [left("deleted"), left("changed")], [kept, ["creates", "namespaced"]])
     stop(replica)
     replica.start()
     settle(replica, timers=2.5)
     check("the next leader keeps the others too", [left("deleted"), left("changed")] == [kept, ["creates", "namespaced"]], deletions(replica))
     site.put(account("deleted", ns, on="yes"))
-    becomes("a new trigger takes them over", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/excepted-deleted"])
+    becomes("a new trigger takes them over", lambda: backlog(site, "unclaimed"), sorted([*unmatched, f"ConfigMap {ns}/excepted-deleted"]))
 
 
 def test_elements_and_selectors_delete_nothing(site, ns):

@@ -38,7 +38,7 @@ class Scripts:
             (tools / name).chmod(0o755)
         self.environment = cluster.environment | {"PATH": f"{tools}:{cluster.environment['PATH']}", "PORTCULLIS": os.path.abspath(stage.BINARY),
                                                   "COMMANDS": str(self.commands), "MIGRATE_TIMEOUT": f"{patience}s",
-                                                  "MIGRATE_ACCEPT_NEW_VALUES": "yes"}
+                                                  "MIGRATE_ACCEPT_NEW_VALUES": "yes", "MIGRATE_ACCEPT_CHANGES": "yes"}
 
     def migrate(self, *words: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([stage.BINARY, "migrate", *words], env=self.cluster.environment, capture_output=True, text=True, check=False)

@@ -1,0 +1,168 @@
+// What teams do after a cut-over, and the end of their migration, in the simulated cluster.
+
+#include <string>
+
+#include "example.h"
+
+namespace portcullis::simulation {
+namespace {
+
+void StopPredicting(Example& e) {
+  e.cluster().StopReplicas();
+  e.cluster().StopPredicting();
+  e.Start();
+  e.cluster().RunFor(3 * kResyncPeriod);
+}
+
+// `match` has further members of the resource filter, and `rest` those of the rule.
+void AddRule(Example& e, const std::string& match, const std::string& rest) {
+  Expect(e.cluster()
+             .Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy",
+    "metadata":{"name":"added"},"spec":{"rules":[{
+    "match":{"any":[{"resources":{"kinds":["Deployment"])" +
+                     match + "}}]}," + rest + "}]}}")
+             .ok());
+  e.cluster().RunFor(kUntilListed);
+}
+
+void AddMutation(Example& e, const std::string& operation) {
+  AddRule(e, R"(,"operations":[")" + operation + R"("])",
+          R"("name":"r","mutate":{"mutateExistingOnPolicyUpdate":true,
+    "targets":[{"apiVersion":"v1","kind":"ConfigMap","namespace":"shop","name":"data-web-3"}],
+    "patchStrategicMerge":{"data":{"v":"mutated"}}})");
+}
+
+void HoldsOutlastThePredictionUntilTheirUserEndsThem(Example& e) {
+  e.Begin({.data = Form::kOperations, .password = Form::kClassic, .budget = true});
+  e.Do(kEdit, 0, "data");
+  e.Do(kEdit, 0, "password");
+  e.Do(kScale, 0);
+  StopPredicting(e);
+  e.Do(kRenamePolicy);
+  e.Do(kUpdate, 0);
+  e.Do(kEdit, 1, "data");
+  e.Do(kScale, 1);
+  Expect(!e.IsEdited("data", 1));
+  Expect(e.ValueOf("budget", 1) == "gone");
+  e.Restart();
+  Expect(e.Held() == Names{"data-web-0", "password-web-0", "budget-web-0"});
+  e.Do(kRelease, 0, "data");
+  e.Do(kRelease, 0, "password");
+  e.Do(kDeleteObject, 0, "budget");
+  e.Do(kEdit, 0, "data");
+  Expect(!e.IsEdited("data", 0) && !e.IsEdited("password", 0));
+  Expect(e.Held().empty());
+}
+
+void AHeldTargetOutlastsThePrediction(Example& e) {
+  e.Begin({});
+  AddMutation(e, "CREATE");
+  StopPredicting(e);
+  Expect(e.Held() == Names{"data-web-3"});
+  Expect(e.ValueOf(kForeignKey) == "foreign");
+  e.Do(kCreate, 2);
+  Expect(e.ValueOf(kForeignKey) == "mutated");
+}
+
+void ADeletionWithoutItsTargetIsFinished(Example& e) {
+  e.BeginAsGiven({});
+  AddMutation(e, "DELETE");
+  e.cluster().Delete(kForeignKey);
+  e.Do(kDelete, 0);
+  e.cluster().Create(R"({"kind":"ConfigMap","metadata":{"namespace":"shop","name":"data-web-3"}})");
+  e.cluster().RunFor(kResyncPeriod);
+  Expect(e.ValueOf(kForeignKey).empty());
+  e.Do(kDelete, 1);
+  Expect(e.ValueOf(kForeignKey) == "mutated");
+}
+
+void AReturningSourceLeavesWhatATeamHasMadeItsOwn(Example& e) {
+  e.Begin({.clone = Form::kClassic});
+  e.Do(kCreate, 2);
+  e.Do(kDeleteSource);
+  e.cluster().Patch(ObjectKey("clone", 1), R"({"metadata":{"labels":null}})");
+  e.Do(kReplace, 0, "clone");
+  e.cluster().RunFor(2 * kGracePeriod);
+  e.Do(kRotate);
+  Expect(e.IsEdited("clone", 0));
+  Expect(e.ValueOf("clone", 1) == "first");
+  Expect(e.ValueOf("clone", 2) == e.ValueOf(kSourceKey));
+}
+
+void AnEditOfATerminatingObjectIsUndone(Example& e) {
+  e.BeginAsGiven({.budget = true});
+  e.cluster().Patch(ObjectKey("budget", 0), R"({"metadata":{"finalizers":["example.com/keep"]}})");
+  e.Do(kDeleteObject, 0, "budget");
+  e.Do(kEdit, 0, "budget");
+  Expect(e.ValueOf("budget", 0) == "budget");
+  e.cluster().Patch(ObjectKey("budget", 0), R"({"metadata":{"finalizers":null}})");
+  e.cluster().RunFor(kUntilListed);
+  Expect(e.ValueOf("budget", 0) == "budget");
+}
+
+void AStoredRuleWithoutANameDeletesItsObjects(Example& e) {
+  e.BeginAsGiven({});
+  AddRule(e, "", R"("name":"","generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"shop",
+    "name":"added-web-2","synchronize":true,"data":{"data":{"v":"made"}}})");
+  e.Do(kCreate, 2);
+  e.Restart();
+  Expect(e.ValueOf("added", 2) == "made");
+  e.Do(kDelete, 2);
+  Expect(e.ValueOf("added", 2) == "gone");
+}
+
+void ACloneLosesItsTrackingOnlyWithAChange(Example& e) {
+  const std::string tracking =
+      R"({"metadata":{"annotations":{"argocd.argoproj.io/tracking-id":"vault"}}})";
+  const auto is_tracked = [&] {
+    return !doc::FieldAt(e.cluster().server().Find(ObjectKey("clone", 0)),
+                         {"metadata", "annotations"})
+                .is_null();
+  };
+  e.Begin({.clone = Form::kOperations});
+  e.cluster().Patch(kSourceKey, tracking);
+  e.Do(kRotate);
+  Expect(!is_tracked());
+  e.cluster().StopReplicas();
+  e.cluster().Patch(ObjectKey("clone", 0), tracking, {}, "portcullis");  // an earlier release
+  e.Start();
+  Expect(is_tracked() && e.Held().empty());
+  e.Do(kRotate);
+  Expect(!is_tracked() && e.ValueOf("clone", 0) == e.ValueOf(kSourceKey));
+}
+
+void AChangeOfASecretCostsWhatItTouches(Example& e) {
+  for (const std::string selector : {R"("matchLabels":{"for":"{{request.namespace}}"})",
+                                     R"("matchExpressions":[{"key":"for","operator":"Exists"}])"}) {
+    e.BeginAsGiven({});
+    AddRule(e, R"(,"names":["web-0"])",
+            R"("name":"r","generate":{"namespace":"shop","synchronize":true,"generateExisting":true,
+    "cloneList":{"namespace":"vault","kinds":["v1/Secret"],"selector":{)" +
+                selector + "}}}");
+    const auto runs_for = [&](const std::string& patch) {
+      const unsigned before = e.cluster().observations().trigger_reads;
+      e.cluster().Patch(kSourceKey, patch);
+      e.cluster().RunFor(1000);
+      return e.cluster().observations().trigger_reads != before;
+    };
+    Expect(!runs_for(R"({"stringData":{"v":"second"}})"));
+    Expect(runs_for(R"({"metadata":{"labels":{"for":"shop"}}})"));
+    Expect(e.ValueOf("secrets/shop/source") == "second");
+    Expect(runs_for(R"({"metadata":{"labels":null}})"));
+  }
+}
+
+}  // namespace
+
+void RunDayTwoExamples() {
+  for (const auto run :
+       {HoldsOutlastThePredictionUntilTheirUserEndsThem, AHeldTargetOutlastsThePrediction,
+        ADeletionWithoutItsTargetIsFinished, AReturningSourceLeavesWhatATeamHasMadeItsOwn,
+        AnEditOfATerminatingObjectIsUndone, AStoredRuleWithoutANameDeletesItsObjects,
+        ACloneLosesItsTrackingOnlyWithAChange, AChangeOfASecretCostsWhatItTouches}) {
+    Example example;
+    run(example);
+  }
+}
+
+}  // namespace portcullis::simulation
