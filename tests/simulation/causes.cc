@@ -123,7 +123,8 @@ std::string_view Causes::OfUnclaimed(std::string_view rule, const Value& trigger
   if (deleted_triggers_.contains(TriggerUidOf(object)) && model_.FormOf(rule) == Form::kOperations)
     return "its rule keeps it";
   for (const Ending& ending : EndingsOf(rule, object, life)) {
-    if (ending.trigger_uid.empty() && life.is_edited) return "somebody else has written it";
+    if (ending.kind != Ending::Kind::kTriggerDeleted && life.is_edited)
+      return "somebody else has written it";
     if (ending.kind == Ending::Kind::kPolicy && MayBeUnseen(ending))
       return "the last version of its policy is not known";
   }

@@ -273,6 +273,7 @@ const Cluster::Policies& Cluster::CurrentPolicies() {
   view->catalog = std::make_shared<background::Catalog>(
       out.builder, snapshot, settings_.kyverno_compat && background::ExcludesUsers(filter_, {}),
       predicts_kyverno_);
+  view->cache = std::make_shared<lookup::Cache>();
   view->filter = &filter_;
   view->excluded_namespaces = {"portcullis"};
   view->own_namespace = "portcullis";

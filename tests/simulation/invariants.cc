@@ -65,6 +65,8 @@ class Judge : private Model {
     for (const auto& [key, object] : objects_) {
       Life& life = lives_[UidOf(object)];
       life.may_keep_metadata = life.is_edited;
+      life.has_dormant_hold =
+          life.is_edited && IsListed(listing, BacklogState::kUnclaimed, RuleOf(object), object);
       if (IsListed(listing, BacklogState::kHeld, RuleOf(object), object))
         held_at_switch_.insert(UidOf(object));
     }
@@ -152,6 +154,7 @@ class Judge : private Model {
     } else if (write.request.user == kBackupUser) {
       lost_.erase(key);
       life = {.is_ours = true, .began = now_, .claimed = now_, .is_restored = true};
+      if (IsReleased(object)) AddCredit(key);
     } else if (write.before.is_null()) {
       const auto lost = lost_.extract(key);
       if (!lost.empty()) life = lost.mapped();
@@ -296,7 +299,9 @@ class Judge : private Model {
     }
     if (Matches(rule, trigger) && !is_recent(unmatched_[{rule, uid}]))
       Break(2, write.Key() + " is deleted without a cause, or before the end of its grace period");
-    if (predicts_ && !ended_by_request_.contains({rule, uid}))
+    const bool has_lost_policy =
+        rule == "budget" && deletions_[kBudgetKey] >= lives_[UidOf(write.before)].began;
+    if (predicts_ && !has_lost_policy && !ended_by_request_.contains({rule, uid}))
       Break(2, write.Key() + " is deleted for a write to a subresource");
   }
 
@@ -375,7 +380,9 @@ class Judge : private Model {
     const Life& life = lives_[UidOf(object)];
     if (!predicts_)
       return NeedCause(key, "held",
-                       held_at_switch_.contains(UidOf(object)) ? "since before the switch" : "");
+                       held_at_switch_.contains(UidOf(object)) || life.has_dormant_hold
+                           ? "since before the switch"
+                           : "");
     const std::string_view cause = IsWanted(rule, trigger)
                                        ? causes_.OfHeldUpdate(rule, trigger, object, life)
                                        : causes_.OfHeldDeletion(rule, object, life);

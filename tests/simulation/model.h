@@ -69,6 +69,7 @@ struct Life {
   bool is_taken_over = false;      // from another trigger, policy or user
   bool is_applied = false;         // by a team, since its rule last generated it
   bool may_keep_metadata = false;  // it was edited before the prediction was turned off
+  bool has_dormant_hold = false;   // it was then unclaimed too, so its next trigger finds the edit
 };
 
 class Model {

@@ -82,11 +82,11 @@ class Decider : private Situation {
     if (HasPeriod() && !is_gone) return DeleteAfterGrace(Reason::kNoLongerGenerated);
     // An earlier leader cannot have held the deletion of what the rule keeps when it stops
     // matching.
-    if (IsHeld() && (is_gone || matches_every_request || Matches()))
+    if (IsHeld() && !is_gone && (matches_every_request || Matches()))
       return DeleteAfterGrace(Reason::kNoLongerGenerated);
     if (is_gone || !IsObsolete()) return {Action::kLeave, Reason::kKeptByRule};
     // The real cause may be a lookup that is wrong for a moment, or a mistake in the rule.
-    if (!IsByTrigger() || rule_change == RuleChange::kEdited ||
+    if (!IsByTrigger() || rule_change != RuleChange::kNone ||
         IsAnyOf(result, Result::kNoMatchByNamespace, Result::kNoMatchByLookup))
       return DeleteAfterGrace(Reason::kNoLongerGenerated);
     return DeleteNow(Reason::kTriggerUnmatched);
@@ -122,7 +122,8 @@ Decision WithStoredHold(const Situation& situation, const Decision& own) {
   }
   if (situation.IsHeld()) {
     if (removes) return {Action::kHoldDeletion, own.reason, /*is_in_doubt=*/true};
-    if (own.reason == Reason::kUnclaimed) return {Action::kHoldDeletion, Reason::kTriggerDeleted};
+    if (own.reason == Reason::kUnclaimed && situation.matches_every_request)
+      return {Action::kHoldDeletion, Reason::kTriggerDeleted};
     if (IsAnyOf(own.reason, Reason::kOtherName, Reason::kOtherSource))
       return {Action::kHoldDeletion, Reason::kOtherName};
   }

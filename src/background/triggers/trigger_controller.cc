@@ -496,8 +496,11 @@ void TriggerController::Publish() {
     if (state == rules_.end())
       return removed_.IsUnderWay(owner.rule) && generated_.Shows(owner, object);
     const TriggerRule& rule = *state->second->rule;
-    if (rule.synchronizes) return generated_.Shows(owner, object);
-    return !rule.generates && triggers_.Find(owner.trigger_uid) != nullptr;
+    const bool has_trigger = triggers_.Find(owner.trigger_uid) != nullptr;
+    if (!rule.synchronizes) return !rule.generates && has_trigger;
+    // A trigger that is gone no longer wants the object of another.
+    return has_trigger ? generated_.Shows(owner, object)
+                       : states_.Of(owner).Find(object.uid) != nullptr;
   });
   held_.List(backlog);
   std::vector<const TriggerRule*> followed;
