@@ -122,6 +122,9 @@ std::string_view Causes::OfUnclaimed(std::string_view rule, const Value& trigger
   if (life.is_restored && !life.is_taken_over) return "it was restored, and no trigger needs it";
   if (deleted_triggers_.contains(TriggerUidOf(object)) && model_.FormOf(rule) == Form::kOperations)
     return "its rule keeps it";
+  if (!has_policy && deleted_triggers_.contains(TriggerUidOf(object)) &&
+      !OfHeldDeletion(rule, object, life).empty())
+    return "its trigger was gone when its rule was removed";
   for (const Ending& ending : EndingsOf(rule, object, life)) {
     if (ending.kind != Ending::Kind::kTriggerDeleted && life.is_edited)
       return "somebody else has written it";

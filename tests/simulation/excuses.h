@@ -58,10 +58,12 @@ class Excuses {
   }
 
   // A precondition covers only the object that is written. So a job can act on a trigger or source
-  // that has changed since it was read, which takes longer if calls time out.
+  // that has changed since it was read, which takes longer if calls are repeated or time out.
   bool MayActOnOldState(std::uint64_t changed, std::uint64_t now) const {
     constexpr std::uint64_t kLongestJob = 60'000;
-    return changed + (Has({kCrash}, changed, now) ? kLongestJob : kUnderWay) >= now;
+    if (Has({kCrash}, changed, now)) return changed + kLongestJob >= now;
+    return changed + (Has({kFailedCall}, changed - kUnderWay, now) ? kUntilRetried : kUnderWay) >=
+           now;
   }
 
  private:

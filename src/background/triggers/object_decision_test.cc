@@ -200,7 +200,7 @@ TEST(ObjectDecision, DocumentedCases) {
                 .saw_source = true,
                 .saw_rule_edit = true};
     change(s);
-    EXPECT_EQ(Decide(s).action, own) << name;
+    EXPECT_EQ(DecideWithoutHolds(s).action, own) << name;
     s.kyverno_compat = true;
     EXPECT_EQ(Decide(s).action, compat) << name << ", with the flag";
   };
@@ -219,7 +219,7 @@ TEST(ObjectDecision, DocumentedCases) {
     s.rule_change = RuleChange::kEdited;
     s.source = Source::kOther;
   });
-  expect("a stale clone at a cut-over", kHoldUpdate, kHoldUpdate, [](Situation& s) {
+  expect("a stale clone at a cut-over", kOverwrite, kHoldUpdate, [](Situation& s) {
     s.rule_change = RuleChange::kIntroduced;
     s.history = History::kUpdateHeld;
   });

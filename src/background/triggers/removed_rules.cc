@@ -163,7 +163,8 @@ void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, cons
           const bool is_lasting = NoteFailure(id, last.error());
           if (!is_lasting || last.error().code == base::ErrorCode::kForbidden)
             return done({true, is_lasting ? kSlowRemovalRetry : 0});
-          removed.lists_objects = std::exchange(removed.deletes, false);
+          // A rule that has synchronized once may have done so again in its last version.
+          removed.lists_objects = std::exchange(removed.deletes, false) || !removed.paired.empty();
           if (removed.lists_objects)
             env_.Fail(Controller::kGenerate,
                       "the downstreams of the removed rule " + id + " are kept", last.error());

@@ -493,14 +493,13 @@ void TriggerController::Publish() {
   removed_.List(backlog);
   held_.Retain([this](const Owner& owner, const Downstream& object) {
     const auto state = rules_.find(owner.rule);
-    if (state == rules_.end())
-      return removed_.IsUnderWay(owner.rule) && generated_.Shows(owner, object);
+    const bool is_own = states_.Of(owner).Find(object.uid) != nullptr;
+    if (state == rules_.end()) return removed_.IsUnderWay(owner.rule) && is_own;
     const TriggerRule& rule = *state->second->rule;
     const bool has_trigger = triggers_.Find(owner.trigger_uid) != nullptr;
     if (!rule.synchronizes) return !rule.generates && has_trigger;
     // A trigger that is gone no longer wants the object of another.
-    return has_trigger ? generated_.Shows(owner, object)
-                       : states_.Of(owner).Find(object.uid) != nullptr;
+    return has_trigger ? generated_.Shows(owner, object) : is_own;
   });
   held_.List(backlog);
   std::vector<const TriggerRule*> followed;

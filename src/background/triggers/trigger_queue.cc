@@ -118,7 +118,10 @@ struct TriggerQueue::Run {
     }
     RuleOutcome out = RunRule(writer, *view, task, ref, uid,
                               MetadataField(object, "uid") == uid ? object : doc::Value());
-    if (task.has_failed && out.error && !IsTransient(*out.error) &&
+    // A target may have gone with the trigger, and later requests would wait for each attempt.
+    const bool may_lack_target =
+        !task.rule->generates && out.error && out.error->code == base::ErrorCode::kInvalid;
+    if ((task.has_failed || may_lack_target) && out.error && !IsTransient(*out.error) &&
         HasLostItsObject(writer.client, task.request, ref))
       out.discard_request = true;
     return out;
