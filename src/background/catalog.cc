@@ -6,6 +6,7 @@
 
 #include "analysis/analysis.h"
 #include "background/cluster/objects.h"
+#include "json/json.h"
 #include "model/field_names.h"
 #include "model/policy.h"
 #include "policy/common/verdict.h"
@@ -88,6 +89,15 @@ std::vector<SourcePattern> SourcePatternsOf(const model::Generation& generate) {
   return out;
 }
 
+// The keys and values of labels never have the characters that begin a variable or reference.
+bool IsConstantSelector(const Value& part) {
+  if (part.is_string()) return part.as_string().find_first_of("{$") == std::string_view::npos;
+  if (part.is_list()) return std::ranges::all_of(part.as_list(), IsConstantSelector);
+  return !part.is_map() || std::ranges::all_of(part.as_map(), [](const doc::MapEntry& entry) {
+    return IsConstantSelector(entry.key) && IsConstantSelector(entry.value);
+  });
+}
+
 // Kyverno keeps the context and `images` of the new trigger when it turns to the old one, so each
 // entry counts as a lookup.
 bool HasUnsteadyConditions(const Value& rule) {
@@ -163,6 +173,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
       kind.namespaced ? MapAt(document, "metadata").StringAt("namespace", "default") : "";
   TriggerRule out;
   static_cast<policy::FollowUpRule&>(out) = follow_up.rule;
+  out.kind = RuleKindOf(kind.name);
   out.id = RuleId(kind.name, ns, MetadataField(document, "name"), out.name);
   out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
   if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
@@ -188,6 +199,10 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
     const model::Rule decoded = model::DecodeRule(follow_up.written);
     out.has_loops = decoded.generate.has_loops;
     out.source_patterns = SourcePatternsOf(decoded.generate);
+    const Value selector = FieldAt(decoded.generate.clone_list.value, {"selector"});
+    if (selector.is_map() && IsConstantSelector(selector) && !out.has_loops &&
+        doc::Items(follow_up.written, "context").empty())
+      out.source_selector = json::ToString(selector);
   }
   out.can_stop_generating = out.synchronizes && out.after_update == Deletes::kAlways &&
                             (!kind.has_rules || out.tells_apart != nullptr ||
@@ -257,6 +272,11 @@ bool IsSubresource(const match::ResourcePattern& pattern) {
 
 }  // namespace
 
+RuleKind RuleKindOf(std::string_view policy_kind) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(policy_kind);
+  return kind != nullptr && kind->has_rules ? RuleKind::kClassic : RuleKind::kCel;
+}
+
 std::optional<RuleType> PolicyEntry::TypeOf(std::string_view rule) const {
   if (!info->type->has_rules) return type;
   constexpr std::size_t kTruncated = 63;
@@ -306,7 +326,7 @@ bool TriggerRule::NeedsRecord(Operation operation, std::string_view subresource)
   if (!on_requests) return false;
   if (operation == Operation::kDelete) return on_delete;
   // A watch shows a new ephemeral container, which every classic rule for Pods matches.
-  if (subresource == "ephemeralcontainers" && !name.empty()) return !follows_watch();
+  if (subresource == "ephemeralcontainers" && !is_cel()) return !follows_watch();
   return !subresource.empty() || (operation != Operation::kConnect && !follows_watch());
 }
 
@@ -320,13 +340,13 @@ bool TriggerRule::WantsRecord(Operation operation, std::string_view subresource)
 // is no operation or user to match (pkg/background/common/context.go).
 bool TriggerRule::RerunsInKyverno() const {
   if (!runs_in_background) return false;
-  return name.empty() || ((!has_sources || on_existing) && !names_operations && !reads_requester &&
-                          !has_unsteady_conditions);
+  return is_cel() || ((!has_sources || on_existing) && !names_operations && !reads_requester &&
+                      !has_unsteady_conditions);
 }
 
 std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts) {
   if (!rule.synchronizes || rule.is_volatile || rule.names_operations) return {};
-  if (rule.name.empty())
+  if (rule.is_cel())
     return rule.is_unlisted ? "after a restart, or once the object has been restored"
                             : "once the object has been deleted and restored";
   if (rule.reads_requester || rule.has_unsteady_conditions)
@@ -338,7 +358,7 @@ std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts)
 }
 
 bool TriggerRule::Owns(std::string_view rule) const {
-  return name.empty() || std::ranges::count(WrittenNames(rule), name) != 0;
+  return is_cel() || std::ranges::count(WrittenNames(rule), name) != 0;
 }
 
 std::string RuleId(std::string_view kind, std::string_view ns, std::string_view policy,
@@ -367,7 +387,7 @@ bool RunsInBackground(const Value& policy) {
 }
 
 Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
-                 bool spares_users, bool kyverno_compat)
+                 bool spares_users, bool predicts_kyverno)
     : snapshot_(std::move(snapshot)), files_(builder.context()) {
   webhooks::ResourceRuleCache resources(*snapshot_->types);
   for (const engine::PolicySet::Member& member : snapshot_->policies->families()) {
@@ -381,7 +401,7 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
   }
   for (TriggerRule& rule : rules_) {
     rule.reads_requester = rule.reads_requester || (spares_users && !rule.generates);
-    rule.deletes_on_record = kyverno_compat && rule.can_stop_generating;
+    rule.deletes_on_record = predicts_kyverno && rule.can_stop_generating;
   }
   AddAttachments(builder.policies());
 }

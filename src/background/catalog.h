@@ -64,10 +64,17 @@ struct SourcePattern {
   std::string name;
 };
 
+enum class RuleKind : std::uint8_t {
+  kClassic,  // one of the rules of a ClusterPolicy or Policy
+  kCel,      // a whole GeneratingPolicy or MutatingPolicy, so it has no name
+};
+RuleKind RuleKindOf(std::string_view policy_kind);
+
 // A generate or mutate-existing rule of a policy in the catalog.
 struct TriggerRule : policy::FollowUpRule {
   const PolicyEntry* policy = nullptr;
   std::string id;  // RuleId
+  RuleKind kind = RuleKind::kClassic;
   std::int64_t digest = 0;
   // What `digest` is for each spelling and value of orphanDownstreamOnPolicyDelete.
   std::vector<std::int64_t> equal_digests;
@@ -79,6 +86,8 @@ struct TriggerRule : policy::FollowUpRule {
   std::uint64_t exceptions_digest = 0;  // of the classic exceptions that name its policy
   std::vector<match::Rule> resources;
   std::vector<SourcePattern> source_patterns;  // of a classic rule
+  // The selector of its cloneList as JSON, if that is constant and the rule lists nothing else.
+  std::string source_selector;
   Deletes with_trigger = Deletes::kAlways;
   Deletes after_update = Deletes::kAlways;  // that makes the downstream obsolete
   bool has_loops = false;         // Kyverno keeps what an element of `foreach` has generated
@@ -99,6 +108,7 @@ struct TriggerRule : policy::FollowUpRule {
   // With --kyverno-compat, an update of the trigger deletes only if its request was recorded.
   bool deletes_on_record = false;
 
+  bool is_cel() const { return kind == RuleKind::kCel; }
   // Whether a watch tells all that the rule needs to know about creations and updates.
   bool follows_watch() const {
     return on_requests && on_create && !reads_requester && !reads_old_object;
@@ -148,7 +158,7 @@ class Catalog {
   // `snapshot` is what `builder` has built; the builder is not kept. `spares_users`: the requests
   // of some users must mutate no targets, so mutate-existing rules need them recorded.
   Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
-          bool spares_users = false, bool kyverno_compat = false);
+          bool spares_users = false, bool predicts_kyverno = false);
   Catalog(const Catalog&) = delete;
   Catalog& operator=(const Catalog&) = delete;
 

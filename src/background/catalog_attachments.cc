@@ -24,7 +24,7 @@ void Catalog::AddAttachments(const world::PolicySources& sources) {
   }
   for (TriggerRule& rule : rules_) {
     const auto found = by_policy_name.find(rule.policy->Name());
-    if (!rule.name.empty() && found != by_policy_name.end()) rule.exceptions_digest = found->second;
+    if (!rule.is_cel() && found != by_policy_name.end()) rule.exceptions_digest = found->second;
   }
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "background/cleanup/deletion.h"
+#include "background/triggers/kyverno_prediction.h"
 #include "background/triggers/rule_life.h"
 #include "background/triggers/rule_run.h"
 #include "background/triggers/trigger_watches.h"
@@ -65,7 +66,7 @@ class Planner {
   }
 
   void PlanRule(const TriggerRule& rule) {
-    cause_ = rule.policy->Describe() + (rule.name.empty() ? "" : ", rule " + rule.name);
+    cause_ = rule.policy->Describe() + (rule.is_cel() ? "" : ", rule " + rule.name);
     RuleRecord record;
     if (!rule.policy->uid.empty()) record.api_version = rule.policy->api_version;
     const base::Result<Moment> since = WrittenAt(client_, rule.id, record);
@@ -89,7 +90,8 @@ class Planner {
       RuleTask task{.rule = &rule,
                     .causes = rule.synchronizes ? StandingCauses(trigger, rule, *since) : kExisting,
                     .lost_triggers = lost,
-                    .needs_comparison = rule.synchronizes,
+                    .needs_comparison =
+                        rule.synchronizes && KyvernoPrediction(view_).HoldsUnfollowedObjects(),
                     .followed_since = NowSeconds()};
       if (const auto found = downstreams_.find({rule.id, trigger.uid});
           found != downstreams_.end() && rule.synchronizes)
@@ -97,6 +99,7 @@ class Planner {
       is_shown_ = Includes(object);
       if (lost->empty() && (!is_shown_ || (task.causes == 0 && task.state.objects.empty()))) return;
       if (rule.synchronizes) task.causes |= kIntroduced;
+      if (sink_.recall) sink_.recall({rule.id, trigger.uid}, task);
       const ObjectRef ref = ObjectRef::Of(resource, object);
       const RuleOutcome outcome = RunRule(writer_, view_, task, ref, trigger.uid, object);
       for (const Hold& hold : outcome.held) {

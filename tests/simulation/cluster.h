@@ -30,6 +30,7 @@ struct Settings {
   bool kyverno_compat = false;
   bool excludes_user = false;  // one who sends no request
   std::int64_t start = 1'800'000'000;
+  bool cleans_up = false;  // the TTL controller runs
 };
 
 // What goes wrong with the replicas' calls.
@@ -56,6 +57,7 @@ struct Observations {
   std::set<std::int64_t> unanswered;  // the resourceVersions of writes whose answer was lost
   // For each replica, when it was told that the controllers are paused, or no longer are.
   std::array<std::map<std::uint64_t, bool>, 2> pauses;
+  unsigned trigger_reads = 0;  // by the replicas; each run of a rule begins with one
 };
 
 class Cluster {
@@ -83,6 +85,8 @@ class Cluster {
   // As SIGTERM does, or without `is_graceful` as SIGKILL.
   void Stop(int replica, bool is_graceful);
   void StopReplicas();
+  // The last step of a migration, for the replicas that start from now on.
+  void StopPredicting();
 
   // Calls of the replica get no answer until Heal.
   void CutOff(int replica);
@@ -130,6 +134,7 @@ class Cluster {
   std::vector<std::unique_ptr<Policies>> policies_;  // each version that was loaded
   bool are_policies_stale_ = true;
   bool is_manager_due_ = false;
+  bool predicts_kyverno_ = settings_.kyverno_compat;
   std::array<Replica, kReplicas> replicas_;
   std::list<std::shared_ptr<Call>> watches_;
   int leader_ = 0;

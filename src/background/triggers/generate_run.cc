@@ -36,15 +36,14 @@ class GenerateRun final : public RuleEvaluation {
   // The rule, and what has happened to the trigger. The caller adds the result and the object.
   Situation Described() const {
     using Event = Situation::Event;
-    Situation out;
-    out.kyverno_compat = view_.kyverno_compat;
-    out.form = rule_.name.empty()     ? Situation::Form::kCel
+    Situation out = prediction_.NewSituation();
+    out.form = rule_.is_cel()         ? Situation::Form::kCel
                : rule_.has_one_target ? Situation::Form::kOneObject
                : rule_.has_loops      ? Situation::Form::kLoop
                                       : Situation::Form::kCloneList;
-    out.upkeep = rule_.synchronizes                    ? Situation::Upkeep::kSynchronized
-                 : rule_.applies && rule_.name.empty() ? Situation::Upkeep::kOnRequest
-                                                       : Situation::Upkeep::kNone;
+    out.upkeep = rule_.synchronizes                ? Situation::Upkeep::kSynchronized
+                 : rule_.applies && rule_.is_cel() ? Situation::Upkeep::kOnRequest
+                                                   : Situation::Upkeep::kNone;
     // A rule that does not synchronize looks at existing triggers only when it is new or edited.
     if (rule_.synchronizes ? Has(kIntroduced) : Has(kExisting) && !rule_.is_unlisted) {
       out.rule_change = Situation::RuleChange::kIntroduced;
@@ -62,18 +61,18 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<void> OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) override {
     if (!rule_.synchronizes || rule_.MatchesEvents() || downstreams().empty()) return {};
     // The watch is about to tell what the trigger was like at its end.
-    if (view_.kyverno_compat && stored.is_null() && task_.watched_version) return {};
+    if (prediction_.NeedsEvidence() && stored.is_null() && task_.watched_version) return {};
     needs_pairing_ = stored.is_null();
     Situation situation = Described();
     situation.event = Situation::Event::kGone;
     situation.result = Result::kNoMatch;
     situation.matches_every_request = rule_.with_trigger == Deletes::kAlways;
-    if (view_.kyverno_compat) {
+    if (prediction_.NeedsEvidence()) {
       PC_ASSIGN(situation.saw_trigger_change, SawDeletion(trigger, stored, owner_.trigger_uid));
     }
     PC_TRY(SettleUnwanted(situation));
-    out_.unpairs =
-        out_.obsolete.empty() && (!situation.matches_every_request || !out_.held.empty());
+    out_.unpairs = out_.obsolete.empty() &&
+                   (!situation.matches_every_request || !out_.held.empty() || is_kept_for_user_);
     out_.is_conclusive = true;
     return {};
   }
@@ -154,10 +153,9 @@ class GenerateRun final : public RuleEvaluation {
            task_.state.marks.doubtful.contains(std::string(MetadataField(live, "uid")));
   }
 
-  // Whether Kyverno may have ignored the request that edited the object or deleted its source. For
-  // a GeneratingPolicy it learns of both from a watch (pkg/background/gpol/dynamic_watcher.go).
+  // Whether Kyverno may have ignored the request that edited the object or deleted its source.
   base::Result<bool> MayMissObject(const ObjectRef& ref, const Value& live) {
-    if (!view_.kyverno_compat || rule_.name.empty()) return false;
+    if (!prediction_.MayIgnoreEditsUnder(rule_)) return false;
     PC_ASSIGN(const bool may_miss_edit, MayBeMissed(*ref.resource, live));
     const std::string_view ns = GenerateLabel(live, "source-namespace");
     if (may_miss_edit || ns.empty()) return may_miss_edit;
@@ -165,13 +163,8 @@ class GenerateRun final : public RuleEvaluation {
     return MayBeMissed(*ref.resource, WithMetadata(live, "namespace", Value::String(ns), arena_));
   }
 
-  // Whether Kyverno surely runs the rule for the request that has caused this run.
-  bool IsRequestedInKyverno() const {
-    const bool is_updated =
-        Has(kUpdated) && !rule_.has_unsteady_conditions &&
-        (rule_.name.empty() || !rule_.names_operations || rule_.after_update == Deletes::kAlways);
-    return !may_miss_trigger_ &&
-           (!task_.request.empty() || update_.matches || Has(kCreated) || is_updated);
+  RunEvidence Evidence() const {
+    return {task_, IsCreation(), update_.matches, may_miss_trigger_, is_exempt_};
   }
 
   // Whether the removed rule that has generated the object would delete it.
@@ -180,45 +173,24 @@ class GenerateRun final : public RuleEvaluation {
     if (task_.removed_rules == nullptr || !task_.removed_rules->contains(id)) return false;
     Remnant remnant;
     remnant.is_clone = !GenerateLabel(live, "source-uid").empty();
-    return FateOfRemnant(id, task_.removed_rules->at(id), remnant, view_.kyverno_compat).action ==
-           Action::kDelete;
-  }
-
-  // A classic rule in Kyverno takes such a source for a downstream, and does not follow it.
-  bool IsGenerated(const Value& source) const {
-    return !rule_.name.empty() && !source.is_null() &&
-           LabelsOf(source).StringAt(kManagedByLabel) == "kyverno";
+    return FateOfRemnant(id, task_.removed_rules->at(id), remnant, view_).action == Action::kDelete;
   }
 
   Owner OwnerOf(const Value& object) const { return Owner::Of(object, *view_.catalog); }
 
-  // The object that the rule has read and copies to `target` as `produced`, or null.
-  Value SourceOf(const ObjectRef& target, const Value& produced) const {
-    for (const auto& [resource, object, is_by_name] : lookups_.objects) {
-      if (rule_.name.empty()
-              ? resource->name() == target.resource->name() &&
-                    MetadataField(object, "name") == target.name &&
-                    MetadataField(object, "namespace") != target.ns &&
-                    (is_by_name || OwnerOf(object).rule != rule_.id)
-              : MetadataField(object, "uid") == GenerateLabel(produced, "source-uid"))
-        return object;
-    }
-    return {};
+  bool HasLostTrigger(const Owner& owner) const {
+    return owner.trigger_uid.empty() ||
+           (task_.lost_triggers != nullptr && task_.lost_triggers->contains(owner.trigger_uid));
   }
 
-  // Whether a GeneratingPolicy copies `live` onto itself, as one does that copies a Secret to every
-  // namespace. `produced` is what the policy has made, without our labels.
-  bool IsOwnSource(const Value& live, const Value& produced) {
-    const auto is_it = [&](const RuleLookups::Read& read) {
-      return MetadataField(read.object, "uid") == MetadataField(live, "uid");
-    };
-    if (!rule_.name.empty() || std::ranges::none_of(lookups_.objects, is_it)) return false;
-    // Inline data cannot have these labels, so it is a copy.
-    if (OwnerOf(live).rule == rule_.id) return !GenerateLabel(produced, "policy-name").empty();
-    const auto payload = [this](const Value& object) {
-      return doc::WithoutEntry(arena_, ContentOf(object, arena_), "metadata");
-    };
-    return doc::DataEqual(payload(live), payload(produced)) || lookups_.HasReadByName(live);
+  // Whether it comes from a backup, and follows this trigger from now on. IsAdoptable covers those
+  // with random values. One that may be held is not taken over.
+  bool IsRestored(const Value& live) const {
+    const Owner owner = OwnerOf(live);
+    return rule_.synchronizes && !rule_.is_volatile && !rule_.MatchesEvents() &&
+           owner.rule == rule_.id && owner != owner_ && !IsOriginal(live) &&
+           Known(live) == nullptr && (!only_adopts_ || HasLostTrigger(owner)) &&
+           !task_.needs_comparison && !task_.state.marks.is_behind;
   }
 
   // Whether only the labels of an object must change to make it this rule's, for this trigger.
@@ -256,20 +228,16 @@ class GenerateRun final : public RuleEvaluation {
                                             const Value& produced) {
     PC_ASSIGN(const bool is_adoptable, IsAdoptable(ref, live));
     if (is_adoptable) return Ownership::kAdoptable;
-    if (IsOwnSource(live, produced)) return Ownership::kSource;
+    if (IsOwnSource(*view_.catalog, rule_, lookups_, live, produced)) return Ownership::kSource;
     const Owner owner = OwnerOf(live);
     // An edit may have removed or changed its labels.
     const bool is_relabelled =
         Known(live) != nullptr && (owner.rule != rule_.id || Has(kObjectEdited));
-    if (owner == owner_ || is_relabelled) return Ownership::kOwn;
+    if (owner == owner_ || is_relabelled || IsRestored(live)) return Ownership::kOwn;
     PC_ASSIGN(const bool is_successor, ReplacesOurs(ref, live));
     if (is_successor) return Ownership::kOwn;
-    if (owner.rule == rule_.id) {
-      const bool is_lost =
-          owner.trigger_uid.empty() ||
-          (task_.lost_triggers != nullptr && task_.lost_triggers->contains(owner.trigger_uid));
-      return is_lost ? Ownership::kLostTrigger : Ownership::kOtherTrigger;
-    }
+    if (owner.rule == rule_.id)
+      return HasLostTrigger(owner) ? Ownership::kLostTrigger : Ownership::kOtherTrigger;
     const bool is_abandoned =
         !only_adopts_ && !owner.rule.empty() &&
         std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
@@ -298,7 +266,7 @@ class GenerateRun final : public RuleEvaluation {
       return read.resource->name() == ref.resource->name() &&
              read.ns == GenerateLabel(live, "source-namespace");
     };
-    if (out_.matched && !rule_.name.empty() && !IsFresh() &&
+    if (out_.matched && !rule_.is_cel() && !IsFresh() &&
         std::ranges::none_of(out_.sources, is_read))
       return Source::kOther;
     PC_ASSIGN(const bool is_missing, LacksSource(writer_, ref, live));
@@ -325,10 +293,11 @@ class GenerateRun final : public RuleEvaluation {
           base::ErrorCode::kInvalid,
           "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
     if (!wanted_.insert(ref.Key()).second) return {};
-    const Value source = SourceOf(ref, wanted);
-    if (rule_.name.empty())
+    const Value source = SourceOf(*view_.catalog, rule_, lookups_, ref, wanted);
+    if (rule_.is_cel())
       wanted = WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), source, arena_);
     wanted = Storable(*resource, wanted, arena_);
+    if (!source.is_null()) wanted = WithoutTracking(wanted, source, arena_);
     PC_ASSIGN(const Value live, writer_.client.Get(ref.Path(), arena_));
     for (const Downstream& known : downstreams()) {
       if (known.ref.Key() == ref.Key() && known.uid != MetadataField(live, "uid"))
@@ -340,10 +309,10 @@ class GenerateRun final : public RuleEvaluation {
     situation.result = Result::kGenerates;
     PC_ASSIGN(situation.owner, OwnershipOfWanted(ref, live, produced.object));
     const bool is_own = situation.owner == Ownership::kOwn;
-    const SyncHistory history = SyncHistory::Of(
-        {task_, view_.kyverno_compat, TriggerObject(), ref, live, wanted, source, is_own});
-    situation.history = history.state;
-    situation.keeps_edits = rule_.names_operations || history.is_edit_held;
+    const SyncHistory history =
+        SyncHistory::Of({task_, prediction_, TriggerObject(), ref, live, wanted, source, is_own});
+    situation.history = IsRestored(live) ? History::kInSync : history.state;
+    situation.keeps_edits = history.is_edit_held;
     if (rule_.is_volatile) {
       // A new trigger or rule has no values of its own yet.
       const bool is_first =
@@ -351,11 +320,7 @@ class GenerateRun final : public RuleEvaluation {
           (IsCreation() || (Has(kIntroduced) && situation.owner == Ownership::kAbandoned));
       situation.values = draws_values_ || is_first ? Values::kOutdated : Values::kKept;
     }
-    situation.reruns_in_kyverno = rule_.RerunsInKyverno() && !is_exempt_;
-    situation.saw_trigger_change =
-        IsRequestedInKyverno() &&
-        (!rule_.is_volatile || IsCreation() || !task_.request.empty() || update_.matches);
-    situation.saw_source = Known(live) != nullptr && Known(live)->saw_source;
+    prediction_.DescribeWanted(Evidence(), Known(live), situation);
     situation.is_doubtful = IsDoubtful(live);
     return SettleWanted(situation, ref, live, wanted, source);
   }
@@ -370,14 +335,9 @@ class GenerateRun final : public RuleEvaluation {
     if (!created.ok())
       return !IsTransient(created.error()) && IsLeaving(ref.ns) ? base::Result<void>()
                                                                 : created.TakeError();
-    // Kyverno remembers the objects of a GeneratingPolicy by UID, and not the new one of an object
-    // that it restores (pkg/background/gpol/dynamic_watcher.go).
-    const bool is_restored = rule_.name.empty() && !IsFresh() &&
-                             !Has(kRuleChanged | kTriggerChanged | kUpdateRecorded) &&
-                             (has_existed || !Has(kSourceChanged | kIntroduced));
     out_.objects.push_back({.ref = ref,
                             .uid = std::string(MetadataField(*created, "uid")),
-                            .saw_source = !is_restored && !IsGenerated(source),
+                            .saw_source = Evidence().FollowsSourceOfCreated(source, has_existed),
                             .created = CreationOf(*created).seconds,
                             .synced = Fingerprint::Of(*created)});
     Written(*created);
@@ -387,25 +347,26 @@ class GenerateRun final : public RuleEvaluation {
   // What the leader must remember of an object that the rule generates.
   Downstream Remembered(const ObjectRef& ref, const Value& live, const Value& source) const {
     const Downstream* known = Known(live);
-    const bool stays_restored = known != nullptr && known->is_confirmed && !known->saw_source &&
-                                rule_.name.empty() && !IsFresh() && !Has(kRuleChanged);
     return {.ref = ref,
             .uid = std::string(MetadataField(live, "uid")),
-            .saw_source = !stays_restored && !IsGenerated(source),
+            .saw_source = Evidence().FollowsSourceOfFound(source, known),
             .is_doubtful = known != nullptr && known->is_doubtful && !IsFresh(),
             .created = CreationOf(live).seconds};
   }
 
   base::Result<void> SettleWanted(const Situation& situation, const ObjectRef& ref, Value live,
-                                  const Value& wanted, const Value& source) {
+                                  Value wanted, const Value& source) {
     const Decision decision = Decide(situation);
+    wanted = WithEarlierTracking(task_, decision, live, wanted, source, arena_);
     const bool is_own = situation.owner == Ownership::kOwn;
     Downstream object = Remembered(ref, live, source);
     SyncOptions options{.applies = rule_.applies,
                         .is_resync = situation.event == Situation::Event::kNone &&
                                      !Has(kSourceChanged | kRuleChanged | kObjectEdited),
                         .reason = Explain(decision.reason)};
-    if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
+    if (is_own && IsRestored(live)) {
+      out_.doubtful[object.uid] = prediction_.LosesRestored(rule_);
+    } else if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
       PC_ASSIGN(live, RestoreLabels(situation, decision, ref, live, wanted));
     }
     Synchronized result{false, live};
@@ -428,9 +389,7 @@ class GenerateRun final : public RuleEvaluation {
                                     is_whole ? wanted : WithMetadataRestored(live, wanted, arena_),
                                     options));
         out_.uncertain.erase(object.uid);
-        // Kyverno would not have taken it over, so it would not delete it either.
-        if (view_.kyverno_compat && !is_own && (rule_.name.empty() || !IsRequestedInKyverno()))
-          out_.doubtful[object.uid] = true;
+        if (!is_own && prediction_.LosesTakenOver(Evidence())) out_.doubtful[object.uid] = true;
         break;
       }
       case Action::kHoldUpdate: {
@@ -455,8 +414,7 @@ class GenerateRun final : public RuleEvaluation {
     }
     if (!result.stored.is_null()) {
       object.synced = Fingerprint::Of(result.stored);
-      // For a request, a classic rule in Kyverno gives the object its labels again.
-      if (!rule_.name.empty() && IsRequestedInKyverno()) out_.doubtful[object.uid] = false;
+      if (Evidence().RelabelsInKyverno()) out_.doubtful[object.uid] = false;
     }
     out_.objects.push_back(std::move(object));
     if (result.has_differed) Written(live);
@@ -465,8 +423,15 @@ class GenerateRun final : public RuleEvaluation {
 
   base::Result<Synchronized> Overwrite(const ObjectRef& ref, Value live, const Value& wanted,
                                        const SyncOptions& options) {
-    if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
-    if (Has(kSourceChanged | kObjectEdited)) PC_TRY(CheckPolicyIsCurrent());
+    // Whoever may edit the object may keep it in deletion with a finalizer.
+    if (IsTerminating(live) && Known(live) == nullptr)
+      return Transient(ref.Describe() + " is still being deleted");
+    const std::int64_t newest = lookups_.NewestVersion();
+    if (Has(kObjectEdited) ||
+        (Has(kSourceChanged) && (newest == 0 || newest != task_.checked_source))) {
+      PC_TRY(CheckPolicyIsCurrent());
+      out_.checked_source = newest;
+    }
     // Server-side apply would leave the annotation.
     if (IsReleased(live) && rule_.applies) {
       PC_ASSIGN(live, writer_.Update(ref, live, WithoutRelease(live, arena_), {}, arena_));
@@ -479,10 +444,9 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<Value> RestoreLabels(const Situation& situation, const Decision& decision,
                                     const ObjectRef& ref, const Value& live, const Value& wanted) {
     PC_ASSIGN(const bool may_be_missed, MayMissObject(ref, live));
-    const bool is_overwritten = decision.action == Action::kOverwrite;
-    if (view_.kyverno_compat && (may_be_missed || situation.keeps_edits || !is_overwritten))
+    if (prediction_.LosesUnlabelled(situation, decision.action, may_be_missed))
       out_.doubtful[std::string(MetadataField(live, "uid"))] = true;
-    if (is_overwritten) return live;
+    if (decision.action == Action::kOverwrite) return live;
     return writer_.Update(ref, live, Relabelled(live, wanted, arena_),
                           {.reason = "it has lost the labels of its rule"}, arena_);
   }
@@ -495,11 +459,14 @@ class GenerateRun final : public RuleEvaluation {
   }
 
   base::Result<void> MarkTakeover(const Value& live) {
-    if (!view_.kyverno_compat) return {};
     const std::string uid(MetadataField(live, "uid"));
+    if (const UpdateHold* hold = task_.StoredHoldOf(uid)) {
+      out_.held_updates[uid] = *hold;
+      return AwaitMarks(task_.state.marks.held_updates.contains(uid));
+    }
+    if (!prediction_.HoldsUnfollowedObjects()) return {};
     // Kyverno would have generated it anew, or would have run this rule for it.
-    const bool is_doubtful =
-        !WouldGoWithItsRule(live) && (rule_.name.empty() || !IsRequestedInKyverno());
+    const bool is_doubtful = !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
     out_.doubtful[uid] = is_doubtful;
     out_.wants_takeover = true;
     const SyncMarks& marks = task_.state.marks;
@@ -519,13 +486,22 @@ class GenerateRun final : public RuleEvaluation {
     for (const Downstream& known : downstreams()) {
       if (wanted_.contains(known.ref.Key())) continue;
       PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
-      if (MetadataField(live, "uid") != known.uid) out_.vanished.insert(known.uid);
+      if (MetadataField(live, "uid") != known.uid || OwnerOf(live).rule.empty())
+        out_.vanished.insert(known.uid);
       if (live.is_null()) continue;
+      if (known.grace && IsAppliedByOthers(live)) {
+        // Its grace period never ends, and it outlives its trigger.
+        is_kept_for_user_ = true;
+        if (of_run.event != Situation::Event::kGone)
+          out_.obsolete.emplace_back(known, known.grace->reason);
+        continue;
+      }
       Situation situation = of_run;
+      prediction_.DescribeUnwanted(known, situation);
       situation.owner = OwnershipOfUnwanted(known, live);
       PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
       const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
-      situation.history = HistoryOfUnwanted(task_, view_.kyverno_compat, known, is_dropped);
+      situation.history = HistoryOfUnwanted(task_, known, is_dropped);
       situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
       situation.is_doubtful = IsDoubtful(live);
       if (known.saw_source && situation.source == Source::kMissing) {
@@ -543,9 +519,20 @@ class GenerateRun final : public RuleEvaluation {
       }
       out_.awaits_source = out_.awaits_source || (decision.reason == Reason::kSourceMissing &&
                                                   of_run.event != Situation::Event::kGone);
+      NoteIfLeft(situation, decision, known);
       PC_TRY(CarryOut(decision, known, live));
     }
     return {};
+  }
+
+  void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known) {
+    // A random name differs in each run, and "if it does not exist yet" is meant to turn false.
+    if (decision.action != Action::kLeave || (rule_.is_volatile && out_.matched) ||
+        situation.result == Result::kNoMatchByOwnOutput)
+      return;
+    if (decision.reason == Reason::kKeptByRule) out_.left[known.uid] = Reason::kNoLongerGenerated;
+    if (IsAnyOf(decision.reason, Reason::kOtherName, Reason::kOtherSource))
+      out_.left[known.uid] = decision.reason;
   }
 
   // Whether the rule has read a Namespace that changed after the downstream was written.
@@ -583,6 +570,7 @@ class GenerateRun final : public RuleEvaluation {
   RuleLookups lookups_;
   std::set<std::string> wanted_;  // ObjectRef::Key
   bool is_current_ = false;
+  bool is_kept_for_user_ = false;  // some object is, because they have applied it
   RecordedUpdate update_;
   bool draws_values_ = false;   // the objects get new random values, where Decide allows it
   bool keeps_values_ = false;   // they have some, and keep them

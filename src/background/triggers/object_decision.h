@@ -10,6 +10,11 @@
 
 namespace portcullis::background {
 
+template <typename T, typename... Rest>
+bool IsAnyOf(T value, Rest... rest) {
+  return ((value == rest) || ...);
+}
+
 // Each enum ends with kCount, so that the test can go through all values.
 struct Situation {
   enum class Form : std::uint8_t {
@@ -92,7 +97,7 @@ struct Situation {
     kCount
   };
 
-  bool kyverno_compat = false;
+  bool kyverno_compat = false;  // only kyverno_prediction.cc sets and reads it
 
   Form form = Form::kOneObject;
   Upkeep upkeep = Upkeep::kNone;
@@ -108,7 +113,8 @@ struct Situation {
   Owner owner = Owner::kForeign;
   History history = History::kInSync;
 
-  // The rest matter only with `kyverno_compat`.
+  // The rest are evidence for the prediction. Without it, the first and the last stand for holds
+  // that it has left.
 
   // The rule is classic and names `operations`, or an edit of the object is held already.
   bool keeps_edits = false;
@@ -122,6 +128,17 @@ struct Situation {
   bool saw_rule_edit = false;
   // Kyverno may not know the object as one of this rule. That forbids its deletion.
   bool is_doubtful = false;
+
+  bool IsWanted() const { return event != Event::kGone && result == Result::kGenerates; }
+  bool IsCel() const { return form == Form::kCel; }
+  bool IsOwn() const {
+    return IsAnyOf(owner, Owner::kOwn, Owner::kShared, Owner::kUnpaired, Owner::kCopy);
+  }
+  bool HasPeriod() const { return IsAnyOf(history, History::kInGrace, History::kGraceOver); }
+  bool IsHeld() const { return history == History::kDeletionHeld; }
+  bool IsEdited() const { return IsAnyOf(history, History::kMetadataEdited, History::kEdited); }
+  bool IsByTrigger() const { return IsAnyOf(event, Event::kChanged, Event::kRequested); }
+  bool Matches() const { return IsAnyOf(result, Result::kOthers, Result::kOthersByLookup); }
 };
 
 // A target that a mutate-existing rule would change.
@@ -132,6 +149,7 @@ struct TargetSituation {
   bool is_unlisted = false;           // Kyverno would not have found it
   bool may_be_exempt = false;         // the cause is a request that Kyverno may have ignored
   bool matches_in_kyverno = true;     // false: there it needs a request, and this run has none
+  bool is_held = false;               // by an earlier run, and no request has come since
 };
 
 enum class Action : std::uint8_t {
@@ -192,6 +210,11 @@ struct Decision {
   bool operator==(const Decision&) const = default;
 };
 
+// What the controllers want by their own rules.
+Decision DecideWithoutHolds(const Situation& situation);
+// `own`, unless the object is held already. Such a hold lasts until its user ends it.
+Decision WithStoredHold(const Situation& situation, const Decision& own);
+// The decision, with those holds and with what kyverno_prediction.h changes about it.
 Decision Decide(const Situation& situation);
 Decision DecideTarget(const TargetSituation& target);
 

@@ -29,7 +29,7 @@ const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const R
 
 RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
                            const GeneratedObjects& generated, const HeldObjects& held,
-                           const TriggerStates& states, Callbacks callbacks)
+                           TriggerStates& states, Callbacks callbacks)
     : env_(env),
       records_(records),
       generated_(generated),
@@ -48,6 +48,19 @@ void RemovedRules::OnUnloaded(const std::string& id) {
 void RemovedRules::OnLoaded(const std::string& id) {
   if (records_.contains(id) && records_.at(id).has_ended) records_.erase(id);
   End(id, /*is_gone=*/false);
+}
+
+void RemovedRules::OnRecreated(const std::string& id) {
+  if (!records_.contains(id)) return;
+  const std::map<std::string, Remnant> remnants = RemnantsOf(id);
+  for (auto& [owner, state] : states_.OfRule(id)) {
+    for (Downstream& object : state.objects) {
+      const auto remnant = remnants.find(object.uid);
+      object.is_of_deleted_policy =
+          remnant != remnants.end() &&
+          FateOfRemnant(id, records_.at(id), remnant->second, *env_.view).action == Action::kDelete;
+    }
+  }
 }
 
 void RemovedRules::End(const std::string& id, bool is_gone) {
@@ -103,7 +116,13 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   // The history of the policy expires, so this does not wait for anything.
   if (!record.is_removed) return Confirm(id, record, done);
   if (record.deletes && !generated_.is_synced()) return done({true});
-  if (!removal.since) BeginGracePeriod(id, record, removal);
+  if (!removal.since) {
+    // Only this leader knows of such a doubt, and the next one must hold the deletion too.
+    generated_.ForEach(id, [&](const Owner&, const Downstream& one) {
+      record.lacks_marks = record.lacks_marks || one.is_doubtful;
+    });
+    BeginGracePeriod(id, record, removal);
+  }
   const std::uint64_t now = uv_now(env_.loop());
   const std::uint64_t left = GraceLeft(*removal.since, env_.grace(), now);
   removal.is_busy = left == 0 && !env_.paused && removal.attempts < Failures::kQuickAttempts;
@@ -144,7 +163,8 @@ void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, cons
           const bool is_lasting = NoteFailure(id, last.error());
           if (!is_lasting || last.error().code == base::ErrorCode::kForbidden)
             return done({true, is_lasting ? kSlowRemovalRetry : 0});
-          removed.lists_objects = std::exchange(removed.deletes, false);
+          // A rule that has synchronized once may have done so again in its last version.
+          removed.lists_objects = std::exchange(removed.deletes, false) || !removed.paired.empty();
           if (removed.lists_objects)
             env_.Fail(Controller::kGenerate,
                       "the downstreams of the removed rule " + id + " are kept", last.error());
@@ -173,8 +193,7 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
   callbacks_.changed();
   std::size_t count = 0;
   for (const auto& [uid, one] : RemnantsOf(id))
-    count +=
-        FateOfRemnant(id, record, one, env_.view->kyverno_compat).action == Action::kDelete ? 1 : 0;
+    count += FateOfRemnant(id, record, one, *env_.view).action == Action::kDelete ? 1 : 0;
   if (count == 0 || env_.grace() == 0) return;
   env_.log.Write(telemetry::Level::kWarning,
                  "the downstreams of a removed rule will be deleted unless a rule takes them over",
@@ -196,7 +215,7 @@ std::vector<Hold> RemovedRules::LeftoversOf(const std::string& id, RuleRecord re
   record.deletes = true;
   std::vector<Hold> out;
   for (const auto& [uid, one] : RemnantsOf(id)) {
-    const Decision fate = FateOfRemnant(id, record, one, env_.view->kyverno_compat);
+    const Decision fate = FateOfRemnant(id, record, one, *env_.view);
     if (fate.action != Action::kLeave) out.push_back({one, fate});
   }
   return out;
@@ -217,8 +236,8 @@ void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const
   writer.may_write = [leads = writer.may_write, weak] { return leads() && !weak.expired(); };
   jobs_.Run(
       [id, record, writer, known = RemnantsOf(id), view = env_.view,
-       resources = generated_.resources()](Environment&) {
-        return DeleteWithRule(writer, *view, id, record, resources, known);
+       resources = generated_.resources()](Environment& env) {
+        return DeleteWithRule(writer, *view, id, record, resources, known, env.grace() != 0);
       },
       [this, id, done, weak](const base::Result<bool>& deleted) {
         if (weak.expired()) return done({});
@@ -274,7 +293,9 @@ void RemovedRules::List(Backlog& out) const {
       if (held_.Has(id, kept.object.ref)) continue;
       const bool is_held = kept.decision.action == Action::kHoldDeletion;
       out.Add(is_held ? BacklogState::kHeld : BacklogState::kUnclaimed, id, kept.object.ref,
-              is_held ? DetailOf(kept) : "its rule was removed, and no rule has taken it over",
+              is_held                  ? DetailOf(kept)
+              : kept.object.is_applied ? std::string(kAppliedDetail)
+                                       : "its rule was removed, and no rule has taken it over",
               DeleteCommand(kept.object.ref));
     }
   }
@@ -286,9 +307,11 @@ void RemovedRules::List(Backlog& out) const {
         std::string(Explain(Reason::kRuleRemoved)) + "; " +
         (removal.problem.empty() ? "it is deleted after " + removal.end : removal.problem);
     for (const auto& [uid, one] : RemnantsOf(item.first)) {
-      const Hold fate{one,
-                      FateOfRemnant(item.first, record->second, one, env_.view->kyverno_compat)};
-      if (fate.decision.action == Action::kDelete)
+      const Hold fate{one, FateOfRemnant(item.first, record->second, one, *env_.view)};
+      if (fate.decision.action == Action::kDelete && one.is_applied)
+        out.Add(BacklogState::kUnclaimed, item.first, one.ref, kAppliedDetail,
+                DeleteCommand(one.ref));
+      if (fate.decision.action == Action::kDelete && !one.is_applied)
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
       if (fate.decision.action == Action::kHoldDeletion && !held_.Has(item.first, one.ref))
         out.Add(BacklogState::kHeld, item.first, one.ref, DetailOf(fate), CommandFor(fate));

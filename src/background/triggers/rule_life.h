@@ -37,14 +37,15 @@ struct Remnant : Downstream {
 
 // What becomes of it after the grace period, as far as the watch can tell.
 Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Remnant& remnant,
-                       bool kyverno_compat);
+                       const PolicyView& view);
 
 // Deletes the downstreams of a removed rule. `known` has those that the watch shows, by UID. False:
 // the policy has the rule again. Fails with kNotFound if its CRD is gone.
 base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
                                   const std::string& id, const RuleRecord& record,
                                   std::span<const ResourcePtr> generated,
-                                  const std::map<std::string, Remnant>& known);
+                                  const std::map<std::string, Remnant>& known,
+                                  bool had_grace_period);
 
 }  // namespace portcullis::background
 

@@ -19,6 +19,7 @@
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/downstream.h"
 #include "background/triggers/object_decision.h"
+#include "background/triggers/rule_lookups.h"
 #include "background/triggers/trigger_state.h"
 
 namespace portcullis::background {
@@ -71,9 +72,16 @@ struct RuleTask {
   std::optional<std::int64_t> watched_version = {};
   // When work that has failed or was kept should have run, in seconds. Otherwise 0.
   std::int64_t overdue_since = 0;
+  // The resourceVersion of a source that a job has read, and after which it has found the policy
+  // unchanged. The other clones of that version need not ask again.
+  std::int64_t checked_source = 0;
   bool stores_marks = false;  // false in a plan, which has no journal
 
-  // The rest matter only with --kyverno-compat.
+  // The next two are what the prediction has left, by UID. They are not set while it is on.
+  std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};  // of any rule
+  std::set<std::string> held_targets = {};
+
+  // The rest are evidence for the prediction.
 
   // An object that this leader has not compared with the rule may have differed for a long time.
   bool needs_comparison = false;
@@ -81,6 +89,16 @@ struct RuleTask {
   std::int64_t rule_version = 0;    // a resourceVersion of the policy since its last edit
   bool saw_rule_edit = false;       // this leader has had an earlier version of the rule
   std::string last_state = {};      // of a deleted trigger, as JSON; empty: no watch has shown it
+
+  // Null: it is not among `all_held_updates`.
+  const UpdateHold* StoredHoldOf(const std::string& uid) const {
+    return all_held_updates != nullptr && all_held_updates->contains(uid)
+               ? &all_held_updates->at(uid)
+               : nullptr;
+  }
+  bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
+  // Whether it runs for a request about the trigger.
+  bool IsFresh() const { return Has(kCreated | kUpdated) || !request.empty(); }
 };
 
 struct RuleOutcome {
@@ -106,20 +124,22 @@ struct RuleOutcome {
   std::map<std::string, bool> doubtful;  // by UID, the objects that now are, or no longer are
   // Downstreams whose deletion must wait, each with a literal that says why it is due.
   std::vector<std::pair<Downstream, std::string_view>> obsolete;
+  std::map<std::string, Reason> left;  // by UID, for Downstream::left_because
   Subject trigger;
   std::vector<Finding> findings;
   // That it generates or mutates. Those that agree with the rule now have a fingerprint.
   std::vector<Downstream> objects;
-  std::set<std::string> vanished;    // UIDs of the task's objects that no longer exist
+  std::set<std::string> vanished;    // UIDs of the task's objects that are gone or unlabelled
   std::set<std::string> uncertain;   // UIDs of unedited objects whose update may have been stored
   std::vector<ObjectRef> contested;  // that it would generate, but another trigger or rule has
   std::vector<Subject> written;
-  std::vector<ObjectRef> sources;  // without a name: a whole collection
+  std::vector<SourceRef> sources;
+  std::int64_t checked_source = 0;  // as in RuleTask; 0: it has checked none
 };
 
 // The marks that a synchronized rule needs after a run. `state` has learned the outcome's objects.
 SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const RuleOutcome& outcome,
-                     bool kyverno_compat);
+                     const PolicyView& view);
 
 // `object` is the trigger as it is stored now; null if the API server says that `uid` is gone.
 RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,

@@ -52,7 +52,8 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
 }
 
 void TriggerController::Load() {
-  jobs_.Run(&ReadState, [this](base::Result<StoredState> state) {
+  const auto read = [](Environment& env) { return ReadState(env.client, env); };
+  jobs_.Run(read, [this](base::Result<StoredState> state) {
     env_.complaints.Tell("read the journal", state.ok() ? "" : state.error().message);
     if (!state.ok()) return load_.Start(1000);
     saved_ = checkpoint_ = state->checkpoint;
@@ -64,7 +65,7 @@ void TriggerController::Load() {
     for (auto& [id, record] : checkpoint_.rules) {
       store_->Load(id);
       // No leader has seen this rule go, so the deletion of its objects is held.
-      if (env_.view->kyverno_compat && !record.is_removed &&
+      if (prediction().HoldsUnfollowedObjects() && !record.is_removed &&
           std::ranges::count(env_.view->catalog->rules(), id, &TriggerRule::id) == 0)
         record.lacks_marks = true;
     }
@@ -124,8 +125,11 @@ void TriggerController::Update() {
       continue;
     }
     std::shared_ptr<RuleState>& state = rules_[rule.id];
-    if (state == nullptr || state->policy_uid != rule.policy->uid)
-      state = std::make_shared<RuleState>();
+    const bool is_replaced = state != nullptr && state->policy_uid != rule.policy->uid;
+    if (is_replaced || removed_.confirmed()->contains(rule.id) ||
+        (removed_.IsUnderWay(rule.id) && checkpoint_.rules[rule.id].policy_uid != rule.policy->uid))
+      removed_.OnRecreated(rule.id);
+    if (state == nullptr || is_replaced) state = std::make_shared<RuleState>();
     removed_.OnLoaded(rule.id);
     store_->Load(rule.id);
     state->id = rule.id;
@@ -215,6 +219,7 @@ void TriggerController::ReconcileRule(const std::string& id,
               RuleRecord& record = checkpoint_.rules[id];
               const RuleRecord old = std::exchange(record, fresh);
               record.paired = old.paired;
+              record.held_targets = old.held_targets;
               record.lacks_marks = old.lacks_marks;
               // A record with another policy UID is of a rule that has come back, and so begins
               // anew.
@@ -339,7 +344,7 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
                                      // It may be generating for this trigger right now.
                                      (change.type == Type::kDeleted && queue_->Has(trigger.uid)))) {
       item.causes = is_skipped ? kResync : kTriggerChanged;
-      if (env_.view->kyverno_compat && !change.last_state.is_null())
+      if (prediction().NeedsEvidence() && !change.last_state.is_null())
         item.last_state = json::ToString(change.object.resource->Typed(change.last_state, arena));
     }
     if (item.causes != 0) queue_->Add(trigger.uid, change.object, std::move(item));
@@ -443,7 +448,7 @@ void TriggerController::NoteProgress() {
 Checkpoint TriggerController::StorableCheckpoint() const {
   Checkpoint out = checkpoint_;
   for (auto& [id, record] : out.rules) {
-    if (!env_.view->kyverno_compat || !store_->HasUnsavedMarks(id)) continue;
+    if (!prediction().HoldsUnfollowedObjects() || !store_->HasUnsavedMarks(id)) continue;
     record.lacks_marks = true;
     const auto old = saved_.rules.find(id);
     if (old != saved_.rules.end() && old->second.policy_uid == record.policy_uid &&
@@ -488,11 +493,13 @@ void TriggerController::Publish() {
   removed_.List(backlog);
   held_.Retain([this](const Owner& owner, const Downstream& object) {
     const auto state = rules_.find(owner.rule);
-    if (state == rules_.end())
-      return removed_.IsUnderWay(owner.rule) && generated_.Shows(owner, object);
+    const bool is_own = states_.Of(owner).Find(object.uid) != nullptr;
+    if (state == rules_.end()) return removed_.IsUnderWay(owner.rule) && is_own;
     const TriggerRule& rule = *state->second->rule;
-    if (rule.synchronizes) return generated_.Shows(owner, object);
-    return !rule.generates && triggers_.Find(owner.trigger_uid) != nullptr;
+    const bool has_trigger = triggers_.Find(owner.trigger_uid) != nullptr;
+    if (!rule.synchronizes) return !rule.generates && has_trigger;
+    // A trigger that is gone no longer wants the object of another.
+    return has_trigger ? generated_.Shows(owner, object) : is_own;
   });
   held_.List(backlog);
   std::vector<const TriggerRule*> followed;

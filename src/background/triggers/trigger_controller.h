@@ -16,6 +16,7 @@
 
 #include "background/triggers/backlog_publisher.h"
 #include "background/triggers/checkpoint.h"
+#include "background/triggers/kyverno_prediction.h"
 #include "background/triggers/paused_pairing.h"
 #include "background/triggers/removed_rules.h"
 #include "background/triggers/request_inbox.h"
@@ -59,6 +60,8 @@ class TriggerController {
     return rule.policy->info->ns.empty() || rule.policy->info->ns == object.ns;
   }
 
+  KyvernoPrediction prediction() const { return KyvernoPrediction(*env_.view); }
+
   void Load();
   void ReconcileRule(const std::string& id, const controllers::WorkQueue::Done& done);
   void OnKeptLoaded(const std::vector<KeptTrigger>& all);
@@ -100,7 +103,7 @@ class TriggerController {
   TriggerWatches triggers_;
   GeneratedObjects generated_;
   PausedPairing pairing_{env_, triggers_, generated_};
-  HeldObjects held_{env_, states_};
+  HeldObjects held_{env_, states_, checkpoint_.rules};
   RemovedRules removed_;
   GracePeriods grace_periods_;
   // These exist once the journal is loaded.
