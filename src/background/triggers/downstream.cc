@@ -109,6 +109,16 @@ bool IsValueEdited(const Value& object, std::string_view field, std::string_view
       });
 }
 
+// Whether a set of fields has a value inside a map. Whoever has added a map goes on owning the map
+// itself after their edit has been undone.
+bool OwnsMembers(const Value& fields) {
+  return std::ranges::any_of(fields.as_map(), [](const doc::MapEntry& field) {
+    if (!field.value.is_map()) return false;
+    if (field.key.as_string() == "f:metadata") return OwnsMembers(field.value);
+    return field.value.size() > (field.value.Find(".") == nullptr ? 0U : 1U);
+  });
+}
+
 // Whether an entry of managedFields has fields that a manifest sets, unlike a finalizer.
 bool OwnsContent(const Value& entry) {
   const auto has_members = [](const doc::MapEntry& field) {
@@ -194,12 +204,14 @@ bool IsAppliedByOthers(const Value& object) {
   // Whoever has restored the object from a backup has written it at its creation.
   const std::int64_t since =
       std::max(LastWriteOf(object).of_controllers, CreationOf(object).seconds + 1);
-  const auto has_applied = [since](const Value& entry) {
+  const auto has_applied = [&](const Value& entry) {
     const std::string_view manager = entry.StringAt("manager");
     if (IsControllersManager(manager) || manager.starts_with("kube-") ||
         manager == "clusterrole-aggregation-controller" || !entry.StringAt("subresource").empty() ||
         !OwnsContent(entry))
       return false;
+    // Times have whole seconds, so only the fields tell whether the rule wrote last.
+    if (SecondsOf(entry.StringAt("time")) == since) return OwnsMembers(MapAt(entry, "fieldsV1"));
     // A server-side apply that changes no value gets no time.
     return entry.StringAt("time").empty() || SecondsOf(entry.StringAt("time")) >= since;
   };

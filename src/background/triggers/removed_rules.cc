@@ -116,13 +116,7 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   // The history of the policy expires, so this does not wait for anything.
   if (!record.is_removed) return Confirm(id, record, done);
   if (record.deletes && !generated_.is_synced()) return done({true});
-  if (!removal.since) {
-    // Only this leader knows of such a doubt, and the next one must hold the deletion too.
-    generated_.ForEach(id, [&](const Owner&, const Downstream& one) {
-      record.lacks_marks = record.lacks_marks || one.is_doubtful;
-    });
-    BeginGracePeriod(id, record, removal);
-  }
+  if (!removal.since) BeginGracePeriod(id, record, removal);
   const std::uint64_t now = uv_now(env_.loop());
   const std::uint64_t left = GraceLeft(*removal.since, env_.grace(), now);
   removal.is_busy = left == 0 && !env_.paused && removal.attempts < Failures::kQuickAttempts;

@@ -156,7 +156,16 @@ void TriggerController::Update() {
   // The checkpoint keeps resources that are not watched: discovery lacks CRDs while an API server
   // starts.
   for (const auto& [id, record] : checkpoint_.rules) {
-    if (!rules_.contains(id)) removed_.OnUnloaded(id);
+    if (!rules_.contains(id)) {
+      // Only this leader knows of such a doubt, and the next one must hold the deletion too.
+      generated_.ForEach(id, [this](const Owner& owner, const Downstream& object) {
+        if (!object.is_doubtful) return;
+        SyncMarks marks = states_.Of(owner).marks;
+        marks.doubtful.insert(object.uid);
+        store_->SetMarks(owner, std::move(marks));
+      });
+      removed_.OnUnloaded(id);
+    }
     synchronizes = synchronizes || record.deletes || record.lists_objects;
   }
   if (synchronizes && env_.enabled.generate && !std::exchange(has_searched_, true))
