@@ -129,6 +129,8 @@ def test_an_applied_object_outlives_its_grace_period(site, ns):
     start(site)
     becomes("the next leader deletes the untouched one", lambda: data_of(site, "p-untouched", ns), None)
     becomes("and lists the others", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/p-{name}" for name in ways])
+    for name in ways:  # later tests would find them in the list
+        site.remove(thing("ConfigMap", f"p-{name}", ns))
 
 
 def test_a_namespace_label_waits(site, ns):
