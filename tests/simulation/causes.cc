@@ -70,11 +70,23 @@ std::vector<Causes::Ending> Causes::EndingsOf(std::string_view rule, const Value
                                               const Life& life) const {
   std::vector<Ending> out = endings_;
   std::erase_if(out, [&](const Ending& one) {
+    // A backup brings back an object of a policy that has gone in the meantime.
+    const bool is_restored_late = life.is_restored && one.kind == Ending::Kind::kPolicy &&
+                                  !model_.HasPolicy(PolicyOf(object));
     return one.rule != rule ||
            (!one.trigger_uid.empty() && one.trigger_uid != TriggerUidOf(object)) ||
-           !excuses_.MayActOnOldState(one.time, life.began);
+           !(is_restored_late || excuses_.MayActOnOldState(one.time, life.began));
   });
   return out;
+}
+
+bool Causes::WasEditedWhileGenerated(std::string_view rule, const Value& object,
+                                     const Life& life) const {
+  constexpr std::uint64_t kUntilFound = 3000;
+  return life.has_edit &&
+         std::ranges::all_of(EndingsOf(rule, object, life), [&](const Ending& ending) {
+           return ending.time > AfterWorking(life.edited, kUntilFound);
+         });
 }
 
 bool Causes::MayBeUnseen(const Ending& ending) const {

@@ -33,6 +33,8 @@ class Causes {
   std::string_view OfUnclaimed(std::string_view rule, const Value& trigger, const Value& object,
                                const Life& life) const;
 
+  // Whether the rule went on generating the object for long enough to find its edit.
+  bool WasEditedWhileGenerated(std::string_view rule, const Value& object, const Life& life) const;
   // Whether no rule has covered the budget with this key for a whole grace period.
   bool HasLackedRule(const std::string& key, std::uint64_t now) const;
   bool IsNewer(const std::string& policy, const std::string& other) const;

@@ -67,8 +67,14 @@ class Judge : private Model {
       life.may_keep_metadata = life.is_edited;
       life.has_dormant_hold =
           life.is_edited && IsListed(listing, BacklogState::kUnclaimed, RuleOf(object), object);
-      if (IsListed(listing, BacklogState::kHeld, RuleOf(object), object))
-        held_at_switch_.insert(UidOf(object));
+      const std::string rule = RuleOf(object);
+      if (!IsListed(listing, BacklogState::kHeld, rule, object)) continue;
+      held_at_switch_.insert(UidOf(object));
+      // The hold of a deletion ends when the rule generates the object again. It keeps an edit only
+      // if that was held first.
+      const Value trigger = Find("deployments/shop/" + key.substr(key.find('-') + 1));
+      if (IsWanted(rule, trigger) || causes_.WasEditedWhileGenerated(rule, object, life))
+        updates_held_at_switch_.insert(UidOf(object));
     }
   }
 
@@ -115,7 +121,7 @@ class Judge : private Model {
 
   // Rule 3 of docs/holds.md.
   bool KeepsEdits(std::string_view rule, const Value& object) const {
-    return (predicts_ || held_at_switch_.contains(UidOf(object))) &&
+    return (predicts_ || updates_held_at_switch_.contains(UidOf(object))) &&
            (rule == "password" || FormOf(rule) == Form::kOperations);
   }
   // Of an object that has replaced the one with the UID `predecessor`.
@@ -165,6 +171,7 @@ class Judge : private Model {
       life.is_taken_over = true;
     } else {
       life.is_edited = true;
+      if (!life.has_edit) life.edited = now_;
       life.has_edit = life.has_edit || ChangesData(write);
       life.is_applied = life.is_applied || write.request.user == kApplyingUser;
       if (IsReleased(object) || (ChangesData(write) && !predicts_)) AddCredit(key);
@@ -249,6 +256,7 @@ class Judge : private Model {
         Break(1, write.Key() + " loses an edit that its rule keeps");
       if (rule == "password") UseCredit(write, 3);
       held_at_switch_.erase(UidOf(write.before));
+      updates_held_at_switch_.erase(UidOf(write.before));
     }
     if (is_takeover) {
       life.is_adopted_unseen =
@@ -457,7 +465,8 @@ class Judge : private Model {
   const Excuses excuses_;
   Causes causes_;
   bool predicts_;
-  std::set<std::string> held_at_switch_;  // UIDs
+  std::set<std::string> held_at_switch_;          // UIDs
+  std::set<std::string> updates_held_at_switch_;  // some of those
   std::uint64_t now_ = 0;
   std::map<std::string, Life> lives_;               // by UID
   std::map<std::string, Credit> credits_;           // by key

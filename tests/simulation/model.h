@@ -60,6 +60,7 @@ struct Life {
   bool is_ours = false;
   bool is_edited = false;          // by a user, at some time
   bool has_edit = false;           // of its data, which still stands
+  std::uint64_t edited = 0;        // when it got that edit
   std::uint64_t began = 0;         // when it was created
   std::uint64_t claimed = 0;       // when it got the labels of its rule and trigger
   bool is_adopted_unseen = false;  // by another trigger or rule, after an edit
