@@ -56,6 +56,13 @@ std::uint64_t Causes::AfterWorking(std::uint64_t time, std::uint64_t duration) c
   return time + duration;
 }
 
+std::uint64_t Causes::LastWorking(std::uint64_t time) const {
+  for (const Span& pause : pauses_) {
+    if (pause.from <= time && time <= AfterWorking(pause.from, 0)) return pause.from;
+  }
+  return time;
+}
+
 bool Causes::HasLackedRule(const std::string& key, std::uint64_t now) const {
   const Span& span = without_rule_.at(key);
   return span.from != 0 && span.from + kGracePeriod <= now &&
@@ -75,7 +82,7 @@ std::vector<Causes::Ending> Causes::EndingsOf(std::string_view rule, const Value
                                   !model_.HasPolicy(PolicyOf(object));
     return one.rule != rule ||
            (!one.trigger_uid.empty() && one.trigger_uid != TriggerUidOf(object)) ||
-           !(is_restored_late || excuses_.MayActOnOldState(one.time, life.began));
+           !(is_restored_late || excuses_.MayCreateOnOldState(one.time, life.began));
   });
   return out;
 }
@@ -100,9 +107,9 @@ std::string_view Causes::OfHeldUpdate(std::string_view rule, const Value& trigge
     return "an edit that the rule keeps";
   if (rule == "password" && (model_.settings().excludes_user || life.is_taken_over))
     return "Kyverno might keep the random values";
-  const bool is_left_over =
-      TriggerUidOf(object) != UidOf(trigger) || !model_.HasPolicy(PolicyOf(object));
-  return is_left_over && !life.is_restored ? "it is left from an earlier trigger or policy" : "";
+  const bool is_left_over = (TriggerUidOf(object) != UidOf(trigger) && !life.AwaitsTakeover()) ||
+                            !model_.HasPolicy(PolicyOf(object));
+  return is_left_over ? "it is left from an earlier trigger or policy" : "";
 }
 
 std::string_view Causes::OfHeldDeletion(std::string_view rule, const Value& object,
@@ -112,6 +119,9 @@ std::string_view Causes::OfHeldDeletion(std::string_view rule, const Value& obje
   for (const Ending& ending : endings) {
     if (ending.kind == kScaled) return "the trigger was scaled";
     if (ending.kind != kPolicy && model_.settings().excludes_user) return "a user is exempt";
+    // The loss of its source does not end that hold.
+    if (ending.kind == kSource && life.is_edited && model_.FormOf(rule) == Form::kOperations)
+      return "an edit that the rule keeps";
   }
   if (life.is_taken_over) return "the rule has taken the object over";
   for (const Ending& ending : endings) {
@@ -131,13 +141,16 @@ std::string_view Causes::OfUnclaimed(std::string_view rule, const Value& trigger
   const bool has_policy = model_.HasPolicy(PolicyOf(object));
   if (!has_policy && rule == "password") return "the renamed policy has not taken it over";
   if (has_policy && model_.IsWanted(rule, trigger)) return {};
-  if (life.is_restored && !life.is_taken_over) return "it was restored, and no trigger needs it";
+  if (life.AwaitsTakeover()) return "it was restored, and no trigger needs it";
   if (deleted_triggers_.contains(TriggerUidOf(object)) && model_.FormOf(rule) == Form::kOperations)
     return "its rule keeps it";
-  if (!has_policy && deleted_triggers_.contains(TriggerUidOf(object)) &&
+  const std::vector<Ending> endings = EndingsOf(rule, object, life);
+  const bool was_removed =
+      !has_policy || std::ranges::count(endings, Ending::Kind::kPolicy, &Ending::kind) != 0;
+  if (was_removed && deleted_triggers_.contains(TriggerUidOf(object)) &&
       !OfHeldDeletion(rule, object, life).empty())
     return "its trigger was gone when its rule was removed";
-  for (const Ending& ending : EndingsOf(rule, object, life)) {
+  for (const Ending& ending : endings) {
     if (ending.kind != Ending::Kind::kTriggerDeleted && life.is_edited)
       return "somebody else has written it";
     if (ending.kind == Ending::Kind::kPolicy && MayBeUnseen(ending))

@@ -40,6 +40,8 @@ class Causes {
   bool IsNewer(const std::string& policy, const std::string& other) const;
   // When the controllers have first worked for `duration` without a pause, from `time` on.
   std::uint64_t AfterWorking(std::uint64_t time, std::uint64_t duration) const;
+  // The beginning of the pause that lasts at `time`, or else that time.
+  std::uint64_t LastWorking(std::uint64_t time) const;
 
  private:
   // An event after which a rule no longer generates an object.

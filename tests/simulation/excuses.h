@@ -58,12 +58,17 @@ class Excuses {
   }
 
   // A precondition covers only the object that is written. So a job can act on a trigger or source
-  // that has changed since it was read, which takes longer if calls are repeated or time out.
+  // that has changed since it was read, which takes longer if calls time out.
   bool MayActOnOldState(std::uint64_t changed, std::uint64_t now) const {
     constexpr std::uint64_t kLongestJob = 60'000;
-    if (Has({kCrash}, changed, now)) return changed + kLongestJob >= now;
-    return changed + (Has({kFailedCall}, changed - kUnderWay, now) ? kUntilRetried : kUnderWay) >=
-           now;
+    return changed + (Has({kCrash}, changed, now) ? kLongestJob : kUnderWay) >= now;
+  }
+
+  // Whether a rule may create an object at `now` for what it has read before `changed`. Unlike a
+  // deletion, a creation is repeated without another look at its cause.
+  bool MayCreateOnOldState(std::uint64_t changed, std::uint64_t now) const {
+    return MayActOnOldState(changed, now) ||
+           (Has({kFailedCall}, changed - kUnderWay, now) && changed + kUntilRetried >= now);
   }
 
  private:

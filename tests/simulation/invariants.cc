@@ -154,6 +154,7 @@ class Judge : private Model {
     if (write.resource->plural == "deployments") return NoteTriggerWrite(write);
     Life& life = lives_[UidOf(object)];
     if (write.after.is_null()) {
+      if (life.AwaitsTakeover()) life.is_ours = false;
       // A successor that was never overwritten is as good as ours.
       if (life.is_ours) lost_[key] = life;
       if (life.is_ours && !PolicyOf(object).empty()) lost_[key].predecessor = UidOf(object);
@@ -435,7 +436,8 @@ class Judge : private Model {
         !life.predecessor.empty() &&
         (unwanted_[key] > life.began || IsCloneSource(key, object, life.predecessor) ||
          Excuse("a successor is refused",
-                excuses_.MayMiss(life.replaced, causes_.AfterWorking(life.replaced, 0))));
+                excuses_.MayMiss(causes_.LastWorking(life.replaced),
+                                 causes_.AfterWorking(life.replaced, 0))));
     if (object.is_null() || (life.is_ours && !may_be_refused))
       Break(5, key + " is not restored, and its trigger is listed as failed");
   }
@@ -557,8 +559,12 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
     expect_no_write(6, "after " + occasion);
     for (const std::string& object : ListedAs(BacklogState::kHeld, before)) {
       // The deletion of a classic policy is a cause of its own, also for an object that is held.
-      if (!ListedAs(BacklogState::kHeld, cluster.Listed()).contains(object) &&
-          !ListedAs(BacklogState::kDeleting, before).contains(object))
+      // One that somebody has applied since is unclaimed instead.
+      const bool is_due = ListedAs(BacklogState::kDeleting, before).contains(object) ||
+                          (object.starts_with("ConfigMap shop/budget") &&
+                           cluster.server().Find(kBudgetKey).is_null() &&
+                           ListedAs(BacklogState::kUnclaimed, before).contains(object));
+      if (!is_due && !ListedAs(BacklogState::kHeld, cluster.Listed()).contains(object))
         judge.Break(6, occasion + " ends the hold of " + object);
     }
     for (const background::Backlog::Item& item : before)

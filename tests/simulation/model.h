@@ -71,6 +71,8 @@ struct Life {
   bool is_applied = false;         // by a team, since its rule last generated it
   bool may_keep_metadata = false;  // it was edited before the prediction was turned off
   bool has_dormant_hold = false;   // it was then unclaimed too, so its next trigger finds the edit
+
+  bool AwaitsTakeover() const { return is_restored && !is_taken_over; }
 };
 
 class Model {

@@ -141,9 +141,11 @@ base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
                               {"resourceVersion", MetadataField(live, "resourceVersion")}});
   const std::string body = json::ToString(MapWithoutUnset(
       arena, {{"preconditions", preconditions}, {"propagationPolicy", options.propagation}}));
+  // The preconditions do not cover the cause of a rule's deletion, so the rule runs again instead.
+  const auto may_repeat = [this] { return own == nullptr && (!may_write || may_write()); };
   const kube::ApiAnswer answer = client.Call(
       {.target = ref.Path(), .method = "DELETE", .body = body, .silence = kWriteTimeout}, arena,
-      may_write);
+      may_repeat);
   if (!answer.ok() && !IsMissing(answer)) return ErrorOf("delete " + ref.Describe(), answer);
   if (writes != nullptr) ++*writes;
   if (log != nullptr && answer.ok()) {
