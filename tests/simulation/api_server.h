@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -98,6 +99,11 @@ class ApiServer {
   // The admission webhooks. False rejects the request.
   std::function<bool(const match::AdmissionRequest&)> admit;
   std::function<void(const Write&)> on_write;
+  // Serves one more resource, as if its CRD had been installed.
+  void AddResource(const background::ApiResource& resource) {
+    resources_.push_back(resource);
+    discovery_.clear();
+  }
 
  private:
   const background::ApiResource& ResourceOf(const doc::Value& object) const;
@@ -120,7 +126,7 @@ class ApiServer {
   std::string_view Timestamp();
 
   base::Arena arena_;
-  std::vector<background::ApiResource> resources_;
+  std::deque<background::ApiResource> resources_;  // writes point to them
   std::map<std::string, doc::Value> objects_;
   std::vector<Write> log_;
   std::int64_t version_ = 1;

@@ -26,7 +26,7 @@ constexpr std::uint64_t kWebhookTimeout = 10'000;
 
 bool IsPolicy(const Value& object) {
   const std::string_view kind = object.StringAt("kind");
-  return kind == "ClusterPolicy" || kind == "Policy" || kind == "GeneratingPolicy";
+  return kind.ends_with("Policy") || kind == "PolicyException";
 }
 
 controllers::Selection EnabledControllers() {

@@ -64,6 +64,76 @@ void AHeldTargetOutlastsThePrediction(Example& e) {
   Expect(e.ValueOf(kForeignKey) == "mutated");
 }
 
+void ARequestEndsNoHoldThatItKeptBeforeTheSwitch(Example& e) {
+  e.Begin({});
+  e.cluster().server().AddResource({.group = "policies.kyverno.io",
+                                    .version = "v1",
+                                    .plural = "mutatingpolicies",
+                                    .kind = "MutatingPolicy",
+                                    .has_status = true});
+  e.Restart();
+  e.cluster().Create(R"({"apiVersion":"policies.kyverno.io/v1","kind":"MutatingPolicy",
+    "metadata":{"name":"added"},"spec":{"evaluation":{"mutateExisting":{"enabled":true}},
+    "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
+      "operations":["CREATE","UPDATE"],"resources":["deployments"]}]},
+    "targetMatchConstraints":{"objectSelector":{},"resourceRules":[{"apiGroups":[""],
+      "apiVersions":["v1"],"resources":["configmaps"]}]},
+    "mutations":[{"patchType":"JSONPatch","jsonPatch":{"expression":
+      "[JSONPatch{op: 'add', path: '/data/v', value: 'mutated'}]"}}]}})");
+  e.cluster().RunFor(kUntilListed);
+  StopPredicting(e);
+  e.Do(kUpdate, 0);
+  Expect(e.Held() == Names{"data-web-3"});
+  Expect(e.ValueOf(kForeignKey) == "foreign");
+  e.cluster().Patch(kForeignKey, R"({"metadata":{"annotations":{"portcullis/overwrite":"true"}}})");
+  e.Do(kUpdate, 0);
+  Expect(e.ValueOf(kForeignKey) == "mutated");
+}
+
+void AnObjectUnderAnExceptionIsListed(Example& e) {
+  const auto unclaimed = [&] {
+    e.cluster().RunFor(kUntilListed);
+    return ListedNames(e.cluster(), background::BacklogState::kUnclaimed);
+  };
+  e.BeginAsGiven({.budget = true});
+  e.cluster().server().AddResource({.group = "kyverno.io",
+                                    .version = "v2",
+                                    .plural = "policyexceptions",
+                                    .kind = "PolicyException",
+                                    .namespaced = true});
+  e.cluster().Create(R"({"apiVersion":"kyverno.io/v2","kind":"PolicyException",
+    "metadata":{"namespace":"shop","name":"web"},"spec":{
+    "exceptions":[{"policyName":"budget","ruleNames":["r"]}],
+    "match":{"any":[{"resources":{"kinds":["Deployment"],"names":["web-0"]}}]}}})");
+  Expect(unclaimed() == Names{"budget-web-0"});
+  e.Restart();
+  Expect(unclaimed() == Names{"budget-web-0"});
+  e.cluster().Delete("policyexceptions/shop/web");
+  Expect(unclaimed().empty());
+  Expect(e.ValueOf("budget", 0) == "budget");
+}
+
+void TheNextLeaderRunsRulesForAnExpiredObject(Example& e) {
+  Setup setup{.once = true};
+  setup.settings.cleans_up = true;
+  e.BeginAsGiven(setup);
+  e.cluster().Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy",
+    "metadata":{"name":"added"},"spec":{"rules":[{"name":"r",
+    "match":{"any":[{"resources":{"kinds":["ConfigMap"],"operations":["DELETE"]}}]},
+    "generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"shop","name":"added-web-0",
+    "data":{"data":{"v":"made"}}}}]}})");
+  e.cluster().RunFor(kUntilListed);
+  e.cluster().Patch(ObjectKey("once", 0),
+                    R"({"metadata":{"labels":{"cleanup.kyverno.io/ttl":"2020-01-01"},
+    "annotations":{"cleanup.kyverno.io/propagation-policy":"Background"}}})");
+  const std::uint64_t end = e.cluster().now() + 3 * kResyncPeriod;
+  while (e.ValueOf("once", 0) != "gone" && e.cluster().now() < end) e.cluster().RunFor(1);
+  Expect(e.ValueOf("once", 0) == "gone" && e.ValueOf("added", 0) == "gone");
+  e.Do(kCrash);
+  e.cluster().RunFor(2 * kResyncPeriod);
+  Expect(e.ValueOf("added", 0) == "made");
+}
+
 void ADeletionWithoutItsTargetIsFinished(Example& e) {
   e.BeginAsGiven({});
   AddMutation(e, "DELETE");
@@ -159,7 +229,9 @@ void RunDayTwoExamples() {
        {HoldsOutlastThePredictionUntilTheirUserEndsThem, AHeldTargetOutlastsThePrediction,
         ADeletionWithoutItsTargetIsFinished, AReturningSourceLeavesWhatATeamHasMadeItsOwn,
         AnEditOfATerminatingObjectIsUndone, AStoredRuleWithoutANameDeletesItsObjects,
-        ACloneLosesItsTrackingOnlyWithAChange, AChangeOfASecretCostsWhatItTouches}) {
+        ACloneLosesItsTrackingOnlyWithAChange, AChangeOfASecretCostsWhatItTouches,
+        ARequestEndsNoHoldThatItKeptBeforeTheSwitch, AnObjectUnderAnExceptionIsListed,
+        TheNextLeaderRunsRulesForAnExpiredObject}) {
     Example example;
     run(example);
   }

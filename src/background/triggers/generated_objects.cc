@@ -220,6 +220,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
     }
     known->is_confirmed = true;
     known->is_of_deleted_policy = false;
+    known->left_because.reset();
     known->saw_source = object.saw_source;
     known->is_doubtful = known->is_doubtful && object.is_doubtful;
     if (!object.synced.is_known()) continue;

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "background/excluded_users.h"
 #include "background/triggers/rule_evaluation.h"
 
 namespace portcullis::background {
@@ -19,6 +20,8 @@ class MutateExistingRun final : public RuleEvaluation {
 
  private:
   base::Result<void> OnTriggerRead(const ObjectRef& trigger, const Value& stored) override {
+    may_be_exempt_ =
+        !task_.held_targets.empty() && MayBeOfExcludedUser(view_, *trigger.resource, stored);
     if (!prediction_.NeedsEvidence()) return {};
     PC_ASSIGN(matches_in_kyverno_, MatchesInKyverno(trigger, stored));
     return {};
@@ -90,7 +93,9 @@ class MutateExistingRun final : public RuleEvaluation {
       situation.is_of_cluster_policy =
           !writer_.tenant.empty() && IsOfClusterPolicy(live) && IsOriginal(live);
       situation.is_released = IsReleased(object);
-      situation.is_held = !IsFresh() && task_.held_targets.contains(target.uid);
+      // Only a request that would have ended the hold before the switch ends it afterwards.
+      const bool ends_hold = IsFresh() && !situation.is_unlisted && !may_be_exempt_;
+      situation.is_held = !ends_hold && task_.held_targets.contains(target.uid);
       Decision decision = DecideTarget(situation);
       if (decision.reason == Reason::kDiffers && IsFresh())
         decision.reason = Reason::kTriggerChanged;
@@ -135,6 +140,7 @@ class MutateExistingRun final : public RuleEvaluation {
 
   std::set<std::string> mutated_;  // UIDs
   bool matches_in_kyverno_ = true;
+  bool may_be_exempt_ = false;  // an exempt user may have changed the trigger
 };
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "background/triggers/downstream.h"
 #include "background/triggers/recorded_request.h"
 #include "background/triggers/recorded_update.h"
 #include "engine/review.h"
@@ -68,21 +69,29 @@ std::string RivalKey(const match::AdmissionRequest& request) {
   return std::string(uid.empty() ? request.uid : uid).append(request.sub_resource);
 }
 
+// Whether the object is of a rule that synchronizes, or that is gone and may have.
+bool MayBeSynchronized(const Catalog& catalog, const Value& object) {
+  const std::string id = Owner::Of(object, catalog).rule;
+  const auto rule = std::ranges::find(catalog.rules(), id, &TriggerRule::id);
+  return LabelsOf(object).Find(kPolicyNameLabel) != nullptr &&
+         (rule == catalog.rules().end() || rule->synchronizes);
+}
+
 // Cleanup deletes with the same account, but `skipBackgroundRequests` does not cover that.
 // `is_inherited`: the request is older than this leader, so only its form can tell.
-bool MayBeDeletionByRule(const OwnWrites& own, const match::AdmissionRequest& request,
-                         bool is_inherited) {
+bool MayBeDeletionByRule(const OwnWrites& own, const Catalog& catalog,
+                         const match::AdmissionRequest& request, bool is_inherited) {
   if (FieldAt(request.options, {"preconditions", "resourceVersion"}).is_null()) return false;
   return own.HasDeleted(MetadataField(request.old_object, "uid")) ||
-         (is_inherited && LabelsOf(request.old_object).Find(kPolicyNameLabel) != nullptr &&
+         (is_inherited && MayBeSynchronized(catalog, request.old_object) &&
           request.options.StringAt("propagationPolicy") == "Background");
 }
 
-base::Result<bool> IsOwnRequest(Environment& env, const match::AdmissionRequest& request,
-                                bool is_inherited) {
+base::Result<bool> IsOwnRequest(Environment& env, const Catalog& catalog,
+                                const match::AdmissionRequest& request, bool is_inherited) {
   const std::string_view user = request.user_info.StringAt("username");
   const bool may_be = request.operation == match::Operation::kDelete
-                          ? MayBeDeletionByRule(env.own_writes, request, is_inherited)
+                          ? MayBeDeletionByRule(env.own_writes, catalog, request, is_inherited)
                           : request.options.StringAt("fieldManager") == kFieldManager;
   if (!may_be) return false;
   base::Arena arena;
@@ -200,7 +209,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     for (const Value& id : doc::Items(record->entry, "excludedFrom")) {
       if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
     }
-    PC_ASSIGN(const bool is_own, IsOwnRequest(env, request, time <= batch.leads_since));
+    PC_ASSIGN(const bool is_own,
+              IsOwnRequest(env, *view.catalog, request, time <= batch.leads_since));
     const Value trigger = !request.sub_resource.empty() ? stored[ref.Path()]
                           : request.object.is_null()    ? request.old_object
                                                         : request.object;

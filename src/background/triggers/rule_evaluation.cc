@@ -15,6 +15,9 @@ using match::Operation;
 using policy::Outcome;
 
 base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& object) {
+  const auto leave_all = [this] {
+    for (const Downstream& one : downstreams()) out_.left[one.uid] = Reason::kNoLongerGenerated;
+  };
   if (task_.request.empty()) {
     // The watch's event about the deletion has an item of its own.
     if (object.is_null() && !task_.update.empty()) return {};
@@ -28,7 +31,10 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     if (is_exempt && downstreams().empty()) return {};
     is_exempt_ = is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace);
     out_.unpairs = is_exempt_;
-    if (is_exempt_ && std::ranges::count(view_.excluded_namespaces, request.ns) != 0) return {};
+    if (is_exempt_ && std::ranges::count(view_.excluded_namespaces, request.ns) != 0) {
+      leave_all();
+      return {};
+    }
     may_miss_trigger_ = prediction_.MayIgnoreChangeOf(*trigger.resource, object, is_exempt_);
     PC_TRY(OnTriggerRead(trigger, object));
     // Only this leader will know whether a rule has deleted such a trigger.
@@ -36,6 +42,7 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
   }
   PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
   out_.unpairs = is_exempt_ || (is_excepted_ && rule_.exceptions_digest != 0);
+  if (is_excepted_ && !out_.matched && task_.request.empty()) leave_all();
   if (!is_known) return {};
   PC_TRY(OnEvaluated());
   if (task_.request.empty() && !downstreams().empty() && !out_.has_written &&

@@ -86,6 +86,9 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   // New random values always differ, so there is nothing to compare.
   if (!in.task.needs_comparison || synced.is_known() || (is_random && in.is_own)) return {edit};
   if (IsWrittenByOthers(in.live) || !HasChangedSinceStart(in)) return {kUpdateHeld};
+  // The checkpoint shows that a field was removed, whatever else has changed.
+  if (edit == kEdited && synced.layout && synced.layout->body != FieldLayout::Of(in.live).body)
+    return {edit};
   return {in.task.Has(kSourceChanged) ? kSourceEdited : kInSync};
 }
 
