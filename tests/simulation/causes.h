@@ -33,11 +33,15 @@ class Causes {
   std::string_view OfUnclaimed(std::string_view rule, const Value& trigger, const Value& object,
                                const Life& life) const;
 
+  // Whether the rule went on generating the object for long enough to find its edit.
+  bool WasEditedWhileGenerated(std::string_view rule, const Value& object, const Life& life) const;
   // Whether no rule has covered the budget with this key for a whole grace period.
   bool HasLackedRule(const std::string& key, std::uint64_t now) const;
   bool IsNewer(const std::string& policy, const std::string& other) const;
   // When the controllers have first worked for `duration` without a pause, from `time` on.
   std::uint64_t AfterWorking(std::uint64_t time, std::uint64_t duration) const;
+  // The beginning of the pause that lasts at `time`, or else that time.
+  std::uint64_t LastWorking(std::uint64_t time) const;
 
  private:
   // An event after which a rule no longer generates an object.

@@ -60,6 +60,7 @@ struct Life {
   bool is_ours = false;
   bool is_edited = false;          // by a user, at some time
   bool has_edit = false;           // of its data, which still stands
+  std::uint64_t edited = 0;        // when it got that edit
   std::uint64_t began = 0;         // when it was created
   std::uint64_t claimed = 0;       // when it got the labels of its rule and trigger
   bool is_adopted_unseen = false;  // by another trigger or rule, after an edit
@@ -70,6 +71,8 @@ struct Life {
   bool is_applied = false;         // by a team, since its rule last generated it
   bool may_keep_metadata = false;  // it was edited before the prediction was turned off
   bool has_dormant_hold = false;   // it was then unclaimed too, so its next trigger finds the edit
+
+  bool AwaitsTakeover() const { return is_restored && !is_taken_over; }
 };
 
 class Model {
