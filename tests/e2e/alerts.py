@@ -70,7 +70,7 @@ def check_rules(replica):
     check("each metric of a fault has an alert", not unread, unread)
     healthy = [line.rsplit(" ", 1) for line in page.splitlines() if line.startswith(("portcullis_", "process_"))]
     # These have series only while there is a policy for the controllers.
-    for name, states in (("portcullis_controller_backlog", ("failed", "deleting", "held")), ("portcullis_controller_policy_writes_total", ("",))):
+    for name, states in (("portcullis_controller_backlog", ("failed", "deleting", "held", "unclaimed")), ("portcullis_controller_policy_writes_total", ("",))):
         check(f"the server has {name}", f"# TYPE {name} " in page)
         healthy += [(f'{name}{{kind="ClusterPolicy",policy="example",state="{state}"}}', "0") for state in states]
     healthy += [(f"portcullis_kyverno_{name}", "0") for name in ("config_missing", "running")]  # see the scenario `monitoring`
