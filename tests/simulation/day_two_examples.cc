@@ -54,6 +54,15 @@ void HoldsOutlastThePredictionUntilTheirUserEndsThem(Example& e) {
   Expect(e.Held().empty());
 }
 
+void AHeldEditOutlastsASecondRenaming(Example& e) {
+  e.Begin({.password = Form::kClassic});
+  e.Do(kEdit, 0, "password");
+  e.Do(kRenamePolicy);
+  e.DoAtOnce({{kRenamePolicy, 0, "password", 300}, {kUpdate, 0, "password", kUntilListed}});
+  Expect(e.IsEdited("password", 0));
+  Expect(e.Held() == Names{"password-web-0"});
+}
+
 void AHeldTargetOutlastsThePrediction(Example& e) {
   e.Begin({});
   AddMutation(e, "CREATE");
@@ -231,7 +240,7 @@ void RunDayTwoExamples() {
         AnEditOfATerminatingObjectIsUndone, AStoredRuleWithoutANameDeletesItsObjects,
         ACloneLosesItsTrackingOnlyWithAChange, AChangeOfASecretCostsWhatItTouches,
         ARequestEndsNoHoldThatItKeptBeforeTheSwitch, AnObjectUnderAnExceptionIsListed,
-        TheNextLeaderRunsRulesForAnExpiredObject}) {
+        TheNextLeaderRunsRulesForAnExpiredObject, AHeldEditOutlastsASecondRenaming}) {
     Example example;
     run(example);
   }

@@ -460,7 +460,8 @@ class GenerateRun final : public RuleEvaluation {
 
   base::Result<void> MarkTakeover(const Value& live) {
     const std::string uid(MetadataField(live, "uid"));
-    if (const UpdateHold* hold = task_.StoredHoldOf(uid)) {
+    if (const UpdateHold* hold = task_.StoredHoldOf(uid);
+        hold != nullptr && !prediction_.FindsHoldsAgain()) {
       out_.held_updates[uid] = *hold;
       return AwaitMarks(task_.state.marks.held_updates.contains(uid));
     }

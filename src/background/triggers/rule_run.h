@@ -77,7 +77,8 @@ struct RuleTask {
   std::int64_t checked_source = 0;
   bool stores_marks = false;  // false in a plan, which has no journal
 
-  // The next two are what the prediction has left, by UID. They are not set while it is on.
+  // The next two are what the prediction has left, by UID. While it is on, only the first is set,
+  // and only for a trigger that has no objects yet.
   std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};  // of any rule
   std::set<std::string> held_targets = {};
 

@@ -8,8 +8,11 @@ namespace {
 
 using doc::Value;
 
-// What the object alone shows, if this leader has not seen it in sync.
+// For an object that this leader has not seen in sync with this rule and trigger.
 bool LooksEdited(const SyncHistory::Inputs& in) {
+  // After a takeover, the controllers have written it last, and only its hold shows the edit.
+  const UpdateHold* hold = in.task.StoredHoldOf(std::string(MetadataField(in.live, "uid")));
+  if (!in.is_own && hold != nullptr && hold->is_edit) return true;
   if (in.task.rule->is_volatile) return in.prediction.HoldsOldEditOf(in.live);
   if (IsWrittenByOthers(in.live)) return true;
   // If nothing that it is made from is newer, a difference comes from an edit that removed fields.

@@ -23,12 +23,12 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   if (!active.rule->generates) task.mutated = item.objects;
   if (item.failures.attempts != 0 || !item.kept_key.empty())
     task.overdue_since = item.order / 1'000'000;
-  if (!prediction.FindsHoldsAgain()) {
-    task.held_targets = parts_.held.TargetsOf(active.id);
-    if (active.rule->synchronizes) task.all_held_updates = parts_.store.HeldUpdates();
-  }
+  if (!prediction.FindsHoldsAgain()) task.held_targets = parts_.held.TargetsOf(active.id);
   if (!active.rule->synchronizes) return task;
   task.state = parts_.states.Of(owner);
+  // Each new hold makes the store collect them again, so a cut-over must not ask in every run.
+  if (!prediction.FindsHoldsAgain() || task.state.objects.empty())
+    task.all_held_updates = parts_.store.HeldUpdates();
   for (Downstream former : item.objects) {
     former.ref.resource = env_.client.resources()->Served(*former.ref.resource);
     if (former.ref.resource != nullptr && task.state.Find(former.uid) == nullptr)
