@@ -59,6 +59,8 @@ class Relay:
     async def change(self, fault: Fault) -> None:
         self.fault = fault
         for server in self.servers:
+            # A process that another thread is starting has a copy of the socket, so closing alone may not free the port.
+            server.sockets[0].shutdown(socket.SHUT_RDWR)
             server.close()
         for client in self.clients:
             if client.is_closing() or fault is Fault.STALLED:
