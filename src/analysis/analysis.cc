@@ -125,6 +125,7 @@ Outside OutsideOf(const Value& document) {
     out.has_unknown_host = out.has_unknown_host || rule.outside.has_unknown_host;
     out.hosts.merge(rule.outside.hosts);
     out.secrets.merge(rule.outside.secrets);
+    out.providers.merge(rule.outside.providers);
   }
   return out;
 }

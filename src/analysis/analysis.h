@@ -90,13 +90,24 @@ struct Resource {
   auto operator<=>(const Resource&) const = default;
 };
 
+// Objects that CEL spells out or looks up. Any part may be kUnknown.
+struct Objects {
+  std::string api_version;
+  std::string kind = {};      // if they are spelled out
+  std::string resource = {};  // if they are looked up
+  std::string ns = {};        // empty: all, or none
+  std::string name = {};      // empty: all
+  auto operator<=>(const Objects&) const = default;
+};
+
 // What a policy uses outside the cluster's API.
 struct Outside {
-  bool images = false;            // it verifies images, or reads them from a registry
-  bool http = false;              // it calls services
-  bool has_unknown_host = false;  // of such a call
-  std::set<std::string> hosts;    // HOST or HOST:PORT
-  std::set<std::string> secrets;  // pull secrets and keys, as NAME or NAMESPACE/NAME
+  bool images = false;              // it verifies images, or reads them from a registry
+  bool http = false;                // it calls services
+  bool has_unknown_host = false;    // of such a call
+  std::set<std::string> hosts;      // HOST or HOST:PORT
+  std::set<std::string> secrets;    // pull secrets and keys, as NAME or NAMESPACE/NAME
+  std::set<std::string> providers;  // of registry logins
 };
 
 enum class Type : std::uint8_t {
@@ -130,6 +141,9 @@ struct Rule {
   Texts api_paths;               // that it gets
   Texts posts;                   // the API paths or resources that it posts to
   std::set<std::pair<std::string, std::string>> config_maps;  // namespace and name
+  std::set<Objects> looked_up;                                // where it reads `resources`
+  std::set<Objects> written;      // what CEL generates, or computes as targets
+  std::set<Objects> bound_roles;  // the `roleRef` of each binding that it spells out
   Outside outside;
 
   // Whether the rule uses the value at `path` itself, and not only members of it.

@@ -90,19 +90,29 @@ class CelReader {
 
   Flow Collection(const cel::Expr& expr) {
     Flow out;
-    std::vector<std::string> kinds;
-    bool is_kind = false;  // the child before is the key `kind`
-    std::size_t number = 0;
+    Tracker::Scope members;  // of a map
+    std::optional<std::string> key;
     for (const cel::Child& child : ast_.children(expr)) {
-      const Flow part = Visit(child.expr);
+      Flow part = Visit(child.expr);
       out.Add(part);
-      if (is_kind) kinds = part.texts;
-      is_kind = number++ % 2 == 0 && part.texts.front() == "kind";
+      if (key) {
+        members[*key] = std::move(part);
+        key.reset();
+      } else if (expr.kind == cel::ExprKind::kMap) {
+        key = part.texts.front();
+      }
     }
     if (expr.kind == cel::ExprKind::kList) return out.Nested(1);
     // What is later selected from the map is no member of its values.
     tracker_.UseWhole(out);
-    out.kinds = std::move(kinds);
+    out.objects.clear();
+    if (!members.contains("kind")) return out;
+    for (const std::string& kind : members["kind"].texts) {
+      out.objects.push_back({.api_version = members["apiVersion"].OnlyText(),
+                             .kind = kind,
+                             .name = members["name"].OnlyText()});
+    }
+    for (const Objects& role : members["roleRef"].objects) tracker_.rule.bound_roles.insert(role);
     return out;
   }
 
@@ -170,17 +180,20 @@ class CelReader {
     Rule& rule = tracker_.rule;
     const auto arg = [&](std::size_t i) { return i < args.size() ? args[i] : Flow(); };
     if (name == "resource.get" || name == "resource.list") {
-      for (const std::string& version : arg(1).texts) {
-        for (const std::string& resource : arg(2).texts) rule.resources.insert({version, resource});
-      }
       Flow out = tracker_.At("lookup");
-      out.kinds = arg(2).texts;
+      const std::string object = name == "resource.get" ? arg(4).OnlyText() : "";
+      for (const std::string& version : arg(1).texts) {
+        for (const std::string& resource : arg(2).texts)
+          out.objects.push_back({version, {}, resource, arg(3).OnlyText(), object});
+      }
+      for (const Objects& objects : out.objects) tracker_.AddLookUp(objects);
       return out;
     }
     if (name == "resource.post") {
       for (const std::string& resource : arg(2).texts) rule.posts.insert(resource);
     } else if (name == "generator.apply") {
-      rule.products.insert(args.back().kinds.begin(), args.back().kinds.end());
+      for (const Objects& one : args.back().objects) rule.products.insert(one.kind + one.resource);
+      tracker_.AddWritten(args.back(), arg(1));
     } else if (name == "image.getmetadata") {
       rule.outside.images = true;
     } else if (name == "http.get" || name == "http.post") {

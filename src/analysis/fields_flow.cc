@@ -114,7 +114,9 @@ class RuleReader {
             AddProducts(Data(FieldOf(rule, "resources")).constants);
         }
         if (IsCelField(key) && value.is_string()) {
-          tracker_.Cel(value.as_string());
+          const Flow result = tracker_.Cel(value.as_string());
+          if (tracker_.place == "targetMatchConstraints/expression")
+            tracker_.AddWritten(result, {});
         } else if (key == "template" && value.is_map()) {
           Documents(value);
         } else if (!Matching(key, value)) {
@@ -142,6 +144,20 @@ class RuleReader {
       const Value document = yaml::Parse(chunk.text, arena).value_or({});
       AddProducts({std::string(document.StringAt("kind"))});
       Placeholders(document, written.StringAt("interpolate") == "cel");
+      if (!chunk.has_content) continue;
+      rule_.written.insert(
+          {.api_version = std::string(document.StringAt("apiVersion")),
+           .kind = std::string(document.StringAt("kind", kUnknown)),
+           .ns = std::string(FieldOf(document, "metadata").StringAt("namespace"))});
+      AddBoundRole(document);
+    }
+  }
+
+  void AddBoundRole(const Value& object) {
+    if (const Value role = FieldOf(object, "roleRef"); role.is_map()) {
+      rule_.bound_roles.insert({.api_version = {},
+                                .kind = std::string(role.StringAt("kind")),
+                                .name = std::string(role.StringAt("name"))});
     }
   }
 
@@ -215,12 +231,15 @@ class RuleReader {
       CelFields(value);
     } else if (key == "data" || key == "assert") {
       Data(value);
+      AddBoundRole(value);
     } else if (key == "apiCall") {
       ApiCall(value);
     } else if (key == "kubernetesResource") {
       std::string version(value.StringAt("group"));
       version.append(version.empty() ? "" : "/").append(value.StringAt("version"));
-      rule_.resources.insert({std::move(version), std::string(value.StringAt("resource"))});
+      tracker_.AddLookUp({.api_version = std::move(version),
+                          .resource = std::string(value.StringAt("resource")),
+                          .ns = std::string(value.StringAt("namespace"))});
     } else if (!Matching(key, value)) {
       rule_.checks_pod_security = rule_.checks_pod_security || key == "podSecurity";
       Other(value, &RuleReader::ClassicFields);
@@ -269,10 +288,10 @@ class RuleReader {
   }
 
   void ConfigMap(const Value& reference) {
-    rule_.resources.insert({"v1", "configmaps"});
     const Flow names = tracker_.Template(reference.StringAt("name"));
     for (const std::string& ns : tracker_.Template(reference.StringAt("namespace")).texts) {
       for (const std::string& name : names.texts) rule_.config_maps.emplace(ns, name);
+      tracker_.AddLookUp({"v1", {}, "configmaps", ns.empty() ? "default" : ns, names.OnlyText()});
     }
   }
 
@@ -311,6 +330,8 @@ class RuleReader {
         rule_.outside.images = true;
       if (key == "imageRegistryCredentials" || key == "credentials") {
         for (const std::string& name : Flow::Of(FieldOf(map, "secrets")).constants) AddSecret(name);
+        for (const std::string& name : Flow::Of(FieldOf(map, "providers")).constants)
+          rule_.outside.providers.insert(name);
       }
       if (const Value secret = FieldOf(map, "secret"); key == "keys" && secret.is_map())
         AddSecret(std::string(secret.StringAt("namespace")) + "/" +

@@ -78,7 +78,7 @@ void Flow::Add(const Flow& other) {
   AddDistinct(reads, other.reads);
   AddDistinct(nestings, other.nestings);
   AddDistinct(constants, other.constants);
-  AddDistinct(kinds, other.kinds);
+  AddDistinct(objects, other.objects);
   is_http = is_http || other.is_http;
   is_patch = is_patch || other.is_patch;
   is_computed = is_computed || other.is_computed;
@@ -127,7 +127,7 @@ Flow Tracker::At(std::string_view path) {
 
 Flow Tracker::Select(const Flow& from, std::string_view name) {
   Flow out{.constants = from.constants, .is_computed = from.is_computed};
-  if (name == "items") out.kinds = from.kinds;
+  if (name == "items") out.objects = from.objects;
   if (from.reads.size() == kMaxParts) rule.has_unknown_reads = true;
   for (Flow::Entry* entry : from.reads) {
     const std::string& path = entry->first;
@@ -199,6 +199,17 @@ Flow Tracker::Constant(const doc::Value& value) {
   Flow out = Flow::Of(value);
   if (!IsMessage(place)) rule.constants.insert(out.constants.begin(), out.constants.end());
   return out;
+}
+
+void Tracker::AddLookUp(const Objects& objects) {
+  rule.resources.insert({objects.api_version, objects.resource});
+  rule.looked_up.insert(objects);
+}
+
+void Tracker::AddWritten(const Flow& objects, const Flow& ns) {
+  if (objects.objects.empty()) rule.written.insert({std::string(kUnknown), std::string(kUnknown)});
+  for (const Objects& one : objects.objects)
+    rule.written.insert({one.api_version, one.kind, one.resource, ns.OnlyText()});
 }
 
 void Tracker::AddUrl(const Flow& url) {

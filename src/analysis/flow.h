@@ -30,7 +30,7 @@ struct Flow {
   std::vector<Entry*> reads = {};
   std::vector<Nesting> nestings = {};  // of those reads whose value it may hold
   std::vector<std::string> constants = {};
-  std::vector<std::string> kinds = {};  // or resources, of the objects that it is
+  std::vector<Objects> objects = {};  // that it is
   // As a string, with kUnknown for the computed parts. Add leaves it alone.
   std::vector<std::string> texts = {std::string(kUnknown)};
   bool is_null = false;
@@ -40,6 +40,8 @@ struct Flow {
 
   static Flow Of(const doc::Value& constant);
   static Flow Of(Entry& read) { return {.reads = {&read}, .nestings = {{&read, 0}}}; }
+  // kUnknown if it may be one of several.
+  std::string OnlyText() const { return texts.size() == 1 ? texts.front() : std::string(kUnknown); }
   // With 1, a list of such values. With -1, an item of this list.
   Flow Nested(int depth) const;
   void Add(const Flow& other);
@@ -65,6 +67,8 @@ class Tracker {
   void UseWhole(const Flow& value) const;
   void Enumerate(const Flow& value, bool by_position = false) const;
   Flow Constant(const doc::Value& value);
+  void AddLookUp(const Objects& objects);
+  void AddWritten(const Flow& objects, const Flow& ns);
   void AddUrl(const Flow& url);
   void AddPatchOperation(const Flow& op, const Flow& pointer,
                          const std::optional<std::string>& value);
