@@ -61,9 +61,9 @@ AREAS = [
     ]),
     Area("In a cluster", "These libraries make up `portcullis serve`, the long-running process.", [
         Directory(12, "lookup", "Answers policies' lookups from a cluster or the network."),
-        Directory(12, "controllers", "Registers the webhooks, writes the status of policies and generates native policies."),
-        Directory(13, "background", "Runs [reports, generate, mutate-existing and cleanup](../docs/controller-internals.md)."),
-        Directory(14, "server", "Is the [webhook process](../docs/server-internals.md), which loads policies and answers requests."),
+        Directory(13, "controllers", "Registers the webhooks, works out what policies need, writes their status and generates native policies."),
+        Directory(14, "background", "Runs [reports, generate, mutate-existing and cleanup](../docs/controller-internals.md)."),
+        Directory(15, "server", "Is the [webhook process](../docs/server-internals.md), which loads policies and answers requests."),
     ]),
     Area("Command line", "These libraries serve the other commands, and programs that embed Portcullis.", [
         Directory(6, "project", "Finds and renders the manifests of a [repository](../docs/architecture.md#a-repository), and reads its configuration."),
@@ -75,10 +75,10 @@ AREAS = [
         Directory(12, "differences", "Holds the [table of differences](differences/table/README.md) from Kyverno, and finds the rows that apply to a policy."),
         Directory(12, "embed", "Implements the [C++ API](../docs/embedding.md) in `include/portcullis`."),
         Directory(13, "convert", "[Converts classic policies](../docs/convert.md) into CEL policies."),
-        Directory(14, "migrate", "Reads a Kyverno installation, and plans the [migration](../docs/migrate.md) from it."),
-        Directory(15, "pipeline", "Is [the run](../docs/architecture.md#portcullis-apply) of `apply`, `validate` and `scan`, whose parts the other commands use too."),
-        Directory(16, "cli", "Declares each command with its flags and help, parses the arguments and runs the command."),
-        Directory(17, "exe", "Has `main`."),
+        Directory(15, "migrate", "Reads a Kyverno installation, and plans the [migration](../docs/migrate.md) from it."),
+        Directory(16, "pipeline", "Is [the run](../docs/architecture.md#portcullis-apply) of `apply`, `validate` and `scan`, whose parts the other commands use too."),
+        Directory(17, "cli", "Declares each command with its flags and help, parses the arguments and runs the command."),
+        Directory(18, "exe", "Has `main`."),
     ]),
 ]
 

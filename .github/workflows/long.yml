@@ -20,6 +20,7 @@ jobs:
           - {name: all scenarios, cache: cluster, command: ./dev e2e}
           - {name: cases that play alone, cache: cluster, command: ./dev e2e differential && tests/e2e/differential tests/data/differential/long}
           - {name: lifecycle of the library, cache: cluster, command: ./dev e2e lifecycle && tests/e2e/lifecycle --policies 0}
+          - {name: chart values for the library, cache: cluster, command: ./dev e2e "requirements:--library=$(date +%s)"}
           - {name: tests of the whole library, cache: cluster, command: tools/fetch_suites --whole-library build && ./dev build && build/release/bin/portcullis test build/whole-library}
           - {name: extreme values of a megabyte, cache: test, command: PORTCULLIS_EXTREME_BYTES=1048576 ./dev test unit/pc_extremes_test}
           - {name: the chain and recorded requests, cache: cluster, command: ./dev test other/ctest && tests/chain/run build/release/bin/chain_simulator 2000 && tests/chain/run build/release/bin/chain_simulator library}

@@ -1,14 +1,13 @@
 #ifndef PORTCULLIS_CONTROLLERS_PERMISSIONS_H_
 #define PORTCULLIS_CONTROLLERS_PERMISSIONS_H_
 
-// The RBAC permissions that the controllers need for a policy. Pure functions.
+// An RBAC permission that a policy needs, and how to ask about it. Pure functions.
 
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "controllers/classic_kinds.h"
-#include "controllers/selection.h"
 
 namespace portcullis::controllers {
 
@@ -22,15 +21,6 @@ struct Permission {
   std::string field = {};
   bool is_for_cleanup = false;
 };
-
-struct PolicyRequirements {
-  std::vector<Permission> permissions;
-  std::vector<std::string> warnings;  // about controllers that are off, and unknown kinds
-};
-
-// Kinds that have variables or wildcards are not checked.
-PolicyRequirements RequirementsOf(const doc::Value& policy, const Selection& enabled,
-                                  const schema::TypeTable& types);
 
 // Kyverno's message for the `verbs` of `permission` that `account` lacks.
 std::string MissingPermissionText(const Permission& permission, std::string_view account,

@@ -4,7 +4,7 @@
 
 #include "analysis/analysis.h"
 #include "base/join.h"
-#include "controllers/permissions.h"
+#include "controllers/requirements/requirements.h"
 #include "doc/literals.h"
 #include "lookup/look_ups.h"
 
@@ -79,10 +79,14 @@ class RuleChooser {
     enabled.cleanup = component_ == Component::kCleanup;
     for (const background::PolicyEntry& policy : survey_.catalog().policies()) {
       const Value document = survey_.DocumentOf(policy);
-      const auto needs =
-          controllers::RequirementsOf(document, enabled, *survey_.catalog().snapshot().types);
-      for (const controllers::Permission& permission : needs.permissions) Check(policy, permission);
-      // Only a run tells which kinds a GeneratingPolicy creates.
+      const auto needs = controllers::RequirementsOf(document, *survey_.catalog().snapshot().types,
+                                                     /*with_reports=*/false);
+      for (const controllers::Requirement& one : needs.all) {
+        if (one.type == controllers::Requirement::Type::kRule && one.is_essential &&
+            enabled.*one.controller->is_enabled)
+          Check(policy, one.permission);
+      }
+      // A GeneratingPolicy may compute the kinds that it creates.
       if (enabled.generate && policy.type == policy::RuleType::kGenerate &&
           analysis::HasConstantWith(document, "kyverno.io/v"))
         AddPolicyKinds();

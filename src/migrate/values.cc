@@ -6,6 +6,7 @@
 
 #include "analysis/analysis.h"
 #include "base/join.h"
+#include "controllers/requirements/gaps.h"
 #include "doc/accessors.h"
 #include "doc/literals.h"
 #include "go/encoding.h"
@@ -15,7 +16,6 @@
 #include "migrate/permissions.h"
 #include "migrate/policy_findings.h"
 #include "migrate/sizing.h"
-#include "net/destinations.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -304,15 +304,9 @@ std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& in
   for (const std::string& entry : flag("look-up")) missing.erase(entry.substr(0, entry.find('@')));
   if (!missing.empty()) lacks("the lookUp of " + base::Join(missing));
   base::Arena arena;
-  const net::HostList allowed = net::HostList::Parse(flag("allow-http")).value_or({});
   const ValueChooser chooser(survey, arena, ignored);
   for (const std::string& host : chooser.called_hosts()) {
-    const auto is_listed = [&](const std::string& scheme) {
-      const auto endpoint = net::ParseEndpoint(scheme + host);
-      return endpoint.ok() && allowed.HasName(*endpoint);
-    };
-    if (!allowed.has_networks() && !is_listed("https://") && !is_listed("http://"))
-      lacks("the allowHTTP of " + host);
+    if (!controllers::MayAllowHost(flag("allow-http"), host)) lacks("the allowHTTP of " + host);
   }
   const auto covers = [](const std::vector<std::string>& list, const std::string& ns) {
     return std::ranges::count(list, ns) + std::ranges::count(list, "*") != 0;

@@ -6,6 +6,9 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "doc/accessors.h"
+#include "policy/kyverno/common/ttl.h"
+#include "server/denied_fields.h"
 #include "server/policy_warnings.h"
 
 namespace portcullis::server {
@@ -86,12 +89,70 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
 void Attempt::CheckPolicy(const doc::Value& policy, engine::Answer& answer) {
   if (!in_.state.permissions) return;
   session_.emplace(*in_.state.cluster, in_.review.memo, in_.arena, in_.review.deadline);
-  if (in_.generation.cache != nullptr)
-    session_->AllowForCluster(in_.generation.cache->allowed.get());
-  CheckPermissions(policy, *in_.state.permissions, *in_.generation.snapshot->types, *session_,
-                   PolicyWarnings(policy, in_.generation, session_->allowed(),
-                                  in_.state.permissions->exceptions),
+  CheckPermissions(policy, *in_.state.permissions, in_.generation, *session_,
+                   PolicyWarnings(policy, in_.generation, in_.state.permissions->exceptions),
                    answer);
+}
+
+void Attempt::Comment(const match::AdmissionRequest& request, const engine::Options& options,
+                      engine::Answer& answer) {
+  Stop();
+  if (is_waiting() || meter_.overrun() != PolicyMeter::Overrun::kNone || in_.state.observation)
+    return;
+  if (answer.allowed) {
+    CheckTtl(request, answer);
+  } else if (in_.review.tier != Tier::kHeavy) {  // which has no memory to spare
+    NameDeniedFields(request, options, answer);
+  }
+}
+
+// The second evaluation has a review and budgets of its own, so whatever happens to it cannot
+// change the verdict.
+void Attempt::NameDeniedFields(const match::AdmissionRequest& request, engine::Options options,
+                               engine::Answer& answer) {
+  Review review = in_.review;
+  review.tier = Tier::kMedium;
+  review.masks_secrets = true;
+  input::SecretMask secrets;
+  const Inputs inputs{in_.state, in_.generation, in_.endpoint,    in_.hook,     review,
+                      in_.arena, secrets,        ThreadCpuTime(), std::nullopt, nullptr};
+  Attempt second(inputs);
+  options.limits.timer = &second;
+  if (!second.Prepare(request, options)) return;
+  std::vector<std::string> fields =
+      DeniedFields(*in_.generation.snapshot, request, options, answer, in_.arena);
+  if (second.is_waiting() || second.meter_.overrun() != PolicyMeter::Overrun::kNone) return;
+  // A policy can compute a key of the path from a Secret.
+  for (std::string& field : fields) field = secrets.Masked(std::move(field));
+  AddWarnings(fields, answer, in_.arena);
+}
+
+void Attempt::CheckTtl(const match::AdmissionRequest& request, engine::Answer& answer) {
+  ServerState& state = in_.state;
+  if (!state.permissions) return;
+  const auto label_of = [](const doc::Value& object) {
+    return doc::MapAt(object, {"metadata", "labels"}).StringAt(policy::kyverno::kTtlLabel);
+  };
+  const std::string_view label = label_of(request.object);
+  // The label ends an exception even if nothing deletes it.
+  if (label.empty() || label == label_of(request.old_object) || !request.sub_resource.empty() ||
+      request.kind.kind == "PolicyException" || state.is_kyverno_running)
+    return;
+  // The controller brings a webhook that fails open. No other waits for its access reviews.
+  const webhooks::KyvernoEndpoint* endpoint = in_.endpoint.kyverno();
+  if (state.permissions->enabled.ttl && (endpoint == nullptr || !endpoint->checks_ttl())) return;
+  const controllers::KindResource resource{
+      std::string(request.resource.group), {}, std::string(request.resource.resource)};
+  const std::string key = lookup::LookUpName(resource.group, resource.resource);
+  std::optional<std::string> warning = state.ttl_warnings.Find(key);
+  if (!warning) {
+    if (!session_)
+      session_.emplace(*state.cluster, in_.review.memo, in_.arena, in_.review.deadline);
+    warning = TtlWarning(resource, *state.permissions, in_.generation, *session_);
+    if (is_waiting()) return;
+    state.ttl_warnings.Put(key, *warning, std::chrono::seconds(5), warning->size());
+  }
+  if (!warning->empty()) AddWarnings({*warning}, answer, in_.arena);
 }
 
 bool Attempt::Includes(const policy::PolicyInfo& policy) {

@@ -56,6 +56,11 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
  private:
   bool Prepare(const match::AdmissionRequest& request, engine::Options& options) override;
   void CheckPolicy(const doc::Value& policy, engine::Answer& answer) override;
+  void Comment(const match::AdmissionRequest& request, const engine::Options& options,
+               engine::Answer& answer) override;
+  void NameDeniedFields(const match::AdmissionRequest& request, engine::Options options,
+                        engine::Answer& answer);
+  void CheckTtl(const match::AdmissionRequest& request, engine::Answer& answer);
   bool Includes(const policy::PolicyInfo& policy) override;
   void Start(const policy::PolicyInfo& policy) override;
   std::string_view Spend(std::uint32_t steps) override { return meter_.Spend(steps); }

@@ -56,14 +56,17 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
                    [&state] { return state.StartCatchUp(); });
   if (options.tuning.paused) manager_->StayPaused();
   if (!options.observe) {
-    status_.emplace(*manager_, state.log, std::bind_front(&ClusterWatch::Find, &watch_),
-                    options.controllers.reports, options.tuning.controllers_account,
-                    &state.other_writers);
+    status_.emplace(
+        *manager_, state.log, std::bind_front(&ClusterWatch::Find, &watch_),
+        options.controllers.reports, options.tuning.controllers_account,
+        [this, &state] { return InstalledOf(*state.permissions, *Follow()); },
+        &state.other_writers);
   }
   state.own_accounts = "system:serviceaccount:" + service.service_namespace + ":";
   state.permissions = {options.controllers, options.tuning, options.kyverno_compat,
                        world::ExceptionSettings::OfServer(options.exception_namespaces,
-                                                          options.self_service_exceptions)};
+                                                          options.self_service_exceptions),
+                       options.registry};
   manager_->election().Share(kConfigCopyAnnotation, [this](std::string_view copy) {
     const std::string& own = watch_.config_copy();
     return own.empty() || !manager_->election().leads() ? std::string(copy) : own;
@@ -103,6 +106,16 @@ std::shared_ptr<const controllers::LoadedState> ClusterLink::Loaded() const {
   return generation == nullptr ? nullptr : generation->for_controllers;
 }
 
+const Generation* ClusterLink::Follow() {
+  const auto before = std::exchange(followed_, publisher_.current());
+  if (before != nullptr && before != followed_ &&
+      (before->cache->roles != followed_->cache->roles ||
+       before->cache->allowed != followed_->cache->allowed ||
+       before->unreadable != followed_->unreadable))
+    status_->OnInstallationChanged();
+  return followed_.get();
+}
+
 void ClusterLink::OnEntryRefreshed(const std::string& name) {
   if (!status_) return;
   const auto loaded = Loaded();
@@ -115,6 +128,7 @@ void ClusterLink::OnEntryRefreshed(const std::string& name) {
 void ClusterLink::OnLoaded() {
   entries_.OnLoaded();
   if (!manager_) return;
+  if (status_) Follow();
   manager_->OnProgress();
   registration_->Update();
 }

@@ -39,6 +39,8 @@ class ClusterLink {
   void WatchKyverno(const ServerOptions& options, ServerState& state);
   // Null before the first load.
   std::shared_ptr<const controllers::LoadedState> Loaded() const;
+  // The current generation. Tells `status_` if policies can do more or less in it than before.
+  const Generation* Follow();
   void OnEntryRefreshed(const std::string& name);
 
   kube::ApiClient client_;
@@ -48,6 +50,7 @@ class ClusterLink {
   const Publisher& publisher_;
   EntryPoller entries_;
   // With --register.
+  std::shared_ptr<const Generation> followed_;
   std::optional<controllers::Manager> manager_;
   std::optional<controllers::StatusController> status_;
   std::optional<controllers::NativeController> native_;

@@ -1,32 +1,45 @@
 #include "server/permission_check.h"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <string_view>
 #include <vector>
 
-#include "controllers/permissions.h"
+#include "base/join.h"
+#include "controllers/native/translate.h"
 #include "doc/edit.h"
+#include "policy/kyverno/common/ttl.h"
 
 namespace portcullis::server {
 namespace {
 
+using controllers::Requirement;
+
 class PermissionChecker {
  public:
-  PermissionChecker(const PermissionSettings& settings, lookup::Session& session,
-                    std::set<std::string>& warnings)
-      : settings_(settings), session_(session), warnings_(warnings) {}
+  PermissionChecker(const PermissionSettings& settings, lookup::Session& session)
+      : settings_(settings), session_(session) {}
 
-  // The message for what is missing; empty if nothing is.
-  std::string Check(const controllers::Permission& permission) {
-    std::vector<std::string_view> missing;
-    for (const std::string_view verb : permission.verbs) {
-      if (IsDenied({permission, verb, settings_.tuning.controllers_account}) ||
-          (permission.is_for_cleanup && IsDenied({permission, verb, CleanupAccount()})))
-        missing.push_back(verb);
+  controllers::Gaps Check(const controllers::PolicyRequirements& needs,
+                          const Generation& generation) {
+    // A lane of their own keeps the reviews from delaying the lookups of admission requests.
+    policy::PolicyInfo lane;
+    lane.kind = "permissions";
+    session_.SetPolicy(&lane);
+    controllers::Installed installed = InstalledOf(settings_, generation);
+    std::string_view user;
+    for (const Requirement& one : needs.all) {
+      if (one.type != Requirement::Type::kRule || !(settings_.enabled.*one.controller->is_enabled))
+        continue;
+      if (user.empty()) user = Account();
+      if (one.permission.is_for_cleanup) installed.cleanup_account = CleanupAccount();
     }
-    return missing.empty() ? std::string()
-                           : controllers::MissingPermissionText(permission, Account(), missing);
+    controllers::Gaps gaps =
+        FindGaps(needs, installed, user, std::bind_front(&PermissionChecker::IsDenied, this));
+    session_.SetPolicy(nullptr);
+    gaps.problems.merge(warnings_);
+    return gaps;
   }
 
  private:
@@ -60,40 +73,76 @@ class PermissionChecker {
 
   const PermissionSettings& settings_;
   lookup::Session& session_;
-  std::set<std::string>& warnings_;
+  std::set<std::string> warnings_;
 };
+
+std::string WhyUnreadable(const Generation& generation, const Requirement& look_up,
+                          bool is_namespaced) {
+  const controllers::KindResource& read = look_up.permission.resource;
+  const auto covers = [&](const auto& item) {
+    return item.group == read.group && item.resource == read.resource &&
+           (item.ns.empty() || item.ns == look_up.permission.ns || look_up.computes_namespace);
+  };
+  const auto allows = [&](const lookup::AllowedLookUp& item) {
+    return covers(item) && (!item.is_from_role || !is_namespaced);
+  };
+  if (std::ranges::none_of(*generation.cache->allowed, allows)) {
+    const bool is_in_files =
+        generation.files->HasAll({read.group, read.version, read.resource, {}});
+    return is_in_files ? "" : lookup::kNotAllowed;
+  }
+  for (const auto& kind : generation.cache->look_ups) {
+    if (covers(*kind) && !kind->problem.empty()) return kind->problem;
+  }
+  return {};
+}
 
 }  // namespace
 
+controllers::Installed InstalledOf(const PermissionSettings& settings,
+                                   const Generation& generation) {
+  return {settings.enabled,
+          settings.registry,
+          &*generation.snapshot->types,
+          std::bind_front(WhyUnreadable, std::cref(generation)),
+          settings.tuning.controllers_account,
+          settings.tuning.cleanup_account};
+}
+
 void CheckPermissions(const doc::Value& policy, const PermissionSettings& settings,
-                      const schema::TypeTable& types, lookup::Session& session,
+                      const Generation& generation, lookup::Session& session,
                       const std::vector<std::string>& others, engine::Answer& answer) {
-  auto needs = controllers::RequirementsOf(policy, settings.enabled, types);
-  std::set<std::string> warnings(needs.warnings.begin(), needs.warnings.end());
+  auto needs =
+      controllers::RequirementsOf(policy, *generation.snapshot->types, settings.enabled.reports);
+  controllers::Gaps gaps = PermissionChecker(settings, session).Check(needs, generation);
+  std::set<std::string>& warnings = gaps.problems;
+  warnings.merge(needs.warnings);
   warnings.insert(others.begin(), others.end());
-  if (constexpr std::size_t kMaxPermissions = 256; needs.permissions.size() > kMaxPermissions) {
-    needs.permissions.resize(kMaxPermissions);
-    warnings.insert("the policy names too many resources to check all permissions");
-  }
-  // A lane of their own keeps the reviews from delaying the lookups of admission requests.
-  policy::PolicyInfo lane;
-  lane.kind = "permissions";
-  session.SetPolicy(&lane);
-  PermissionChecker checker(settings, session, warnings);
+  if (!settings.enabled.native_policies && controllers::AsksForNativePolicy(policy))
+    warnings.insert(controllers::LeftInForce(policy));
   base::Arena& arena = session.arena();
-  for (const controllers::Permission& permission : needs.permissions) {
-    const std::string problem = checker.Check(permission);
-    if (problem.empty()) continue;
-    if (permission.field.empty() || !answer.allowed) {
-      warnings.insert(problem);
-      continue;
-    }
-    answer.allowed = false;
-    answer.status.code = 400;
-    answer.status.has_details = false;
-    answer.status.message = arena.CopyString(problem);
-  }
-  session.SetPolicy(nullptr);
+  AddWarnings({warnings.begin(), warnings.end()}, answer, arena);
+  if (gaps.refusal.empty()) return AddWarnings(gaps.remedies, answer, arena);
+  answer.allowed = false;
+  answer.status.code = 400;
+  answer.status.has_details = false;
+  answer.status.message = arena.Join({gaps.refusal, "; ", base::Join(gaps.remedies, "; ")});
+}
+
+std::string TtlWarning(const controllers::KindResource& resource,
+                       const PermissionSettings& settings, const Generation& generation,
+                       lookup::Session& session) {
+  const controllers::Gaps gaps = PermissionChecker(settings, session)
+                                     .Check(controllers::RequirementsOfTtl(resource), generation);
+  if (gaps.remedies.empty()) return {};
+  return "the label " + std::string(policy::kyverno::kTtlLabel) +
+         " has no effect, because the ttl controller " +
+         (settings.enabled.ttl ? "lacks permissions; " : "is not enabled; ") +
+         gaps.remedies.front();
+}
+
+void AddWarnings(const std::vector<std::string>& warnings, engine::Answer& answer,
+                 base::Arena& arena) {
   policy::TextList all{base::ArenaAllocator<std::string_view>(arena)};
   all.assign(answer.warnings.begin(), answer.warnings.end());
   for (const std::string& warning : warnings) all.push_back(arena.CopyString(warning));

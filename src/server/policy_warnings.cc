@@ -11,13 +11,6 @@
 namespace portcullis::server {
 namespace {
 
-// --look-up does not apply to the controllers.
-bool OnlyControllersRun(std::string_view kind_name, const policy::PolicyFacts& facts) {
-  const policy::PolicyKind* kind = policy::FindPolicyKind(kind_name);
-  return (kind != nullptr && kind->verb == policy::Verb::kDelete) ||
-         facts.follow_ups.size() == std::max<std::size_t>(facts.rules.size(), 1);
-}
-
 // Whether an exception of either API group names the policy.
 bool NamesPolicy(const doc::Value& exception, const policy::kyverno::ExceptionScope& scope,
                  const policy::PolicyInfo& policy) {
@@ -93,7 +86,6 @@ std::vector<std::string> ExceptionWarnings(const input::Document& exception,
 }  // namespace
 
 std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
-                                        const std::vector<lookup::AllowedLookUp>& allowed,
                                         const world::ExceptionSettings& exceptions) {
   input::Document document;
   document.root = policy;
@@ -103,8 +95,8 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
     return ExceptionWarnings(document, exceptions, generation);
   const schema::TypeTable& types = *generation.snapshot->types;
   engine::PolicySetBuilder builder;
-  const policy::LoadReport report = builder.Add(
-      {.value = policy, .span = {}, .types = &types, .replaced = {}}, policy::LoadMode::kWebhook);
+  builder.Add({.value = policy, .span = {}, .types = &types, .replaced = {}},
+              policy::LoadMode::kWebhook);
   const auto set = builder.Build(/*unbound_deny=*/false);
   std::vector<std::string> out;
   world::RuleChecker checker(types);
@@ -122,13 +114,6 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
     for (const base::Error& one : webhooks::ReachOf(policy, installation).unreachable)
       out.push_back(one.message);
   }
-  if (OnlyControllersRun(document.kind, report.facts)) return out;
-  world::PolicyReads reads;
-  reads.AddPolicy(document, report);
-  const lookup::WantedObjects wanted =
-      lookup::ChooseObjects(reads, *generation.snapshot, *generation.files, allowed, false);
-  for (const lookup::Unreadable& item : wanted.refused)
-    out.push_back("the policy cannot read " + item.what + ": " + item.why);
   return out;
 }
 

@@ -7,16 +7,14 @@
 #include <vector>
 
 #include "doc/value.h"
-#include "lookup/look_ups.h"
 #include "server/generation.h"
 #include "world/policy_sources.h"
 
 namespace portcullis::server {
 
-// Resources that do not exist, lookups that `allowed` lacks, and an exception that is outside
-// the trusted namespaces or breaks the terms of self-service.
+// Resources that do not exist, and an exception that is outside the trusted namespaces or
+// breaks the terms of self-service.
 std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
-                                        const std::vector<lookup::AllowedLookUp>& allowed,
                                         const world::ExceptionSettings& exceptions);
 
 }  // namespace portcullis::server

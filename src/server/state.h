@@ -16,6 +16,7 @@
 #include "controllers/other_writers.h"
 #include "controllers/registration/registration_status.h"
 #include "lookup/session.h"
+#include "net/expiring_cache.h"
 #include "server/budgets.h"
 #include "server/generation.h"
 #include "server/observation.h"
@@ -77,6 +78,7 @@ struct ServerState {
   std::atomic<std::optional<bool>> waits_for_kyverno;  // RuntimeOptions::waits_for_kyverno
   std::atomic<bool> is_kyverno_running{false};         // KyvernoWatch
   telemetry::Troubles sources;                         // what keeps policies from being read
+  net::ExpiringCache<std::string> ttl_warnings{std::size_t{64} << 10};  // by resource
   controllers::RegistrationStatus registration;
   controllers::OtherWriters other_writers{&log};
 };

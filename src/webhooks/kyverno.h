@@ -50,6 +50,7 @@ class KyvernoEndpoint {
   bool asks_policies() const { return work_ == Work::kNamed || work_ == Work::kClassic; }
   // It is the endpoint that the server registers for writes of policies.
   bool is_detailed() const { return work_ == Work::kDetailedWrites; }
+  bool checks_ttl() const { return work_ == Work::kTimeToLive; }
   // The path should name policies and does not.
   bool names_nothing() const;
 

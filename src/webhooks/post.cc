@@ -202,12 +202,16 @@ base::Result<engine::Answer> Ask(const engine::Snapshot& snapshot, const Endpoin
     if (kyverno->is_detailed() && posted.setup != nullptr && answer.ok() && answer->allowed &&
         !NeedsNoWriteCheck(*request))
       posted.setup->CheckPolicy(request->object, *answer);
+    if (!asks_policies && posted.setup != nullptr && answer.ok() && answer->allowed)
+      posted.setup->Comment(*request, options, *answer);
     return answer;
   }
   options.part = endpoint.part();
   options.hear_all = true;
   options.defaulting = posted.defaulting;
-  return engine::Evaluate(snapshot, *request, options, arena);
+  engine::Answer answer = engine::Evaluate(snapshot, *request, options, arena);
+  if (posted.setup != nullptr) posted.setup->Comment(*request, options, answer);
+  return answer;
 }
 
 }  // namespace

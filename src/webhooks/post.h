@@ -3,7 +3,7 @@
 
 // From the body of a POST to the body of its answer: all that the admission webhook does between
 // two pieces of network (docs/spec/kubernetes-admission.md 4.7). The server and `portcullis review`
-// both come here, so that what one of them says, the other says in the same bytes.
+// both come here, so that they give the same answers, apart from the warnings of a RequestSetup.
 //
 //   const auto endpoint = webhooks::Endpoint::Parse("/admit/validate?timeout=10s");
 //   const webhooks::Reply reply = webhooks::AnswerPost(*snapshot, *endpoint, body, {}, arena);
@@ -33,6 +33,9 @@ class RequestSetup {
   virtual bool Prepare(const match::AdmissionRequest& request, engine::Options& options) = 0;
   // A valid policy is being written. May deny that, or add warnings.
   virtual void CheckPolicy(const doc::Value& /*policy*/, engine::Answer& /*answer*/) {}
+  // The request has its verdict, which these options gave. May add warnings.
+  virtual void Comment(const match::AdmissionRequest& /*request*/,
+                       const engine::Options& /*options*/, engine::Answer& /*answer*/) {}
 };
 
 struct PostOptions {

@@ -124,6 +124,7 @@ void PolicyReads::AddPolicy(const input::Document& document, const policy::LoadR
 void PolicyReads::AddGlobalEntry(const Value& entry) {
   const Value* metadata = doc::Member(entry, "metadata");
   const std::string name(metadata == nullptr ? std::string_view() : metadata->StringAt("name"));
+  global_entries_.push_back(entry);
   AddLookups(Lookups(entry), "GlobalContextEntry " + name);
 }
 

@@ -46,6 +46,7 @@ class PolicyReads {
   // A GlobalContextEntry.
   void AddGlobalEntry(const doc::Value& entry);
 
+  const std::vector<doc::Value>& global_entries() const { return global_entries_; }
   bool looks_up_objects() const { return looks_up_objects_; }
   // Whether a policy may use pull secrets or keys in Secrets.
   bool uses_secrets() const;
@@ -79,6 +80,7 @@ class PolicyReads {
   // Few runs meet a Secret, so the accounts of these policies wait for uses_secrets().
   mutable std::vector<doc::Value> unasked_;
   mutable bool uses_secrets_ = false;
+  std::vector<doc::Value> global_entries_;
   bool looks_up_objects_ = false;
   std::set<std::pair<std::string, std::string>> param_kinds_;  // group, kind
   std::set<std::string, std::less<>> param_names_;             // that bindings ask for

@@ -22,6 +22,7 @@ int RunGate(const Args& args);
 int RunTest(const Args& args);
 int RunCheck(const Args& args);
 int RunCreate(const Args& args);
+int RunCreateChartValues(const Args& args);
 int RunDiff(const Args& args);
 int RunScanPlan(const Args& args);
 int RunScanCompare(const Args& args);

@@ -78,6 +78,22 @@ void DeclareCreateException(Command& create, Args& args) {
   AddNow(exception.flags(), args, "time from which a duration in --expires counts");
 }
 
+void DeclareCreateChartValues(Command& create, Args& args) {
+  const Creation values(
+      create, args,
+      {.name = "chart-values",
+       .summary = "Create the Helm chart's values that these policies need",
+       .examples = {"portcullis create chart-values policies/ -o chart-values.yaml",
+                    "portcullis create chart-values policies/ -f values.yaml -o values.yaml"},
+       .common = {"--values", "--crd", "--render", "--output"}});
+  values.command().run = RunCreateChartValues;
+  values.flags().Add("policies", &args.policies, kPathsHelp).Required();
+  values.Add("-f,--values FILE", "values file to start from; it keeps its settings and comments");
+  values.flags().Add("--crd PATH...", &args.crds, "CustomResourceDefinitions");
+  AddKubernetesVersion(values.command(), args);
+  AddSearch(values.command(), args);
+}
+
 }  // namespace
 
 void DeclareCreate(Command& program, Parsed& parsed) {
@@ -134,6 +150,7 @@ void DeclareCreate(Command& program, Parsed& parsed) {
   user.Add("-c,--cluster-role NAME", "ClusterRoles");
 
   DeclareCreateException(create, args);
+  DeclareCreateChartValues(create, args);
 
   const Creation role(
       create, args,

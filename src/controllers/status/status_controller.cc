@@ -32,6 +32,7 @@ constexpr std::size_t kConcurrentWrites = 4;
 
 StatusController::StatusController(Manager& manager, telemetry::Log& log, Find find,
                                    bool checks_permissions, std::string account,
+                                   std::function<Installed()> installed,
                                    OtherWriters* other_writers)
     : manager_(manager),
       log_(log),
@@ -43,6 +44,7 @@ StatusController::StatusController(Manager& manager, telemetry::Log& log, Find f
           kConcurrentWrites,
           [this](const std::string& path, const WorkQueue::Done& done) { Reconcile(path, done); })),
       entry_queue_(manager.AddQueue(1, std::bind_front(&StatusController::WriteRefreshTime, this))),
+      requirements_(manager.client(), queue_, std::move(installed)),
       propagation_(manager.client().loop(), [this] { OnPropagated(); }),
       resync_(manager.client().loop(), [this] { Resync(); }),
       enforced_(std::make_shared<LoadedState>()) {}
@@ -61,6 +63,7 @@ void StatusController::OnPropagated() {
   }
   enforced_ = propagating_;
   permissions_.clear();
+  requirements_.ForgetReviews();
   OnRegistered(registered_);
 }
 
@@ -105,6 +108,7 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
       stored.status.empty() ? Value::EmptyMap() : *json::Parse(stored.status, arena);
   const Value policy =
       doc::WithEntry(arena, *json::Parse(stored.object->text, arena), "status", status);
+  if (!policy::kyverno::ReportsReadiness(policy)) return done({});
   policy::kyverno::StatusFacts facts{loaded->second.error, {}, std::time(nullptr)};
   if (facts.error.empty()) facts.error = loaded->second.unregistered;
   facts.weakened = loaded->second.weakened;
@@ -112,12 +116,17 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   facts.generated = loaded->second.native.is_enforced;
   facts.not_generated = loaded->second.native.problem;
   if (checks_permissions_ && !AddMissingPermissions(policy, facts, path, done)) return;
+  if (loaded->second.error.empty()) {
+    auto unmet = requirements_.Unmet(path, policy, [this, path, done] { Reconcile(path, done); });
+    if (!unmet) return;
+    facts.unmet = *std::move(unmet);
+  }
   const std::string wanted = policy::kyverno::WantedStatus(policy, facts);
-  if (wanted.empty() || doc::DataEqual(*json::Parse(wanted, arena), status)) return done({});
+  if (doc::DataEqual(*json::Parse(wanted, arena), status)) return done({});
   if (!OwnsStatus(path, done)) return;
   // The status has timestamps, so its inputs stand for its content.
   const std::string inputs = stored.object->text + facts.error + facts.unreachable +
-                             facts.weakened + loaded->second.native.problem +
+                             facts.weakened + facts.unmet + loaded->second.native.problem +
                              (facts.generated ? "+" : "-") + std::to_string(facts.missing.size());
   const IntendedWrite write{WriteType::kStatus, path, std::hash<std::string>()(inputs),
                             stored.resource_version};

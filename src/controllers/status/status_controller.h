@@ -15,6 +15,7 @@
 #include "controllers/loaded_state.h"
 #include "controllers/manager.h"
 #include "controllers/other_writers.h"
+#include "controllers/status/requirement_watch.h"
 #include "policy/kyverno/status/status.h"
 
 namespace portcullis::controllers {
@@ -33,11 +34,13 @@ class StatusController {
   // `manager`, `log` and `other_writers` are borrowed. `checks_permissions`: a policy is ready only
   // if its resources can be read for reports by `account`, or by this process if that is empty.
   StatusController(Manager& manager, telemetry::Log& log, Find find, bool checks_permissions,
-                   std::string account, OtherWriters* other_writers = nullptr);
+                   std::string account, std::function<Installed()> installed,
+                   OtherWriters* other_writers = nullptr);
 
   // The webhook configurations for `state` have been written.
   void OnRegistered(std::shared_ptr<const LoadedState> state);
   void OnPolicyChanged(const std::string& path);
+  void OnInstallationChanged() { requirements_.OnInstallationChanged(); }
   // The GlobalContextEntry has been polled.
   void OnEntryRefreshed(const std::string& path);
 
@@ -69,6 +72,7 @@ class StatusController {
   OtherWriters* const other_writers_;  // may be null
   WorkQueue& queue_;
   WorkQueue& entry_queue_;
+  RequirementWatch requirements_;
   std::map<std::string, std::int64_t> refreshed_;  // seconds since 1970, by path
   net::Timer propagation_;
   net::Timer resync_;

@@ -5,6 +5,7 @@ autoscaling: {enabled: false}
 extraArgs: [--log-format=text]
 exceptionNamespaces: ["*"]
 lookUp: [configmaps, secrets, pods, services, serviceaccounts, nodes, namespaces, apps/deployments, networking.k8s.io/ingresses]
+parameters: [rules.example.com/nameconstraints] # two suites grant nothing, but expect no condition beside Ready
 userRoles: true
 controllers:
   deletionGracePeriod: 0s # the suites expect deletions at once

@@ -34,7 +34,7 @@ def test_permissions_of_controllers(site):
     site.put(*grant("leases", "coordination.k8s.io", "leases", "get update"), *grant("journal", "", "secrets", "create patch"))
     replica = site.replica("--controllers=generate,mutate-existing,cleanup,ttl", "--cleanup-account=system:serviceaccount:janitors:one")
     warns(site, config_map("c", labels={"cleanup.kyverno.io/ttl": "10ay"}), "10ay")
-    check("a valid TTL gets no warning", not site.create(config_map("c", labels={"cleanup.kyverno.io/ttl": "2d"})).warnings)
+    warns(site, config_map("c", labels={"cleanup.kyverno.io/ttl": "2d"}), "the ttl controller lacks permissions")
     site.put(*grant("get", "apps", "deployments", "get"))
     site.expect("generate", GENERATE, f"{SELF} requires permissions create,update,delete for resource apps/v1/Deployment in namespace shop")
     site.expect("every kind of a cloneList", policy(generate={"namespace": "shop", "cloneList": {"namespace": "a", "kinds": ["v1/Secret", "v1/Pod"]}}),

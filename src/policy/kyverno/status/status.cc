@@ -152,6 +152,8 @@ class PolicyStatusBuilder : DocumentLiterals {
       conditions.Add(Condition(stored, "Reachable", false, facts_.unreachable));
     if (!facts_.weakened.empty())
       conditions.Add(Condition(stored, "WebhookIntact", false, facts_.weakened));
+    if (!facts_.unmet.empty())
+      conditions.Add(Condition(stored, "RequirementsMet", false, facts_.unmet));
     for (const Value& old : doc::Items(stored, "conditions")) {
       if (old.StringAt("type") == kTriggersCondition) conditions.Add(old);
     }
@@ -231,6 +233,8 @@ class PolicyStatusBuilder : DocumentLiterals {
 };
 
 }  // namespace
+
+bool ReportsReadiness(const doc::Value& policy) { return KindWithStatus(policy) != nullptr; }
 
 std::vector<ReportedResource> ReportedResources(const doc::Value& policy) {
   const PolicyKind* kind = KindWithStatus(policy);

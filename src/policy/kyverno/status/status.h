@@ -48,7 +48,11 @@ struct StatusFacts {
   std::string not_generated = {};               // why it lacks the native policy that it asks for
   std::string unreachable = {};                 // why no request reaches it; empty if one can
   std::string weakened = {};                    // how the API server has weakened its webhooks
+  std::string unmet = {};                       // what the installation lacks for it
 };
+
+// Whether WantedStatus gives the document a status.
+bool ReportsReadiness(const doc::Value& policy);
 
 // What the `resourceRules` of match constraints name, sorted and distinct.
 std::vector<ReportedResource> ResourcesOfRules(const doc::Value& constraints);
