@@ -144,6 +144,7 @@ struct Rule {
   std::set<Objects> looked_up;                                // where it reads `resources`
   std::set<Objects> written;      // what CEL generates, or computes as targets
   std::set<Objects> bound_roles;  // the `roleRef` of each binding that it spells out
+  Texts global_entries;           // the GlobalContextEntries that it reads
   Outside outside;
 
   // Whether the rule uses the value at `path` itself, and not only members of it.

@@ -189,6 +189,7 @@ class CelReader {
       for (const Objects& objects : out.objects) tracker_.AddLookUp(objects);
       return out;
     }
+    if (name == "globalContext.get") rule.global_entries.insert(arg(1).OnlyText());
     if (name == "resource.post") {
       for (const std::string& resource : arg(2).texts) rule.posts.insert(resource);
     } else if (name == "generator.apply") {

@@ -276,7 +276,10 @@ class RuleReader {
         if (key == "configMap") ConfigMap(source);
         out = key == "apiCall" || key == "configMap" ? tracker_.At("lookup")
                                                      : Flow{.is_computed = true};
-        Data(FieldOf(source, key == "imageRegistry" ? "reference" : "name"));
+        const std::string named =
+            Data(FieldOf(source, key == "imageRegistry" ? "reference" : "name")).OnlyText();
+        // A projection follows the dot.
+        if (key == "globalReference") rule_.global_entries.insert(named.substr(0, named.find('.')));
         const std::string_view credentials = "imageRegistryCredentials";
         AddOutside(credentials, FieldOf(source, credentials));
       }

@@ -8,8 +8,8 @@
 #include "background/cluster/objects.h"
 #include "doc/accessors.h"
 #include "policy/kyverno/common/ttl.h"
-#include "server/denied_fields.h"
 #include "server/policy_warnings.h"
+#include "webhooks/denied_fields.h"
 
 namespace portcullis::server {
 
@@ -119,12 +119,10 @@ void Attempt::NameDeniedFields(const match::AdmissionRequest& request, engine::O
   Attempt second(inputs);
   options.limits.timer = &second;
   if (!second.Prepare(request, options)) return;
-  std::vector<std::string> fields =
-      DeniedFields(*in_.generation.snapshot, request, options, answer, in_.arena);
+  const std::vector<std::string> fields = webhooks::DeniedFields(
+      *in_.generation.snapshot, request, options, answer, secrets, in_.arena);
   if (second.is_waiting() || second.meter_.overrun() != PolicyMeter::Overrun::kNone) return;
-  // A policy can compute a key of the path from a Secret.
-  for (std::string& field : fields) field = secrets.Masked(std::move(field));
-  AddWarnings(fields, answer, in_.arena);
+  webhooks::AddWarnings(fields, answer, in_.arena);
 }
 
 void Attempt::CheckTtl(const match::AdmissionRequest& request, engine::Answer& answer) {
@@ -152,7 +150,7 @@ void Attempt::CheckTtl(const match::AdmissionRequest& request, engine::Answer& a
     if (is_waiting()) return;
     state.ttl_warnings.Put(key, *warning, std::chrono::seconds(5), warning->size());
   }
-  if (!warning->empty()) AddWarnings({*warning}, answer, in_.arena);
+  if (!warning->empty()) webhooks::AddWarnings({*warning}, answer, in_.arena);
 }
 
 bool Attempt::Includes(const policy::PolicyInfo& policy) {

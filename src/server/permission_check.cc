@@ -9,7 +9,9 @@
 #include "base/join.h"
 #include "controllers/native/translate.h"
 #include "doc/edit.h"
+#include "json/json.h"
 #include "policy/kyverno/common/ttl.h"
+#include "webhooks/post.h"
 
 namespace portcullis::server {
 namespace {
@@ -97,6 +99,21 @@ std::string WhyUnreadable(const Generation& generation, const Requirement& look_
   return {};
 }
 
+std::optional<controllers::PolicyRequirements> NeedsOfEntry(const Generation& generation,
+                                                            const std::string& name) {
+  base::Arena arena;
+  const std::string place = "GlobalContextEntry " + name;
+  for (const auto& [path, stored] : generation.for_controllers->policies) {
+    if (stored.object->place != place) continue;
+    return controllers::RequirementsOf(*json::Parse(stored.object->text, arena),
+                                       *generation.snapshot->types, /*with_reports=*/false);
+  }
+  if (generation.files->GlobalReference(name, {}, arena).state ==
+      provider::Lookup::State::kNotFound)
+    return std::nullopt;
+  return controllers::PolicyRequirements();
+}
+
 }  // namespace
 
 controllers::Installed InstalledOf(const PermissionSettings& settings,
@@ -105,6 +122,7 @@ controllers::Installed InstalledOf(const PermissionSettings& settings,
           settings.registry,
           &*generation.snapshot->types,
           std::bind_front(WhyUnreadable, std::cref(generation)),
+          std::bind_front(NeedsOfEntry, std::cref(generation)),
           settings.tuning.controllers_account,
           settings.tuning.cleanup_account};
 }
@@ -121,8 +139,8 @@ void CheckPermissions(const doc::Value& policy, const PermissionSettings& settin
   if (!settings.enabled.native_policies && controllers::AsksForNativePolicy(policy))
     warnings.insert(controllers::LeftInForce(policy));
   base::Arena& arena = session.arena();
-  AddWarnings({warnings.begin(), warnings.end()}, answer, arena);
-  if (gaps.refusal.empty()) return AddWarnings(gaps.remedies, answer, arena);
+  webhooks::AddWarnings({warnings.begin(), warnings.end()}, answer, arena);
+  if (gaps.refusal.empty()) return webhooks::AddWarnings(gaps.remedies, answer, arena);
   answer.allowed = false;
   answer.status.code = 400;
   answer.status.has_details = false;
@@ -139,14 +157,6 @@ std::string TtlWarning(const controllers::KindResource& resource,
          " has no effect, because the ttl controller " +
          (settings.enabled.ttl ? "lacks permissions; " : "is not enabled; ") +
          gaps.remedies.front();
-}
-
-void AddWarnings(const std::vector<std::string>& warnings, engine::Answer& answer,
-                 base::Arena& arena) {
-  policy::TextList all{base::ArenaAllocator<std::string_view>(arena)};
-  all.assign(answer.warnings.begin(), answer.warnings.end());
-  for (const std::string& warning : warnings) all.push_back(arena.CopyString(warning));
-  answer.warnings = all;
 }
 
 }  // namespace portcullis::server

@@ -39,9 +39,6 @@ std::string TtlWarning(const controllers::KindResource& resource,
                        const PermissionSettings& settings, const Generation& generation,
                        lookup::Session& session);
 
-void AddWarnings(const std::vector<std::string>& warnings, engine::Answer& answer,
-                 base::Arena& arena);
-
 }  // namespace portcullis::server
 
 #endif  // PORTCULLIS_SERVER_PERMISSION_CHECK_H_

@@ -1,4 +1,4 @@
-pc_library(webhooks DEPS pc_engine pc_analysis pc_yaml)
+pc_library(webhooks DEPS pc_engine pc_analysis pc_input pc_yaml)
 
 file(READ housekeeping.yaml housekeeping)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS housekeeping.yaml)

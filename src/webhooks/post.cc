@@ -216,6 +216,14 @@ base::Result<engine::Answer> Ask(const engine::Snapshot& snapshot, const Endpoin
 
 }  // namespace
 
+void AddWarnings(const std::vector<std::string>& warnings, engine::Answer& answer,
+                 base::Arena& arena) {
+  policy::TextList all{base::ArenaAllocator<std::string_view>(arena)};
+  all.assign(answer.warnings.begin(), answer.warnings.end());
+  for (const std::string& warning : warnings) all.push_back(arena.CopyString(warning));
+  answer.warnings = all;
+}
+
 Reply AnswerPost(const engine::Snapshot& snapshot, const Endpoint& endpoint, std::string_view body,
                  const PostOptions& options, base::Arena& arena) {
   constexpr int kNotJson = 417;

@@ -3,7 +3,7 @@
 
 // From the body of a POST to the body of its answer: all that the admission webhook does between
 // two pieces of network (docs/spec/kubernetes-admission.md 4.7). The server and `portcullis review`
-// both come here, so that they give the same answers, apart from the warnings of a RequestSetup.
+// both come here, so that what one of them says, the other says in the same bytes.
 //
 //   const auto endpoint = webhooks::Endpoint::Parse("/admit/validate?timeout=10s");
 //   const webhooks::Reply reply = webhooks::AnswerPost(*snapshot, *endpoint, body, {}, arena);
@@ -13,7 +13,9 @@
 // answer says only what an API server looks at. Thread-safe with an arena per thread; a thread that
 // has answered a few requests takes nothing from the heap to allow or refuse one.
 
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "apiserver/complete.h"
 #include "base/arena.h"
@@ -37,6 +39,9 @@ class RequestSetup {
   virtual void Comment(const match::AdmissionRequest& /*request*/,
                        const engine::Options& /*options*/, engine::Answer& /*answer*/) {}
 };
+
+void AddWarnings(const std::vector<std::string>& warnings, engine::Answer& answer,
+                 base::Arena& arena);
 
 struct PostOptions {
   engine::Limits limits;

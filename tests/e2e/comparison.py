@@ -41,8 +41,10 @@ def ask(cluster, request, user=None):
         return {"object": re.sub(UID, normal.FIXED_UID, text), "warnings": answer.warnings}
     message = re.sub(r'^admission webhook "[^"]*" denied the request: ', "", answer.message)
     message = re.sub(r'^\S+ "[^"]*" is forbidden: ', "", message)
+    # Only the webhook names the field behind a denial.
+    warnings = [text for text in answer.warnings if not re.match(r"policy \S+ failed at ", text)]
     return {"code": answer.status, "reason": answer.document.get("reason"), "message": message,
-            "details": answer.document.get("details"), "warnings": answer.warnings}
+            "details": answer.document.get("details"), "warnings": warnings}
 
 
 def as_list(objects):

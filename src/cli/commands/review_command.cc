@@ -20,6 +20,7 @@
 #include "pipeline/session/session.h"
 #include "policy/common/context.h"
 #include "report/output.h"
+#include "webhooks/denied_fields.h"
 #include "webhooks/exchange.h"
 #include "webhooks/needs.h"
 #include "webhooks/post.h"
@@ -32,8 +33,14 @@ namespace {
 // Keeps a request from the same policies as the webhooks of an installation do.
 class ReviewSetup final : public webhooks::RequestSetup {
  public:
-  ReviewSetup(const provider::Providers& providers, const webhooks::Protections& protections)
-      : providers_(providers), protections_(protections) {}
+  ReviewSetup(const engine::Snapshot& snapshot, const provider::Providers& providers,
+              const webhooks::Protections& protections, const input::SecretMask& secrets,
+              base::Arena& arena)
+      : snapshot_(snapshot),
+        providers_(providers),
+        protections_(protections),
+        secrets_(secrets),
+        arena_(arena) {}
 
   bool Prepare(const match::AdmissionRequest& request, engine::Options& options) override {
     options.providers = &providers_;
@@ -47,12 +54,23 @@ class ReviewSetup final : public webhooks::RequestSetup {
     return true;
   }
 
+  void Comment(const match::AdmissionRequest& request, const engine::Options& options,
+               engine::Answer& answer) override {
+    if (answer.allowed) return;
+    webhooks::AddWarnings(
+        webhooks::DeniedFields(snapshot_, request, options, answer, secrets_, arena_), answer,
+        arena_);
+  }
+
   // The policies that were not asked.
   const std::set<std::string>& spared() const { return spared_; }
 
  private:
+  const engine::Snapshot& snapshot_;
   const provider::Providers& providers_;
   const webhooks::Protections& protections_;
+  const input::SecretMask& secrets_;
+  base::Arena& arena_;
   std::set<std::string> spared_;
 };
 
@@ -152,7 +170,7 @@ class ReviewRun {
 
   void Answer(std::string_view body, const base::SourceSpan& place,
               webhooks::PostOptions options = {}) {
-    ReviewSetup setup(session_.providers(), protections_);
+    ReviewSetup setup(session_.snapshot(), session_.providers(), protections_, secrets_, arena_);
     options.setup = &setup;
     lookup::OutageWatch outages(session_.runner());
     options.limits.timer = outages.timer();

@@ -17,7 +17,15 @@ class GapFinder {
             const std::function<bool(const PermissionReview&)>& is_denied)
       : installed_(installed), user_(user), is_denied_(is_denied) {}
 
-  Gaps Run(const PolicyRequirements& needs) && {
+  Gaps Run(PolicyRequirements needs) && {
+    for (const std::string& name : needs.global_entries) {
+      if (const auto more = installed_.needs_of_entry(name)) {
+        needs.all.insert(needs.all.end(), more->all.begin(), more->all.end());
+      } else {
+        out_.problems.insert("the policy reads the GlobalContextEntry " + name +
+                             ", which does not exist yet");
+      }
+    }
     for (const Requirement& one : needs.all) {
       if (one.type == Requirement::Type::kRule) {
         CheckRule(one);

@@ -5,6 +5,7 @@
 // that the caller passes.
 
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -21,6 +22,8 @@ struct Installed {
   const schema::TypeTable* types = nullptr;
   // Why a lookup would fail in a policy that is namespaced or not; empty if it would not.
   std::function<std::string(const Requirement&, bool is_namespaced)> why_unreadable;
+  // What the GlobalContextEntry of this name needs; nullopt if there is none.
+  std::function<std::optional<PolicyRequirements>(const std::string&)> needs_of_entry;
   // The users whose permissions count. Empty: this process.
   std::string controllers_account;
   std::string cleanup_account;

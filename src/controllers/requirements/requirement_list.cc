@@ -132,8 +132,11 @@ void RequirementList::AddEscalation(const ControllerName& controller, const Perm
     add("escalate", resource, {});
     return;
   }
-  for (const analysis::Objects& role : bound_roles)
-    add("bind", role.kind == "Role" ? "roles" : "clusterroles", role.name);
+  for (const analysis::Objects& role : bound_roles) {
+    // The controller has the ClusterRole `view` itself.
+    if (role.kind == "Role" || role.name != "view")
+      add("bind", role.kind == "Role" ? "roles" : "clusterroles", role.name);
+  }
   if (!bound_roles.empty()) return;
   add("bind", "clusterroles", {});
   if (resource == "rolebindings") add("bind", "roles", {});
@@ -167,9 +170,12 @@ void RequirementList::AddLookUp(Permission permission) {
                          ": the cluster has no such resource in version " + resource.version);
     return;
   }
-  if (whole != resource.resource)
-    out_.unknown.insert("it looks up the subresource " + whole +
-                        ", for which you need a role of your own in extraBindings");
+  if (whole != resource.resource) {
+    const std::string need = " looks up the subresource " + whole +
+                             ", for which you need a role of your own in extraBindings";
+    out_.unknown.insert("it" + need);
+    out_.warnings.insert("the policy" + need);
+  }
   if (out_.is_namespaced) permission.ns = ns_;
   const bool computes_namespace = !permission.ns.empty() && !schema::IsDns1123Label(permission.ns);
   if (computes_namespace) permission.ns.clear();
@@ -223,6 +229,14 @@ void RequirementList::AddOutside(const analysis::Outside& outside, bool uses_reg
   for (const char* provider : {"amazon", "google"}) {
     if (outside.providers.contains(provider))
       out_.all.push_back({.type = kCloudProvider, .entry = provider, .is_essential = false});
+  }
+}
+
+void RequirementList::AddGlobalEntry(const std::string& name) {
+  if (IsSpelledOut(name)) {
+    out_.global_entries.insert(name);
+  } else {
+    out_.unknown.insert("it computes the name of a GlobalContextEntry");
   }
 }
 

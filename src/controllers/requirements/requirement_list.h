@@ -36,6 +36,7 @@ class RequirementList {
   void AddLookUp(Permission permission);
   void AddParameters(const std::string& kind);
   void AddOutside(const analysis::Outside& outside, bool uses_registry);
+  void AddGlobalEntry(const std::string& name);
   void AddExceptionNamespace();
 
   PolicyRequirements Take() && { return std::move(out_); }

@@ -78,7 +78,8 @@ class RuleRequirements {
         one.ns = target.value.StringAt("namespace");
         one.name = name;
         one.field = path + ".mutate.targets";
-        const bool is_listed = name.empty() || (one.ns + one.name).find_first_of("*?") != name.npos;
+        const bool is_listed =
+            name.empty() || one.ns.empty() || (one.ns + one.name).find_first_of("*?") != name.npos;
         AddTarget(std::move(one), is_listed);
       }
     }
@@ -289,6 +290,7 @@ PolicyRequirements RequirementsOf(const Value& document, const schema::TypeTable
     } else {
       RuleRequirements(rule, out).AddDocument(with_reports);
     }
+    for (const std::string& name : rule.global_entries) out.AddGlobalEntry(name);
     if (rule.type == analysis::Type::kException) out.AddExceptionNamespace();
   }
   if (AsksForNativePolicy(document)) out.AddController(kNativeController);

@@ -63,6 +63,7 @@ struct Requirement {
 struct PolicyRequirements {
   std::vector<Requirement> all;
   bool is_namespaced = false;
+  std::set<std::string> global_entries;  // it also needs what these GlobalContextEntries need
   // What the policy does not tell, each as a clause about "it".
   std::set<std::string> unknown;
   std::set<std::string> warnings;  // for whoever applies it

@@ -51,6 +51,9 @@ std::vector<std::string> CautionsOf(const Requirement& one) {
     out.emplace_back("REVIEW: this lets Portcullis read that Secret.");
   if (one.type == kRule && resource.group == "rbac.authorization.k8s.io")
     out.emplace_back("REVIEW: this lets policies change RBAC, and so who may do what.");
+  if (one.type == kRule &&
+      (resource.group == "admissionregistration.k8s.io" || resource.group.ends_with("kyverno.io")))
+    out.emplace_back("REVIEW: this gives policies access to objects that decide what is enforced.");
   if (one.type == kCloudProvider)
     out.emplace_back("REVIEW: all policies then log in to registries with this cloud identity.");
   if (is_limited) out.emplace_back("The namespace must exist before you install the chart.");
@@ -98,7 +101,7 @@ std::string EditedText(const std::string& text, const Value& written, const Valu
 
 std::string WithheldGrant(const ChartGrant& grant, base::Arena& arena) {
   const std::string path = doc::RenderPath(grant.Path());
-  return CommentLines("NOT GRANTED, but needed for " + base::Join(grant.policies)) +
+  return CommentLines("NOT GRANTED for " + base::Join(grant.policies)) +
          CommentLines(std::string(grant.requirement.risk)) +
          (grant.is_switch() ? "# If you accept that, set " + path + " to true.\n"
                             : "# If you accept that, add this to " + path + ":\n#   - " +
@@ -113,8 +116,12 @@ base::Result<void> ValuesFile::Read(std::string text) {
   if (text_.starts_with(kByteOrderMark)) text_.erase(0, kByteOrderMark.size());
   if (!text_.empty() && !text_.ends_with('\n')) text_ += '\n';
   PC_ASSIGN(values_, yaml::Parse(text_, arena_, {.strict = true, .overrides_merged = true}));
-  if (values_.is_null() || (values_.is_map() && values_.Find("kind") == nullptr)) return {};
-  base::Error error(base::ErrorCode::kInvalid, "expected the values of the chart");
+  const bool is_other_file =
+      values_.Find("kind") != nullptr || values_.Find("portcullis") != nullptr;
+  if (values_.is_null() || (values_.is_map() && !is_other_file)) return {};
+  base::Error error(base::ErrorCode::kInvalid,
+                    "expected the values of the Portcullis chart itself, and not a manifest or "
+                    "those of a parent chart");
   error.span.line = error.span.column = 1;
   return error;
 }
@@ -130,6 +137,9 @@ void ValuesFile::Add(const Value& document, const schema::TypeTable& types) {
   for (const Requirement& one : needs.all) {
     if (!IsMetByValues(one, values_)) grants_.Add(one, name);
   }
+  for (const std::string& entry : needs.global_entries) entry_readers_[entry].insert(name);
+  if (document.StringAt("kind") == "GlobalContextEntry")
+    entries_.emplace(metadata.StringAt("name"));
   for (const std::string& clause : needs.unknown) unknown_[clause].insert(name);
 }
 
@@ -173,6 +183,11 @@ base::Result<ValuesFile::Written> ValuesFile::Write() {
     out.warnings.push_back(base::Join(grant.policies) + ": " + NameOfGrant(grant) + " in " +
                            doc::RenderPath(grant.Path()) +
                            " is only a comment, which states its risk");
+  }
+  for (const auto& [entry, policies] : entry_readers_) {
+    if (!entries_.contains(entry))
+      unknown_["it reads the GlobalContextEntry " + entry + "; pass that with the policies"] =
+          policies;
   }
   for (const auto& [clause, policies] : unknown_) {
     out.warnings.push_back(base::Join(policies) + ": " + clause);

@@ -35,7 +35,9 @@ class ValuesFile {
   std::string text_;
   doc::Value values_;
   ChartGrants grants_;
-  std::map<std::string, std::set<std::string>> unknown_;  // each with its policies
+  std::set<std::string> entries_;  // the GlobalContextEntries that were added
+  std::map<std::string, std::set<std::string>> entry_readers_;  // by the name of an entry
+  std::map<std::string, std::set<std::string>> unknown_;        // each with its policies
 };
 
 }  // namespace portcullis::controllers

@@ -38,7 +38,7 @@ std::optional<std::string> RequirementWatch::Unmet(const std::string& path,
   const Installed installed = installed_();
   PolicyRequirements needs = RequirementsOf(policy, *installed.types, /*with_reports=*/false);
   std::erase_if(needs.all, [](const Requirement& one) { return !one.is_essential; });
-  if (needs.all.empty()) return "";
+  if (needs.all.empty() && needs.global_entries.empty()) return "";
   dependents_.insert(path);
   const auto round = std::make_shared<Round>();
   Gaps gaps = FindGaps(needs, installed, "the controller", [&](const PermissionReview& review) {

@@ -60,7 +60,7 @@ spec:
       match: {any: [{resources: {kinds: [Namespace], names: [shop]}}]}
       context: [{name: drivers, apiCall: {urlPath: /apis/storage.k8s.io/v1/csidrivers, jmesPath: "length(items)"}}]
       mutate:
-        targets: [{apiVersion: storage.k8s.io/v1, kind: StorageClass}]
+        targets: [{apiVersion: storage.k8s.io/v1, kind: StorageClass, name: fast}]
         patchStrategicMerge: {metadata: {labels: {marked: "drivers-{{drivers}}"}}}
 ---
 apiVersion: policies.kyverno.io/v1

@@ -1,4 +1,4 @@
-#include "server/denied_fields.h"
+#include "webhooks/denied_fields.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -10,7 +10,7 @@
 #include "policy/common/family.h"
 #include "schema/names.h"
 
-namespace portcullis::server {
+namespace portcullis::webhooks {
 namespace {
 
 bool DeniesRequest(const policy::ResultRow& row) {
@@ -39,7 +39,7 @@ std::string_view ContainerOnPath(const doc::Value& object, std::string_view text
 std::vector<std::string> DeniedFields(const engine::Snapshot& snapshot,
                                       const match::AdmissionRequest& request,
                                       engine::Options options, const engine::Answer& denial,
-                                      base::Arena& arena) {
+                                      const input::SecretMask& secrets, base::Arena& arena) {
   std::set<const policy::PolicyInfo*> deniers;
   for (const policy::ResultRow& row : denial.rows) {
     if (DeniesRequest(row)) deniers.insert(row.policy);
@@ -57,7 +57,8 @@ std::vector<std::string> DeniedFields(const engine::Snapshot& snapshot,
     if (!DeniesRequest(row) || !deniers.contains(row.policy) || row.path.empty()) continue;
     std::string text = "policy " + row.policy->name;
     if (row.policy->type->has_rules) text.append("/").append(row.rule);
-    text.append(" failed at ").append(row.path);
+    // A policy can compute a key of the path from a Secret.
+    text.append(" failed at ").append(secrets.Masked(std::string(row.path)));
     if (const std::string_view name = ContainerOnPath(again.object, row.path); !name.empty())
       text.append(" (container ").append(name).append(")");
     if (text.size() > room || std::ranges::count(out, text) != 0) continue;
@@ -67,4 +68,4 @@ std::vector<std::string> DeniedFields(const engine::Snapshot& snapshot,
   return out;
 }
 
-}  // namespace portcullis::server
+}  // namespace portcullis::webhooks

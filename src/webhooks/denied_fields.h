@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_SERVER_DENIED_FIELDS_H_
-#define PORTCULLIS_SERVER_DENIED_FIELDS_H_
+#ifndef PORTCULLIS_WEBHOOKS_DENIED_FIELDS_H_
+#define PORTCULLIS_WEBHOOKS_DENIED_FIELDS_H_
 
 // Tells the client of a denied request which field broke each rule. Pure.
 
@@ -7,16 +7,17 @@
 #include <vector>
 
 #include "engine/evaluate.h"
+#include "input/secrets.h"
 
-namespace portcullis::server {
+namespace portcullis::webhooks {
 
 // One warning for each rule that denied the request because of a field. No warning has the field's
 // value. It evaluates those policies again, with the `options` that gave `denial`.
 std::vector<std::string> DeniedFields(const engine::Snapshot& snapshot,
                                       const match::AdmissionRequest& request,
                                       engine::Options options, const engine::Answer& denial,
-                                      base::Arena& arena);
+                                      const input::SecretMask& secrets, base::Arena& arena);
 
-}  // namespace portcullis::server
+}  // namespace portcullis::webhooks
 
-#endif  // PORTCULLIS_SERVER_DENIED_FIELDS_H_
+#endif  // PORTCULLIS_WEBHOOKS_DENIED_FIELDS_H_
