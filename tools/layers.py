@@ -66,7 +66,7 @@ AREAS = [
         Directory(14, "server", "Is the [webhook process](../docs/server-internals.md), which loads policies and answers requests."),
     ]),
     Area("Command line", "These libraries serve the other commands, and programs that embed Portcullis.", [
-        Directory(6, "project", "Finds and renders the manifests of a [repository](../docs/architecture.md#a-repository), and reads its configuration."),
+        Directory(9, "project", "Finds and renders the manifests of a [repository](../docs/architecture.md#a-repository), and reads its configuration."),
         Directory(10, "testfile", "Reads Test, Values and UserInfo files, and compares results with a test's expectations."),
         Directory(11, "report", "Writes results in each output format."),
         Directory(11, "editor", "Makes the [JSON Schemas for editors](../docs/editors.md) from the tables of fields."),

@@ -1,1 +1,1 @@
-pc_library(baseline DEPS pc_project pc_analysis pc_autogen pc_report)
+pc_library(baseline SUBDIRS legacy DEPS pc_project pc_analysis pc_autogen pc_report)

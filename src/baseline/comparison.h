@@ -3,7 +3,8 @@
 
 // Compares what a baseline accepts with what a run observes. An observation is accepted if an entry
 // has exactly its identity and has not been used up. An entry also follows its object to another
-// file or release, but only if its own is gone, only once, and never to a namesake (namesakes.h).
+// file or release, but only if its own is gone, only once, and only if the new place cannot be
+// that of a namesake (namesakes.h).
 //
 // It reads no file, and the same calls give the same answers. Observations come one at a time,
 // because a run is a stream. One thread.
@@ -27,14 +28,9 @@ namespace portcullis::baseline {
 struct Observation {
   Identity id;
   std::string reason = {};
-  // The identities under which version 2 recorded this unchecked input or warning.
-  std::vector<Identity> earlier = {};
-  // The identities under which earlier releases of version 3 recorded it. Such an entry still
-  // accepts it, and an update replaces the entry.
-  std::vector<Identity> former = {};
+  std::string file = {};  // see Entry
 
-  // The releases that deploy this form of the object. It is accepted if each of them has an entry,
-  // or else by one entry that names no release.
+  // The releases that deploy this form of the object. Each of them needs an entry.
   std::span<const project::Deployer> releases = {};
   // Whether the entry's release no longer deploys the source. Another one may then take the entry.
   std::function<bool(const Identity&)> is_release_gone = {};
@@ -42,11 +38,27 @@ struct Observation {
 
 class Comparison {
  public:
-  // `accepted` has no findings of versions 1 and 2: see EarlierFindings. `coverage` is borrowed.
+  // Is asked about an identity that has no entry here. It returns the reason of the entry that
+  // accepts the identity elsewhere, or null.
+  using Fallback = std::function<const std::string*(const Identity&)>;
+
+  // `coverage` is borrowed.
   Comparison(std::vector<Entry> accepted, Scope scope, Coverage& coverage);
 
-  Match Observe(const Observation& observed);
+  // Makes the place of an entry known that is not among the accepted ones, so that none moves
+  // there.
+  void AddNamesake(const Entry& entry);
 
+  Match Observe(const Observation& observed, const Fallback& fallback = {});
+  // Uses the entry for `id` once, or else one that has moved there. Returns the entry's reason, or
+  // null if there is no such entry.
+  const std::string* Take(const Identity& id, const Observation& observed);
+
+  bool Has(const Identity& id) const { return allowances_.contains(id); }
+  // Whether there are entries for the same field or input, but only with another value or digest.
+  bool HasChanged(const Identity& id) const;
+  // Whether the command of this run has recorded the same input or warning, with any digest.
+  bool IsRecordedByCommand(const Identity& id) const;
   // Whether a finding of the policy on the object is accepted: in that source, or in any.
   bool HasEntriesIn(const Identity& finding) const;
   bool HasEntriesAnywhere(const Identity& finding) const;
@@ -54,8 +66,6 @@ class Comparison {
   std::vector<std::string> OtherSources(const Identity& id) const;
   // How many observations were accepted by the entry of a source that is gone.
   std::size_t moved() const { return moved_; }
-  // How many were accepted under their former identity, or without their release.
-  std::size_t accepted_as_former() const { return accepted_as_former_; }
 
   // After the last observation: the entries that the run covered and did not use up.
   std::vector<Identity> Outdated() const;
@@ -70,44 +80,35 @@ class Comparison {
     std::int64_t used = 0;
     std::string reason;
   };
-  using Allowances = std::map<Identity, Allowance>;
 
   bool Applies(const Entry& entry) const;
   bool IsReplaced(const Entry& entry) const;
-  const Allowance& AllowanceOf(const Entry& entry) const;
-  static Allowance* Unused(Allowances& allowances, const Identity& id);
-  // The entry that accepts the observation; null if there is none.
-  Allowance* Find(const Observation& observed);
-  // For `release`, or with an empty one among the entries that name none.
-  Allowance* FindFormer(const Observation& observed, const project::Deployer& release);
-  Allowance* FindOwnOrMoved(const Identity& id, const Observation& observed);
   Allowance* FindMoved(const Identity& id, const Observation& observed);
   // Whether the object that was at the place of `old` may now be at that of `id`.
   bool MayHaveMoved(const Identity& old, const Identity& id, const Observation& observed);
   // Whether `id` may be about an object of the same name that had no entry like this one.
   bool MayBeNamesake(const Identity& entry, const Identity& id, const Observation& observed);
-  // Charges an entry for each release, and returns whether all have one.
-  bool ObserveReleases(const Observation& observed);
+  // Records one identity of the observation, and returns whether it is accepted.
+  bool Accept(const Identity& id, const Observation& observed, const Fallback& fallback);
   // Whether an entry has this identity, for any release.
   bool HasInAnyRelease(const Identity& id) const;
 
   std::vector<Entry> accepted_;
   Scope scope_;
   Coverage& coverage_;
-  Allowances current_;            // of the entries that apply in this environment
-  Allowances earlier_;            // the same for version 2
-  std::set<Identity> subjects_;   // the check, object and source of each of `current_`
-  std::set<Identity> places_;     // the identities of both, without digest and value
-  std::set<Identity> converted_;  // those places for which this command has written version 3
-  // All places of each object that has entries, by its name. The first move fills it.
+  std::map<Identity, Allowance> allowances_;  // of the entries that apply in this environment
+  std::set<Identity> subjects_;               // the check, object and source of each of those
+  std::set<Identity> places_;                 // their identities without digest, value and release
+  std::set<Identity> places_of_command_;      // the same for the entries that this command wrote
+  // All known places of each object, by its name.
   std::map<std::string, std::set<Identity>> namesakes_;
-  Allowances observed_;
+  std::map<Identity, Entry> observed_;
   std::size_t moved_ = 0;
-  std::size_t accepted_as_former_ = 0;
 };
 
 // Only the section, check, object and source of the identity.
 Identity SubjectOf(const Identity& id);
+Identity InRelease(Identity id, const project::Deployer& release);
 
 }  // namespace portcullis::baseline
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "baseline/earlier_findings.h"
 #include "baseline/file.h"
+#include "baseline/legacy/old_formats.h"
 #include "baseline/namesakes.h"
 
 namespace portcullis::baseline {
@@ -29,6 +29,19 @@ Identity WithDigest(Identity id, const std::string& digest) {
   id.digest = digest;
   return id;
 }
+
+// A baseline with entries of several versions.
+struct MixedBaseline {
+  MixedBaseline(const File& file, Coverage& coverage)
+      : current(OldFormats::CurrentPartOf(file, {"", "apply"}, coverage)),
+        old(file, {"", "apply"}, coverage) {}
+  Match Observe(const Observation& observed, const OldIdentities& identities = {}) {
+    return old.Observe(current, observed, [&identities](Hiding) { return identities; });
+  }
+
+  Comparison current;
+  OldFormats old;
+};
 
 constexpr Section kAllSections[] = {Section::kFindings, Section::kUnchecked, Section::kWarnings};
 
@@ -58,17 +71,48 @@ TEST(ComparisonTest, AnEntryFollowsOneMoveAndNoCopy) {
   }
 }
 
-TEST(ComparisonTest, AnEntryUnderTheFormerIdentityAcceptsOnceAndIsReplaced) {
+TEST(OldFormatsTest, AnEntryUnderAnOldIdentityAcceptsOnceAndIsReplaced) {
   for (const char* source : {"old", "moved"}) {
     KnownCoverage coverage;
     coverage.gone = {"old"};
-    Comparison comparison({{In("old")}}, {}, coverage);
-    const Observation observed{.id = WithDigest(In(source), "wider"), .former = {In(source)}};
-    EXPECT_EQ(comparison.Observe(observed), Match::kAccepted);
-    EXPECT_NE(comparison.Observe(observed), Match::kAccepted);
-    EXPECT_EQ(comparison.accepted_as_former(), 1U);
-    EXPECT_TRUE(comparison.Kept().empty());
-    EXPECT_EQ(comparison.Observed().front().id, observed.id);
+    MixedBaseline baseline({.entries = {{.id = In("old"), .version = 3}}}, coverage);
+    const Observation observed{.id = WithDigest(In(source), "wider")};
+    EXPECT_EQ(baseline.Observe(observed, {.version_3 = {In(source)}}), Match::kAccepted);
+    EXPECT_NE(baseline.Observe(observed, {.version_3 = {In(source)}}), Match::kAccepted);
+    EXPECT_TRUE(baseline.old.Kept().empty());
+    EXPECT_EQ(baseline.current.Observed().front().id, observed.id);
+  }
+}
+
+TEST(OldFormatsTest, ACurrentEntryAcceptsNoOldIdentity) {
+  KnownCoverage coverage;
+  MixedBaseline baseline({.entries = {{In("a")}, {.id = In("b"), .version = 3}}}, coverage);
+  EXPECT_EQ(baseline.Observe({WithDigest(In("a"), "wider")}, {.version_3 = {In("a")}}),
+            Match::kChanged);
+}
+
+TEST(OldFormatsTest, TheReleasesOfOneObjectMayHaveEntriesOfDifferentVersions) {
+  const project::Deployer releases[] = {{"apps", "dev"}, {"apps", "prod"}};
+  KnownCoverage coverage;
+  MixedBaseline baseline({.entries = {{InRelease(In("a"), releases[0])},
+                                      {.id = InRelease(In("a"), releases[1]), .version = 3}}},
+                         coverage);
+  EXPECT_EQ(baseline.Observe({.id = In("a"),
+                              .releases = releases,
+                              .is_release_gone = [](const Identity&) { return false; }}),
+            Match::kAccepted);
+}
+
+TEST(OldFormatsTest, NothingMovesToThePlaceOfAnotherVersionsEntry) {
+  Identity other = In("prod");
+  other.check = "other";
+  for (const auto& [dev, prod] : {std::pair(3, 4), std::pair(4, 3)}) {
+    KnownCoverage coverage;
+    coverage.gone = {"dev"};
+    MixedBaseline baseline(
+        {.entries = {{.id = In("dev"), .version = dev}, {.id = other, .version = prod}}}, coverage);
+    EXPECT_EQ(baseline.Observe({In("prod")}), Match::kNew);
+    EXPECT_EQ(baseline.Observe({In("elsewhere")}), Match::kAccepted);
   }
 }
 
@@ -88,7 +132,7 @@ TEST(ComparisonTest, NothingMovesToANamesake) {
     Match match;
   } cases[] = {{{"dev/a"}, "test/b", Match::kAccepted},
                {{"dev/a"}, "prod/a", Match::kNew},
-               {{"dev/a", "prod/a"}, "apps/development/a", Match::kAccepted},
+               {{"dev/a", "prod/a"}, "apps/dev/a", Match::kNew},
                {{"dev/a", "prod/a"}, "prod/b", Match::kNew},
                {{"dev/a", "prod/a"}, "live/a", Match::kNew}};
   for (const Section section : kAllSections) {
@@ -103,7 +147,7 @@ TEST(ComparisonTest, NothingMovesToANamesake) {
   }
 }
 
-TEST(ComparisonTest, AnUpdateConvertsOnlyWhatItCovered) {
+TEST(OldFormatsTest, AnUpdateConvertsOnlyWhatItCovered) {
   const auto earlier = [](const std::string& source, Scope scope) {
     return Entry{WithDigest(In(source, Section::kUnchecked), ""), std::move(scope), 1, 2, "agreed"};
   };
@@ -115,16 +159,16 @@ TEST(ComparisonTest, AnUpdateConvertsOnlyWhatItCovered) {
   accepted.push_back(earlier("repaired", {"", "apply"}));
   KnownCoverage coverage;
   coverage.outside = {"outside"};
-  Comparison comparison(accepted, {"", "apply"}, coverage);
+  MixedBaseline baseline({.entries = accepted}, coverage);
   const Identity id = In("a", Section::kUnchecked);
-  EXPECT_EQ(comparison.Observe({id, "new words", {WithDigest(id, "")}}), Match::kAccepted);
-  EXPECT_EQ(comparison.Kept(), untouched);
-  EXPECT_EQ(comparison.Observed(), (std::vector<Entry>{{id, {"", "apply"}, 1, 3, "agreed"}}));
+  const OldIdentities old{.version_2 = {WithDigest(id, "")}};
+  EXPECT_EQ(baseline.Observe({id, "new words"}, old), Match::kAccepted);
+  EXPECT_EQ(baseline.old.Kept(), untouched);
+  EXPECT_EQ(baseline.current.Observed(), (std::vector<Entry>{{id, {"", "apply"}, 1, 4, "agreed"}}));
 
   std::vector<Entry> updated = untouched;
-  updated.push_back(comparison.Observed().front());
-  EXPECT_EQ(Comparison(updated, {"", "apply"}, coverage)
-                .Observe({WithDigest(id, "changed"), {}, {WithDigest(id, "")}}),
+  updated.push_back(baseline.current.Observed().front());
+  EXPECT_EQ(MixedBaseline({.entries = updated}, coverage).Observe({WithDigest(id, "changed")}, old),
             Match::kChanged);
 }
 
@@ -153,7 +197,7 @@ warnings:
 )"),
                         problems);
   const std::string text = Write(old.entries);
-  EXPECT_EQ(text.substr(text.find('\n') + 1), R"(version: 3
+  EXPECT_EQ(text.substr(text.find('\n') + 1), R"(version: 4
 findings:
 - {policy: b, resource: Pod/web, version: 1}
 - {environment: prod, policy: a, resource: Pod/web, path: "spec.containers[a].image", count: 2, version: 2}
@@ -166,7 +210,7 @@ warnings:
 
 TEST(FileTest, MistakesHaveTheirPlaces) {
   input::Diagnostics problems;
-  Read(input::TextInput("a.yaml", "version: 4\nfindings:\n- {policy: a, resorce: b}\n"), problems);
+  Read(input::TextInput("a.yaml", "version: 5\nfindings:\n- {policy: a, resorce: b}\n"), problems);
   std::string told;
   for (const input::Diagnostic& problem : problems)
     told += problem.error.span.ToString() + " " + problem.error.message + "\n";

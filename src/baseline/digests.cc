@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/join.h"
+#include "base/text.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "functions/crypto.h"
@@ -53,32 +54,29 @@ std::string DigestOfFields(const Value& object, bool is_release) {
   return ShortDigest(base::Join(fields, "\n"));
 }
 
-Value WithoutImagesAndReplicas(const Value& value, base::Arena& arena) {
-  if (value.is_list()) {
-    doc::ListBuilder items;
-    for (const Value& item : value.as_list()) items.Add(WithoutImagesAndReplicas(item, arena));
-    return items.Build(arena);
-  }
-  if (!value.is_map()) return value;
-  doc::MapBuilder members;
-  for (const auto& [key, member] : value.as_map()) {
-    const bool is_routine = (key.as_string() == "image" && member.is_string()) ||
-                            (key.as_string() == "replicas" && member.is_number());
-    if (!is_routine) members.Set(key.as_string(), WithoutImagesAndReplicas(member, arena));
-  }
-  return members.Build(arena);
-}
-
 // Longer texts may inject YAML into a template.
 bool IsOneWord(std::string_view text) { return text.find_first_of(" \t\r\n") == text.npos; }
 
-// Whether the setting is the version of an image or a number of replicas, by the usual names.
-bool IsRoutineSetting(std::string_view name, const Value& value, bool is_former) {
-  constexpr std::string_view kNames[] = {"tag",      "newTag",       "imageTag",    "digest",
-                                         "replicas", "replicaCount", "minReplicas", "maxReplicas"};
-  return std::ranges::count(kNames, name.substr(name.rfind('.') + 1)) != 0 &&
-         (value.is_number() || (value.is_string() && value.as_string() != "latest" &&
-                                (is_former || IsOneWord(value.as_string()))));
+// Such as `16`, `8.4` or `v3.1.0-rc.1`. A bare `v1` is usually the version of an API.
+bool IsVersionNumber(const Value& value) {
+  if (!value.is_string()) return value.is_number();
+  std::string_view text = value.as_string();
+  if (text.starts_with('v') && text.find('.') != text.npos) text.remove_prefix(1);
+  return !text.empty() && base::IsDigit(text.front()) && IsOneWord(text);
+}
+
+// Operators and charts repeat the version of an image in a field of its own, and in labels.
+bool IsRoutineSetting(std::string_view name, const Value& value) {
+  if (name == "version" || name.ends_with(".version")) return IsVersionNumber(value);
+  if (name == "app.kubernetes.io/version" || name == "helm.sh/chart")
+    return value.is_string() && IsOneWord(value.as_string());
+  return IsTagOrReplicas(name, value);
+}
+
+std::string TextOfSetting(std::string_view key, std::string_view text) {
+  const bool is_image =
+      key == "image" || key == "images" || key == "imageName" || key.ends_with("Image");
+  return is_image ? WithoutImageVersion(text) : std::string(text);
 }
 
 // Helm values and patches are often YAML in a string.
@@ -91,62 +89,53 @@ Value ParsedIfYaml(const Value& value, base::Arena& arena) {
 }
 
 // `key` is the nearest one above the value.
-Value WithoutRoutineSettings(const Value& written, std::string_view key, bool is_former,
+Value WithoutRoutineSettings(const Value& written, std::string_view key, const DigestRules& rules,
                              base::Arena& arena) {
   const Value value = WithoutSecretValues(ParsedIfYaml(written, arena), arena);
-  if (value.is_string() && (key == "image" || key == "images") &&
-      !value.as_string().ends_with(":latest"))
-    return is_former ? Value::String(RepositoryOfImage(value.as_string()))
-                     : doc::MakeString(arena, WithoutImageVersion(value.as_string()));
+  if (value.is_string()) return doc::MakeString(arena, rules.string_text(key, value.as_string()));
   if (value.is_list()) {
     doc::ListBuilder items;
     for (const Value& item : value.as_list()) {
       // The Helm parameters of an Application.
       const Value* setting = key == "parameters" ? item.Find("value") : nullptr;
-      if (setting == nullptr || !IsRoutineSetting(item.StringAt("name"), *setting, is_former))
-        items.Add(WithoutRoutineSettings(item, key, is_former, arena));
+      if (setting == nullptr || !rules.is_routine(item.StringAt("name"), *setting))
+        items.Add(WithoutRoutineSettings(item, key, rules, arena));
     }
     return items.Build(arena);
   }
   if (!value.is_map()) return value;
   doc::MapBuilder members;
   for (const auto& [name, member] : value.as_map()) {
-    if (!IsRoutineSetting(name.as_string(), member, is_former))
-      members.Set(name, WithoutRoutineSettings(member, name.as_string(), is_former, arena));
+    if (!rules.is_routine(name.as_string(), member))
+      members.Set(name, WithoutRoutineSettings(member, name.as_string(), rules, arena));
   }
   return members.Build(arena);
 }
 
 std::string SortedYaml(const Value& value) { return yaml::ToString(value, {.sort_keys = true}); }
 
-struct TextRules {
-  bool is_verbatim = false;
-  bool is_former = false;
-};
-
-std::string UnparsedText(std::string_view text, TextRules rules) {
+std::string UnparsedText(std::string_view text) {
   if (!project::Mentions(text, "kind: Secret")) return std::string(text);
-  if (rules.is_former) return "Secret";
   const std::multiset<std::string_view> kinds = project::KindsInTemplate(text);
   return std::string(kinds.count("Secret") == kinds.size() ? "only a Secret" : text);
 }
 
 // What stands for one document of a text in a digest.
-std::string DocumentText(std::string_view text, TextRules rules) {
+std::string DocumentText(std::string_view text, const DigestRules& rules, bool is_verbatim) {
   base::Arena arena;
   const auto parsed = yaml::Parse(text, arena);
-  if (!parsed.ok()) return UnparsedText(text, rules);
+  if (!parsed.ok()) return rules.unparsed_text(text);
   // The literals of a kustomization are the values of a Secret.
   const bool generates = parsed->Find("secretGenerator") != nullptr;
   const Value root = generates ? doc::WithoutEntry(arena, *parsed, "secretGenerator") : *parsed;
-  if (!rules.is_verbatim)
-    return SortedYaml(WithoutRoutineSettings(root, {}, rules.is_former, arena));
+  if (!is_verbatim) return SortedYaml(WithoutRoutineSettings(root, {}, rules, arena));
   return generates || root.StringAt("kind") == "Secret"
              ? SortedYaml(WithoutSecretValues(root, arena))
              : std::string(text);
 }
 
-std::string DigestOfTexts(std::span<const std::string> texts, TextRules rules) {
+std::string DigestOfTexts(std::span<const std::string> texts, const DigestRules& rules,
+                          bool is_verbatim) {
   std::multiset<std::string> parts;
   for (const std::string& text : texts) {
     std::string part;
@@ -154,7 +143,7 @@ std::string DigestOfTexts(std::span<const std::string> texts, TextRules rules) {
     for (std::string_view rest = text; !rest.empty(); rest = splitter.rest()) {
       yaml::Chunk chunk;
       if (!splitter.Next(&chunk).ok()) chunk.text = rest;
-      part += DocumentText(chunk.text, rules) + "\n---\n";
+      part += DocumentText(chunk.text, rules, is_verbatim) + "\n---\n";
     }
     parts.insert(std::move(part));
   }
@@ -162,6 +151,16 @@ std::string DigestOfTexts(std::span<const std::string> texts, TextRules rules) {
 }
 
 }  // namespace
+
+const DigestRules kDigestRules = {IsRoutineSetting, TextOfSetting, UnparsedText};
+
+bool IsTagOrReplicas(std::string_view name, const Value& value) {
+  constexpr std::string_view kNames[] = {"tag",      "newTag",       "imageTag",    "digest",
+                                         "replicas", "replicaCount", "minReplicas", "maxReplicas"};
+  return std::ranges::count(kNames, name.substr(name.rfind('.') + 1)) != 0 &&
+         (value.is_number() ||
+          (value.is_string() && value.as_string() != "latest" && IsOneWord(value.as_string())));
+}
 
 std::string ShortDigest(std::string_view text) {
   constexpr std::size_t kDigits = 12;
@@ -261,23 +260,17 @@ std::string FieldsDigest(const Value& object) { return DigestOfFields(object, fa
 
 std::string ReleaseFieldsDigest(const Value& release) { return DigestOfFields(release, true); }
 
-std::string EarlierValuesDigest(const Value& object) {
+std::string UnreadDigest(const Value& values, const DigestRules& rules) {
   base::Arena arena;
-  return ObjectDigest(
-      WithoutImagesAndReplicas(doc::WithoutEntry(arena, object, "metadata"), arena));
+  return ShortDigest(SortedYaml(WithoutRoutineSettings(values, {}, rules, arena)));
 }
 
-std::string UnreadDigest(const Value& values, bool is_former) {
-  base::Arena arena;
-  return ShortDigest(SortedYaml(WithoutRoutineSettings(values, {}, is_former, arena)));
+std::string UnreadDigest(std::span<const std::string> texts, const DigestRules& rules) {
+  return DigestOfTexts(texts, rules, /*is_verbatim=*/false);
 }
 
-std::string UnreadDigest(std::span<const std::string> texts, bool is_former) {
-  return DigestOfTexts(texts, {.is_former = is_former});
-}
-
-std::string TextsDigest(std::span<const std::string> texts, bool is_former) {
-  return DigestOfTexts(texts, {.is_verbatim = true, .is_former = is_former});
+std::string TextsDigest(std::span<const std::string> texts, const DigestRules& rules) {
+  return DigestOfTexts(texts, rules, /*is_verbatim=*/true);
 }
 
 }  // namespace portcullis::baseline

@@ -39,24 +39,33 @@ std::string FieldsDigest(const doc::Value& object);
 // The same without the free-form values of a release, about which no schema says anything.
 std::string ReleaseFieldsDigest(const doc::Value& release);
 
-// Version 2's digest of an object's values, apart from its metadata, images and replicas.
-std::string EarlierValuesDigest(const doc::Value& object);
-
 // `HOST/app:VERSION` for `HOST/app:1`. An image without a version, or with `latest`, stays as it
 // is.
 std::string WithoutImageVersion(std::string_view image);
 
-// In the next three, `is_former` gives the digest of the first release of version 3. That took more
-// values for versions, and left out a text that cannot be parsed even if it only referred to a
-// Secret.
+// What the digest of an unchecked input leaves out.
+struct DigestRules {
+  // Whether the setting is a version or a number of replicas.
+  bool (*is_routine)(std::string_view name, const doc::Value& value);
+  // What stands for a string below this key. An image loses its version.
+  std::string (*string_text)(std::string_view key, std::string_view text);
+  // What stands for a document that cannot be parsed.
+  std::string (*unparsed_text)(std::string_view text);
+};
+extern const DigestRules kDigestRules;
+
+// Whether the setting is an image's tag or digest, or a number of replicas, by the usual names.
+bool IsTagOrReplicas(std::string_view name, const doc::Value& value);
 
 // A digest of values that nothing has checked. It leaves out what routine commits change: the
-// versions of images, unless that is `latest`, and the numbers of replicas.
-std::string UnreadDigest(const doc::Value& values, bool is_former = false);
+// versions, unless they become `latest`, and the numbers of replicas.
+std::string UnreadDigest(const doc::Value& values, const DigestRules& rules = kDigestRules);
 // The same for YAML texts, in any order. A text that cannot be parsed counts as it is written.
-std::string UnreadDigest(std::span<const std::string> texts, bool is_former = false);
+std::string UnreadDigest(std::span<const std::string> texts,
+                         const DigestRules& rules = kDigestRules);
 // A digest of texts as they are written, in any order, apart from the Secrets in them.
-std::string TextsDigest(std::span<const std::string> texts, bool is_former = false);
+std::string TextsDigest(std::span<const std::string> texts,
+                        const DigestRules& rules = kDigestRules);
 
 }  // namespace portcullis::baseline
 

@@ -11,8 +11,8 @@
 
 namespace portcullis::baseline {
 
-// The version that this release writes. Entries of versions 1 and 2 keep their meaning.
-inline constexpr std::int64_t kVersion = 3;
+// The version that this release writes. For older entries, see legacy/old_formats.h.
+inline constexpr std::int64_t kVersion = 4;
 
 // The sources that are no files.
 inline constexpr const char* kStdinSource = "(stdin)";  // or any other pipe
@@ -60,6 +60,8 @@ struct Entry {
   std::int64_t count = 1;  // how many alike it accepts
   std::int64_t version = kVersion;
   std::string reason = {};  // only for people
+  // Also only for people: the file that defines an unchecked object of a rendered source.
+  std::string file = {};
 
   bool operator==(const Entry&) const = default;
 };

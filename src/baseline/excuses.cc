@@ -43,25 +43,9 @@ void Excuses::Load(input::Diagnostics& problems) {
     missing.hint = "create it with --update-baseline";
     problems.push_back({input::Severity::kError, std::move(missing)});
   }
-  // These are the entries that an update by this run would convert, so one update ends it.
-  const auto is_unconverted = [&](const Entry& entry) {
-    const Scope& scope = entry.scope;
-    return file.version < kVersion ||
-           (entry.version < kVersion && entry.id.section == Section::kUnchecked &&
-            (scope.environment.empty() || scope.environment == options_.scope.environment) &&
-            (scope.command.empty() || scope.command == options_.scope.command) && Covers(entry.id));
-  };
-  needs_earlier_reading_ =
-      !options_.update_baseline && std::ranges::any_of(file.entries, is_unconverted);
-  std::vector<Entry> current;
-  std::vector<Entry> earlier;
-  for (Entry& entry : file.entries) {
-    const bool is_earlier = entry.version < kVersion && entry.id.section == Section::kFindings;
-    (is_earlier ? earlier : current).push_back(std::move(entry));
-  }
   Coverage& coverage = *this;
-  comparison_.emplace(std::move(current), options_.scope, coverage);
-  earlier_.emplace(std::move(earlier), options_.scope.environment, coverage);
+  comparison_.emplace(OldFormats::CurrentPartOf(file, options_.scope, coverage));
+  old_.emplace(file, options_.scope, coverage);
 }
 
 bool Excuses::IsGone(const Identity& entry) {
@@ -140,15 +124,15 @@ void Excuses::MeetPlaces() {
 bool Excuses::UsesCurrentVersion(const std::string& policy) const {
   if (options_.baseline.empty()) return false;
   const Identity id{.check = policy, .object = stable_name_, .source = source_};
-  return options_.update_baseline || comparison_->HasEntriesIn(id) ||
-         (comparison_->HasEntriesAnywhere(id) &&
-          !earlier_->HasEntriesAnywhere({.check = policy, .object = name_}));
+  return options_.update_baseline || comparison_->HasEntriesIn(id) || old_->HasEntriesIn(id) ||
+         ((comparison_->HasEntriesAnywhere(id) || old_->HasEntriesAnywhere(id)) &&
+          !old_->searched_findings().HasEntriesAnywhere({.check = policy, .object = name_}));
 }
 
 bool Excuses::UsesEarlierVersion(const std::string& policy) const {
   return !UsesCurrentVersion(policy) ||
          (options_.update_baseline &&
-          earlier_->HasEntriesAnywhere({.check = policy, .object = name_}));
+          old_->searched_findings().HasEntriesAnywhere({.check = policy, .object = name_}));
 }
 
 const std::string* Excuses::IgnoreFor(const Finding& finding) {
@@ -186,17 +170,21 @@ Identity Excuses::IdentityOf(const Finding& finding, const doc::Value& object) c
 }
 
 std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object,
-                               std::vector<Identity> former) {
+                               const OldIdentitiesAt& old) {
   if (const std::string* reason = IgnoreFor(finding)) return *reason;
   const Identity id = IdentityOf(finding, object);
   if (!finding.is_detail) ++findings_;
-  const Match match = comparison_->Observe(
-      {.id = id,
-       .former = std::move(former),
-       .releases = deployers_.of_form,
-       .is_release_gone = [this](const Identity& entry) { return IsReleaseGone(entry); }});
-  return Conclude(
-      match, id, match == Match::kNew ? comparison_->OtherSources(id) : std::vector<std::string>());
+  const Observation observed{
+      .id = id, .releases = deployers_.of_form, .is_release_gone = [this](const Identity& entry) {
+        return IsReleaseGone(entry);
+      }};
+  const Match match = old_->Observe(*comparison_, observed, old);
+  if (match != Match::kNew) return Conclude(match, id, {});
+  std::vector<std::string> others = comparison_->OtherSources(id);
+  std::ranges::move(old_->OtherSources(id), std::back_inserter(others));
+  if (!observed.releases.empty() && comparison_->Has(id))
+    others.push_back(id.source + " while no release deploys it");
+  return Conclude(match, id, std::move(others));
 }
 
 Identity Excuses::EarlierIdentityOf(const Finding& finding) const {
@@ -213,34 +201,44 @@ std::string Excuses::EarlierReasonFor(const Finding& finding, bool is_error) {
   if (options_.baseline.empty()) return {};
   Identity id = EarlierIdentityOf(finding);
   if (id.digest.empty() || is_error) id.value = ValueDigest(document_.root, finding.path);
-  const Match match = earlier_->Covers(id, finding.is_detail, is_error);
+  const Match match = old_->searched_findings().Covers(id, finding.is_detail, is_error);
   return Conclude(match, id,
-                  match == Match::kNew ? earlier_->OtherSources(id) : std::vector<std::string>());
+                  match == Match::kNew ? old_->searched_findings().OtherSources(id)
+                                       : std::vector<std::string>());
 }
 
 bool Excuses::UsesVersion1(const std::string& policy) const {
-  return !options_.update_baseline &&
-         earlier_->HasVersion1({.check = policy, .object = name_, .source = source_});
+  return !options_.update_baseline && old_->searched_findings().HasVersion1(
+                                          {.check = policy, .object = name_, .source = source_});
 }
 
 bool Excuses::IsSuppressedInVersion1(const Finding& finding) {
-  return IgnoreFor(finding) != nullptr || earlier_->CoversInVersion1(EarlierIdentityOf(finding));
+  return IgnoreFor(finding) != nullptr ||
+         old_->searched_findings().CoversInVersion1(EarlierIdentityOf(finding));
 }
 
 // What an inline ignore suppresses is charged to no entry, and would look lost.
 bool Excuses::TakeLostDigest(const Finding& finding) {
   const Identity id = EarlierIdentityOf(finding);
-  if (!earlier_->TakeLostDigest(id) || has_ignores() || options_.update_baseline) return false;
+  if (!old_->searched_findings().TakeLostDigest(id) || has_ignores() || options_.update_baseline)
+    return false;
   Conclude(Match::kChanged, {.check = id.check, .part = id.part, .object = id.object}, {});
   return true;
 }
 
-Match Excuses::Observe(Observation observed) {
+Match Excuses::Observe(Observation observed, const OldIdentitiesAt& old) {
   if (options_.baseline.empty() || observed.id.source.empty()) return Match::kNew;
   observed.id.source = inputs_.Of(observed.id.source);
-  for (Identity& id : observed.earlier) id.source = observed.id.source;
-  for (Identity& id : observed.former) id.source = observed.id.source;
-  const Match match = comparison_->Observe(observed);
+  if (!observed.file.empty()) observed.file = inputs_.Of(observed.file);
+  const Match match = old_->Observe(*comparison_, observed, [&](Hiding hiding) {
+    OldIdentities identities = old(hiding);
+    for (Identity& id : identities.version_2) id.source = inputs_.Of(id.source);
+    for (Identity& id : identities.version_3) {
+      id.source = inputs_.Of(id.source);
+      if (!id.object.empty()) id.object = observed.id.object;  // without a generator's hash
+    }
+    return identities;
+  });
   return options_.update_baseline ? Match::kAccepted : match;
 }
 
@@ -255,39 +253,15 @@ void Excuses::Finish(bool is_whole, input::Diagnostics& problems, base::ErrorLis
   is_whole_ = is_whole;
   if (options_.baseline.empty()) return;
   if (options_.update_baseline) return WriteBaseline(problems);
-  NoteLooseEntries(notes);
+  old_->AddNotes(options_.baseline, notes);
   NoteSources(notes);
   notes.insert(notes.end(), changed_values_.begin(), changed_values_.end());
   NoteOutdated(notes);
 }
 
-void Excuses::NoteLooseEntries(base::ErrorList& notes) const {
-  const EarlierFindings::Leniency& leniency = earlier_->leniency();
-  const std::size_t before = notes.size();
-  const auto loose = [&](const std::string& what, const std::string& how = "") {
-    notes.push_back(OutputError(options_.baseline, what));
-    notes.back().hint = "rewrite the file with --update-baseline " + how + "to make it stricter";
-  };
-  const std::string some = "some baseline entries suppress ";
-  if (leniency.tolerated != 0) {
-    loose("this version 1 baseline hides " +
-          base::CountText(leniency.tolerated, "violation", "violations") +
-          " that it does not list");
-  } else if (leniency.without_value != 0) {
-    loose(some + "any value of their field");
-  } else if (leniency.without_source != 0) {
-    loose(some + "their finding in any file", "on all inputs ");
-  }
-  if (leniency.without_digest != 0) loose(some + "any validation error of their field");
-  if (notes.size() == before && (needs_earlier_reading_ || leniency.accepted != 0))
-    loose("an earlier release wrote entries of this baseline, and they can hide new violations");
-  if (comparison_->accepted_as_former() != 0)
-    loose("some baseline entries accept more than an updated entry would, or depend on a Secret");
-}
-
 void Excuses::NoteSources(base::ErrorList& notes) const {
   constexpr std::size_t kMostSources = 3;
-  if (earlier_->leniency().moved + comparison_->moved() != 0) {
+  if (old_->moved() + comparison_->moved() != 0) {
     notes.push_back(OutputError(options_.baseline,
                                 "some baseline entries suppress a finding in another file, because "
                                 "their source no longer defines the resource"));
@@ -298,7 +272,11 @@ void Excuses::NoteSources(base::ErrorList& notes) const {
   notes.push_back(
       OutputError(options_.baseline, "the baseline lists some of these findings only for " +
                                          base::JoinSome(sources, kMostSources)));
-  if (!has_unnamed_source_) return;
+  if (!has_unnamed_source_) {
+    notes.back().hint =
+        "to accept them in their new place, such as after a move, run --update-baseline";
+    return;
+  }
   notes.back().hint =
       options_.is_cluster
           ? "entries for files do not apply to a cluster; give each cluster its own baseline"
@@ -307,7 +285,7 @@ void Excuses::NoteSources(base::ErrorList& notes) const {
 }
 
 void Excuses::NoteOutdated(base::ErrorList& notes) const {
-  std::vector<Identity> findings = earlier_->Outdated();
+  std::vector<Identity> findings = old_->Outdated();
   std::ranges::move(comparison_->Outdated(), std::back_inserter(findings));
   const std::size_t holes =
       std::erase_if(findings, [](const Identity& id) { return id.section != Section::kFindings; });
@@ -335,10 +313,19 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
     problems.push_back({input::Severity::kError, std::move(kept)});
     return;
   }
+  if (has_outage_) {
+    base::Error kept = OutputError(
+        options_.baseline,
+        "the baseline was not updated, because something could not be read or downloaded");
+    kept.hint = "try again, or leave that input out with --exclude";
+    problems.push_back({input::Severity::kError, std::move(kept)});
+    return;
+  }
   std::vector<Entry> entries = comparison_->Observed();
   std::vector<std::string> holes;
   if (const std::size_t count = CountIn(entries, Section::kUnchecked); count != 0)
-    holes.push_back(base::CountText(count, "unchecked input", "unchecked inputs"));
+    holes.push_back(
+        base::CountText(count, "entry for an unchecked input", "entries for unchecked inputs"));
   if (const std::size_t count = CountIn(entries, Section::kWarnings); count != 0)
     holes.push_back(base::CountText(count, "warning", "warnings"));
   const std::string also = holes.empty() ? "" : "; also " + base::Join(holes, " and ");
@@ -348,7 +335,7 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
         options_.baseline + ": baseline not written (dry run); this run has " + findings + also;
     return;
   }
-  std::vector<Entry> kept = earlier_->Kept();
+  std::vector<Entry> kept = old_->Kept();
   std::ranges::move(comparison_->Kept(), std::back_inserter(kept));
   entries.insert(entries.end(), kept.begin(), kept.end());
   UpdateNamesakes(entries, std::move(met_places_), options_.scope.environment);

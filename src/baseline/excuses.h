@@ -24,7 +24,7 @@
 
 #include "baseline/comparison.h"
 #include "baseline/coverage.h"
-#include "baseline/earlier_findings.h"
+#include "baseline/legacy/old_formats.h"
 #include "baseline/secret_values.h"
 #include "baseline/sources.h"
 #include "input/document.h"
@@ -65,7 +65,13 @@ class Excuses : private Coverage {
   Excuses& operator=(const Excuses&) = delete;
 
   // See project::SearchOptions::reads_as_version_2. An update reads everything.
-  bool needs_earlier_reading() const { return needs_earlier_reading_; }
+  bool needs_earlier_reading() const {
+    return !options_.update_baseline && old_->needs_earlier_reading();
+  }
+  // See OldFormats::Tolerates. An update records such a hole like any other.
+  bool Tolerates(const project::Hole& hole) {
+    return !options_.update_baseline && old_->Tolerates(hole);
+  }
 
   // The run adds its Secrets before the first resource.
   SecretValues& secrets() { return secrets_; }
@@ -87,9 +93,9 @@ class Excuses : private Coverage {
   bool UsesEarlierVersion(const std::string& policy) const;
 
   // Why the finding does not count; empty if it does. Each finding is asked about once. `object` is
-  // the resource as entries may record it. For `former`, see Observation.
+  // the resource as entries may record it.
   std::string ReasonFor(const Finding& finding, const doc::Value& object,
-                        std::vector<Identity> former = {});
+                        const OldIdentitiesAt& old = {});
   Identity IdentityOf(const Finding& finding, const doc::Value& object) const;
   // The same for a finding as version 2 lists them, whose value is not needed. `is_error`: the
   // digest names a validation error, which older entries do not record.
@@ -105,7 +111,11 @@ class Excuses : private Coverage {
   bool TakeLostDigest(const Finding& finding);
 
   // Whether the baseline accepts one more such unchecked input or warning, or is about to.
-  Match Observe(Observation observed);
+  Match Observe(Observation observed, const OldIdentitiesAt& old);
+
+  // The run could not read or download something, so its other results may be wrong too. An update
+  // then leaves the baseline as it is.
+  void NoteOutage() { has_outage_ = true; }
 
   // Tells which inline ignores were of no use, once.
   void FinishIgnores(input::Diagnostics& problems);
@@ -126,7 +136,6 @@ class Excuses : private Coverage {
   void MeetPlaces();
   Identity EarlierIdentityOf(const Finding& finding) const;
   std::string Conclude(Match match, const Identity& id, std::vector<std::string> other_sources);
-  void NoteLooseEntries(base::ErrorList& notes) const;
   void NoteSources(base::ErrorList& notes) const;
   void NoteOutdated(base::ErrorList& notes) const;
   void WriteBaseline(input::Diagnostics& problems);
@@ -135,9 +144,9 @@ class Excuses : private Coverage {
   Sources resources_{options_.baseline, options_.resources};
   Sources inputs_{options_.baseline, options_.inputs};
   std::optional<Comparison> comparison_;
-  std::optional<EarlierFindings> earlier_;
+  std::optional<OldFormats> old_;
   bool is_readable_ = true;  // nobody's policies are replaced by a baseline
-  bool needs_earlier_reading_ = false;
+  bool has_outage_ = false;
   project::Ignores ignores_;
   SecretValues secrets_;
 

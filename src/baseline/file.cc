@@ -23,7 +23,7 @@ constexpr doc::Field kHoleFields[] = {
     {"digest", FieldType::kString},      {"reason", FieldType::kString},
     {"code", FieldType::kString},        {"field", FieldType::kString},
     {"count", FieldType::kInteger},      {"command", FieldType::kString},
-    {"version", FieldType::kInteger},
+    {"version", FieldType::kInteger},    {"file", FieldType::kString},
 };
 constexpr doc::Field kFindingFields[] = {
     {"environment", FieldType::kString}, {"policy", FieldType::kString, {}, true},
@@ -80,8 +80,10 @@ Entry EntryFrom(const Value& item, Section section, std::int64_t file_version) {
   for (const auto& [key, member] : KeysOf(section)) entry.id.*member = item.StringAt(key);
   entry.scope = {std::string(item.StringAt("environment")), std::string(item.StringAt("command"))};
   entry.count = std::clamp<std::int64_t>(doc::IntegerAt(item, "count", 1), 0, kMostAlike);
-  entry.version = doc::IntegerAt(item, "version", file_version);
+  // A namesake means the same in every version.
+  if (section != Section::kNamesakes) entry.version = doc::IntegerAt(item, "version", file_version);
   entry.reason = item.StringAt("reason");
+  entry.file = item.StringAt("file");
   return entry;
 }
 
@@ -107,6 +109,7 @@ std::string LineOf(const Entry& entry) {
   if (entry.count > 1) line += ", count: " + std::to_string(entry.count);
   if (entry.version != kVersion) line += ", version: " + std::to_string(entry.version);
   add("command", entry.scope.command);
+  add("file", entry.file);
   add("reason", entry.reason);
   return line + "}\n";
 }

@@ -2,12 +2,10 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <initializer_list>
 #include <iterator>
 #include <set>
 #include <utility>
 
-#include "base/join.h"
 #include "baseline/digests.h"
 #include "baseline/secret_values.h"
 #include "doc/edit.h"
@@ -52,19 +50,6 @@ doc::Path FieldAtPlace(const input::Document& object, const base::SourceSpan& pl
   return path;
 }
 
-// Version 2 has the same identity with one of these digests, or in its older entries with none.
-Observation WithEarlier(Identity id, std::initializer_list<std::string> digests) {
-  Observation observed{.id = id};
-  for (const std::string& digest : digests) {
-    id.digest = digest;
-    observed.earlier.push_back(id);
-  }
-  id.digest.clear();
-  observed.earlier.push_back(std::move(id));
-  return observed;
-}
-
-// The file itself, or all that the directory is built from.
 std::set<std::string> FilesOfInput(project::Graph& graph, const std::string& path) {
   const std::string root = project::AbsolutePath(path);
   if (graph.ChartIn(root) == nullptr) return project::KustomizeBuild(graph, root, {}).paths();
@@ -75,16 +60,6 @@ std::set<std::string> FilesOfInput(project::Graph& graph, const std::string& pat
       files.insert(file);
   }
   return files;
-}
-
-// In the order of the texts, which does not depend on where the checkout lies.
-std::vector<std::string> TextsOf(const std::set<std::string>& files) {
-  std::vector<std::string> texts;
-  for (const std::string& file : files) {
-    if (project::IsFile(file)) texts.push_back(project::FileText(file));
-  }
-  std::ranges::sort(texts);
-  return texts;
 }
 
 std::vector<std::string> AllWithoutPasswords(std::vector<std::string> texts) {
@@ -105,34 +80,47 @@ std::vector<std::string> TextsWithoutSecretPatches(project::Graph& graph,
   return texts;
 }
 
-std::string DigestOfUnread(project::Gap gap, const std::vector<std::string>& texts,
-                           bool is_former = false) {
-  if (texts.empty()) return {};
-  // The actions of a template may stand in comments, or parse as something else.
-  return gap == project::Gap::kTemplate ? TextsDigest(texts, is_former)
-                                        : UnreadDigest(texts, is_former);
-}
-
-// An input's digest by the rules of this release, and of the first two that wrote version 3.
-struct HoleDigests {
-  std::string current;
-  std::string second;
-  std::string first;
-};
-
-// An entry that this release writes accepts nothing by the former rules: its digest never equals a
-// first one, and it equals the second only where both cover the same.
-Observation WithDigests(Observation observed, const HoleDigests& digests) {
-  const auto stored = [](const std::string& digest) {
-    return digest.empty() ? digest : ShortDigest("current " + digest);
-  };
-  observed.former.emplace_back(observed.id).digest = stored(digests.second);
-  observed.former.emplace_back(observed.id).digest = digests.first;
-  observed.id.digest = stored(digests.current);
-  return observed;
+std::string DigestOfFiles(const InputFiles& files, const std::string& path) {
+  return TextsDigest(
+      AllWithoutPasswords(TextsWithoutSecretPatches(files.graph, files.WithoutSecrets(path))));
 }
 
 }  // namespace
+
+std::set<std::string> InputFiles::All(const std::string& path) const {
+  std::set<std::string> files = FilesOfInput(graph, path);
+  files.erase(project::AbsolutePath(baseline));
+  return files;
+}
+
+std::set<std::string> InputFiles::WithoutSecrets(const std::string& path) const {
+  std::set<std::string> files = All(path);
+  for (const std::string& directory : graph.Kustomizations()) {
+    for (const std::string& file : project::SecretFilesOf(*graph.KustomizationIn(directory)))
+      files.erase(file);
+  }
+  return files;
+}
+
+std::vector<std::string> TextsOf(const std::set<std::string>& files) {
+  std::vector<std::string> texts;
+  for (const std::string& file : files) {
+    if (project::IsFile(file)) texts.push_back(project::FileText(file));
+  }
+  std::ranges::sort(texts);
+  return texts;
+}
+
+std::string DigestOfUnread(project::Gap gap, const std::vector<std::string>& texts,
+                           const DigestRules& rules) {
+  if (texts.empty()) return {};
+  // The actions of a template may stand in comments, or parse as something else.
+  return gap == project::Gap::kTemplate ? TextsDigest(texts, rules) : UnreadDigest(texts, rules);
+}
+
+std::string StoredDigest(const std::string& parts) {
+  return parts.empty() ? parts : ShortDigest("current " + parts);
+}
 
 std::string CodeName(base::ErrorCode code) {
   using enum base::ErrorCode;
@@ -148,43 +136,37 @@ std::string CodeName(base::ErrorCode code) {
   return "refused";
 }
 
-Observation ObserveHole(const project::Hole& hole) {
-  const project::Gap gap = hole.reason.gap;
+Identity IdentityOfHole(const project::Hole& hole, const InputFiles& files,
+                        const DigestRules& rules) {
+  const project::HoleReason& reason = hole.reason;
+  const std::string_view gap = project::kGapNames[static_cast<std::size_t>(reason.gap)];
   Identity id{.section = Section::kUnchecked,
-              .check = std::string(project::kGapNames[static_cast<std::size_t>(gap)]),
-              .part = hole.reason.code,
+              .check = std::string(reason.error ? kInvalidClass : gap),
+              .part = reason.code,
               .object = hole.object,
               .source = std::string(hole.file)};
   const doc::Value& object = hole.unread;
   if (!object.is_map()) {
-    const project::HoleReason& reason = hole.reason;
-    const std::string verbatim = reason.verbatim.empty() ? "" : TextsDigest(reason.verbatim);
-    const std::string possible =
-        reason.possible ? " and " + UnreadDigest(AllWithoutPasswords(*reason.possible)) : "";
-    return WithDigests(
-        WithEarlier(std::move(id), {}),
-        {DigestOfUnread(gap, AllWithoutPasswords(reason.unread)) + verbatim + possible,
-         DigestOfUnread(gap, reason.unread) + verbatim,
-         DigestOfUnread(gap, reason.former ? *reason.former : reason.unread, /*is_former=*/true)});
-  }
-  if (gap == project::Gap::kSchema) {
+    std::string parts = DigestOfUnread(reason.gap, AllWithoutPasswords(reason.unread), rules);
+    if (!reason.verbatim.empty()) parts += TextsDigest(reason.verbatim);
+    if (reason.possible)
+      parts += " and " + UnreadDigest(AllWithoutPasswords(*reason.possible), rules);
+    if (!reason.unbuilt.empty()) parts += DigestOfFiles(files, reason.unbuilt);
+    id.digest = StoredDigest(parts);
+  } else if (reason.gap == project::Gap::kSchema) {
     // Policies see every value of such an object, so only misspelt fields could hide in it.
-    const std::string fields = FieldsDigest(object);
     id.digest = project::IsRelease(object.StringAt("apiVersion"), object.StringAt("kind"))
                     ? ReleaseFieldsDigest(object)
-                    : fields;
-    return WithEarlier(std::move(id), {fields});
+                    : FieldsDigest(object);
+  } else {
+    base::Arena arena;
+    id.digest = StoredDigest(UnreadDigest(doc::WithoutEntry(arena, object, "metadata"), rules));
   }
-  base::Arena arena;
-  const doc::Value values = doc::WithoutEntry(arena, object, "metadata");
-  const std::string digest = UnreadDigest(values);
-  return WithDigests(
-      WithEarlier(std::move(id), {EarlierValuesDigest(object), FieldsDigest(object)}),
-      {digest, digest, UnreadDigest(values, /*is_former=*/true)});
+  return id;
 }
 
-Observation ObserveError(const base::Error& error, const input::Document* object,
-                         project::Graph& graph, const std::string& baseline) {
+Identity IdentityOfError(const base::Error& error, const input::Document* object,
+                         const InputFiles& files) {
   Identity id{.section = Section::kUnchecked,
               .check = std::string(kInvalidClass),
               .part = CodeName(error.code),
@@ -194,19 +176,10 @@ Observation ObserveError(const base::Error& error, const input::Document* object
     id.source = object->input;
     id.object = report::IdOf(object->root).ToString();
     id.digest = ObjectDigest(WithoutSecretValues(object->root, arena));
-    return WithEarlier(std::move(id), {ObjectDigest(object->root)});
+  } else {
+    id.digest = StoredDigest(DigestOfFiles(files, id.source));
   }
-  std::set<std::string> files = FilesOfInput(graph, id.source);
-  files.erase(project::AbsolutePath(baseline));
-  const std::string all = base::Join(TextsOf(files), "\n---\n");
-  for (const std::string& directory : graph.Kustomizations()) {
-    for (const std::string& file : project::SecretFilesOf(*graph.KustomizationIn(directory)))
-      files.erase(file);
-  }
-  const std::vector<std::string> texts = TextsOf(files);
-  return WithDigests(WithEarlier(std::move(id), {ObjectDigest(doc::Value::String(all))}),
-                     {TextsDigest(AllWithoutPasswords(TextsWithoutSecretPatches(graph, files))),
-                      TextsDigest(texts), TextsDigest(texts, /*is_former=*/true)});
+  return id;
 }
 
 const input::Document* WarningObserver::ObjectAt(const base::SourceSpan& place) {
@@ -227,7 +200,7 @@ const input::Document* WarningObserver::ObjectAt(const base::SourceSpan& place) 
   return after == objects_.begin() ? nullptr : &after[-1];
 }
 
-Observation WarningObserver::Observe(const base::Error& warning, const input::Document* object) {
+Identity WarningObserver::IdentityOf(const base::Error& warning, const input::Document* object) {
   Identity id{.section = Section::kWarnings,
               .part = CodeName(warning.code),
               .field = warning.path,
@@ -244,7 +217,7 @@ Observation WarningObserver::Observe(const base::Error& warning, const input::Do
              source != id.source && project::IsFile(source)) {
     id.object = project::FileNameOf(source);  // its source will be the whole chart
   }
-  return WithEarlier(id, {id.digest});
+  return id;
 }
 
 }  // namespace portcullis::baseline

@@ -19,10 +19,6 @@ Identity NamesakeOf(const Identity& id);
 // An identity without a release stands for all releases of its source.
 bool HaveSamePlace(const Identity& a, const Identity& b);
 
-// Whether `now` is more likely to be the new place of `old` than that of `other`, because it keeps
-// more words of its paths and names. False if nothing tells the two apart.
-bool IsLikelierOrigin(const Identity& old, const Identity& other, const Identity& now);
-
 // Replaces the namesakes of the environment with those that its entries need, out of the listed
 // ones and `met`.
 void UpdateNamesakes(std::vector<Entry>& entries, std::set<Identity> met,

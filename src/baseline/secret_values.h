@@ -18,7 +18,7 @@ namespace portcullis::baseline {
 
 enum class Hiding : std::uint8_t {
   kNothing,
-  // The values of the Secrets among the resources. Former identities hide only these.
+  // The values of the Secrets among the resources.
   kValues,
   // Also those of Secrets that were given for lookups, and whatever looks like a hash, because a
   // chart may have computed it from a Secret.

@@ -107,7 +107,7 @@ RepositoryReader::RepositoryReader(const SearchOptions& options)
       variables_(index_, options.flux_variables),
       repairs_(index_, found_),
       missing_paths_(index_),
-      context_(graph_, options) {}
+      context_(graph_, found_.origins(), options) {}
 
 std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::string> paths,
                                                        InputUse use, input::Diagnostics& problems) {
@@ -278,33 +278,64 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted,
   for (const std::string& path : output.replaced)
     found_.record().Add(use, path, InputState::kSkipped,
                         "replaced by what Flux or Argo CD deploys");
-  for (base::Error& error : output.errors) {
-    // Fleet adds a chart's output and other values to what it builds. That explains neither a
-    // missing tool nor a failed download.
-    const std::string path = AbsolutePath(error.span.file);
-    if (found_.IsInFleetBundle(error.span.file) && error.code != base::ErrorCode::kNotFound &&
-        !(options_.fetch_charts &&
-          (IsChart(path) || !KustomizeBuild(graph_, path, {}).IsSelfContained()))) {
-      output.unchecked.push_back({error.span.file, {Gap::kRelease, "unrendered", error.message}});
-    } else {
-      problems.push_back({input::Severity::kError, std::move(error)});
-    }
-  }
-  for (const auto& [source, reason] : output.unchecked) {
-    // Policies that are not loaded would let everything pass.
-    if (use == InputUse::kPolicies &&
-        (reason.gap != Gap::kRelease || reason.code.starts_with("unrendered"))) {
-      problems.push_back({input::Severity::kError, base::OutputError(source, reason.text)});
-    } else {
-      found_.AddUncheckedRelease(source, use, reason);
-    }
-  }
+  for (base::Error& error : output.errors) ReportFailedBuild(std::move(error), use, problems);
+  for (const ReleaseRenderer::Unchecked& one : output.unchecked)
+    RecordUnrendered(one, use, problems);
   if (use != InputUse::kPolicies) return;
   for (const std::string& chart : output.empty_charts) {
     base::Error empty(base::ErrorCode::kNotFound, "the chart renders no objects with these values");
     empty.span.file = chart;
     problems.push_back({input::Severity::kWarning, std::move(empty)});
   }
+}
+
+// Fleet adds a chart's output and other values to what it builds. That explains neither a missing
+// tool nor a failed download.
+void RepositoryReader::ReportFailedBuild(base::Error error, InputUse use,
+                                         input::Diagnostics& problems) {
+  if (found_.IsInFleetBundle(error.span.file) && error.code != base::ErrorCode::kNotFound &&
+      error.code != base::ErrorCode::kIo) {
+    RecordUnrendered({error.span.file, {Gap::kRelease, "unrendered", error.message}}, use,
+                     problems);
+  } else {
+    problems.push_back({input::Severity::kError, std::move(error)});
+  }
+}
+
+void RepositoryReader::RecordUnrendered(const ReleaseRenderer::Unchecked& unchecked, InputUse use,
+                                        input::Diagnostics& problems) {
+  const auto& [source, reason, release] = unchecked;
+  if (reason.error && (use != InputUse::kResources || found_.IsInFleetBundle(source))) {
+    ReportFailedBuild(*reason.error, use, problems);
+  } else if (reason.error) {
+    if (found_.AddFailedRelease(release, reason)) return;
+    // No baseline accepts this code. An entry for the source alone would not cover the values.
+    problems.push_back({input::Severity::kError, *reason.error});
+    problems.back().error.code = base::ErrorCode::kUnsupported;
+  } else if (use == InputUse::kPolicies &&
+             (reason.gap != Gap::kRelease || reason.code.starts_with("unrendered"))) {
+    // Policies that are not loaded would let everything pass.
+    problems.push_back({input::Severity::kError, base::OutputError(source, reason.text)});
+  } else if (release.kind.empty()) {
+    found_.AddUncheckedRelease(source, use, reason);
+  } else {
+    found_.AddUncheckedRelease(release, use, {reason});
+  }
+}
+
+bool RepositoryReader::AcceptsUnreadableOutput(const base::Error& error) {
+  const auto installers = context_.installers.find(error.span.file);
+  if (installers == context_.installers.end()) return false;
+  return std::ranges::all_of(installers->second, [&](const RenderContext::Installer& one) {
+    HoleReason reason{.gap = Gap::kRelease,
+                      .code = "unreadable",
+                      .text = "its chart renders a document that is no Kubernetes object",
+                      .unbuilt = one.local_chart,
+                      .error = error};
+    ValuesOf(one.expanded, index_, variables_).AddTo(reason);
+    if (one.expanded.kind != one.declared.kind) NameApplication(one.expanded, reason);
+    return found_.AddFailedRelease(one.declared, reason);
+  });
 }
 
 base::ErrorList RepositoryReader::Notes(bool lists) const {
@@ -422,10 +453,7 @@ std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& re
   const std::string patched_by = change == changes.end() ? "" : change->file;
   for (const input::Document& one : ExpandRelease(release, index_, arena)) {
     for (HoleReason& reason : WhyUnchecked(one, patched_by)) {
-      if (one.kind != release.kind) {
-        reason.code.append(" in ").append(one.name());
-        reason.text.insert(0, "in its Application " + std::string(one.name()) + ", ");
-      }
+      if (one.kind != release.kind) NameApplication(one, reason);
       reasons.push_back(std::move(reason));
     }
   }
@@ -473,7 +501,7 @@ std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& re
       // A rendered Flux release has been checked with its values. An Application may have a plugin,
       // or another source that was not rendered.
       values.AddTo(reason);
-      reason.former.emplace();
+      reason.old.unread.emplace();
     }
   }
   return reasons;

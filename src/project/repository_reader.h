@@ -54,12 +54,16 @@ class RepositoryReader {
   bool NoteUncheckedRelease(const input::Document& document, InputUse use,
                             const ChangedFiles* changed = nullptr);
 
+  // If the error is about a document that a release's chart has rendered, the release counts as
+  // failed. Returns whether that is so, and a baseline accepts it.
+  bool AcceptsUnreadableOutput(const base::Error& error);
+
   // The unbuilt kustomization or release that may repair the field; empty if there is none.
   std::string RepairerOf(const input::Document& document, const InvalidField& field);
   // The paths in this repository that a release names, that do not exist, and that nothing may
   // repair.
   std::vector<MissingPath> MissingPathsOf(const input::Document& document);
-  // Where a field of Kustomize's output is written.
+  // Where a field of Kustomize's output is written, or the release of a remote chart's object.
   std::optional<base::SourceSpan> OriginOf(const input::Document& document, std::string_view path) {
     return context_.origins.Locate(document, doc::ParsePath(path).value_or({}));
   }
@@ -93,6 +97,9 @@ class RepositoryReader {
   void Render(const FoundFiles::Sorted& sorted, std::span<const input::InputFile> written,
               InputUse use, const InputPaths& inputs, std::vector<input::InputFile>& files,
               input::Diagnostics& problems);
+  void ReportFailedBuild(base::Error error, InputUse use, input::Diagnostics& problems);
+  void RecordUnrendered(const ReleaseRenderer::Unchecked& unchecked, InputUse use,
+                        input::Diagnostics& problems);
   void ReportMissing(const FoundFiles::Sorted& sorted, input::Diagnostics& problems);
   void RecordHidden(std::span<const std::string> paths, const std::vector<input::InputFile>& files);
   void RecordEmptySubmodules(const InputPaths& inputs);

@@ -25,11 +25,13 @@ std::vector<std::pair<std::string_view, std::size_t>> Ending::Counts() const {
           {"errors", errors},
           {"checkedObjects", checked_objects},
           {"uncheckedObjects", unchecked_objects},
-          {"uncheckedInputs", unchecked_inputs}};
+          {"uncheckedInputs", unchecked_inputs},
+          {"checkedWorkloads", checked_workloads}};
 }
 
 std::string CoverageText(const Ending& ending) {
-  std::string out = base::CountText(ending.checked_objects, "object", "objects") + " checked, " +
+  std::string out = base::CountText(ending.checked_workloads, "workload", "workloads") + " among " +
+                    base::CountText(ending.checked_objects, "object", "objects") + " checked, " +
                     std::to_string(ending.unchecked_objects) + " unchecked";
   if (ending.unchecked_inputs != 0)
     out += "; " + base::CountText(ending.unchecked_inputs, "input", "inputs") + " unchecked";

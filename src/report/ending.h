@@ -31,6 +31,8 @@ struct Ending {
   std::size_t checked_objects = 0;
   std::size_t unchecked_objects = 0;  // read, but not checked in full
   std::size_t unchecked_inputs = 0;   // templates, releases and the like, of unknown content
+  // The Pods and controllers of Pods among the checked objects that a policy has evaluated.
+  std::size_t checked_workloads = 0;
 
   int status() const { return causes.empty() ? 0 : causes.front().status; }
   // Whether the results alone do not show the exit status.
@@ -40,7 +42,7 @@ struct Ending {
   std::vector<std::pair<std::string_view, std::size_t>> Counts() const;
 };
 
-// "12 objects checked, 2 unchecked; 1 input unchecked".
+// "3 workloads among 12 objects checked, 2 unchecked; 1 input unchecked".
 std::string CoverageText(const Ending& ending);
 // "exit status 3: 1 warning, with --strict; ..." in one line.
 std::string Headline(const Ending& ending);

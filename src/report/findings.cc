@@ -140,16 +140,21 @@ std::string ProducedText(const Produced& produced) {
 }
 
 std::string IgnoredText(const Summary& summary) {
-  return (summary.ignored == 0 ? "" : " (" + std::to_string(summary.ignored) + " ignored)") +
-         (summary.unchecked == 0 ? "" : ", unchecked: " + std::to_string(summary.unchecked));
+  std::string out =
+      summary.ignored == 0 ? "" : " (" + std::to_string(summary.ignored) + " ignored)";
+  const std::size_t objects = summary.ending ? summary.ending->unchecked_objects : 0;
+  const std::size_t inputs = summary.ending ? summary.ending->unchecked_inputs : summary.unchecked;
+  if (objects + inputs != 0) out += ", unchecked: " + std::to_string(objects + inputs);
+  if (objects != 0 && inputs != 0)
+    out += " (" + base::CountText(objects, "object", "objects") + " and " +
+           base::CountText(inputs, "other input", "other inputs") + ")";
+  return out;
 }
 
 std::string StatusText(const Summary& summary) {
   if (!summary.ending) return {};
   const Ending& ending = *summary.ending;
   std::string out;
-  if (ending.unchecked_objects != 0)
-    out += ", not checked in full: " + std::to_string(ending.unchecked_objects);
   if (ending.errors != 0) out += ", input errors: " + std::to_string(ending.errors);
   if (ending.has_other_causes()) out += ", exit status: " + std::to_string(ending.status());
   return out;
@@ -206,14 +211,6 @@ base::SourceSpan RepositoryPaths::Existing(base::SourceSpan place) {
     for (fs::path at = source; at.has_relative_path(); at = at.parent_path())
       candidates.push_back(at / "Chart.yaml");
     std::error_code error;
-    // Flux also builds directories without a kustomization.
-    fs::path first;
-    for (fs::recursive_directory_iterator at(source, error);
-         !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
-      if (input::HasManifestExtension(at->path().string()) && (first.empty() || at->path() < first))
-        first = at->path();
-    }
-    candidates.push_back(first);
     const auto found = std::ranges::find_if(
         candidates, [&](const fs::path& path) { return fs::is_regular_file(path, error); });
     place = {(found == candidates.end() ? source : *found).string(), 1, 0};

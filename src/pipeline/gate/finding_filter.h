@@ -69,11 +69,11 @@ class FindingFilter {
   policy::ResultRow RowFor(const policy::ResultRow& failed, const doc::Value& object,
                            const std::string& path);
 
-  // These are in finding_filter_current.cc, and apply version 3.
+  // These are in finding_filter_current.cc, and apply the entries of version 3 or later.
   std::string CurrentReasonFor(const policy::ResultRow& row, bool is_shown);
   // Asks the baseline about the finding that `describe` makes of the resource as entries record it,
   // which is `object` after `normalize`, and of `lookups`. In both, it hides what may come from a
-  // Secret. The former identities hide less.
+  // Secret.
   using Normalize = std::function<doc::Value(const doc::Value&)>;
   using Describe =
       std::function<baseline::Finding(const doc::Value&, std::span<const doc::Value> lookups)>;

@@ -1,4 +1,4 @@
-// The part of FindingFilter that compares findings with entries of version 3.
+// The part of FindingFilter that compares findings with entries of version 3 or later.
 
 #include <algorithm>
 #include <functional>
@@ -12,6 +12,7 @@
 #include "json/json.h"
 #include "pipeline/gate/finding_filter.h"
 #include "pipeline/session/validation_results.h"
+#include "report/validation_errors.h"
 
 namespace portcullis::pipeline {
 namespace {
@@ -92,13 +93,17 @@ std::string FindingFilter::Ask(const Value& object, const Normalize& normalize,
     return excuses_.ReasonFor(describe(object, {}), object);
   const baseline::SecretValues& secrets = excuses_.secrets();
   const Value normal = normalize ? normalize(object) : object;
-  std::vector<baseline::Identity> former;
-  for (const Value& form : {object, secrets.Hide(normal, Hiding::kValues, arena_), normal})
-    former.push_back(excuses_.IdentityOf(describe(form, lookups), form));
+  const auto old = [&](Hiding hiding) {
+    baseline::OldIdentities identities;
+    if (hiding == Hiding::kAll) return identities;
+    for (const Value& form : {object, secrets.Hide(normal, hiding, arena_)})
+      identities.version_3.push_back(excuses_.IdentityOf(describe(form, lookups), form));
+    return identities;
+  };
   std::vector<Value> hidden;
   for (const Value& lookup : lookups) hidden.push_back(secrets.Hide(lookup, Hiding::kAll, arena_));
   const Value recorded = hides ? secrets.Hide(normal, Hiding::kAll, arena_) : normal;
-  return excuses_.ReasonFor(describe(recorded, hidden), recorded, std::move(former));
+  return excuses_.ReasonFor(describe(recorded, hidden), recorded, old);
 }
 
 const FindingFilter::KnownCheck& FindingFilter::KnownCheckOf(const policy::ResultRow& failed) {
@@ -251,10 +256,12 @@ std::string FindingFilter::CurrentReasonFor(const policy::ResultRow& row, bool i
   // Validation reports all its errors, so none can hide behind another.
   if (row.policy == &ValidationPolicy()) {
     return Ask(Recordable(), {}, {}, [&](const Value& object, auto) -> baseline::Finding {
-      return {.policy = row.policy->name,
-              .path = row.path,
-              .digest = ValidationDigest(row, object),
-              .value = baseline::ValueDigest(object, row.path)};
+      return {
+          .policy = row.policy->name,
+          .path = row.path,
+          .digest = ValidationDigest(row, object),
+          .value = baseline::ValueDigest(object, row.path),
+          .is_detail = report::ValidationErrorOf(row) == report::ValidationError::kRulesSkipped};
     });
   }
   Judgement all = Judge(row);

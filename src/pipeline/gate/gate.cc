@@ -1,10 +1,8 @@
 #include "pipeline/gate/gate.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <functional>
 #include <iterator>
-#include <system_error>
 #include <utility>
 
 #include "base/count_text.h"
@@ -22,14 +20,16 @@ std::string_view NameOfGap(Gap gap) { return project::kGapNames[static_cast<std:
 
 // Whether the error says that an input is wrong, rather than that it cannot be read or found, that
 // a tool is missing, or that a download may have failed.
-bool IsMistakeInInput(const base::Error& error, const project::SearchOptions& search) {
+bool IsMistakeInInput(const base::Error& error) {
   using Code = base::ErrorCode;
-  constexpr Code kMistakes[] = {Code::kInvalid, Code::kRefused, Code::kRequired, Code::kDuplicate};
-  std::error_code failure;
-  const bool may_download = search.fetch_charts || !search.kustomize_flags.empty();
+  constexpr Code kMistakes[] = {Code::kInvalid, Code::kRefused, Code::kRequired, Code::kDuplicate,
+                                Code::kForbidden};
   return std::ranges::count(kMistakes, error.code) != 0 &&
-         (std::filesystem::is_regular_file(error.span.file, failure) ||
-          (!may_download && std::filesystem::is_directory(error.span.file, failure)));
+         (project::IsFile(error.span.file) || project::IsDirectory(error.span.file));
+}
+
+std::pair<std::string, std::string> SubjectOfHole(const project::Hole& hole) {
+  return {std::string(hole.file), hole.object};
 }
 
 }  // namespace
@@ -52,10 +52,14 @@ void Gate::Start(baseline::Excuses& excuses, project::RepositoryReader& reader) 
   excuses_ = &excuses;
   reader_ = &reader;
   earlier_.merge(told_);
-  reader.found().record().Observe([this](const project::Hole& hole) { AddHole(hole); });
-  sink_.Start([this](const input::Diagnostic& problem, const input::Document* object) {
-    return Excuses(problem, object);
+  reader.found().record().Observe([this](const project::Hole& hole) {
+    return hole.reason.error ? AddFailedRelease(hole) : AddHole(hole);
   });
+  sink_.Start([this](const input::Diagnostic& problem,
+                     const input::Document* object) { return Excuses(problem, object); },
+              [&reader](const std::string& input) {
+                return reader.found().origins().PlaceOfRelease(input);
+              });
 }
 
 bool Gate::IsAccepted(Gap gap) const {
@@ -74,107 +78,160 @@ bool Gate::LooksFor(std::string_view gap) const {
   return CountsWhenStrict(known, options_.apply.validate) && !IsAccepted(known) && !IsNamed(known);
 }
 
-void Gate::AddHole(const project::Hole& hole) {
-  constexpr std::size_t kMostHoles = 3;
+void Gate::CountObject(bool is_checked, bool is_workload) {
+  if (!std::exchange(unchecked_object_, {}).empty()) is_checked = false;
+  ++(is_checked ? ending_.checked_objects : ending_.unchecked_objects);
+  if (is_checked && is_workload) ++ending_.checked_workloads;
+}
+
+bool Gate::AddHole(const project::Hole& hole) {
   const Gap gap = hole.reason.gap;
-  if (IsAccepted(gap)) return;
+  if (!hole.is_in_object) unchecked_inputs_.try_emplace(SubjectOfHole(hole));
   const bool is_named = IsNamed(gap);
-  if (!is_named && (!CountsWhenStrict(gap, options_.apply.validate) ||
-                    (!options_.strict && options_.apply.baseline.empty())))
-    return;
-  std::string reason = secrets_.Masked(hole.reason.text);
-  const bool can_record = !is_named && !hole.file.empty();
-  if (can_record && !options_.apply.baseline.empty()) {
-    const auto observe = [&](baseline::Hiding hiding, base::Arena& arena) {
-      const baseline::SecretValues& secrets = excuses_->secrets();
-      // Only a rendered object holds computed hashes.
-      const baseline::Hiding in_sources = std::min(hiding, baseline::Hiding::kValues);
-      project::Hole masked = hole;
-      const std::string& code = hole.reason.code;
-      masked.reason.code =
-          options_.show_secrets ? secrets.Hide(code, in_sources) : secrets_.Masked(code);
-      masked.unread = secrets.Hide(hole.unread, hiding, arena);
-      for (std::string& text : masked.reason.verbatim)
-        text = secrets.Hide(text, hole.object.empty() ? in_sources : hiding);
-      return baseline::ObserveHole(masked);
-    };
-    const baseline::Match match = Observe(WithoutSecrets(hole.file, observe), reason);
-    if (match == baseline::Match::kAccepted) return;
-    if (match == baseline::Match::kChanged) {
-      reason.insert(0, hole.unread.is_map() ? "its fields are not those that the baseline accepts: "
-                                            : "it has changed since the baseline accepted it: ");
-    }
+  if (IsAccepted(gap) || (!is_named && !CountsWhenStrict(gap, options_.apply.validate)))
+    return false;
+  const baseline::Match match = is_named ? baseline::Match::kNew : ObserveHole(hole);
+  if (match == baseline::Match::kAccepted ||
+      (match == baseline::Match::kNew && excuses_->Tolerates(hole)))
+    return true;
+  if (is_named || options_.strict) FailOn(hole, match);
+  return false;
+}
+
+bool Gate::AddFailedRelease(const project::Hole& hole) {
+  const baseline::Match match = ObserveHole(hole);
+  if (match == baseline::Match::kChanged) {
+    base::Error changed(
+        base::ErrorCode::kInvalid,
+        hole.object + ": it has changed since the baseline accepted it: " + hole.reason.text);
+    changed.span.file = FileOf(hole);
+    sink_.Advice(changed);
   }
-  if (!is_named && !options_.strict) return;
+  if (match == baseline::Match::kChanged ||
+      (match == baseline::Match::kNew && !excuses_->Tolerates(hole))) {
+    can_record_ = true;
+    return false;
+  }
+  unchecked_inputs_.try_emplace(SubjectOfHole(hole));
+  ShowExcused(*hole.reason.error, /*is_error=*/true);
+  return true;
+}
+
+std::string Gate::FileOf(const project::Hole& hole) {
+  if (hole.document != nullptr && project::IsRendered(hole.file)) {
+    std::string file = reader_->found().origins().PlaceOf(*hole.document).file;
+    if (project::IsFile(file)) return file;
+  }
+  return std::string(hole.file);
+}
+
+void Gate::FailOn(const project::Hole& hole, baseline::Match match) {
+  constexpr std::size_t kMostHoles = 3;
+  std::string reason = secrets_.Masked(hole.reason.text);
+  if (match == baseline::Match::kChanged) {
+    reason.insert(0, hole.unread.is_map() ? "its fields are not those that the baseline accepts: "
+                                          : "it has changed since the baseline accepted it: ");
+  }
   base::Error example(base::ErrorCode::kUnsupported,
                       hole.object.empty() ? reason : hole.object + ": " + reason);
-  example.span.file = hole.file;
   if (has_several_environments_) {
-    const std::size_t hash = std::hash<std::string>()(example.span.file + '\n' + example.message);
+    const std::size_t hash =
+        std::hash<std::string>()(std::string(hole.file) + '\n' + example.message);
     if (earlier_.contains(hash)) return;
     told_.insert(hash);
   }
-  can_record_ = can_record_ || can_record;
-  report::Cause& cause = unchecked_[static_cast<std::size_t>(gap)];
-  if (++cause.count <= kMostHoles || options_.verbose)
-    cause.examples.push_back(ExampleLine(example, options_.verbose));
-}
-
-baseline::Observation Gate::WithoutSecrets(std::string_view input, const Observer& observe) {
-  base::Arena arena;
-  baseline::Observation observed = observe(baseline::Hiding::kNothing, arena);
-  if (!reader_->IsMadeByTool(input)) return observed;
-  for (const baseline::Hiding hiding : {baseline::Hiding::kValues, baseline::Hiding::kAll}) {
-    baseline::Observation hidden = observe(hiding, arena);
-    observed.former.push_back(std::exchange(observed.id, hidden.id));
-    std::ranges::move(hidden.former, std::back_inserter(observed.former));
+  can_record_ = can_record_ || (!IsNamed(hole.reason.gap) && !hole.file.empty());
+  report::Cause*& cause =
+      (hole.is_in_object ? unchecked_object_ : unchecked_inputs_)[SubjectOfHole(hole)];
+  const bool is_first = cause == nullptr;
+  if (is_first) {
+    cause = &unchecked_[static_cast<std::size_t>(hole.reason.gap)];
+    ++cause->count;
   }
-  return observed;
+  if (!options_.verbose && (!is_first || cause->count > kMostHoles)) return;
+  example.span.file = FileOf(hole);
+  cause->examples.push_back(ExampleLine(example, options_.verbose));
 }
 
-baseline::Match Gate::Observe(baseline::Observation observed, const std::string& reason) {
+baseline::Hiding Gate::HidingFor(std::string_view input) const {
+  return reader_->IsMadeByTool(input) ? baseline::Hiding::kAll : baseline::Hiding::kNothing;
+}
+
+project::Hole Gate::WithoutSecrets(project::Hole hole, baseline::Hiding hiding,
+                                   base::Arena& arena) {
+  const baseline::SecretValues& secrets = excuses_->secrets();
+  // Only a rendered object holds computed hashes.
+  const baseline::Hiding in_sources = std::min(hiding, baseline::Hiding::kValues);
+  for (std::string* code : {&hole.reason.code, &hole.reason.old.code})
+    *code = options_.show_secrets ? secrets.Hide(*code, in_sources) : secrets_.Masked(*code);
+  hole.unread = secrets.Hide(hole.unread, hiding, arena);
+  for (std::string& text : hole.reason.verbatim)
+    text = secrets.Hide(text, hole.is_in_object ? hiding : in_sources);
+  return hole;
+}
+
+baseline::Match Gate::ObserveHole(const project::Hole& hole) {
+  if (options_.apply.baseline.empty() || hole.file.empty()) return baseline::Match::kNew;
+  const baseline::InputFiles files{reader_->graph(), options_.apply.baseline};
+  base::Arena arena;
+  baseline::Observation observed{
+      .id = baseline::IdentityOfHole(WithoutSecrets(hole, HidingFor(hole.file), arena), files),
+      .reason = secrets_.Masked(hole.reason.text)};
+  if (options_.apply.update_baseline) {
+    if (std::string file = FileOf(hole); file != hole.file) observed.file = std::move(file);
+  }
+  return Observe(std::move(observed), [&](baseline::Hiding hiding) {
+    return baseline::OldIdentitiesOfHole(WithoutSecrets(hole, hiding, arena), files);
+  });
+}
+
+baseline::Match Gate::Observe(baseline::Observation observed,
+                              const baseline::OldIdentitiesAt& old) {
   input::Document from;
   from.input = observed.id.source;
   std::string& object = observed.id.object;
   const std::size_t name = object.rfind('/') + 1;
   object.resize(name + reader_->WithoutHash(from, std::string_view(object).substr(name)).size());
-  for (baseline::Identity& former : observed.former) former.object = object;
-  // Nothing has masked the reason then.
-  if (!options_.show_secrets) {
-    observed.reason = JoinedLine(reader_->IsMadeByTool(from.input)
-                                     ? excuses_->secrets().Hide(reason, baseline::Hiding::kAll)
-                                     : reason);
-  }
-  return excuses_->Observe(std::move(observed));
+  // With --show-secrets, nothing has masked the reason.
+  observed.reason =
+      options_.show_secrets
+          ? ""
+          : JoinedLine(excuses_->secrets().Hide(observed.reason, HidingFor(from.input)));
+  return excuses_->Observe(std::move(observed), old);
 }
 
 bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* object) {
   if (options_.apply.baseline.empty()) return false;
   const base::Error& error = problem.error;
-  const auto observe = [&](const input::Document* about) {
-    return problem.severity == input::Severity::kError
-               ? baseline::ObserveError(error, about, reader_->graph(), options_.apply.baseline)
-               : warnings_.Observe(error, about);
+  const bool is_error = problem.severity == input::Severity::kError;
+  const baseline::InputFiles files{reader_->graph(), options_.apply.baseline};
+  base::Arena arena;
+  input::Document copy;
+  const auto hidden = [&](baseline::Hiding hiding) -> const input::Document* {
+    if (object == nullptr) return nullptr;
+    copy = *object;
+    copy.root = excuses_->secrets().Hide(object->root, hiding, arena);
+    return &copy;
   };
-  const auto observe_object = [&](baseline::Hiding hiding, base::Arena& arena) {
-    input::Document hidden = *object;
-    hidden.root = excuses_->secrets().Hide(object->root, hiding, arena);
-    return observe(&hidden);
+  const input::Document* about = object == nullptr ? nullptr : hidden(HidingFor(object->input));
+  const baseline::Identity id = is_error ? baseline::IdentityOfError(error, about, files)
+                                         : warnings_.IdentityOf(error, about);
+  const auto old = [&](baseline::Hiding hiding) {
+    return is_error ? baseline::OldIdentitiesOfError(error, hidden(hiding), files)
+                    : baseline::OldIdentitiesOfWarning(warnings_.IdentityOf(error, hidden(hiding)));
   };
-  const baseline::Observation observed =
-      object == nullptr ? observe(nullptr) : WithoutSecrets(object->input, observe_object);
   const bool has_path = error.message.find(error.path) != std::string::npos;
   // The message of Helm or Kustomize may quote a value or a patch.
-  const bool is_failed_build = object == nullptr && problem.severity == input::Severity::kError &&
-                               project::IsDirectory(error.span.file);
+  const bool is_failed_build =
+      object == nullptr && is_error && project::IsDirectory(error.span.file);
   const std::string reason =
       is_failed_build ? "it fails to build" : (has_path ? "" : error.path + ": ") + error.message;
-  bool is_recorded = Observe(observed, reason) == baseline::Match::kAccepted;
+  bool is_recorded = Observe({id, reason}, old) == baseline::Match::kAccepted;
   // The YAML reader tells all repeated keys of a document in one problem, a line for each.
   const auto lines =
       error.code == base::ErrorCode::kDuplicate ? std::ranges::count(reason, '\n') : 0;
   for (auto more = lines; more > 1; --more)
-    is_recorded = Observe(observed, reason) == baseline::Match::kAccepted;
+    is_recorded = Observe({id, reason}, old) == baseline::Match::kAccepted;
   return is_recorded;
 }
 
@@ -184,19 +241,20 @@ bool Gate::Excuses(const input::Diagnostic& problem, const input::Document* obje
   // What the machine or the network refused says nothing about the repository.
   if (error.code == base::ErrorCode::kIo || error.span.file.empty()) return false;
   const bool is_whole_input = is_error && object == nullptr;
-  if (is_whole_input && !IsMistakeInInput(error, options_.search)) return false;
+  if (is_whole_input && !IsMistakeInInput(error)) return false;
   if (!IsRecorded(problem, object)) {
     can_record_ = can_record_ || (!is_error && options_.strict);
     return false;
   }
   if (is_whole_input) ++excused_inputs_;
-  if (is_error || options_.apply.show_ignored || options_.verbose) {
-    base::Error shown = error;
-    shown.hint =
-        (is_error ? "not checked; the error is in " : "ignored: in ") + options_.apply.baseline;
-    sink_.Advice(shown);
-  }
+  if (is_error || options_.apply.show_ignored || options_.verbose) ShowExcused(error, is_error);
   return true;
+}
+
+void Gate::ShowExcused(base::Error error, bool is_error) {
+  error.hint =
+      (is_error ? "not checked; the error is in " : "ignored: in ") + options_.apply.baseline;
+  sink_.Advice(error);
 }
 
 bool Gate::IsRepeated(const report::ResourceId& resource, const report::Result& result) {
@@ -222,9 +280,9 @@ void Gate::Say(std::string line) {
 void Gate::End(const std::string& environment, const project::InputRecord& record,
                std::size_t objects, bool evaluated_nothing) {
   const std::size_t excused = std::exchange(excused_inputs_, 0);
-  const std::size_t unchecked = record.Count(project::InputState::kUnchecked) + excused;
-  summary_.unchecked += unchecked;
-  ending_.unchecked_inputs += unchecked - std::min(unchecked, objects);
+  const std::size_t inputs = std::exchange(unchecked_inputs_, {}).size() + excused;
+  summary_.unchecked += inputs + objects;
+  ending_.unchecked_inputs += inputs;
   const std::size_t unusable = record.Count(project::InputState::kError);
   unusable_ += unusable - std::min(unusable, excused);
   evaluated_nothing_ = evaluated_nothing_ || evaluated_nothing;

@@ -7,9 +7,11 @@
 #include <array>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/arena.h"
@@ -43,9 +45,9 @@ class Gate {
   bool LooksFor(std::string_view gap) const;
   // Whether an earlier environment had this finding.
   bool IsRepeated(const report::ResourceId& resource, const report::Result& result);
-  void CountObject(bool is_checked) {
-    ++(is_checked ? ending_.checked_objects : ending_.unchecked_objects);
-  }
+  // Comes after the object's own holes. `is_workload`: it is a Pod or a controller of Pods, and a
+  // policy has evaluated it.
+  void CountObject(bool is_checked, bool is_workload = false);
   // A line for people, after the warnings.
   void Say(std::string line);
   // Ends the environment. `objects`: how many of the unchecked entries of its record are objects.
@@ -56,11 +58,18 @@ class Gate {
   int Finish(std::string_view manifests);
 
  private:
-  // What `observe` returns when it hides what a tool may have put into the input from a Secret.
-  using Observer = std::function<baseline::Observation(baseline::Hiding, base::Arena&)>;
-  baseline::Observation WithoutSecrets(std::string_view input, const Observer& observe);
-  baseline::Match Observe(baseline::Observation observed, const std::string& reason);
-  void AddHole(const project::Hole& hole);
+  // How much to hide of what a tool may have put into the input from a Secret.
+  baseline::Hiding HidingFor(std::string_view input) const;
+  project::Hole WithoutSecrets(project::Hole hole, baseline::Hiding hiding, base::Arena& arena);
+  baseline::Match Observe(baseline::Observation observed, const baseline::OldIdentitiesAt& old);
+  baseline::Match ObserveHole(const project::Hole& hole);
+  // The file to edit: the one that defines the hole's object, or else its input.
+  std::string FileOf(const project::Hole& hole);
+  // These two return whether the baseline accepts the hole.
+  bool AddHole(const project::Hole& hole);
+  bool AddFailedRelease(const project::Hole& hole);
+  void FailOn(const project::Hole& hole, baseline::Match match);
+  void ShowExcused(base::Error error, bool is_error);
   bool IsRecorded(const input::Diagnostic& problem, const input::Document* object);
   bool Excuses(const input::Diagnostic& problem, const input::Document* object);
   bool IsAccepted(project::Gap gap) const;
@@ -78,6 +87,11 @@ class Gate {
   report::Summary summary_;
   report::Ending ending_;
   std::array<report::Cause, project::kGapNames.size()> unchecked_;  // that fail the run
+  // What is unchecked counts once, however many holes it has. These are the inputs of this
+  // environment and the current object, each with the cause that counts it, or null.
+  using CountedOnce = std::map<std::pair<std::string, std::string>, report::Cause*>;
+  CountedOnce unchecked_inputs_;
+  CountedOnce unchecked_object_;
   std::set<std::size_t> told_;      // hashes of this environment's findings and holes
   std::set<std::size_t> earlier_;   // and of those before it
   std::size_t repeated_ = 0;        // findings of this environment

@@ -25,6 +25,7 @@
 #include "pipeline/changes/mutated_output.h"
 #include "pipeline/changes/mutation_check.h"
 #include "pipeline/cluster/live_cluster.h"
+#include "pipeline/cluster/workloads.h"
 #include "pipeline/gate/finding_filter.h"
 #include "pipeline/gate/gate.h"
 #include "pipeline/gate/result_maker.h"
@@ -161,6 +162,7 @@ class ApplyRun {
   void FinishBaseline() {
     input::Diagnostics problems;
     base::ErrorList notes;
+    if (sink_.has_io_error()) excuses_.NoteOutage();
     // After an error the run may have missed anything.
     excuses_.Finish(sink_.errors() == 0 && !IsPartial(), problems, notes);
     std::size_t seen = 0;
@@ -205,8 +207,10 @@ class ApplyRun {
     report::ResourceResults out;
     uses_.NoteKind(document.kind);
     const auto gap = validation_.AddGap(document, result, !session_.variables().unknown.empty());
-    gate_.CountObject(!session_.is_unchecked() &&
-                      !(gap && options_.apply.validate >= ValidateMode::kStrict));
+    gate_.CountObject(
+        !session_.is_unchecked() && !(gap && options_.apply.validate >= ValidateMode::kStrict),
+        IsEvaluatedWorkload(document, result));
+    if (session_.has_outage()) excuses_.NoteOutage();
     validation_.Add(document, result);
     bool explained = result.answer.allowed;
     arena_.Reset();
@@ -228,6 +232,7 @@ class ApplyRun {
       Outcome outcome = Counted(row);
       std::string ignored;
       if (report::IsFinding(outcome)) ignored = filter_.ReasonFor(row, IsAskedFor(*row.policy));
+      if (IsOnlyRemark(document, row, !ignored.empty(), out)) continue;
       if (!IsAskedFor(*row.policy)) {
         explained = explained || report::IsFinding(outcome);
         if (report::IsFinding(outcome) && ignored.empty()) ++left_out_;
@@ -293,6 +298,34 @@ class ApplyRun {
     Write(document, out);
     summary_.ignored += filter_.ReportHidden(
         [&](const policy::ResultRow& hidden) { ReportHidden(document, hidden); });
+  }
+
+  // `validate` has no policies, so there it is enough that the workload was validated.
+  bool IsEvaluatedWorkload(const input::Document& document,
+                           const engine::ManifestResult& result) const {
+    const auto evaluates = [this](const policy::ResultRow& row) {
+      return row.outcome != Outcome::kSkip &&
+             (row.policy != &ValidationPolicy() || summary_.only_validates);
+    };
+    return (document.kind == "Pod" || IsWorkload(document.root)) &&
+           std::ranges::any_of(result.answer.rows, evaluates);
+  }
+
+  // After an object's errors, the API server may add that they kept it from running a CRD's rules.
+  // That is a finding only if the baseline accepts those errors and the object has changed since.
+  bool IsOnlyRemark(const input::Document& document, const policy::ResultRow& row, bool is_ignored,
+                    const report::ResourceResults& out) {
+    if (!report::IsValidationFailure(row) ||
+        report::ValidationErrorOf(row) != report::ValidationError::kRulesSkipped)
+      return false;
+    if (is_ignored) return true;
+    if (std::ranges::none_of(out.results, report::IsValidationFailure)) return false;
+    base::Error remark(
+        base::ErrorCode::kInvalid,
+        "some validation rules were not checked, because the object has other errors");
+    remark.span = document.Locate({});
+    sink_.Advice(remark);
+    return true;
   }
 
   // Whether the run sees only a part of the resources, which may well be empty.

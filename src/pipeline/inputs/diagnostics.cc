@@ -32,7 +32,8 @@ bool DiagnosticSink::IsNew(const base::Error& error) {
   return shown_.insert(HashOfProblem(error)).second;
 }
 
-void DiagnosticSink::Start(Excuse excuse) {
+void DiagnosticSink::Start(Excuse excuse, Origin origin) {
+  origin_ = std::move(origin);
   excuse_ = std::move(excuse);
   shown_.clear();
   earlier_.merge(given_);
@@ -120,6 +121,14 @@ void DiagnosticSink::Give(input::Diagnostic diagnostic, bool counts) {
     if (counts || given_.size() < kMostRemembered) given_.insert(hash);
   }
   const bool is_error = diagnostic.severity == input::Severity::kError;
+  base::Error& error = diagnostic.error;
+  if (auto origin = origin_ && project::IsRendered(error.span.file) ? origin_(error.span.file)
+                                                                    : std::nullopt) {
+    error.hint += (error.hint.empty() ? "in " : "; in ") + error.span.ToString();
+    error.span = std::move(*origin);
+    SumUp(error.span.file);
+  }
+  if (is_error && error.code == base::ErrorCode::kIo) has_io_error_ = true;
   if (secrets_ != nullptr) diagnostic = report::Masked(std::move(diagnostic), *secrets_);
   if (counts) {
     ++(is_error ? errors_ : warnings_);

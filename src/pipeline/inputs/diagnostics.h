@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_set>
@@ -29,6 +30,8 @@ class DiagnosticSink {
  public:
   // Whether a baseline covers a problem, which may be about an object. It is asked once for each.
   using Excuse = std::function<bool(const input::Diagnostic&, const input::Document*)>;
+  // For an input that the user cannot edit, such as a remote chart's template: the place to show.
+  using Origin = std::function<std::optional<base::SourceSpan>(const std::string& input)>;
 
   // `writer` and `secrets` may be null. They are borrowed.
   DiagnosticSink(report::Writer* writer, const Console& console,
@@ -48,7 +51,7 @@ class DiagnosticSink {
     is_strict_ = is_strict;
   }
   // Starts a run in another environment. What an earlier one has told is not told again.
-  void Start(Excuse excuse);
+  void Start(Excuse excuse, Origin origin = {});
   // The object that problems are about from now on; null: none. It is borrowed.
   void About(const input::Document* object) { object_ = object; }
   // Whether an error about that object is excused. Warnings are asked about by Add.
@@ -90,6 +93,8 @@ class DiagnosticSink {
   void Take(const input::Diagnostics& list, std::size_t* seen);
 
   std::size_t errors() const { return errors_; }
+  // Whether one of the errors says that something could not be read, written or downloaded.
+  bool has_io_error() const { return has_io_error_; }
   std::size_t warnings() const { return warnings_; }
   // The first errors, and the first warning of each kind; all of them with ShowDetails.
   const std::vector<std::string>& error_examples() const { return error_examples_; }
@@ -112,7 +117,9 @@ class DiagnosticSink {
   bool details_ = false;
   bool holds_back_ = false;
   bool is_strict_ = false;
+  bool has_io_error_ = false;
   Excuse excuse_;
+  Origin origin_;
   const input::Document* object_ = nullptr;
   report::Spool held_;
   std::vector<std::string> error_examples_;

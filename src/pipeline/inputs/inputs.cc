@@ -109,6 +109,9 @@ void Inputs::TakeProblems(const input::Diagnostics& problems, const project::Cha
       // The object was read despite a repeated key. Flux would not read it.
       sink_.Add(problem.error,
                 reader_.IsDeployedByFlux(file) ? input::Severity::kError : problem.severity);
+    } else if (problem.severity == input::Severity::kError && use == InputUse::kResources &&
+               reader_.AcceptsUnreadableOutput(problem.error)) {
+      record().Add(use, file, InputState::kUnchecked, "invalid, as the baseline records");
     } else if (!reader_.found().Explains(problem.error, use)) {
       const bool is_error = problem.severity == input::Severity::kError;
       if (!is_error || use != InputUse::kResources || !sink_.IsExcused(problem))

@@ -49,7 +49,7 @@ void PointToSources(project::RepositoryReader& reader, const input::Document& do
     auto origin = reader.OriginOf(document, result.path);
     if (!origin) continue;
     // The line that is shown stays that of the output, which has the value that was checked.
-    if (!result.source.empty()) result.source.line = origin->line;
+    if (!result.source.empty() && origin->line != 0) result.source.line = origin->line;
     result.rendered = std::exchange(result.place, std::move(*origin)).file;
   }
 }

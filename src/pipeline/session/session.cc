@@ -285,6 +285,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     }
     visit.result.emplace(std::move(result).value());
     outages.MarkIgnored(visit.result->answer, visit.arena);
+    visit.has_outage = std::ranges::any_of(outages.unanswered(), &lookup::Unanswered::is_remote);
     ValidateWithCatalog(visit, old_object, std::move(options));
     for (const policy::ResultRow& row : visit.result->answer.rows) {
       if (!PolicyUses::IsAboutOthers(row)) worker.known.NoteResult(*row.policy);
@@ -302,6 +303,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     if (validate_mode() != ValidateMode::kOff)
       FailMissingPaths(inputs_.reader(), visit.document, *visit.result, visit.arena);
     NoteForeignWorkload(visit);
+    NoteUnconverted(visit);
     NoteDistantNamespace(visit);
     NoteCatalogErrors(visit);
     CountResource(visit);
@@ -443,6 +445,7 @@ bool Session::Check(Visit& visit, Worker& worker) const {
     for (const Value& secret : visit.variables.scope->secrets) worker.secrets.Learn(secret);
   }
   visit.is_unchecked = visit.is_privileged = visit.has_foreign_pods = visit.is_excused = false;
+  visit.has_outage = false;
   visit.repairer.clear();
   visit.others.clear();
   ChooseSchemas(visit);
@@ -473,25 +476,16 @@ void Session::TellProblems(Visit& visit) {
 }
 
 void Session::AddGap(const Visit& visit, project::HoleReason reason) {
-  record().AddGap(
-      {std::move(reason), visit.document.input, report::IdOf(visit.document.root).ToString()});
+  record().AddGap({.reason = std::move(reason),
+                   .file = visit.document.input,
+                   .object = report::IdOf(visit.document.root).ToString(),
+                   .document = &visit.document,
+                   .is_in_object = true});
 }
 
 void Session::Record(const Visit& visit) {
   using project::InputState;
   if (visit.IsUnchecked()) ++unchecked_objects_;
-  if (visit.IsUnconverted()) {
-    for (const policy::PolicyInfo* policy : visit.result->answer.unconverted) {
-      base::Error warning(base::ErrorCode::kUnsupported,
-                          policy->kind + " " + policy->name +
-                              " is not checked: it names a version to which only the conversion "
-                              "webhook of the CRD can convert this object");
-      warning.hint = "write the object in that version, or add its version to the policy";
-      warning.span = visit.document.Locate({});
-      sink_.Notice(warning);
-      AddGap(visit, {project::Gap::kRelease, "conversion:" + policy->name, warning.message});
-    }
-  }
   if (!visit.result && IsUnderTest(visit.document, options_)) ++rejected_objects_;
   if (visit.is_excused) {
     inputs_.RecordResource(visit.document, InputState::kUnchecked,

@@ -82,6 +82,8 @@ class Session {
   // Whether its results may be incomplete; and whether its Namespace made warnings of its failures.
   bool is_unchecked() const { return current_->IsUnchecked(); }
   bool is_privileged() const { return current_->is_privileged; }
+  // Whether a registry or a service gave one of its policies no answer.
+  bool has_outage() const { return current_->has_outage; }
   // How many of the unchecked entries of the record are objects, and how many objects have an error
   // that kept them from being evaluated.
   std::size_t unchecked_objects() const { return unchecked_objects_; }
@@ -156,8 +158,9 @@ class Session {
     bool has_distant_namespace = false;  // privileged, but perhaps in another cluster
     bool is_unchecked = false;           // a result may depend on an unresolved variable
     bool is_privileged = false;
-    bool has_foreign_pods = false;  // that the Pod Security Standards do not see
-    bool is_excused = false;        // it is invalid, and the baseline says so
+    bool has_foreign_pods = false;  // that policies for Pods do not see
+    bool has_outage = false;
+    bool is_excused = false;  // it is invalid, and the baseline says so
 
     base::Arena arena;
     bool is_usable = false;  // an object under test
@@ -213,6 +216,7 @@ class Session {
   void ReportRepairable();
   void WarnOfMissingNamespace(const Visit& visit);
   void NoteForeignWorkload(Visit& visit);
+  void NoteUnconverted(const Visit& visit);
   void AddGap(const Visit& visit, project::HoleReason reason);
   void NoteDistantNamespace(const Visit& visit);
   void NoteCatalogErrors(const Visit& visit);

@@ -13,6 +13,7 @@
 #include "doc/accessors.h"
 #include "pipeline/cluster/cluster_kinds.h"
 #include "pipeline/inputs/pod_security.h"
+#include "pipeline/session/custom_pods.h"
 #include "pipeline/session/deployment_checks.h"
 #include "pipeline/session/session.h"
 #include "pipeline/session/validation_results.h"
@@ -21,16 +22,6 @@
 
 namespace portcullis::pipeline {
 namespace {
-
-bool DescribesPods(const doc::Value& value) {
-  if (value.is_list()) return std::ranges::any_of(value.as_list(), DescribesPods);
-  return value.is_map() && std::ranges::any_of(value.as_map(), [](const doc::MapEntry& member) {
-           const std::string_view key = member.key.as_string();
-           return (key == "containers" && member.value.is_list()) ||
-                  (key == "securityContext" && member.value.is_map()) ||
-                  DescribesPods(member.value);
-         });
-}
 
 // An action of a template reads as null, so a policy's finding at or below a null says nothing.
 void SkipTemplatedFields(const input::Document& document, engine::ManifestResult& result,
@@ -216,20 +207,36 @@ void Session::WarnOfMissingNamespace(const Visit& visit) {
   sink_.Warning(warning);
 }
 
-// The standards match only built-in kinds, but a cluster applies them to every Pod.
+// Policies for Pods match only built-in kinds, but a cluster applies them to every Pod.
 void Session::NoteForeignWorkload(Visit& visit) {
   const input::Document& document = visit.document;
-  if (!PodSecurityOf(options_) || document.role != input::DocumentRole::kResource ||
+  const doc::Value spec = doc::FieldAt(document.root, {"spec"});
+  if (document.role != input::DocumentRole::kResource ||
       project::IsRelease(document.api_version, document.kind) ||
-      schema::TypeTable::Builtin().FindKindOf(document.root) != nullptr ||
-      !DescribesPods(doc::FieldAt(document.root, {"spec"})))
+      schema::TypeTable::Builtin().FindKindOf(document.root) != nullptr || !DescribesPods(spec))
     return;
+  const bool has_standards = PodSecurityOf(options_).has_value();
+  if (!has_standards && !EscapesPodPolicy(document, *visit.result, set())) return;
   visit.has_foreign_pods = true;
-  inputs_.reader().found().AddUncheckedRelease(
-      document, project::InputUse::kResources,
-      {{project::Gap::kRelease, "pods",
-        "the Pod Security Standards are not checked for the Pods of this kind"}},
-      document.root);
+  const std::string policies = has_standards ? "the Pod Security Standards" : "policies for Pods";
+  inputs_.reader().found().AddUncheckedPods(
+      document, {.gap = project::Gap::kRelease,
+                 .code = "pods",
+                 .text = policies + " are not checked for the Pods of this kind",
+                 .old = {.is_unnoticed = !has_standards || !HasPodTemplate(spec)}});
+}
+
+void Session::NoteUnconverted(const Visit& visit) {
+  for (const policy::PolicyInfo* policy : visit.result->answer.unconverted) {
+    base::Error warning(base::ErrorCode::kUnsupported,
+                        policy->kind + " " + policy->name +
+                            " is not checked: it names a version to which only the conversion "
+                            "webhook of the CRD can convert this object");
+    warning.hint = "write the object in that version, or add its version to the policy";
+    warning.span = visit.document.Locate({});
+    sink_.Notice(warning);
+    AddGap(visit, {project::Gap::kRelease, "conversion:" + policy->name, warning.message});
+  }
 }
 
 void Session::NoteDistantNamespace(const Visit& visit) {

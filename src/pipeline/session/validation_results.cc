@@ -290,7 +290,9 @@ std::optional<project::Gap> ValidationNotes::AddGap(const input::Document& docum
   record_.AddGap({{gap, version, reason + version + " " + std::string(document.kind)},
                   document.input,
                   report::IdOf(document.root).ToString(),
-                  gap == Gap::kSchema ? document.root : doc::Value()});
+                  gap == Gap::kSchema ? document.root : doc::Value(),
+                  &document,
+                  /*is_in_object=*/true});
   return gap;
 }
 

@@ -258,7 +258,7 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
       HoleReason reason{Gap::kChartValues, code, phrases.back(), {FileText(file)}};
       if (tool != kShell) {
         const NamedValues named = ValuesNamedIn(index.graph(), file, reason.unread.front());
-        reason.possible = TextsWithNames(named.all);
+        named.AddTo(reason);
         found.AddUsedValues(named.all);
       }
       found.record().AddGap({std::move(reason), chart});

@@ -65,7 +65,7 @@ HoleReason UnbuiltReason(Graph& graph, const Kustomization& kustomization, std::
           .code = std::move(code),
           .text = std::move(text),
           .unread = ChangesIn(graph, kustomization),
-          .former = FormerChangesIn(kustomization)};
+          .old = {.unread = FormerChangesIn(kustomization)}};
 }
 
 // Its values files and helpers.
@@ -75,6 +75,19 @@ std::set<std::string> FilesForAllTemplates(const std::string& chart) {
     if (FileNameOf(file).starts_with('_')) files.insert(file);
   }
   return files;
+}
+
+Hole HoleAbout(const input::Document& object, HoleReason reason) {
+  const std::string ns(object.namespace_name());
+  return {.reason = std::move(reason),
+          .file = object.input,
+          .object = std::string(object.kind) + "/" + (ns.empty() ? "" : ns + "/") +
+                    std::string(object.name()),
+          .document = &object};
+}
+
+std::string TitleOfObject(const input::Document& object) {
+  return std::string(object.kind) + " " + std::string(object.name());
 }
 
 }  // namespace
@@ -101,9 +114,9 @@ void FoundFiles::AddTemplate(const std::string& path, InputUse use, const std::s
 HoleReason FoundFiles::WithNamedValues(HoleReason reason, const std::string& file,
                                        std::string_view text) {
   const NamedValues named = ValuesNamedIn(graph_, file, text);
-  reason.former = reason.unread;
+  reason.old.unread = reason.unread;
   std::ranges::transform(named.literal, std::back_inserter(reason.unread), FileText);
-  reason.possible = TextsWithNames(named.all);
+  named.AddTo(reason);
   AddUsedValues(named.all);
   return reason;
 }
@@ -319,8 +332,10 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
   for (input::InputFile& file : files) {
     path.assign(FolderOf(file.path)).append("/").append(file.path, file.path.rfind('/') + 1);
     file.kustomized = graph_.IsListed(path);
-    // In a file that `apply` is given by name, a repeated key is an error.
-    file.may_repeat_keys = (options_.validates || (options_.IsLenient() && file.from_folder)) &&
+    // In a file that `apply` is given by name, a repeated key is an error. A pipe usually
+    // carries the output of a chart, which the user may be unable to change.
+    const bool is_named = !file.from_folder && file.spool == nullptr;
+    file.may_repeat_keys = (options_.validates || (options_.IsLenient() && !is_named)) &&
                            use == InputUse::kResources && !file.kustomized;
     if (file.from_folder) {
       if (included.contains(path)) {
@@ -397,26 +412,45 @@ void FoundFiles::Skip(const std::string& path, const std::string& description, I
   record_.Add(use, path, InputState::kSkipped, description);
 }
 
-void FoundFiles::AddUncheckedRelease(const input::Document& release, InputUse use,
-                                     const std::vector<HoleReason>& reasons,
-                                     const doc::Value& unread) {
-  const std::string kind(release.kind);
-  const std::string name(release.name());
-  const std::string ns(release.namespace_name());
-  const std::string text = kind + " " + name + ": " + ForCommand(reasons.front().text);
+void FoundFiles::ListRelease(const input::Document& release, InputUse use,
+                             const HoleReason& reason) {
+  const std::string text = TitleOfObject(release) + ": " + ForCommand(reason.text);
   record_.Add(use, release.input, InputState::kUnchecked, text);
-  releases_.push_back(release.Locate({}).ToString() + ": " + text);
-  examples_.try_emplace(reasons.front().gap, releases_.back());
-  const std::string id = kind + "/" + (ns.empty() ? "" : ns + "/") + name;
+  release_ids_.insert(release.Locate({}).ToString());
+  releases_.push_back(origins_.PlaceOf(release).ToString() + ": " + text);
+  examples_.try_emplace(reason.gap, releases_.back());
+}
+
+void FoundFiles::AddUncheckedRelease(const input::Document& release, InputUse use,
+                                     const std::vector<HoleReason>& reasons) {
+  ListRelease(release, use, reasons.front());
   for (HoleReason reason : reasons) {
     reason.text = ForCommand(std::move(reason.text));
-    record_.AddGap({std::move(reason), release.input, id, unread});
+    record_.AddGap(HoleAbout(release, std::move(reason)));
   }
+}
+
+bool FoundFiles::AddFailedRelease(const input::Document& release, const HoleReason& reason) {
+  if (!record_.AddGap(HoleAbout(release, reason))) return false;
+  ListRelease(release, InputUse::kResources, reason);
+  return true;
+}
+
+void FoundFiles::AddUncheckedPods(const input::Document& object, HoleReason reason) {
+  record_.Add(InputUse::kResources, object.input, InputState::kUnchecked,
+              TitleOfObject(object) + ": " + reason.text);
+  custom_pods_.push_back(origins_.PlaceOf(object).ToString() + ": " + TitleOfObject(object) + ": " +
+                         reason.text);
+  Hole hole = HoleAbout(object, std::move(reason));
+  hole.unread = object.root;
+  hole.is_in_object = true;
+  record_.AddGap(hole);
 }
 
 void FoundFiles::AddUncheckedRelease(const std::string& file, InputUse use, HoleReason reason) {
   reason.text = ForCommand(std::move(reason.text));
   AddUnchecked(use, file, reason);
+  release_ids_.insert(file);
   examples_.try_emplace(reason.gap, releases_.emplace_back(file + ": " + reason.text));
 }
 
@@ -445,7 +479,7 @@ void FoundFiles::AddPartlyRenderedChart(const std::string& chart, const std::str
 }
 
 void FoundFiles::AddUnselectedRelease(const input::Document& release) {
-  const std::string name = std::string(release.kind) + " " + std::string(release.name());
+  const std::string name = TitleOfObject(release);
   record_.Add(InputUse::kResources, release.input, InputState::kSkipped,
               name + ": a release among the inputs deploys the same files");
   unselected_.push_back(release.Locate({}).ToString() + ": " + name);
@@ -495,9 +529,12 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
                    " not built, to avoid a download; the resources were checked as written");
   add(releases_,
       "the workloads of " +
-          base::CountText(releases_.size(), "release or template", "releases or templates") +
+          base::CountText(release_ids_.size(), "release or template", "releases or templates") +
           " were not checked",
       base::Join(examples_, "\n    ", [](const auto& one) { return one.second; }));
+  add(custom_pods_,
+      "the Pods of " + base::CountText(custom_pods_.size(), "custom resource", "custom resources") +
+          " were not checked");
   add(unselected_, "left out " +
                        base::CountText(unselected_.size(), "other release", "other releases") +
                        " of the same files; the releases among the inputs select the cluster");

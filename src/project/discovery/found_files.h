@@ -28,6 +28,7 @@
 #include "project/files/input_record.h"
 #include "project/files/search.h"
 #include "project/graph/graph.h"
+#include "project/graph/origins.h"
 
 namespace portcullis::project {
 
@@ -60,7 +61,12 @@ class FoundFiles {
             InputUse use = InputUse::kResources);
   // The release counts once, however many reasons there are.
   void AddUncheckedRelease(const input::Document& release, InputUse use,
-                           const std::vector<HoleReason>& reasons, const doc::Value& unread = {});
+                           const std::vector<HoleReason>& reasons);
+  // For a reason with an error. Returns whether a baseline accepts it; if not, the caller reports
+  // it.
+  bool AddFailedRelease(const input::Document& release, const HoleReason& reason);
+  // A custom resource whose Pods no policy has seen.
+  void AddUncheckedPods(const input::Document& object, HoleReason reason);
   void AddUncheckedRelease(const std::string& file, InputUse use, HoleReason reason);
   // The file of another tool that installs a remote chart.
   void AddRemoteInstaller(const std::string& file);
@@ -91,6 +97,7 @@ class FoundFiles {
   // Summaries of what was skipped or left unchecked. With `lists` each file is named.
   base::ErrorList Notes(bool lists) const;
   InputRecord& record() { return record_; }
+  Origins& origins() { return origins_; }
 
  private:
   const std::string& FolderOf(const std::string& path);
@@ -110,12 +117,14 @@ class FoundFiles {
   void AddTemplate(const std::string& path, InputUse use, const std::string& chart = {});
   // Adds the values files that the file of another tool names to a reason about it.
   HoleReason WithNamedValues(HoleReason reason, const std::string& file, std::string_view text);
+  void ListRelease(const input::Document& release, InputUse use, const HoleReason& reason);
   bool HasVagueFiles() const;
   std::vector<std::string> UnusedValues() const;
 
   Graph& graph_;
   SearchOptions options_;
   InputRecord record_;
+  Origins origins_{graph_};
   std::array<std::unordered_set<std::string>, 3> found_;      // by InputUse
   std::map<std::string, std::string, std::less<>> absolute_;  // by directory as written
   std::map<std::pair<InputUse, std::string>, bool> judged_;   // answers of Explains
@@ -131,6 +140,8 @@ class FoundFiles {
   std::map<std::string, std::string> downloading_;  // unbuilt for that: absolute directory, reason
   std::vector<std::string> releases_;               // unchecked ones, with location and reason
   std::map<Gap, std::string> examples_;             // the first of those in each class
+  std::set<std::string> release_ids_;               // to count each of them once
+  std::vector<std::string> custom_pods_;  // the objects of AddUncheckedPods, with location
   std::vector<std::string> unselected_;
   std::vector<std::string> fleet_bundles_;  // absolute, with a trailing slash
   std::vector<std::string> changed_bases_;

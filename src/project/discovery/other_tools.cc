@@ -259,7 +259,8 @@ void AddNamesInTokens(const std::vector<SourceToken>& tokens, std::set<std::stri
   }
 }
 
-std::set<std::string> ComputedNamesIn(const std::string& file, std::string_view text) {
+// The plain names and the patterns of the values files in a text.
+std::set<std::string> NamesOfValuesIn(const std::string& file, std::string_view text) {
   std::set<std::string> patterns;
   const std::string plain = WithPlaceholders(text);
   AddNamesInTokens(SourceTokensOf(plain), patterns);
@@ -274,7 +275,6 @@ std::set<std::string> ComputedNamesIn(const std::string& file, std::string_view 
     for (const input::Document& document : ReadWithPlaceholders(text, arena))
       AddListedNames(document.root, false, patterns);
   }
-  std::erase_if(patterns, [](const std::string& pattern) { return !IsComputed(pattern); });
   return patterns;
 }
 
@@ -291,6 +291,43 @@ std::set<std::string> FilesMeantBy(Graph& graph, const std::string& file,
     std::set<std::string> files = ValuesFilesMatching(graph, root, at, pattern);
     files.erase(file);
     if (!files.empty() || at == root || !at.has_relative_path()) return files;
+  }
+}
+
+// A template may be no YAML even with placeholders, so any item of its lists may be a values file.
+std::set<std::string> ListedNamesIn(const std::string& file, std::string_view text) {
+  std::set<std::string> names;
+  base::Arena arena;
+  if (!HasTemplateActions(text)) {
+    for (const input::Document& document : ReadValues(input::TextInput(file, text), arena))
+      AddListedNames(document.root, false, names);
+    return names;
+  }
+  const std::vector<SourceToken> tokens = SourceTokensOf(text);
+  for (std::size_t i = 1; i < tokens.size(); ++i) {
+    if (tokens[i - 1].IsSign("-") || tokens[i - 1].text == "readFile")
+      names.emplace(tokens[i].text);
+  }
+  return names;
+}
+
+// Adds the values files that the tool's file names, whatever their extension. A file that it
+// includes, such as a base of a Helmfile, may list further ones.
+void AddListedFiles(const std::string& tool_file, std::set<std::string>& files) {
+  std::vector<std::string> pending(files.begin(), files.end());
+  pending.push_back(tool_file);
+  while (!pending.empty()) {
+    const std::string file = pending.back();
+    pending.pop_back();
+    const std::string text = FileText(file);
+    std::set<std::string> names = ListedNamesIn(file, text);
+    if (file == tool_file) names.merge(NamesOfValuesIn(file, text));
+    for (const std::string& name : names) {
+      for (const std::string* from : {&file, &tool_file}) {
+        const std::string path = PathNamedIn(*from, name, "");
+        if (IsFile(path) && path != tool_file && files.insert(path).second) pending.push_back(path);
+      }
+    }
   }
 }
 
@@ -365,8 +402,9 @@ NamedValues ValuesNamedIn(Graph& graph, const std::string& file, std::string_vie
   NamedValues named{FilesNamedIn(AbsolutePath(file), text)};
   named.all = named.literal;
   const auto add_computed = [&](const std::string& path, std::string_view source) {
-    for (const std::string& pattern : ComputedNamesIn(path, source))
-      named.all.merge(FilesMeantBy(graph, path, pattern));
+    for (const std::string& pattern : NamesOfValuesIn(path, source)) {
+      if (IsComputed(pattern)) named.all.merge(FilesMeantBy(graph, path, pattern));
+    }
   };
   add_computed(AbsolutePath(file), text);
   const std::set<std::string> direct = named.all;
@@ -376,7 +414,14 @@ NamedValues ValuesNamedIn(Graph& graph, const std::string& file, std::string_vie
     named.all.merge(FilesNamedIn(path, source));
     add_computed(path, source);
   }
+  named.by_extension = named.all;
+  AddListedFiles(AbsolutePath(file), named.all);
   return named;
+}
+
+void NamedValues::AddTo(HoleReason& reason) const {
+  reason.possible = TextsWithNames(all);
+  reason.old.possible = TextsWithNames(by_extension);
 }
 
 bool MayGiveManifests(std::string_view text) {

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "project/files/input_record.h"
 #include "project/files/search.h"
 #include "project/graph/graph.h"
 
@@ -34,11 +35,15 @@ ToolFile ReadToolFile(const std::string& file, std::string_view text);
 std::vector<ToolFile> ChartInstallersIn(const std::string& path, bool with_yaml,
                                         SearchFilter& filter);
 
-// The YAML and JSON files and templates that the file of such a tool names, which are usually Helm
-// values.
+// The files that the file of such a tool names, which are usually Helm values.
 struct NamedValues {
-  std::set<std::string> literal;
+  // Makes a baseline cover them all.
+  void AddTo(HoleReason& reason) const;
+
+  std::set<std::string> literal;  // YAML and JSON files and templates
   // Also those that a computed name may mean, or that a template among them names.
+  std::set<std::string> by_extension = {};
+  // Also the files of any name that the tool's file, or one of those, lists or reads as values.
   std::set<std::string> all = {};
 };
 NamedValues ValuesNamedIn(Graph& graph, const std::string& file, std::string_view text);

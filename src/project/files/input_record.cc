@@ -7,9 +7,9 @@
 
 namespace portcullis::project {
 
-void InputRecord::AddGap(const Hole& hole) {
+bool InputRecord::AddGap(const Hole& hole) {
   gaps_[static_cast<std::size_t>(hole.reason.gap)] = true;
-  if (observer_) observer_(hole);
+  return observer_ && observer_(hole);
 }
 
 void InputRecord::Add(InputUse use, std::string_view file, InputState state,

@@ -20,6 +20,10 @@
 #include "base/error.h"
 #include "doc/value.h"
 
+namespace portcullis::input {
+struct Document;
+}
+
 namespace portcullis::project {
 
 enum class InputUse : std::uint8_t { kPolicies, kResources, kLookups };
@@ -51,8 +55,8 @@ enum class Gap : std::uint8_t {
   // A chart or dependency that was not fetched.
   kRemoteChart,
   // Any other release; an object that only a conversion webhook can convert for a policy; a chart
-  // that needs an API that no known CRD serves; Pods in a custom resource, for the Pod Security
-  // Standards; an empty submodule or a Git LFS pointer.
+  // that needs an API that no known CRD serves; Pods in a custom resource, if a policy checks
+  // Pods; an empty submodule or a Git LFS pointer.
   kRelease,
   // A base that was built only as changed by an overlay, and that no release deploys.
   kBase,
@@ -66,6 +70,18 @@ inline constexpr std::array<std::string_view, 11> kGapNames = {
     "missing-schemas", "missing-rules", "encrypted", "variables",    "kustomizations", "templates",
     "remote-charts",   "releases",      "bases",     "chart-values", "revisions"};
 
+// Where baselines before version 4 recorded a hole differently. Only baseline/legacy uses this.
+struct OldRecord {
+  // What the first release of version 3 had in place of HoleReason::unread.
+  std::optional<std::vector<std::string>> unread = {};
+  // What its last release had in place of HoleReason::possible.
+  std::optional<std::vector<std::string>> possible = {};
+  // If these are set, the entry named this chart or directory with this code, and no release.
+  std::string source = {};
+  std::string code = {};
+  bool is_unnoticed = false;  // there was no entry at all
+};
+
 struct HoleReason {
   Gap gap;
   // Baselines store it, so it never changes, and holds no path from the working directory.
@@ -75,21 +91,25 @@ struct HoleReason {
   // hole only while they stay as they are.
   std::vector<std::string> unread = {};
   std::vector<std::string> verbatim = {};  // more such texts, which count as they are written
-  // What the first release of baseline version 3 had in `unread`, if that was something else. It
-  // had nothing in `verbatim`.
-  std::optional<std::vector<std::string>> former = {};
   // The texts of further files that may give it values, such as those that a computed name may
-  // mean. It is set, even if it is empty, whenever such a file could be added. The first two
-  // releases of version 3 did not cover these.
+  // mean. It is set, even if it is empty, whenever such a file could be added.
   std::optional<std::vector<std::string>> possible = {};
+  // A chart or directory that was not built. All its files count as they are written.
+  std::string unbuilt = {};
+  // Set if the hole is an error unless a baseline accepts it. Its class is then `invalid`.
+  std::optional<base::Error> error = {};
+  OldRecord old = {};
 };
 
 // One thing that was not checked.
 struct Hole {
   HoleReason reason;
   std::string_view file;
-  std::string object = {};  // Kind/namespace/name
-  doc::Value unread = {};   // the object, if nothing has looked at its fields
+  std::string object = {};                    // Kind/namespace/name
+  doc::Value unread = {};                     // the object, if nothing has looked at its fields
+  const input::Document* document = nullptr;  // the object, to find the file that defines it
+  // The object itself was not checked in full, as opposed to what it deploys.
+  bool is_in_object = false;
 };
 
 class InputRecord {
@@ -98,8 +118,9 @@ class InputRecord {
   void Expect(InputUse use, std::string_view file) { EntriesOf(use, file); }
   // For kUnchecked, the caller also tells each hole with AddGap.
   void Add(InputUse use, std::string_view file, InputState state, std::string_view reason = {});
-  void AddGap(const Hole& hole);
-  void Observe(std::function<void(const Hole&)> observer) { observer_ = std::move(observer); }
+  // Returns what the observer returns, which is whether a baseline accepts the hole.
+  bool AddGap(const Hole& hole);
+  void Observe(std::function<bool(const Hole&)> observer) { observer_ = std::move(observer); }
   bool Has(Gap gap) const { return gaps_[static_cast<std::size_t>(gap)]; }
 
   std::size_t Count(InputState state) const;
@@ -120,7 +141,7 @@ class InputRecord {
 
   std::array<std::unordered_map<std::string, std::vector<Entry>>, 3> files_;  // by InputUse
   std::array<bool, kGapNames.size()> gaps_ = {};
-  std::function<void(const Hole&)> observer_;
+  std::function<bool(const Hole&)> observer_;
 };
 
 }  // namespace portcullis::project

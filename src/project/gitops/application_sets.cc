@@ -321,4 +321,9 @@ std::vector<input::Document> ExpandRelease(const input::Document& release, GitOp
   return std::move(applications).value();
 }
 
+void NameApplication(const input::Document& application, HoleReason& reason) {
+  reason.code.append(" in ").append(application.name());
+  reason.text.insert(0, "in its Application " + std::string(application.name()) + ", ");
+}
+
 }  // namespace portcullis::project

@@ -10,6 +10,7 @@
 #include "base/arena.h"
 #include "base/error.h"
 #include "input/document.h"
+#include "project/files/input_record.h"
 #include "project/gitops/gitops_index.h"
 
 namespace portcullis::project {
@@ -22,6 +23,9 @@ base::Result<std::vector<input::Document>> ApplicationsOf(const input::Document&
 // The Applications of an ApplicationSet that can be expanded. Any other release stands for itself.
 std::vector<input::Document> ExpandRelease(const input::Document& release, GitOpsIndex& index,
                                            base::Arena& arena);
+
+// Turns a reason about a generated Application into one about its set.
+void NameApplication(const input::Document& application, HoleReason& reason);
 
 }  // namespace portcullis::project
 

@@ -8,14 +8,19 @@
 #include <vector>
 
 #include "base/join.h"
+#include "doc/accessors.h"
+#include "go/text.h"
 #include "json/json.h"
 #include "project/files/file_kind.h"
 #include "project/render/chart_features.h"
+#include "project/render/downloads.h"
 #include "project/render/overlay.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
 namespace {
+
+constexpr std::string_view kSkipSchema = "--skip-schema-validation";
 
 // Makes the names of files in a remote chart absolute.
 base::Result<void> LocateValuesFiles(const ReleasePlan::Chart& chart,
@@ -84,6 +89,31 @@ std::vector<RenderedText> NewDocuments(const std::vector<RenderedText>& texts,
   return added;
 }
 
+bool IsOnlyTestHook(std::string_view document, bool is_argo) {
+  if (!Mentions(document, "helm.sh/hook")) return false;
+  base::Arena arena;
+  const doc::Value annotations = doc::FieldAt(
+      yaml::Parse(document, arena).value_or(doc::Value::Null()), {"metadata", "annotations"});
+  if (is_argo && annotations.Find("argocd.argoproj.io/hook") != nullptr) return false;
+  const std::vector<std::string_view> events = Split(annotations.StringAt("helm.sh/hook"), ',');
+  return !events.empty() && std::ranges::all_of(events, [](std::string_view event) {
+    return go::TrimSpace(event) == "test" || go::TrimSpace(event) == "test-success";
+  });
+}
+
+// Helm's --skip-tests would also remove a test that is deployed because it is another hook too.
+void RemoveTests(std::vector<RenderedText>& texts, bool is_argo) {
+  for (RenderedText& text : texts) {
+    std::vector<std::string_view> documents = DocumentsIn(text.text);
+    const auto is_test = [is_argo](std::string_view one) { return IsOnlyTestHook(one, is_argo); };
+    if (std::erase_if(documents, is_test) == 0) continue;
+    std::string kept;
+    for (const std::string_view document : documents) kept.append(document).append("\n---\n");
+    text.text = std::move(kept);
+  }
+  std::erase_if(texts, [](const RenderedText& text) { return text.text.empty(); });
+}
+
 // A chart with all its dependencies in `directory`.
 class PreparedChart {
  public:
@@ -95,14 +125,16 @@ class PreparedChart {
         shown_(shown),
         features_(FeaturesOf(directory_)),
         options_(chart.options) {
-    if (!store.fetches() && features_.has_remote_schema)
-      options_.flags.emplace_back("--skip-schema-validation");
+    if (!store.fetches() && !features_.remote_schemas.empty())
+      options_.flags.emplace_back(kSkipSchema);
   }
 
   base::Result<Rendering> Render(bool may_lack_apis) {
     PC_ASSIGN(directory_, EditChart(directory_, Edits(), scratch_));
-    Rendering out;
-    PC_ASSIGN(out.texts, RenderWith(options_));
+    auto installed = RenderWith(options_);
+    if (!installed.ok())
+      return may_lack_apis ? WithMissingApis(installed.TakeError()) : installed.TakeError();
+    Rendering out{std::move(*installed)};
     out.lacks_dependency = lacks_dependency_;
     if (may_lack_apis && !lacks_dependency_) out.unchecked = WhatOtherApisAdd(out.texts);
     if (!features_.tells_upgrades || !chart_.is_upgraded) return out;
@@ -110,6 +142,8 @@ class PreparedChart {
     upgrade.flags.emplace_back("--is-upgrade");
     if (const auto texts = RenderWith(upgrade); texts.ok()) {
       out.upgraded = NewDocuments(*texts, out.texts);
+    } else if (texts.error().code == base::ErrorCode::kIo) {
+      return texts.error();
     } else {
       out.unchecked.push_back(
           {Gap::kRelease, "upgrade", "an upgrade cannot be rendered: " + texts.error().message});
@@ -128,11 +162,29 @@ class PreparedChart {
     return edits;
   }
 
-  base::Result<std::vector<RenderedText>> RenderWith(const HelmOptions& options) {
+  // After Helm has failed: whether only a schema that refers to URLs can be the cause.
+  bool FailsOnRemoteSchema(HelmOptions options) const {
+    if (features_.remote_schemas.empty() || std::ranges::count(options.flags, kSkipSchema) != 0)
+      return false;
+    options.flags.emplace_back(kSkipSchema);
+    return RenderChart(directory_, options, shown_).ok();
+  }
+
+  // The error is kRefused if Helm rejects the chart, and kIo if it may have met an outage.
+  base::Result<std::vector<RenderedText>> RunHelm(const HelmOptions& options) const {
     auto texts = RenderChart(directory_, options, shown_);
-    if (!texts.ok() && texts.error().code == base::ErrorCode::kIo)
-      return base::Error(base::ErrorCode::kRefused, texts.error().message);
+    if (!texts.ok() && FailsOnRemoteSchema(options)) {
+      if (!std::ranges::all_of(features_.remote_schemas, HasLastingAnswer)) return texts;
+      texts = RenderChart(directory_, options, shown_);  // an outage may just have ended
+    }
+    if (texts.ok() || texts.error().code != base::ErrorCode::kIo) return texts;
+    return base::Error(base::ErrorCode::kRefused, texts.error().message);
+  }
+
+  base::Result<std::vector<RenderedText>> RenderWith(const HelmOptions& options) {
+    auto texts = RunHelm(options);
     if (!texts.ok()) return texts;
+    if (!chart_.runs_tests) RemoveTests(*texts, /*is_argo=*/!chart_.is_upgraded);
     const auto stands_in = [](const RenderedText& text) {
       return text.text.find(ChartStore::kStandInMark) != std::string::npos;
     };
@@ -145,16 +197,34 @@ class PreparedChart {
     return std::vector<RenderedText>{{shown_, std::move(all)}};
   }
 
-  // Those objects are not checked, because the cluster may well lack the APIs.
-  std::vector<HoleReason> WhatOtherApisAdd(const std::vector<RenderedText>& texts) {
+  // Those that the chart asks for, and that no known CRD serves.
+  std::vector<std::string> UnknownApis() const {
     std::vector<std::string> unknown;
     for (const std::string& api : features_.apis) {
       if (std::ranges::count(options_.api_versions, api) == 0) unknown.push_back(api);
     }
-    if (unknown.empty()) return {};
+    return unknown;
+  }
+
+  base::Result<std::vector<RenderedText>> RenderWithApis(const std::vector<std::string>& apis) {
     HelmOptions options = options_;
-    options.api_versions.insert(options.api_versions.end(), unknown.begin(), unknown.end());
-    const auto more = RenderWith(options);
+    options.api_versions.insert(options.api_versions.end(), apis.begin(), apis.end());
+    return RenderWith(options);
+  }
+
+  // Some charts refuse to render an object whose CRD the cluster lacks.
+  base::Error WithMissingApis(base::Error error) {
+    const std::vector<std::string> unknown = UnknownApis();
+    if (error.code == base::ErrorCode::kRefused && !unknown.empty() && RenderWithApis(unknown).ok())
+      error.message.insert(0, "the chart needs a CRD; use --crd or --from-cluster: ");
+    return error;
+  }
+
+  // Those objects are not checked, because the cluster may well lack the APIs.
+  std::vector<HoleReason> WhatOtherApisAdd(const std::vector<RenderedText>& texts) {
+    const std::vector<std::string> unknown = UnknownApis();
+    if (unknown.empty()) return {};
+    const auto more = RenderWithApis(unknown);
     if (more.ok() && DocumentsIn(*more).size() <= DocumentsIn(texts).size()) return {};
     const std::string apis = base::Join(unknown);
     return {{Gap::kRelease, "apis:" + apis,

@@ -1,10 +1,10 @@
 #include "project/gitops/release_renderer.h"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <iterator>
 #include <optional>
+#include <tuple>
 
 #include "base/processors.h"
 #include "input/document_stream.h"
@@ -26,20 +26,15 @@ namespace {
 // Each build is a process that may take a few hundred megabytes.
 std::size_t BuildThreads() { return std::clamp<std::size_t>(base::Processors(), 2, 8); }
 
-// Whether Helm stopped at `required` or `fail`, at a value that the chart's schema requires, or at
-// one that is absent. Helm tells that only in words.
-bool AsksForValues(std::string_view error) {
-  return std::ranges::any_of(
-      std::array{"execution error at (", ": missing propert", "nil pointer", "untyped nil",
-                 "invalid value; expected", "; got interface {}"},
-      [error](const char* words) { return error.find(words) != error.npos; });
-}
-
-std::string AsDeployedBy(const std::string& release, const std::string& text) {
-  return release.empty() ? text : "as deployed by " + release + ": " + text;
-}
-
 }  // namespace
+
+// Several forms of one release may ask for the same build.
+void ReleaseRenderer::Build::Add(Release one) {
+  const auto key = [](const Release& some) {
+    return std::tuple(some.declared.input, some.expanded.namespace_name(), some.expanded.name());
+  };
+  if (std::ranges::count(releases, key(one), key) == 0) releases.push_back(std::move(one));
+}
 
 // The answer runs on any thread. Kustomize reads only files below the directory of a kustomization.
 // Flux lifts that limit to the whole repository, and many Flux repositories rely on it.
@@ -157,6 +152,7 @@ ReleaseRenderer::Output ReleaseRenderer::Run(std::vector<input::InputFile> files
     if (is_settled && std::ranges::equal(round.builds, last.builds, is_same) &&
         (round.builds.empty() || round.deployers == last.deployers) &&
         (round.changed.empty() || round.unchanged == last.unchanged)) {
+      AddUnrendered(last, output);
       return output;
     }
     RunBuilds(round);
@@ -183,7 +179,8 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
       ReleasePlan plan = PlanRelease(one, index_, {&variables_, variant.scope});
       for (ReleasePlan::Chart& chart : plan.charts)
         std::ranges::copy(variant.unknown, std::back_inserter(chart.unknown));
-      AddPlan(plan, one, id, DeployersFor(one, variant.scope, variants.size() > 1), bases, round);
+      AddPlan(plan, {release, one}, id, DeployersFor(one, variant.scope, variants.size() > 1),
+              bases, round);
     }
   }
 }
@@ -209,9 +206,10 @@ std::vector<Deployer> ReleaseRenderer::DeployersFor(const input::Document& relea
   return deployers;
 }
 
-void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const input::Document& release,
+void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const Release& planned,
                               const std::string& owner, const std::vector<Deployer>& deployers,
                               const std::set<std::string>& bases, Round& round) {
+  const input::Document& release = planned.expanded;
   const auto shown = [&](const std::filesystem::path& path) {
     return (release.input.starts_with('/') ? path : path.lexically_proximate(AbsolutePath(".")))
         .string();
@@ -224,7 +222,7 @@ void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const input::Document& re
     const std::string source = chart.directory.empty()
                                    ? std::string(input::RenderedSource(release.input))
                                    : shown(chart.directory);
-    Build& build = AddChart(chart, source, release, round);
+    Build& build = AddChart(chart, source, planned, round);
     build.unknown = chart.unknown;
     add_deployers(build.deployers);
     add_deployers(round.deployers[source]);
@@ -237,6 +235,7 @@ void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const input::Document& re
     Build& build = AddPath(path, shown(path.source), round);
     build.release = release.name();
     if (build.owners.empty()) build.editor = release;
+    build.Add(planned);
     build.owners.insert(owner);
     add_deployers(build.deployers);
     build.edits = path.edits;
@@ -264,9 +263,25 @@ void ReleaseRenderer::ScanCrds(std::span<const input::InputFile> files) {
   }
 }
 
+// Kustomize and Helm also read the files that --exclude names. A pattern for a directory does not
+// count here, because people exclude a base and still want its overlays checked.
+bool ReleaseRenderer::IsExcludedDownload(const ReleasePlan::Chart& chart,
+                                         const input::Document& release) {
+  if (!options_.fetch_charts || options_.excludes.empty() || release.kind.empty()) return false;
+  if (!chart.directory.empty()) {
+    const HelmChart* local = index_.graph().ChartIn(chart.directory);
+    if (local == nullptr || local->dependencies.empty()) return false;
+  }
+  SearchFilter filter({.excludes = options_.excludes,
+                       .exclude_folder = options_.exclude_folder,
+                       .gitignore = false});
+  return filter.LeavesOut(context_.origins.PlaceOf(release).file, /*is_folder=*/false);
+}
+
 ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
-                                                  const std::string& shown,
-                                                  const input::Document& release, Round& round) {
+                                                  const std::string& shown, Release release,
+                                                  Round& round) {
+  const bool is_excluded = IsExcludedDownload(chart, release.declared);
   ScanCrds(std::exchange(round.unscanned, {}));
   HelmOptions& helm = chart.options;
   // The cluster's list only grows, so its size identifies it.
@@ -279,6 +294,8 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
                                            chart.build_metadata,
                                            chart.post_renders_hooks ? "hooks" : "",
                                            chart.is_upgraded ? "upgraded" : "",
+                                           chart.runs_tests ? "tests" : "",
+                                           is_excluded ? "excluded" : "",
                                            chart.default_values ? "defaults" : ""};
   for (const auto& list : {fields, helm.values_files, helm.values, helm.flags, helm.api_versions,
                            chart.post_renderers, chart.default_values.value_or(fields)}) {
@@ -291,21 +308,28 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
   build.has_other_values = chart.has_other_values;
   build.values_files = chart.default_values.value_or(std::vector<std::string>());
   std::ranges::copy(helm.values_files, std::back_inserter(build.values_files));
-  build.values = ValuesOf(release, index_, variables_);
-  for (std::vector<std::string>* values : {&build.values.texts, &build.values.former}) {
-    if (release.kind.empty())
+  release.values = ValuesOf(release.expanded, index_, variables_);
+  for (std::vector<std::string>* values : {&release.values.texts, &release.values.former}) {
+    if (release.declared.kind.empty())
       std::ranges::transform(build.values_files, std::back_inserter(*values), FileText);
     if (!build.is_remote) values->push_back(FileText(chart.directory + "/values.yaml"));
   }
   if (const HelmChart* local =
           build.is_remote ? nullptr : index_.graph().ChartIn(chart.directory)) {
     for (const doc::Value& dependency : local->dependencies)
-      build.values.texts.emplace_back(dependency.StringAt("repository"));
+      release.values.texts.emplace_back(dependency.StringAt("repository"));
     const std::set<std::string> files = ValuesFilesInChart(chart.directory);
-    std::ranges::transform(files, std::back_inserter(build.values.texts), FileText);
-    if (files.size() > 1) build.values.AddPossible(TextsWithNames(files));
+    std::ranges::transform(files, std::back_inserter(release.values.texts), FileText);
+    if (files.size() > 1) release.values.AddPossible(TextsWithNames(files));
   }
-  build.run = [this, shown, planned = std::move(chart)] {
+  build.run = [this, shown, is_excluded, planned = std::move(chart)]() -> Texts {
+    if (is_excluded) {
+      const HoleReason reason{.gap = Gap::kRemoteChart,
+                              .code = "unrendered:excluded",
+                              .text = "its chart was not fetched, because --exclude names its file",
+                              .old = {.is_unnoticed = true}};
+      return Rendering{.texts = {}, .unchecked = {reason}, .lacks_dependency = true};
+    }
     ReleasePlan::Chart complete = planned;
     // For a chart without a release, the templates that gave nothing are counted anyway.
     const bool may_lack_apis = complete.options.api_versions.empty() &&
@@ -315,7 +339,9 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
                                            context_.api_versions.end());
     return RenderPlannedChart(std::move(complete), shown, may_lack_apis, context_.charts);
   };
-  return round.builds.try_emplace(shown + '\0' + key, std::move(build)).first->second;
+  Build& shared = round.builds.try_emplace(shown + '\0' + key, std::move(build)).first->second;
+  shared.Add(std::move(release));
+  return shared;
 }
 
 ReleaseRenderer::Build& ReleaseRenderer::AddPath(const ReleasePlan::Path& path,
@@ -362,6 +388,7 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
   Output output;
   output.errors = errors_;
   context_.deployers.clear();
+  context_.installers.clear();
   for (const input::InputFile& file : sources_) {
     const std::string path = round.changed.empty() ? "" : SourcePath(file.path);
     // A generated kustomization lists only YAML files, so others must stay inputs.
@@ -381,12 +408,7 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
     if (const int count = ++labels[{build.source, label}]; count > 1)
       label += " " + std::to_string(count);
     const Texts& rendering = built_.at(key);
-    if (!rendering.ok()) {
-      AddFailure(build, rendering.error(), output);
-      continue;
-    }
-    for (const HoleReason& reason : rendering->unchecked) AddUnchecked(build, reason, output);
-    if (rendering->lacks_dependency && options_.whole_charts) continue;
+    if (!rendering.ok() || (rendering->lacks_dependency && options_.whole_charts)) continue;
     if (build.is_chart && !build.is_remote) {
       ChartUse& use = output.local_charts[build.source];
       use.has_release = !build.release.empty();
@@ -401,38 +423,6 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
              output);
   }
   return output;
-}
-
-void ReleaseRenderer::AddUnchecked(const Build& build, HoleReason reason, Output& output) {
-  if (!build.release.empty()) reason.code += " in " + build.release;
-  reason.text = AsDeployedBy(build.release, reason.text);
-  if (build.is_chart && (reason.gap == Gap::kRemoteChart || reason.code.starts_with("unrendered")))
-    build.values.AddTo(reason);
-  if (build.is_chart && !build.is_remote && reason.code.starts_with("unrendered")) {
-    for (const char* part : {"/templates", "/charts"})
-      std::ranges::transform(VisibleFilesBelow(build.source + part),
-                             std::back_inserter(reason.verbatim), FileText);
-  }
-  output.unchecked.emplace_back(build.source, std::move(reason));
-}
-
-// A failure is no error if it may come from something that only this run lacks.
-void ReleaseRenderer::AddFailure(const Build& build, base::Error error, Output& output) const {
-  const bool is_refused = error.code == base::ErrorCode::kRefused;
-  if (is_refused && build.release.empty() && options_.helm_values.empty() &&
-      options_.helm_set.empty() && AsksForValues(error.message)) {
-    AddUnchecked(
-        build,
-        {Gap::kChartValues, "unrendered", "it needs values; use --helm-values: " + error.message},
-        output);
-  } else if (is_refused && (!build.unknown.empty() || build.has_other_values)) {
-    const Gap gap = build.has_other_values ? Gap::kRelease : Gap::kVariable;
-    AddUnchecked(build, {gap, "unrendered", error.message}, output);
-  } else {
-    error.span = {build.source, 0, 0};
-    error.message = AsDeployedBy(build.release, error.message);
-    output.errors.push_back(std::move(error));
-  }
 }
 
 void ReleaseRenderer::AddTexts(const Build& build, const std::vector<RenderedText>& texts,
@@ -454,6 +444,11 @@ void ReleaseRenderer::AddTexts(const Build& build, const std::vector<RenderedTex
     if (build.is_chart) {
       output.installations.back().push_back(output.files.back());
       variables_.AddHelmOutput(name, build.unknown);
+      std::vector<RenderContext::Installer> installers;
+      for (const Release& one : build.releases)
+        installers.push_back({one.declared, one.expanded, build.is_remote ? "" : build.source});
+      if (!build.release.empty()) context_.installers[name] = std::move(installers);
+      if (build.is_remote) context_.origins.AddRemoteChart(name, build.releases.front().declared);
     } else {
       variables_.SetOwners(name, build.owners);
       context_.origins.AddBuild(name, build.edits, build.editor);

@@ -27,13 +27,21 @@ namespace portcullis::project {
 
 // What the renderers of one run share.
 struct RenderContext {
-  RenderContext(Graph& graph, const SearchOptions& options)
-      : builds(graph, options), charts(graph, options), origins(graph) {}
+  RenderContext(Graph& graph, Origins& known_origins, const SearchOptions& options)
+      : builds(graph, options), charts(graph, options), origins(known_origins) {}
 
   BuildCache builds;
   ChartStore charts;
-  Origins origins;
+  Origins& origins;
   std::map<std::string, Deployers, std::less<>> deployers;  // by the name of the output
+  // A release that has rendered a chart.
+  struct Installer {
+    input::Document declared;
+    input::Document expanded;  // see ExpandRelease
+    std::string local_chart;   // empty if the chart is remote
+  };
+  std::map<std::string, std::vector<Installer>, std::less<>>
+      installers;  // by the name of the output
   // What the cluster serves, as `.Capabilities.APIVersions` lists it. Rendered CRDs add to it.
   std::set<std::string> api_versions;
   bool knows_all_apis = false;  // because the cluster was asked
@@ -53,14 +61,20 @@ class ReleaseRenderer {
     bool lacks_dependency = true;        // in every rendering
     std::set<std::string> values_files;  // absolute
   };
+  // A chart or path that may deploy more than was rendered.
+  struct Unchecked {
+    std::string source;  // as shown to the user
+    HoleReason reason;
+    input::Document release = {};  // has no kind if no release deploys the source
+  };
   struct Output {
     std::vector<input::InputFile> files;
     std::vector<std::string> replaced;  // sources that are not deployed as written
     std::vector<std::string> empty_charts;
     std::map<std::string, ChartUse> local_charts;              // by directory, as shown to the user
     std::vector<std::vector<input::InputFile>> installations;  // what each run of Helm gave
-    base::ErrorList errors;
-    std::vector<std::pair<std::string, HoleReason>> unchecked;  // sources that may deploy more
+    base::ErrorList errors;                                    // apart from those in `unchecked`
+    std::vector<Unchecked> unchecked;
   };
   // Builds the kustomizations of `sorted`. Its charts get their default values, unless a release
   // installs them. `written` are the files before they were sorted. Adds the output to the index.
@@ -69,7 +83,15 @@ class ReleaseRenderer {
 
  private:
   using Texts = base::Result<Rendering>;
+  // What asks for a build. Both documents are empty for a chart that no release installs.
+  struct Release {
+    input::Document declared;   // as the repository has it
+    input::Document expanded;   // the same, or an Application that this set generates
+    ReleaseValues values = {};  // of a chart, for when it cannot be rendered whole
+  };
   struct Build {
+    void Add(Release one);
+
     std::function<Texts()> run;  // on any thread
     std::string source;          // as shown to the user
     std::string release;
@@ -84,8 +106,7 @@ class ReleaseRenderer {
     std::vector<std::string> values_files = {};
     std::string edits = {};  // of a path, and the release that has them
     input::Document editor = {};
-    // Of a chart: its values, for when it cannot be rendered whole. See HoleReason::unread.
-    ReleaseValues values = {};
+    std::vector<Release> releases = {};
     std::vector<Deployer> deployers = {};
   };
   // What the releases among the current files ask for.
@@ -103,24 +124,27 @@ class ReleaseRenderer {
   bool BuildKustomizations(const std::vector<std::string>& directories);
   Round Plan(const std::vector<input::InputFile>& files, const FoundFiles::Sorted& sorted);
   void AddRelease(input::Document release, const std::set<std::string>& bases, Round& round);
-  void AddPlan(const ReleasePlan& plan, const input::Document& release, const std::string& owner,
+  void AddPlan(const ReleasePlan& plan, const Release& planned, const std::string& owner,
                const std::vector<Deployer>& deployers, const std::set<std::string>& bases,
                Round& round);
   // `scope` is the one that the release was substituted with; null if it has no variables.
   std::vector<Deployer> DeployersFor(const input::Document& release, const VariableScope* scope,
                                      bool has_other_scopes) const;
   void ScanCrds(std::span<const input::InputFile> files);
-  // `release` is the one that installs it; empty if there is none.
-  Build& AddChart(ReleasePlan::Chart chart, const std::string& shown,
-                  const input::Document& release, Round& round);
+  bool IsExcludedDownload(const ReleasePlan::Chart& chart, const input::Document& release);
+  Build& AddChart(ReleasePlan::Chart chart, const std::string& shown, Release release,
+                  Round& round);
   Build& AddPath(const ReleasePlan::Path& path, const std::string& shown, Round& round);
   void PostponeChildren(Round& round) const;
   void RunBuilds(const Round& round);
   Output Assemble(const Round& round);
-  static void AddUnchecked(const Build& build, HoleReason reason, Output& output);
-  void AddFailure(const Build& build, base::Error error, Output& output) const;
   void AddTexts(const Build& build, const std::vector<RenderedText>& texts,
                 const std::string& label, const Round& round, Output& output);
+
+  // These are in unrendered_releases.cc.
+  void AddUnrendered(const Round& round, Output& output);
+  void AddUnchecked(const Build& build, const HoleReason& cause, Output& output);
+  void AddFailure(const Build& build, base::Error error, Output& output);
 
   const SearchOptions& options_;
   GitOpsIndex& index_;

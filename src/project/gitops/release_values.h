@@ -21,7 +21,7 @@ struct ReleaseValues {
   // Makes them what a baseline covers of the hole.
   void AddTo(HoleReason& reason) const {
     reason.unread = texts;
-    reason.former = former;
+    reason.old.unread = former;
     reason.possible = possible;
   }
   void AddPossible(const std::vector<std::string>& more) {
@@ -33,9 +33,9 @@ struct ReleaseValues {
   // its chart; the URL of that chart; and the ConfigMaps, files, components and variables that it
   // takes values from. Nothing in them comes from a Secret.
   std::vector<std::string> texts;
-  std::vector<std::string> former;  // see HoleReason, also for the next
-  std::optional<std::vector<std::string>> possible;
-  std::set<std::string> files;  // of its values and parameters; absolute
+  std::vector<std::string> former;                   // see OldRecord::unread
+  std::optional<std::vector<std::string>> possible;  // see HoleReason
+  std::set<std::string> files;                       // of its values and parameters; absolute
 };
 
 ReleaseValues ValuesOf(const input::Document& release, GitOpsIndex& index,

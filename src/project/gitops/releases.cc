@@ -383,7 +383,7 @@ class ReleasePlanner {
       return IsTrue(FieldAt(spec_, {action, field}));
     };
     if (!is_on("test", "enable")) {
-      options.flags.emplace_back("--skip-tests");
+      chart.runs_tests = false;
       if (is_on("install", "disableHooks") && is_on("upgrade", "disableHooks"))
         options.flags.emplace_back("--no-hooks");
     }
@@ -436,6 +436,7 @@ class ReleasePlanner {
                                                : std::string(helm.StringAt("values")));
     for (const Value& parameter : doc::Items(helm, "parameters"))
       options.flags.push_back(ArgoSetFlag(parameter));
+    chart.runs_tests = false;
     if (IsTrue(FieldAt(helm, {"skipTests"}))) options.flags.emplace_back("--skip-tests");
     if (IsTrue(FieldAt(helm, {"skipSchemaValidation"})))
       options.flags.emplace_back("--skip-schema-validation");

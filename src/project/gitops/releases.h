@@ -35,6 +35,7 @@ struct ReleasePlan {
     bool has_other_values = false;    // that are not applied here
     std::string build_metadata = {};  // a placeholder for what Flux appends to the chart's version
     std::vector<UnknownField> unknown = {};  // Flux variables in its values that have no value
+    bool runs_tests = true;
   };
   // Manifests that the release deploys.
   struct Path {

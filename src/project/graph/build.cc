@@ -74,6 +74,15 @@ std::string KustomizeBuild::ForbiddenDownload(const SearchOptions& options) cons
   return {};
 }
 
+base::Error KustomizeBuild::Classified(base::Error error, bool has_flags) const {
+  const auto may_download = [has_flags](const Kustomization* one) {
+    return !one->urls.empty() || (has_flags && (one->has_charts || one->is_opaque));
+  };
+  if (error.code == base::ErrorCode::kInvalid && std::ranges::any_of(kustomizations_, may_download))
+    error.code = base::ErrorCode::kIo;
+  return error;
+}
+
 bool KustomizeBuild::IsSelfContained() const {
   return std::ranges::none_of(kustomizations_, [](const Kustomization* one) {
     return one->is_opaque || !one->urls.empty();

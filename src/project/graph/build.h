@@ -21,6 +21,10 @@ class KustomizeBuild {
   // options do not allow the build, and the flag that would; empty if they do.
   std::string ForbiddenDownload(const SearchOptions& options) const;
 
+  // Kustomize does not tell a failed download from a mistake. So the error of a build that may
+  // download gets the code kIo, which no baseline accepts. With `has_flags`, it may run plugins.
+  base::Error Classified(base::Error error, bool has_flags) const;
+
   // Whether it reads nothing but `paths`, and perhaps the environment.
   bool IsSelfContained() const;
 

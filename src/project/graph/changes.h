@@ -18,7 +18,7 @@ namespace portcullis::project {
 // versions of charts and in URLs, the files of generated Secrets and the patches for Secrets.
 std::vector<std::string> ChangesIn(Graph& graph, const Kustomization& kustomization);
 
-// See HoleReason::former.
+// See OldRecord::unread.
 std::vector<std::string> FormerChangesIn(const Kustomization& kustomization);
 
 // The text of the kustomization without the patches that may set the values of a Secret. Removes

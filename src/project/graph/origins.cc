@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "input/document_stream.h"
+#include "input/source_names.h"
 #include "project/graph/build.h"
 
 namespace portcullis::project {
@@ -211,7 +212,26 @@ const Origins::Source* Origins::SourceOf(const input::Document& object, Build& b
   return best;
 }
 
+void Origins::AddRemoteChart(const std::string& name, const input::Document& release) {
+  // The release may come from a remote chart itself.
+  const auto parent = releases_.find(release.input);
+  releases_[name] = parent == releases_.end() ? release : parent->second;
+}
+
+std::optional<base::SourceSpan> Origins::PlaceOfRelease(std::string_view name) {
+  const auto release = releases_.find(name);
+  if (release == releases_.end()) return std::nullopt;
+  return PlaceOf(release->second);
+}
+
+base::SourceSpan Origins::PlaceOf(const input::Document& object) {
+  base::SourceSpan place = Locate(object, {}).value_or(object.Locate({}));
+  if (!place.file.ends_with(input::kRenderedMark)) return place;
+  return {std::string(input::RenderedSource(place.file)), 0, 0};
+}
+
 std::optional<base::SourceSpan> Origins::Locate(const input::Document& object, doc::PathView path) {
+  if (auto release = PlaceOfRelease(object.input)) return release;
   const auto build = builds_.find(object.input);
   const Source* source = build == builds_.end() ? nullptr : SourceOf(object, build->second);
   if (source == nullptr) return std::nullopt;

@@ -29,6 +29,16 @@ class Origins {
     builds_.insert_or_assign(name, Build{edits, release});
   }
 
+  // The text of this name comes from a remote chart. Its templates are no files here, so its
+  // objects count as written where `release` is.
+  void AddRemoteChart(const std::string& name, const input::Document& release);
+
+  // Where that release is written; nothing if the text of this name is not from a remote chart.
+  std::optional<base::SourceSpan> PlaceOfRelease(std::string_view name);
+
+  // Where any object is written. For one from a local chart, that is its template, without a line.
+  base::SourceSpan PlaceOf(const input::Document& object);
+
   // The patch or other member that set the field, or else the object in its source file. Nothing if
   // the object is not from such a build, or has no source in the graph.
   std::optional<base::SourceSpan> Locate(const input::Document& object, doc::PathView path);
@@ -59,7 +69,8 @@ class Origins {
   Graph& graph_;
   base::Arena arena_;
   std::map<std::string, Build, std::less<>> builds_;
-  std::map<std::string, std::vector<Source>> sources_;  // by path
+  std::map<std::string, input::Document, std::less<>> releases_;  // of remote charts
+  std::map<std::string, std::vector<Source>> sources_;            // by path
 };
 
 }  // namespace portcullis::project

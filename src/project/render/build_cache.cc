@@ -90,11 +90,13 @@ base::Result<std::string> BuildCache::Build(const std::string& directory,
     cache_.Touch(key);
     return std::move(entry->text);
   }
-  PC_ASSIGN(std::string text, edits.empty()
-                                  ? RenderKustomization(directory, flags_)
-                                  : BuildWithEdits(graph_, AbsolutePath(directory), edits, flags_));
+  const std::string root = AbsolutePath(directory);
+  auto text = edits.empty() ? RenderKustomization(directory, flags_)
+                            : BuildWithEdits(graph_, root, edits, flags_);
+  if (!text.ok())
+    return KustomizeBuild(graph_, root, edits).Classified(text.TakeError(), !flags_.empty());
   // A file may have changed during the build.
-  if (!key.empty() && key == KeyOf(directory, edits)) cache_.Write(key, text);
+  if (!key.empty() && key == KeyOf(directory, edits)) cache_.Write(key, *text);
   return text;
 }
 

@@ -133,9 +133,10 @@ bool IsCustomApi(std::string_view api) {
 ChartFeatures FeaturesOf(const std::string& chart) {
   ChartFeatures features;
   for (const auto& [path, text] : ReadChartFiles(chart)) {
-    for (const std::string_view reference : QuotedAfter(text, "\"$ref\""))
-      features.has_remote_schema |=
-          FileNameOf(path) == "values.schema.json" && reference.starts_with("http");
+    for (const std::string_view reference : QuotedAfter(text, "\"$ref\"")) {
+      if (FileNameOf(path) == "values.schema.json" && reference.starts_with("http"))
+        features.remote_schemas.emplace(reference.substr(0, reference.find('#')));
+    }
     for (const char* name : {".IsUpgrade", ".IsInstall"})
       features.tells_upgrades |= text.find(name) != std::string::npos;
     for (const std::string_view api : AskedApis(text)) {

@@ -12,7 +12,7 @@
 namespace portcullis::project {
 
 struct ChartFeatures {
-  bool has_remote_schema = false;          // Helm would download a part of a values schema
+  std::set<std::string> remote_schemas;    // the URLs that a values schema refers to
   bool tells_upgrades = false;             // from installations
   std::set<std::string> apis;              // outside Kubernetes, for which it asks `.Capabilities`
   std::set<std::string> builtin_versions;  // the same for those of Kubernetes: `policy/v1beta1`

@@ -12,6 +12,7 @@
 #include "base/output_file.h"
 #include "go/semver.h"
 #include "json/json.h"
+#include "project/render/downloads.h"
 #include "project/system/process.h"
 
 namespace portcullis::project {
@@ -19,10 +20,6 @@ namespace {
 
 namespace fs = std::filesystem;
 using doc::Value;
-
-bool IsExactVersion(std::string_view version) {
-  return go::ParseSemver(version.substr(version.starts_with('v') ? 1 : 0)).ok();
-}
 
 bool IsLoopbackRegistry(std::string_view url) {
   return url.starts_with("oci://localhost:") || url.starts_with("oci://127.0.0.1:");
@@ -98,6 +95,10 @@ base::Result<void> WriteStandIn(const Value& dependency, const std::string& dire
 
 }  // namespace
 
+bool IsExactVersion(std::string_view version) {
+  return go::ParseSemver(version.substr(version.starts_with('v') ? 1 : 0)).ok();
+}
+
 base::Result<void> CopyChart(const std::string& chart, const std::string& copy) {
   std::error_code error;
   fs::create_directories(copy, error);
@@ -133,11 +134,15 @@ base::Result<std::string> ChartStore::Pull(const ChartReference& chart,
   }
   PC_ASSIGN(const std::string directory, scratch.Path());
   auto pulled = RunHelmPull(chart, directory, chart.plain_http);
-  if (!pulled.ok() && !chart.plain_http && IsLoopbackRegistry(chart.repository))
-    pulled = RunHelmPull(chart, directory, true);
+  const bool plain_http = chart.plain_http || IsLoopbackRegistry(chart.repository);
+  if (!pulled.ok() && plain_http != chart.plain_http) pulled = RunHelmPull(chart, directory, true);
+  const bool is_refused = !pulled.ok() && pulled.error().code == base::ErrorCode::kIo &&
+                          IsRefusedByRepository(chart, plain_http);
+  // The repository answers now. Helm may have a login, and may have met an outage before.
+  if (is_refused) pulled = RunHelmPull(chart, directory, plain_http);
   std::string found = UnpackedChart(directory);
   if (!pulled.ok() || found.empty()) {
-    return base::Error(base::ErrorCode::kIo,
+    return base::Error(is_refused ? base::ErrorCode::kForbidden : base::ErrorCode::kIo,
                        "cannot fetch the chart " + chart.ToString() + ": " +
                            (pulled.ok() ? "it has no Chart.yaml" : pulled.error().message));
   }

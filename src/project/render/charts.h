@@ -22,6 +22,9 @@ namespace portcullis::project {
 // Links are followed, so nothing that is written to the copy reaches the original.
 base::Result<void> CopyChart(const std::string& chart, const std::string& copy);
 
+// Whether it is a semantic version, and no range.
+bool IsExactVersion(std::string_view version);
+
 struct ChartReference {
   std::string repository;  // an http, https or oci URL
   std::string name;        // empty if an oci URL names the chart itself
@@ -40,6 +43,7 @@ class ChartStore {
       : graph_(graph), fetches_(options.fetch_charts), cache_("charts", options.cache) {}
 
   // The directory of the unpacked chart. Only exact versions and digests come from the cache.
+  // The error is kForbidden if the repository refuses the chart, and kIo if it may be an outage.
   base::Result<std::string> Fetch(const ChartReference& chart);
 
   // The directory to render: `chart` itself if it is complete, or else a copy in `scratch` that has

@@ -189,8 +189,10 @@ base::Result<std::string> PostRender(Graph& graph, std::string_view manifests,
   TemporaryDirectory scratch;
   PC_ASSIGN(const std::string root, scratch.Path());
   PC_TRY(base::WriteWhole(root + "/chart.yaml", others));
-  PC_ASSIGN(const std::string built, BuildInPlace(graph, {}, root, edits, {}));
-  return built + hooks;
+  auto built = BuildInPlace(graph, {}, root, edits, {});
+  if (!built.ok())
+    return KustomizeBuild(graph, {}, edits).Classified(built.TakeError(), /*has_flags=*/false);
+  return *built + hooks;
 }
 
 }  // namespace portcullis::project

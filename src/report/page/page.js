@@ -215,10 +215,13 @@ function showCauses() {
   const MOST = 5;  // examples
   const causes = run.ending.causes.filter((cause) => cause.cause !== 'findings');
   at('causes').hidden = !causes.length;
-  for (const {message, examples, count: all} of causes) {
+  for (const {cause, message, examples, count: all} of causes) {
     const shown = examples.slice(0, MOST);
     if (shown.length && shown.length < all) shown.push(`and ${(all - shown.length).toLocaleString('en')} more`);
-    at('causes').append(make('li', '', message, ...shown.map((example) => make('p', '', example))));
+    const details = make('details', '', make('summary', '', message), ...shown.map((example) => make('p', '', example)));
+    // The examples must not push the findings off the first screen.
+    details.open = cause === 'errors' || !findings.length;
+    at('causes').append(make('li', '', shown.length ? details : message));
   }
   if (run.about.hint) at('causes').append(make('li', 'hint', run.about.hint));
 }
@@ -241,7 +244,7 @@ function showHead() {
       ` by Portcullis ${run.about.version}, ${when}`;
   // What could not be read or checked has its share of the bar, which is then never all green.
   const shares = [...OUTCOMES.map((outcome) => [outcome, outcome, run.results[outcome]]),
-                  ['error', 'input error', run.ending.errors], ['unchecked', 'unchecked input', run.ending.uncheckedInputs]].filter((share) => share[2]);
+                  ['error', 'input error', run.ending.errors], ['unchecked', 'unchecked', unchecked]].filter((share) => share[2]);
   at('outcomes').setAttribute('aria-label', shares.map(([, label, number]) => `${label} ${number}`).join(', '));
   for (const [outcome, label, number] of shares) {
     const part = make('span', outcome);

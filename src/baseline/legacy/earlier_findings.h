@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_BASELINE_EARLIER_FINDINGS_H_
-#define PORTCULLIS_BASELINE_EARLIER_FINDINGS_H_
+#ifndef PORTCULLIS_BASELINE_LEGACY_EARLIER_FINDINGS_H_
+#define PORTCULLIS_BASELINE_LEGACY_EARLIER_FINDINGS_H_
 
 // Matches findings with the entries of versions 1 and 2, which keep their meaning until an update
 // converts them. Version 1 lists the first violation of a rule in each list item. Version 2 lists
@@ -86,4 +86,4 @@ class EarlierFindings {
 
 }  // namespace portcullis::baseline
 
-#endif  // PORTCULLIS_BASELINE_EARLIER_FINDINGS_H_
+#endif  // PORTCULLIS_BASELINE_LEGACY_EARLIER_FINDINGS_H_

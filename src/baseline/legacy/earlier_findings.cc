@@ -1,4 +1,4 @@
-#include "baseline/earlier_findings.h"
+#include "baseline/legacy/earlier_findings.h"
 
 #include <algorithm>
 #include <string_view>

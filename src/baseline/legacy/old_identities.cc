@@ -1,0 +1,126 @@
+// How versions 2 and 3 recorded unchecked inputs, errors and warnings.
+
+#include <initializer_list>
+#include <string_view>
+
+#include "base/join.h"
+#include "baseline/digests.h"
+#include "baseline/legacy/old_formats.h"
+#include "doc/edit.h"
+#include "project/files/file_kind.h"
+
+namespace portcullis::baseline {
+namespace {
+
+using doc::Value;
+
+Value WithoutImagesAndReplicas(const Value& value, base::Arena& arena) {
+  if (value.is_list()) {
+    doc::ListBuilder items;
+    for (const Value& item : value.as_list()) items.Add(WithoutImagesAndReplicas(item, arena));
+    return items.Build(arena);
+  }
+  if (!value.is_map()) return value;
+  doc::MapBuilder members;
+  for (const auto& [key, member] : value.as_map()) {
+    const bool is_routine = (key.as_string() == "image" && member.is_string()) ||
+                            (key.as_string() == "replicas" && member.is_number());
+    if (!is_routine) members.Set(key.as_string(), WithoutImagesAndReplicas(member, arena));
+  }
+  return members.Build(arena);
+}
+
+std::string Version2ValuesDigest(const Value& object) {
+  base::Arena arena;
+  return ObjectDigest(
+      WithoutImagesAndReplicas(doc::WithoutEntry(arena, object, "metadata"), arena));
+}
+
+bool IsImageKeyInVersion3(std::string_view key) { return key == "image" || key == "images"; }
+
+// The first release of version 3 took any text for a tag. It left out a text that cannot be parsed
+// even if that only referred to a Secret.
+constexpr DigestRules kFirstVersion3Rules = {
+    .is_routine =
+        [](std::string_view name, const Value& value) {
+          const bool is_tag = value.is_string() && value.as_string() != "latest";
+          return IsTagOrReplicas(name, is_tag ? Value::String("tag") : value);
+        },
+    .string_text =
+        [](std::string_view key, std::string_view text) {
+          const bool has_version = IsImageKeyInVersion3(key) && !text.ends_with(":latest");
+          return std::string(has_version ? RepositoryOfImage(text) : text);
+        },
+    .unparsed_text =
+        [](std::string_view text) {
+          return std::string(project::Mentions(text, "kind: Secret") ? "Secret" : text);
+        }};
+
+constexpr DigestRules kLaterVersion3Rules = {
+    .is_routine = IsTagOrReplicas,
+    .string_text =
+        [](std::string_view key, std::string_view text) {
+          return IsImageKeyInVersion3(key) ? WithoutImageVersion(text) : std::string(text);
+        },
+    .unparsed_text = [](std::string_view text) { return kDigestRules.unparsed_text(text); }};
+
+// The oldest entries of version 2 have no digest, so its lists end with an empty one.
+std::vector<Identity> WithEachDigest(const Identity& id,
+                                     std::initializer_list<std::string> digests) {
+  std::vector<Identity> identities;
+  for (const std::string& digest : digests) identities.emplace_back(id).digest = digest;
+  return identities;
+}
+
+}  // namespace
+
+OldIdentities OldIdentitiesOfHole(project::Hole hole, const InputFiles& files) {
+  project::HoleReason& reason = hole.reason;
+  const project::OldRecord& old = reason.old;
+  if (old.is_unnoticed && !old.source.empty()) return {};  // the entry is that of another release
+  if (reason.error) {
+    if (old.source.empty()) return {};  // no old baseline could accept this error
+    reason.error->span.file = old.source;
+    return OldIdentitiesOfError(*reason.error, nullptr, files);
+  }
+  if (!old.source.empty()) {
+    hole.file = old.source;
+    hole.object.clear();
+    reason.code = old.code;
+  }
+  if (old.possible) reason.possible = old.possible;
+  const Identity id = IdentityOfHole(hole, files, kLaterVersion3Rules);
+  const Value& object = hole.unread;
+  if (!object.is_map()) {
+    const std::string second =
+        StoredDigest(DigestOfUnread(reason.gap, reason.unread, kLaterVersion3Rules) +
+                     (reason.verbatim.empty() ? "" : TextsDigest(reason.verbatim)));
+    const std::string first =
+        DigestOfUnread(reason.gap, old.unread.value_or(reason.unread), kFirstVersion3Rules);
+    return {WithEachDigest(id, {id.digest, second, first}), WithEachDigest(id, {""})};
+  }
+  if (reason.gap == project::Gap::kSchema)
+    return {{id}, WithEachDigest(id, {FieldsDigest(object), ""})};
+  base::Arena arena;
+  const std::string first =
+      UnreadDigest(doc::WithoutEntry(arena, object, "metadata"), kFirstVersion3Rules);
+  return {WithEachDigest(id, {id.digest, first}),
+          WithEachDigest(id, {Version2ValuesDigest(object), FieldsDigest(object), ""})};
+}
+
+OldIdentities OldIdentitiesOfError(const base::Error& error, const input::Document* object,
+                                   const InputFiles& files) {
+  const Identity id = IdentityOfError(error, object, files);
+  if (object != nullptr) return {{id}, WithEachDigest(id, {ObjectDigest(object->root), ""})};
+  const std::vector<std::string> texts = TextsOf(files.WithoutSecrets(id.source));
+  const std::string all = base::Join(TextsOf(files.All(id.source)), "\n---\n");
+  return {WithEachDigest(id, {id.digest, StoredDigest(TextsDigest(texts)),
+                              TextsDigest(texts, kFirstVersion3Rules)}),
+          WithEachDigest(id, {ObjectDigest(Value::String(all)), ""})};
+}
+
+OldIdentities OldIdentitiesOfWarning(const Identity& warning) {
+  return {{warning}, WithEachDigest(warning, {warning.digest, ""})};
+}
+
+}  // namespace portcullis::baseline

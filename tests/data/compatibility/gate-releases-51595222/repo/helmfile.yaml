@@ -1,0 +1,2 @@
+releases:
+  - {name: cache, chart: remote/cache, values: [cache.conf]}

@@ -1,0 +1,4 @@
+apiVersion: v2
+name: umbrella
+version: 1.0.0
+dependencies: [{name: db, version: 1.0.0, repository: "https://charts.example"}]
