@@ -196,8 +196,10 @@ def validate(binary: str, manifests: list[Object], crds: list[Object], old: list
     report = json.loads(done.stdout)
     messages: list[list[str]] = [[] for _ in manifests]
     for entry in report["results"] + report["diagnostics"]:
-        if entry.get("result") == "fail" or entry.get("severity") == "error":
-            messages[entry["location"]["line"] - 1].append(entry["message"])
+        # The server lists this remark among the errors, and the command gives it as a warning.
+        is_remark = "some validation rules were not checked" in entry.get("message", "")
+        if entry.get("result") == "fail" or entry.get("severity") == "error" or is_remark:
+            messages[entry.get("location", entry)["line"] - 1].append(entry["message"])
     return messages
 
 

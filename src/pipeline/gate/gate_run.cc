@@ -320,9 +320,7 @@ class ApplyRun {
       return false;
     if (is_ignored) return true;
     if (std::ranges::none_of(out.results, report::IsValidationFailure)) return false;
-    base::Error remark(
-        base::ErrorCode::kInvalid,
-        "some validation rules were not checked, because the object has other errors");
+    base::Error remark(base::ErrorCode::kInvalid, std::string(row.message));
     remark.span = document.Locate({});
     sink_.Advice(remark);
     return true;
