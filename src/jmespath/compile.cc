@@ -270,6 +270,8 @@ class Compiler {
       code.function = FindAssertionFunction(node.name);
     }
     if (code.function == nullptr) out_.unknown_functions.emplace_back(node.name);
+    if (code.function != nullptr && !code.function->TakesCount(arguments.size()))
+      out_.wrong_calls.push_back(code.function->WrongCountText(arguments.size()));
     const Source source =
         code.function == nullptr ? Source::kArguments : code.function->row->source;
     out_.reads_clock = out_.reads_clock || source == Source::kClock;

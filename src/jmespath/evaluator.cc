@@ -523,8 +523,8 @@ bool Evaluator::EvalCall(const Code& code, const Value& current, Value& out) {
 bool Evaluator::CheckArguments(const Function& function, std::span<const Value> arguments) {
   if (function.any_arity) return true;
   const std::size_t declared = function.parameters.size();
-  if (function.variadic && arguments.size() < declared) return Fail("Invalid arity.");
-  if (!function.variadic && arguments.size() != declared) return Fail("incorrect number of args");
+  if (!function.TakesCount(arguments.size()))
+    return Fail(function.variadic ? "Invalid arity." : "incorrect number of args");
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const std::vector<Type>& types = function.parameters[std::min(i, declared - 1)];
     const Value& argument = arguments[i];

@@ -56,6 +56,10 @@ std::span<const std::string> Expression::unknown_functions() const {
   return program_->compiled.unknown_functions;
 }
 
+std::span<const std::string> Expression::wrong_calls() const {
+  return program_->compiled.wrong_calls;
+}
+
 std::string_view ClosestFunction(std::string_view name) {
   std::vector<std::string_view> names;
   for (const Function& function : AllFunctions()) names.push_back(function.row->name);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "base/count_text.h"
+
 namespace portcullis::jmespath {
 namespace {
 
@@ -67,6 +69,12 @@ std::span<const Function> AllFunctions() {
       DeclareAll({BuiltinFunctions(), TextFunctions(), DataFunctions(), TimeFunctions(),
                   ArithmeticFunctions()});
   return functions;
+}
+
+std::string Function::WrongCountText(std::size_t count) const {
+  return std::string(row->name) + (variadic ? "() takes at least " : "() takes ") +
+         base::CountText(parameters.size(), "argument", "arguments") + ", but is called with " +
+         std::to_string(count);
 }
 
 const Function* FindFunction(std::string_view name) { return FindIn(AllFunctions(), name); }

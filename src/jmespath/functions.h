@@ -103,6 +103,11 @@ struct Function {
   bool variadic = false;
   bool any_arity = false;
 
+  bool TakesCount(std::size_t count) const {
+    return any_arity || (variadic ? count >= parameters.size() : count == parameters.size());
+  }
+  // "join() takes 2 arguments, but is called with 1".
+  std::string WrongCountText(std::size_t count) const;
   bool TakesExpression(std::size_t i) const {
     return i < parameters.size() && parameters[i].front() == Type::kExpref;
   }

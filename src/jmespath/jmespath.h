@@ -113,6 +113,8 @@ class Expression {
   // The functions that it calls and that do not exist. It compiles, and fails where it is
   // evaluated.
   std::span<const std::string> unknown_functions() const;
+  // A sentence for each call with a wrong number of arguments, which fails in the same way.
+  std::span<const std::string> wrong_calls() const;
 
  private:
   struct Program;

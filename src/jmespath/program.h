@@ -82,6 +82,7 @@ struct Compiled {
   bool is_random = false;
   bool reads_whole_root = false;
   std::vector<std::string> unknown_functions;
+  std::vector<std::string> wrong_calls;
   // Lists and maps of the expression hold so many parts, one inside the other, that a value may
   // show far more than it holds.
   bool multiplies = false;

@@ -73,7 +73,8 @@ std::vector<std::string> Words(int argc, char** argv, bool* verbose) {
       out.push_back(std::string(word) + blank);
       continue;
     }
-    const std::string_view name = word.substr(0, word.find('='));
+    const bool has_attached_level = word.starts_with("-v") && is_number(word.substr(2));
+    const std::string_view name = word.substr(0, has_attached_level ? 2 : word.find('='));
     if (const int skipped = LoggingFlagWords(word); skipped != 0) {
       i += skipped - 1;
     } else if (name != "-v" && name != "--v") {

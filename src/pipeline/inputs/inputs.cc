@@ -11,6 +11,7 @@
 #include "doc/accessors.h"
 #include "input/files.h"
 #include "pipeline/inputs/parallel_read.h"
+#include "pipeline/inputs/test_data.h"
 #include "report/findings.h"
 #include "schema/version_table.h"
 #include "world/lookups.h"
@@ -232,6 +233,7 @@ void Inputs::AddPolicies(std::span<const std::string> paths) {
             std::string_view::npos)
       bundles.insert(document.input);
   }
+  const std::set<std::string> test_data = TestDataAmong(streams_.back()->files(), documents);
   for (const input::Document& document : documents) {
     const input::InputFile& file = *files.at(document.input);
     const bool is_bundle = file.text || bundles.contains(document.input) ||
@@ -239,7 +241,9 @@ void Inputs::AddPolicies(std::span<const std::string> paths) {
     const Given given = is_bundle          ? Given::kPolicyBundle
                         : file.from_folder ? Given::kPolicyFolder
                                            : Given::kPolicy;
-    builder_.Add(document, given);
+    // The data of a test is as much in its place as the other objects of a chart.
+    const bool is_test_data = file.from_folder && test_data.contains(file.path);
+    builder_.Add(document, is_test_data ? Given::kPolicyBundle : given);
     policy_documents_.emplace_back(document, given);
   }
   Report();

@@ -291,6 +291,9 @@ class AuthorNotes {
                        : Suggestion(std::string(near) + "()"),
           !near.empty());
     }
+    // Not an error, because the policy must still load: its other rules work.
+    for (const std::string& text : expression.wrong_calls())
+      Say(path, text, "the call always fails; `portcullis jp function` shows the parameters");
   }
 
   void CollectNames(const Value& value) {
