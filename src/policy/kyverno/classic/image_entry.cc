@@ -62,6 +62,17 @@ Value AttestationDocument(std::string_view name, std::string_view type, bool not
   return doc::MakeMap(arena, members);
 }
 
+// The messages of the conditions, and each alternative but the first.
+Value OptionalPartsOf(std::span<const Value> blocks, base::Arena& arena) {
+  doc::ListBuilder parts;
+  for (const Value& block : blocks) {
+    for (const Value& one : doc::Items(block, "all")) parts.Add(doc::FieldAt(one, "message"));
+    const auto any = doc::Items(block, "any");
+    for (const Value& one : any) parts.Add(&one == any.data() ? doc::FieldAt(one, "message") : one);
+  }
+  return parts.Build(arena);
+}
+
 // What nobody could find out is an error, and all else that is not verified a failure.
 Outcome OutcomeOf(const AttestorAnswer& answer) {
   return answer.state == ImageCheck::State::kRefused ? Outcome::kFail : Outcome::kError;
@@ -155,6 +166,7 @@ void ImageEntry::ReadAttestations(const Value& entry, doc::MapBuilder& who, base
     for (std::size_t k = 0; k < blocks.size(); ++k) {
       rule.conditions.push_back(Conditions::Compile(blocks[k], Index(path, k), arena));
     }
+    rule.optional_parts = Template::Compile(OptionalPartsOf(blocks, arena), {.path = {}}, arena);
     attestations_.push_back(std::move(rule));
     others.push_back(doc::WithEntry(arena, doc::WithoutEntry(arena, items[i], "conditions"),
                                     "attestors", AttestorsOf(items[i], entry, arena)));
@@ -253,14 +265,19 @@ ImageCheck ImageEntry::Conditional(RuleRun& run, const Attestation& rule, std::s
   for (const doc::MapEntry& member : predicate.as_map()) {
     if (member.key.is_string()) run.context.Set(member.key.as_string(), member.value);
   }
-  for (const Conditions& conditions : rule.conditions) {
-    const ConditionsAnswer holds = conditions.Evaluate(run.context, run.arena());
-    if (holds.error.empty() && holds.holds) continue;
-    const std::string_view why = holds.error.empty() ? holds.message : holds.error;
+  const auto refuse = [&](std::string_view why) -> ImageCheck {
     return {ImageCheck::State::kRefused,
             std::string(run.Join(
                 {"attestation checks failed for ", image, " and predicate ", type, ": ", why}))};
+  };
+  for (const Conditions& conditions : rule.conditions) {
+    const ConditionsAnswer holds = conditions.Evaluate(run.context, run.arena());
+    if (!holds.error.empty()) return refuse(holds.error);
+    if (!holds.holds) return refuse(holds.message);
   }
+  // Kyverno fills in every variable of these conditions, also one that does not decide.
+  const variables::Rendered rest = rule.optional_parts.Render(run.context, run.arena());
+  if (!rest.ok()) return refuse(rest.error);
   return {ImageCheck::State::kVerified, {}};
 }
 

@@ -52,6 +52,7 @@ class ImageEntry {
   struct Attestation {
     std::string name;
     std::vector<Conditions> conditions;  // each must hold
+    variables::Template optional_parts;  // of the conditions, which an evaluation may not reach
   };
 
   void ReadAttestations(const doc::Value& entry, doc::MapBuilder& who, base::Arena& arena);
