@@ -9,6 +9,7 @@
 #include "differences/finder.h"
 #include "engine/manifest.h"
 #include "json/json.h"
+#include "policy/kyverno/common/image_variables.h"
 #include "search/search.h"
 #include "search/values.h"
 
@@ -23,6 +24,13 @@ world::Options WorldOptions() {
   // A real clock is not at a whole second either.
   options.clock = std::make_shared<provider::FixedClock>(1'767'225'600'250'000'000);
   return options;
+}
+
+// No node can pull such an image. A classic image rule fails on it whatever its patterns are.
+bool HasInvalidImage(const Value& object) {
+  base::Arena arena;
+  policy::kyverno::FoundImages found(arena);
+  return !found.Find(object, {}) || !found.FindVolumes(object, {});
 }
 
 // The differences that docs/convert.md lists, none of which admits a new object that was denied.
@@ -59,12 +67,21 @@ class KnownDifferences {
       return true;
     // The search has no registry, and CEL leaves out a lookup that cannot change the result.
     if ((verifies_images_ || looks_up_) && has_error(before)) return true;
-    if (verifies_images_ && DiffersForSkippedImages(before, after)) return true;
+    if (verifies_images_ &&
+        (DiffersForSkippedImages(before, after) || HasInvalidImage(example.object)))
+      return true;
+    // Every real requester is in a group, if only in system:unauthenticated.
+    const Value groups = doc::FieldAt(example.user_info, "groups");
+    if (has_error(before) && groups.is_list() &&
+        (groups.size() == 0 || !std::ranges::all_of(groups.as_list(), &Value::is_string)))
+      return true;
     // An API server removes null from a custom resource before any policy sees it.
     const bool is_guess = snapshot_.types->FindKindOf(example.object) == nullptr;
     if (is_guess && (search::HasNull(example.object) || search::HasNull(example.old_object)))
       return true;
-    if (is_guess && base::HasWildcard(MapAt(example.object, "metadata").StringAt("name")))
+    const Value metadata = MapAt(example.object, "metadata");
+    if (is_guess && (base::HasWildcard(metadata.StringAt("name")) ||
+                     base::HasWildcard(metadata.StringAt("namespace"))))
       return true;
     base::Arena arena;
     engine::ManifestOptions how;
@@ -229,6 +246,7 @@ CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies
   out.difference = Describe(example);
   if (original.snapshot().types->FindKindOf(example.object) == nullptr)
     out.difference->message += "; its CRD (--crd) may rule that object out";
+  out.difference->message.append("; ").append(kCorrectDraft);
   out.mutates_differently = !example.before.effects.empty() || !example.after.effects.empty();
   if (example.after.by_error) {
     // CEL has no other way to name the field.
@@ -246,7 +264,7 @@ std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> origina
   static const differences::Finder kFinder =
       differences::Finder::Compile(differences::Table::BuiltIn()).value();
   // The converter has a more exact note for these.
-  std::set<std::string_view> left_out = {"list-order", "repeated-items"};
+  std::set<std::string_view> left_out = {"list-order", "repeated-items", "failing-preconditions"};
   // These are about webhooks, and change no verdict of a policy.
   left_out.insert({"deletions-in-outages", "housekeeping-in-outages"});
   if (std::ranges::any_of(converted, autogen::SparesControllers)) left_out.insert("workload-skips");
@@ -255,8 +273,7 @@ std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> origina
     left_out.insert(match.row->id);
   std::set<std::string> out;
   for (const differences::Match& match : kFinder.Find(originals, arena).value_or({})) {
-    const std::string_view type = match.rule.StringAt("type");
-    if (type == "generate" || type == "verifyImages" || left_out.contains(match.row->id)) continue;
+    if (left_out.contains(match.row->id)) continue;
     if (!match.row->undetected.empty()) continue;  // the policy alone does not show the case
     out.insert("A difference from Kyverno's classic engine (" + match.row->subject +
                "): " + match.row->message);

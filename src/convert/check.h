@@ -38,6 +38,10 @@ class LoadedPolicies {
   base::ErrorList errors_;
 };
 
+// What to do about a translation that is invalid, or differs from its original.
+inline constexpr std::string_view kCorrectDraft =
+    "pass --drafts to see the translation, and correct it by hand";
+
 struct CheckResult {
   std::optional<base::Error> difference;  // its path is in the original
   std::string absent_field;               // if it is that the conversion cannot read this field

@@ -116,15 +116,14 @@ Drafts DraftsOf(const Source& source, Job& job) {
   if (source.is_native && !source.ns.empty() &&
       MapAt(source.document, "metadata").StringAt("namespace").empty()) {
     const Job::Place place(job, "metadata", false);
-    job.Decline("a native policy must name the namespace of this Policy; set metadata.namespace");
+    job.Decline("a native policy must name the namespace of this Policy", "set metadata.namespace");
   }
   const std::vector<Rule> rules = RulesOf(source, job);
-  if (rules.empty()) job.Decline("it has no rules");
+  if (rules.empty()) job.Decline("it has no rules", "delete it");
   if (source.spec.StringAt("applyRules") == "One" && doc::Items(source.spec, "rules").size() > 1) {
     const Job::Place place(job, "spec.applyRules", false);
-    job.Decline(
-        "CEL policies are independent, so none can stop the next; exclude its objects from the "
-        "later rules");
+    job.Decline("CEL policies are independent, so none can stop the next",
+                "exclude its objects from the later rules");
   }
   std::vector<Rule> mutations;
   for (const Rule& rule : rules) {
@@ -132,7 +131,8 @@ Drafts DraftsOf(const Source& source, Job& job) {
     const std::size_t first = out.size();
     if (const model::Field& empty = rule.decoded.switched_off_by) {
       const Job::Place field(job, empty.path);
-      job.Decline("this field is empty, so the rule never has an effect; fill it in, or remove it");
+      job.Decline("this field is empty, so the rule never has an effect",
+                  "fill it in, or remove it");
     }
     if (job.refusal()) break;
     switch (rule.decoded.type) {
@@ -195,6 +195,17 @@ bool HasContext(const Value& part) {
                            std::ranges::any_of(part.as_map(), HasContext, &doc::MapEntry::value));
 }
 
+policy::Reads ReadsOfAll(const LoadedPolicies& loaded) {
+  policy::Reads out;
+  for (const engine::PolicySet::Member& family : loaded.snapshot().policies->families()) {
+    for (std::size_t i = 0; i < family.set->size(); ++i) {
+      out |= family.set->info(i).reads;
+      out |= family.set->info(i).exception_reads;
+    }
+  }
+  return out;
+}
+
 class PolicyConverter {
  public:
   PolicyConverter(const input::Document& policy, std::span<const input::Document> exceptions,
@@ -253,13 +264,9 @@ class PolicyConverter {
     source.ns = NamespaceOf(policy_);
     source.is_native = options_.is_native;
     source.keeps_init_order = options_.keeps_init_order;
+    source.checks_one_attestation = options_.checks_one_attestation;
     source.settings = model::DecodeSettings(source.spec);
-    for (const engine::PolicySet::Member& family : original.snapshot().policies->families()) {
-      for (std::size_t i = 0; i < family.set->size(); ++i) {
-        source.reads |= family.set->info(i).reads;
-        source.reads |= family.set->info(i).exception_reads;
-      }
-    }
+    source.reads = ReadsOfAll(original);
     return source;
   }
 
@@ -269,6 +276,11 @@ class PolicyConverter {
       for (std::string& kind : KindsWithoutGroup(MapAt(owner, "match"), job))
         out_.kinds_without_group.insert(std::move(kind));
     }
+    const auto checks_controllers = [](const Draft& draft) {
+      return draft.spares_controllers && draft.kind != "MutatingPolicy";
+    };
+    if (reads_kind_ && std::ranges::any_of(drafts_, checks_controllers))
+      job.Differs(difference::kOwnedReplicaSets);
     // A note about what stays as it was has no row, and is a sentence already.
     const std::vector<differences::Row>& rows = differences::Table::BuiltIn().rows();
     for (const std::string& note : job.differences()) {
@@ -398,7 +410,8 @@ class PolicyConverter {
       return Decline(
           {base::ErrorCode::kUnsupported,
            "it has no native form: " +
-               (form.refusals.empty() ? "native policies make no lookups" : form.refusals[0]),
+               (form.refusals.empty() ? "native policies make no lookups" : form.refusals[0]) +
+               "; convert it without --to native",
            draft.rules[0].path},
           policy_);
     }
@@ -445,6 +458,7 @@ class PolicyConverter {
                        options_.is_native ? "it has no native form that an API server accepts"
                                           : "the conversion is not a valid policy",
                        drafts_[0].rules[0].path);
+    reason.message.append("; ").append(kCorrectDraft);
     reason.hint = loaded->errors()[0].path + ": " + base::Shortened(OneLine(message), 300);
     Decline(std::move(reason), policy_);
     return nullptr;
@@ -454,6 +468,7 @@ class PolicyConverter {
   CheckResult Check(const LoadedPolicies& original, bool tries_updates) {
     const std::unique_ptr<LoadedPolicies> converted = Load();
     if (converted == nullptr) return {};
+    reads_kind_ = ReadsOfAll(*converted).kind;
     CheckResult result = CheckConversion(original, *converted, drafts_, options_, tries_updates);
     if (result.difference) {
       if (result.difference->path.empty()) result.difference->path = drafts_[0].rules[0].path;
@@ -473,6 +488,7 @@ class PolicyConverter {
   Drafts drafts_;
   std::vector<Value> made_;  // the policies of `drafts_`
   bool has_exemptions_ = false;
+  bool reads_kind_ = false;  // so the new policies can tell Pods from their controllers
   Conversion out_;
 };
 

@@ -39,6 +39,8 @@ struct Options {
   std::uint64_t seed = 1;
   std::span<const input::Document> crds;
   Exemptions exemptions;  // for native policies
+  // Converts conditions on attestations, although CEL checks only one attestation of a type.
+  bool checks_one_attestation = false;
 };
 
 // A policy that one or more classic rules have become.

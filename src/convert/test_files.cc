@@ -1,17 +1,14 @@
 #include "convert/test_files.h"
 
 #include <algorithm>
-#include <array>
 #include <set>
 
 #include "analysis/analysis.h"
 #include "convert/check.h"
 #include "convert/rules/documents.h"
 #include "convert/test_values.h"
-#include "convert/yaml_text.h"
 #include "doc/accessors.h"
 #include "doc/literals.h"
-#include "engine/manifest.h"
 
 namespace portcullis::convert {
 namespace {
@@ -36,18 +33,30 @@ Value NamespaceNamed(std::string_view name, const Value& labels, base::Arena& ar
 
 class TestConverter {
  public:
-  TestConverter(const TestToConvert& test, const Options& options, base::Arena& arena)
-      : test_(test),
-        arena_(arena),
-        loaded_(TextOf(test) + ObjectsText(test, arena), options.crds) {}
+  TestConverter(const TestToConvert& test, base::Arena& arena) : test_(test), arena_(arena) {}
 
-  std::size_t failing() const { return failing_; }
-
-  base::Result<Value> Run() {
+  base::Result<Value> Run(const Value& context, const TestRunner& run) {
     if (!doc::Items(test_.test, "checks").empty())
       return Unconvertible("checks read the results of classic rules", "checks");
     const auto results = doc::Items(test_.test, "results");
     for (std::size_t i = 0; i < results.size(); ++i) PC_TRY(Add(results[i], Indexed("results", i)));
+    for (const testfile::Row& row : run({WithResults(probes_), context})) NoteActual(row);
+    for (const TestCase& one : cases_) Append(one);
+    return WithResults(results_);
+  }
+
+ private:
+  // One resource of a classic result.
+  struct TestCase {
+    Value result;
+    std::string name;
+    // A rule may have become one policy for each action, or for each group of kinds. None: the
+    // result is not about a classic policy.
+    std::vector<const NewPolicy*> candidates;
+    std::size_t first_probe = 0;  // there is one for each candidate
+  };
+
+  Value WithResults(const std::vector<Value>& results) const {
     doc::MapBuilder out(test_.test);
     // Kyverno 1.19 refuses the old form.
     if (out.Find("kind") == nullptr) {
@@ -60,7 +69,7 @@ class TestConverter {
     out.Remove("name");
     out.Remove("variables");
     out.Remove("values");
-    out.Set("results", doc::MakeList(arena_, results_));
+    out.Set("results", doc::MakeList(arena_, results));
     const Value values = MapWithoutEmptyContainers(
         arena_, {{"globalValues",
                   MapWithoutEmptyContainers(
@@ -73,7 +82,6 @@ class TestConverter {
     return out.Build(arena_);
   }
 
- private:
   static std::string TextOf(const TestToConvert& test) {
     std::string text = test.exceptions;
     for (const auto& [name, conversion] : test.policies) text += conversion->text;
@@ -87,31 +95,6 @@ class TestConverter {
         return rule.reads.contains("namespaceObject");
       });
     });
-  }
-
-  // The Namespaces of the test's resources as its values describe them, and its context.
-  static std::string ObjectsText(const TestToConvert& test, base::Arena& arena) {
-    std::map<std::string_view, Value> namespaces;
-    for (const Value& resource : test.resources) {
-      const std::string_view name = MapAt(resource, "metadata").StringAt("namespace", "default");
-      namespaces[name] = NamespaceNamed(name, {}, arena);
-    }
-    for (const Value& resource : test.resources) {
-      if (resource.StringAt("kind") == "Namespace")
-        namespaces[MapAt(resource, "metadata").StringAt("name")] = resource;
-    }
-    for (const Value& entry : doc::Items(test.values, "namespaceSelector"))
-      namespaces[entry.StringAt("name")] =
-          NamespaceNamed(entry.StringAt("name"), doc::FieldAt(entry, "labels"), arena);
-    for (const Value& entry : doc::Items(test.values, "namespaces")) {
-      const Value metadata = MapAt(entry, "metadata");
-      namespaces[metadata.StringAt("name")] =
-          doc::WithEntry(arena, NamespaceNamed({}, {}, arena), "metadata", metadata);
-    }
-    std::string text;
-    for (const auto& [name, one] : namespaces) text += "---\n" + PolicyYaml(one);
-    for (const Value& one : test.context) text += "---\n" + PolicyYaml(one);
-    return text;
   }
 
   // Kyverno's CLI makes up the Namespace of a resource for classic rules only.
@@ -143,40 +126,41 @@ class TestConverter {
     return result.StringAt("operation");
   }
 
+  // A name can mean several resources. If their results differ, the actual one is empty.
+  void NoteActual(const testfile::Row& row) {
+    const std::string_view result = row.reason == "Excluded" ? kNoResult : row.actual;
+    std::string& known = actual_.try_emplace(row.path, kNoResult).first->second;
+    if (result != kNoResult) known = known == kNoResult || known == result ? result : "";
+  }
+
   // What the new policy says about the resource; empty if that is not known.
-  std::string_view Actual(const Value& result, const NewPolicy& policy,
-                          std::string_view name) const {
-    std::string_view operation = OwnOperation(result, name);
-    if (operation.empty())
-      operation = MapAt(test_.values, "globalValues").StringAt(kOperationValue);
-    const Value* resource = ResourceOfResult(test_, result, name);
-    if (resource == nullptr) return {};
-    engine::ManifestOptions options;
-    options.facts.operation = match::ParseOperation(operation).value_or(match::Operation::kCreate);
-    options.only = [&](const policy::PolicyInfo& info) { return info.name == policy.name; };
-    const auto evaluated =
-        engine::EvaluateManifest(loaded_.snapshot(), *resource, {}, arena_, options);
-    if (!evaluated.ok()) return {};
-    return evaluated->answer.rows.empty() ? kNoResult
-                                          : policy::OutcomeName(evaluated->answer.rows[0].outcome);
+  std::string_view Actual(std::size_t probe) const {
+    const auto found = actual_.find(Indexed("results", probe));
+    return found == actual_.end() ? std::string_view() : found->second;
   }
 
   // CEL policies pass some objects that classic rules skip, and fail those on which they err.
   // No other expectation changes, so a test that fails after the conversion shows a difference.
-  static std::string_view Expected(std::string_view classic, std::string_view actual) {
+  static std::string_view Expected(const Value& result, const NewPolicy& policy,
+                                   std::string_view actual) {
     const auto admits = [](std::string_view word) { return word == "pass" || word == "skip"; };
+    const std::string_view classic = result.StringAt("result");
     if (classic == "warn") return "fail";
+    const bool expects_patch =
+        result.Find("patchedResources") != nullptr || result.Find("patchedResource") != nullptr;
+    if (actual == kNoResult && expects_patch) return classic;
     if (actual == kNoResult) actual = "skip";
+    // For these, `skip` in the place of `pass` means that an object is no longer generated.
+    if (policy.kind.ends_with("GeneratingPolicy") && actual == "skip")
+      return classic == "error" ? actual : classic;
     return (admits(classic) && admits(actual)) || (classic == "error" && actual == "fail")
                ? actual
                : classic;
   }
 
-  void Append(const Value& result, const NewPolicy& policy, const std::string& name) {
-    const std::string_view actual = Actual(result, policy, name);
-    const std::string_view expected = Expected(result.StringAt("result"), actual);
-    if (knows_inputs_ && !actual.empty() && expected != (actual == kNoResult ? "skip" : actual))
-      ++failing_;
+  // The result for a new policy, without its resources.
+  Value EntryFor(const Value& result, const NewPolicy& policy, const std::string& name,
+                 std::string_view expected) const {
     doc::MapBuilder entry(result);
     entry.Remove("rule");
     entry.Remove("resource");
@@ -188,10 +172,32 @@ class TestConverter {
     entry.Set(Value::String(arena_.Join(
                   {"is", std::string_view(policy.kind).substr(is_namespaced ? 10 : 0)})),
               Value::Bool(true));
-    entry.Set("result", Value::String(expected));
+    entry.Set("result", doc::MakeString(arena_, expected));
     if (const std::string_view operation = OwnOperation(result, name); !operation.empty())
       entry.Set("operation", Value::String(operation));
-    const Value common = entry.Build(arena_);
+    return entry.Build(arena_);
+  }
+
+  // A result whose only purpose is to learn what the policy says.
+  Value ProbeFor(const Value& result, const NewPolicy& policy, const std::string& name) const {
+    doc::MapBuilder probe(EntryFor(result, policy, name, "skip"));
+    probe.Remove("patchedResource");
+    probe.Remove("patchedResources");
+    if (!name.empty()) probe.Set("resources", doc::MakeStringList(arena_, {name}));
+    return probe.Build(arena_);
+  }
+
+  void Append(const TestCase& one) {
+    const auto& [result, name, candidates, first_probe] = one;
+    if (candidates.empty()) return results_.push_back(result);
+    std::size_t chosen = 0;  // the first that applies
+    for (std::size_t i = candidates.size(); i-- > 0;) {
+      const std::string_view actual = Actual(first_probe + i);
+      if (actual != "skip" && actual != kNoResult) chosen = i;
+    }
+    const NewPolicy& policy = *candidates[chosen];
+    const Value common =
+        EntryFor(result, policy, name, Expected(result, policy, Actual(first_probe + chosen)));
     // Resources with one expectation share an entry.
     const auto same = std::ranges::find_if(results_, [&](const Value& other) {
       return doc::DataEqual(doc::WithoutEntry(arena_, other, "resources"), common);
@@ -208,7 +214,7 @@ class TestConverter {
   base::Result<void> Add(const Value& result, const std::string& path) {
     const auto* conversion = PolicyOfResult(test_, result);
     if (conversion == nullptr) {
-      results_.push_back(result);
+      cases_.push_back({result, {}, {}});
       return {};
     }
     std::vector<const NewPolicy*> candidates;
@@ -225,56 +231,51 @@ class TestConverter {
     std::vector<std::string> names = doc::StringsAt(result, "resources");
     if (names.empty()) names.emplace_back(result.StringAt("resource"));
     for (const std::string& name : names) {
-      // A rule may have become one policy for each action, or for each group of kinds.
-      const auto applying = std::ranges::find_if(candidates, [&](const NewPolicy* policy) {
-        const std::string_view actual = Actual(result, *policy, name);
-        return actual != "skip" && actual != kNoResult;
-      });
-      Append(result, applying != candidates.end() ? **applying : *candidates[0], name);
+      cases_.push_back({result, name, candidates, probes_.size()});
+      for (const NewPolicy* policy : candidates) probes_.push_back(ProbeFor(result, *policy, name));
     }
     return {};
   }
 
   const TestToConvert& test_;
   base::Arena& arena_;
-  LoadedPolicies loaded_;
+  std::vector<TestCase> cases_;
+  std::vector<Value> probes_;
+  std::map<std::string, std::string> actual_;  // by the path of a probe
   std::vector<Value> results_;
-  // Whether `Actual` evaluates with all that the test gives.
-  const bool knows_inputs_ = std::ranges::none_of(
-      std::array{"context", "clusterResources", "userinfo", "paramResources", "targetResources",
-                 "apiCallResponses", "globalContextEntries", "now"},
-      [this](std::string_view field) { return test_.test.Find(field) != nullptr; });
-  std::size_t failing_ = 0;
 };
 
 }  // namespace
 
 base::Result<std::vector<ConvertedTest>> ConvertTest(const TestToConvert& test,
-                                                     const Options& options, base::Arena& arena) {
+                                                     const Options& options, const TestRunner& run,
+                                                     base::Arena& arena) {
   const LoadedPolicies kinds(std::string(), options.crds);
   PC_ASSIGN(const std::vector<TestToConvert> parts,
             WithValuesAsObjects(test, kinds.snapshot(), arena));
   std::vector<ConvertedTest> out;
   for (const TestToConvert& part : parts) {
-    TestConverter converter(part, options, arena);
-    PC_ASSIGN(Value converted, converter.Run());
-    std::string name(MapAt(converted, "metadata").StringAt("name", "test"));
+    std::string name(
+        MapAt(part.test, "metadata").StringAt("name", part.test.StringAt("name", "test")));
+    if (!out.empty()) name += "-" + std::to_string(out.size() + 1);
+    const Value context =
+        part.context.empty()
+            ? Value()
+            : MapWithoutEmptyContainers(
+                  arena,
+                  {{"apiVersion", Value::String("cli.kyverno.io/v1alpha1")},
+                   {"kind", Value::String("Context")},
+                   {"metadata",
+                    MapWithoutEmptyContainers(arena, {{"name", doc::MakeString(arena, name)}})},
+                   {"spec", MapWithoutEmptyContainers(
+                                arena, {{"resources", doc::MakeList(arena, part.context)}})}});
+    PC_ASSIGN(Value converted, TestConverter(part, arena).Run(context, run));
     if (!out.empty()) {
-      name += "-" + std::to_string(out.size() + 1);
       converted = doc::SetAt(arena, converted, doc::Path{"metadata", "name"},
                              doc::MakeString(arena, name), {.create_parents = true})
                       .value_or(converted);
     }
-    const Value context = MapWithoutEmptyContainers(
-        arena,
-        {{"apiVersion", Value::String("cli.kyverno.io/v1alpha1")},
-         {"kind", Value::String("Context")},
-         {"metadata", MapWithoutEmptyContainers(arena, {{"name", doc::MakeString(arena, name)}})},
-         {"spec",
-          MapWithoutEmptyContainers(arena, {{"resources", doc::MakeList(arena, part.context)}})}});
-    out.push_back({doc::DeepCopy(arena, converted),
-                   part.context.empty() ? Value() : doc::DeepCopy(arena, context),
-                   converter.failing()});
+    out.push_back({doc::DeepCopy(arena, converted), doc::DeepCopy(arena, context)});
   }
   return out;
 }

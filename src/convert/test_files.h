@@ -4,12 +4,14 @@
 // Rewrites a kyverno-test.yaml for the policies that its classic ones have become. It reads and
 // writes no file. One thread.
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
 
 #include "base/arena.h"
 #include "convert/convert.h"
+#include "testfile/match.h"
 
 namespace portcullis::convert {
 
@@ -25,14 +27,17 @@ struct TestToConvert {
 };
 
 struct ConvertedTest {
-  doc::Value test;          // with its values inline, and with the paths of files as they were
-  doc::Value context;       // the Context that it must name; null if it needs none
-  std::size_t failing = 0;  // cases in which the new policy does not give the expected result
+  doc::Value test;     // with its values inline, and with the paths of files as they were
+  doc::Value context;  // the Context that it must name; null if it needs none
 };
+
+// Runs a test with the new policies and exceptions in the place of those that it names.
+using TestRunner = std::function<std::vector<testfile::Row>(const ConvertedTest&)>;
 
 // Several, if its cases need different objects of one name. The path of an error is in the test.
 base::Result<std::vector<ConvertedTest>> ConvertTest(const TestToConvert& test,
-                                                     const Options& options, base::Arena& arena);
+                                                     const Options& options, const TestRunner& run,
+                                                     base::Arena& arena);
 
 }  // namespace portcullis::convert
 

@@ -140,6 +140,7 @@ struct ConvertArgs {
   bool keeps_init_order = false;
   bool takes_values_literally = false;
   bool shows_drafts = false;
+  bool checks_one_attestation = false;
 };
 
 struct WebhooksArgs {

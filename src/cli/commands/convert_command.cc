@@ -13,6 +13,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/convert_files.h"
 #include "cli/commands/convert_remaining.h"
+#include "cli/commands/convert_test_runs.h"
 #include "convert/convert.h"
 #include "convert/test_files.h"
 #include "doc/edit.h"
@@ -35,6 +36,7 @@ class ConvertRun {
     options_.keeps_tolerance = !args.convert.denies_existing_violations;
     options_.keeps_init_order = args.convert.keeps_init_order;
     options_.takes_values_literally = args.convert.takes_values_literally;
+    options_.checks_one_attestation = args.convert.checks_one_attestation;
     options_.seed = args.diff.seed;
     if (args.diff.max_objects != 0) options_.max_objects = args.diff.max_objects;
     options_.crds = inputs_.crds();
@@ -61,13 +63,15 @@ class ConvertRun {
     if (!args_.convert.directory.empty()) {
       for (const input::Document& test : inputs_.tests()) ConvertTestFile(test);
       CopyKustomizations();
+      const std::size_t errors = sink_.errors();
       output_.Write(args_.convert.directory, inputs_, args_.convert.replaces, sink_);
+      if (sink_.errors() == errors) RunTests();
     }
     const std::string remaining = Remaining();
     sink_.Finish();
     std::fputs(report::PrintableText((conversions_.empty() ? "" : Summary()) + remaining).c_str(),
                stderr);
-    return sink_.errors() != 0 ? 2 : declined_ != 0 ? 1 : 0;
+    return sink_.errors() != 0 ? 2 : declined_ + regressions_ != 0 ? 1 : 0;
   }
 
  private:
@@ -375,17 +379,32 @@ class ConvertRun {
       for (const input::Document& values : inputs_.Read(directory / name, input::Shape::kValues))
         wanted.values = values.root;
     }
-    auto converted = convert::ConvertTest(wanted, options_, arena_);
+    auto converted = convert::ConvertTest(
+        wanted, options_, std::bind_front(&ConvertRun::RunDraft, this, std::cref(test)), arena_);
     if (!converted.ok()) return decline_test(converted.TakeError());
     WriteTests(test, *converted);
+    ConvertedTestFile& file = test_files_[inputs_.PlaceOf(test)];
+    file.original = test.input;
+    file.converted = (args_.convert.directory / inputs_.PlaceOf(test)).string();
+    file.policies.merge(wanted.policies);
+  }
+
+  std::vector<testfile::Row> RunDraft(const input::Document& source,
+                                      const convert::ConvertedTest& draft) {
+    auto rows =
+        RunDraftTest(args_, source, draft, [&](const Path& file) -> std::optional<std::string> {
+          if (output_.Has(inputs_.PlaceOf(file))) return output_.TextAt(inputs_.PlaceOf(file));
+          if (IsLeftOut(file)) return "";
+          return std::nullopt;
+        });
+    if (!rows.ok()) sink_.Error(rows.error());
+    return std::move(rows).value_or({});
   }
 
   void WriteTests(const input::Document& source, const std::vector<convert::ConvertedTest>& tests) {
     ++tests_;
     const Path place = inputs_.PlaceOf(source);
-    std::size_t failing = 0;
     for (const convert::ConvertedTest& one : tests) {
-      failing += one.failing;
       doc::Value test = WithFilesCarried(source, one.test);
       if (!one.context.is_null()) {
         std::string name;
@@ -396,11 +415,28 @@ class ConvertRun {
       }
       Emit(source, "---\n" + yaml::ToString(test));
     }
-    if (failing != 0)
-      remaining_.push_back("Look at " + base::CountText(failing, "case", "cases") + " of " +
-                           (args_.convert.directory / place).string() +
-                           " that the new policies do not meet. `portcullis test --strict` shows "
-                           "whether the classic test checked anything there.");
+  }
+
+  void RunTests() {
+    for (const auto& [place, file] : test_files_) {
+      const TestComparison result = CompareTests(args_, file);
+      const auto cases = [path = file.converted](std::size_t count) {
+        return base::CountText(count, "case", "cases") + " of " + path;
+      };
+      cases_passed_ += result.passed;
+      cases_failed_ += result.failed_before + result.checked_nothing + result.regressions.size();
+      regressions_ += result.regressions.size();
+      for (const std::string& text : result.regressions)
+        remaining_.push_back("Find out why a test that passed before fails now: " + text + ".");
+      if (result.checked_nothing != 0)
+        remaining_.push_back("Look at " + cases(result.checked_nothing) +
+                             " that the new policies do not meet. The classic test checked nothing "
+                             "there, because its policy did not match the resource.");
+      if (result.failed_before != 0)
+        remaining_.push_back("Look at " + cases(result.failed_before) +
+                             " that failed before the conversion too. If the test verifies images, "
+                             "run it with `portcullis test --registry`.");
+    }
   }
 
   std::string Remaining() {
@@ -502,7 +538,12 @@ class ConvertRun {
         for (const std::string& line : *lines) out += "           " + line + "\n";
       }
     }
-    out += Differences() + "converted " + std::to_string(converted) + " of " +
+    out += Differences();
+    if (cases_passed_ + cases_failed_ != 0)
+      out += "tested     " + std::to_string(cases_passed_) + " of " +
+             base::CountText(cases_passed_ + cases_failed_, "converted case", "converted cases") +
+             " passed\n";
+    out += "converted " + std::to_string(converted) + " of " +
            base::CountText(conversions_.size(), "policy", "policies");
     if (tests_ != 0) out += ", and " + base::CountText(tests_, "test file", "test files");
     if (args_.convert.directory.empty() && !inputs_.tests().empty())
@@ -521,6 +562,10 @@ class ConvertRun {
   std::vector<std::string> remaining_;         // work by hand that was found on the way
   std::size_t declined_ = 0;
   std::size_t tests_ = 0;
+  std::map<Path, ConvertedTestFile> test_files_;  // by their places in the output
+  std::size_t cases_passed_ = 0;
+  std::size_t cases_failed_ = 0;
+  std::size_t regressions_ = 0;  // failed cases that passed before
   std::chrono::steady_clock::time_point last_progress_ = std::chrono::steady_clock::now();
 };
 

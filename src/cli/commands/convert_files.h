@@ -88,6 +88,7 @@ class ConvertOutput {
     files_[place] = std::move(text);
   }
   bool Has(const std::filesystem::path& place) const { return files_.contains(place); }
+  const std::string& TextAt(const std::filesystem::path& place) const { return files_.at(place); }
 
   // Never replaces an input, and another file with other contents only if `replaces`.
   void Write(const std::filesystem::path& directory, const ConvertInputs& inputs, bool replaces,

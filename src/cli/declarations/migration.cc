@@ -145,7 +145,8 @@ void DeclareConvert(Command& program, Parsed& parsed) {
        .summary = "Convert ClusterPolicy, Policy and cleanup policies to CEL",
        .run = RunConvert,
        .statuses = {"everything was converted",
-                    "a policy, exception or test could not be converted", "invalid input"},
+                    "a policy, exception or test could not be converted, or a test now fails",
+                    "invalid input"},
        .examples = {"portcullis convert policies/ -o converted/",
                     "portcullis convert policy.yaml --to native"},
        .common = {"--to", "--output", "--force", "--drafts", "--crd", "--cluster",
@@ -162,6 +163,8 @@ void DeclareConvert(Command& program, Parsed& parsed) {
             "also deny updates of objects that already violate a rule");
   flags.Add("--keep-init-order", &convert.keeps_init_order,
             "also convert merges after which Kyverno reorders init containers");
+  flags.Add("--attestation-conditions", &convert.checks_one_attestation,
+            "also convert conditions on attestations, which then check only one of each type");
   flags.Add("--literal-values", &convert.takes_values_literally,
             "take * and ? in an object's values for plain characters in AnyIn and its relatives");
   flags.Add("--drafts", &convert.shows_drafts,

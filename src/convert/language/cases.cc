@@ -18,13 +18,16 @@ Shape CommonShape(const Shape& a, const Shape& b) {
   out.is_name = a.is_name && b.is_name;
   out.is_duration = a.is_duration && b.is_duration;
   out.has_any_name = a.has_any_name || b.has_any_name;
+  out.is_json = a.is_json || b.is_json;
+  if (a.member_of && b.member_of) out.member_of = a.member_of;  // only images have it
   if (!a.schemas.empty() && !b.schemas.empty()) {
     out.schemas = a.schemas;
     for (const schema::Schema* schema : b.schemas) {
       if (std::ranges::count(out.schemas, schema) == 0) out.schemas.push_back(schema);
     }
   }
-  if (out.type == Type::kList && (a.item != nullptr || b.item != nullptr))
+  if (out.type == Type::kList ? a.item != nullptr || b.item != nullptr
+                              : out.type == Type::kMap && a.item != nullptr && b.item != nullptr)
     out.item = std::make_shared<const Shape>(CommonShape(a.Item(), b.Item()));
   return out;
 }
@@ -163,7 +166,10 @@ Shape ShapeOf(const Cases& cases) {
     }
   }
   if (!has_empty_list) return out.value_or(Shape());
-  return !out ? Shape::Of(Type::kList) : out->type == Type::kList ? *out : Shape();
+  return !out                       ? Shape::Of(Type::kList)
+         : out->type == Type::kList ? *out
+         : out->is_json             ? Shape::OfJson()
+                                    : Shape();
 }
 
 Cases Member(const Cases& of, std::string_view key) {
@@ -211,8 +217,31 @@ Cases ByType(const Case& one, std::initializer_list<Type> types) {
   if (shape.is_scalar)
     return Choose(HasType(one.value, Type::kInt), as(Type::kInt), as(Type::kString));
   Cases out = Always(one.value, shape);
-  for (const Type type : types) out = Choose(HasType(one.value, type), as(type), out);
+  for (const Type type : types) {
+    if (shape.is_json && (type == Type::kInt || type == Type::kDouble)) {
+      out = Choose(Or(HasType(one.value, Type::kInt), HasType(one.value, Type::kDouble)),
+                   Always(Call("double", {one.value}, Type::kDouble)), out);
+    } else {
+      out = Choose(HasType(one.value, type), as(type), out);
+    }
+  }
   return out;
+}
+
+Cases NullUnless(Type type, const Cases& value) {
+  if (std::ranges::none_of(value, &Case::is_any_json)) return value;
+  return Each(value, [&](const Case& one) {
+    if (one.state != State::kValue) return Always(one.state);
+    if (!one.is_any_json()) return Always(one.value, one.shape);
+    return Choose(HasType(one.value, type), Always(one.value, Shape::OfJson(type)),
+                  Always(State::kNull));
+  });
+}
+
+Cases MaybeNull(const Expr& value, const Shape& shape) {
+  const Cases present = Always(value, shape);
+  return Choose(present[0].is_any_json() ? Equal(value, Null()) : Bool(false), Always(State::kNull),
+                present);
 }
 
 Expr TextOf(const Case& one) {

@@ -34,6 +34,9 @@ struct Shape {
   bool is_name = false;       // a plain string that is not compared as a quantity
   bool is_duration = false;   // a CEL duration, which classic policies hold as a string
   bool has_any_name = false;  // an object whose name may hold wildcards, as in RBAC
+  // It comes from an attestation or a service, so no API server has checked it. Each part may be
+  // null or have any type, and Kyverno holds its whole numbers as doubles.
+  bool is_json = false;
   std::vector<const schema::Schema*> schemas;       // one for each kind that it may be; or none
   std::shared_ptr<const Shape> item;                // of a computed list
   std::shared_ptr<const std::vector<Cases>> items;  // of a list written as `[a, b]`
@@ -46,6 +49,7 @@ struct Shape {
 
   static Shape Of(Type type);
   static Shape OfName();
+  static Shape OfJson(Type type = Type::kAny);
   static Shape OfList(const Shape& item);
   static Shape OfSchemas(std::vector<const schema::Schema*> schemas);
   // Of the items of a list, or the values of a map.
@@ -67,6 +71,7 @@ struct Case {
   Shape shape;
 
   bool is(Type type) const { return state == State::kValue && shape.type == type; }
+  bool is_any_json() const { return is(Type::kAny) && shape.is_json; }
   bool is_constant() const { return state == State::kValue && IsConstant(value); }
 };
 
@@ -111,6 +116,10 @@ Cases Member(const Cases& of, std::string_view key);
 Expr IsTruthy(const Case& one);
 // Splits a value of unknown type into these types, and a case of Type::kAny for all others.
 Cases ByType(const Case& one, std::initializer_list<Type> types);
+// Takes JSON that is not of this type for null, as JMESPath does where it needs a list or a map.
+Cases NullUnless(Type type, const Cases& value);
+// A value, with a case for null if it is JSON.
+Cases MaybeNull(const Expr& value, const Shape& shape);
 // A scalar as a string.
 Expr TextOf(const Case& one);
 // A list as it is, and anything else as a list of one.

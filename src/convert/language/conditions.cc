@@ -170,10 +170,12 @@ class Membership {
              (item == Type::kList || item == Type::kMap);
     };
     if (is_nested(key) || is_nested(value))
-      job_.Decline("a set operator on a list of lists or maps is not converted; flatten the list");
+      job_.Decline("a set operator on a list of lists or maps is not converted",
+                   "flatten the list");
     return Where(ByType(value, {Type::kString}), [&](Case members) {
       // What is not a string is taken for a list.
-      if (members.is(Type::kAny)) members.shape.type = Type::kList;
+      if (members.is(Type::kAny) && !members.shape.is_json) members.shape.type = Type::kList;
+      if (key.is_any_json()) return OfScalar(key, members);  // see AsSet
       // One value is the same as a list of it, if it is compared with a list.
       if (key.is(Type::kAny) && !key.shape.is_scalar && members.is(Type::kList) && !IsStrict())
         return OfList(Always(AsList(key), Shape::Of(Type::kList))[0], members);
@@ -285,8 +287,14 @@ class Membership {
       };
     }
     if (IsStrict()) {
-      if (!key.is(Type::kString) || !value.is(Type::kList))
-        job_.Decline("In and NotIn are only converted for two lists of strings");
+      if (key.is(Type::kAny) && !keys.is_constant()) {
+        const Case texts = Always(keys.value, Shape::OfList(Shape::Of(Type::kString)))[0];
+        return And(Loop("all", keys.value, key.value, HasType(key.value, Type::kString)),
+                   OfList(texts, value));
+      }
+      if (!key.is(Type::kString) || !value.is(Type::kList) || value.shape.Item().is_json)
+        job_.Decline("In and NotIn are only converted for two lists of strings",
+                     "use AllIn or AnyNotIn instead");
       if (value.is_constant() && value.shape.Item().type != Type::kString &&
           value.is(Type::kList) && !value.value->args.empty())
         return Bool(false);
@@ -339,6 +347,24 @@ Expr Holds(Operator op, const Case& key, const Case& value, Job& job) {
   });
 }
 
+// JSON as an operand of a set operator: a list, a map, or else a scalar. CEL cannot print a list,
+// a map or null as Go does, so such an item is an error.
+Cases AsSet(const Cases& operand, Job& job) {
+  const auto checked = [&](const Case& one) {
+    const Case item = ItemOf(one);
+    if (!one.is(Type::kList) || !item.is_any_json()) return Always(one.value, one.shape);
+    job.Differs(difference::kNestedItems);
+    const Expr is_nested = Or({Equal(item.value, Null()), HasType(item.value, Type::kList),
+                               HasType(item.value, Type::kMap)});
+    return Choose(Loop("exists", one.value, item.value, is_nested), Always(State::kError),
+                  Always(one.value, one.shape));
+  };
+  return Each(operand, [&](const Case& one) {
+    if (one.state != State::kValue) return Always(one.state);
+    return one.is_any_json() ? Each(ByType(one, {Type::kList, Type::kMap}), checked) : checked(one);
+  });
+}
+
 // `first || second`, where the second is only evaluated if the first is false.
 Verdict Either(const Verdict& first, const Verdict& second) {
   return {Simplify(Or(first.holds, And(Not(first.error), second.holds))),
@@ -373,14 +399,20 @@ Verdict Both(const Verdict& first, const Verdict& second) {
 }
 
 Verdict TranslateCondition(const doc::Value& condition, const Scope& scope) {
+  const Job::Quote quote(scope.job(), condition.StringAt("key", condition.StringAt("value")));
+  const std::optional<Operator> op = pattern::ParseOperator(condition.StringAt("operator"));
+  if (!op) {
+    scope.job().Decline("the operator is computed or unknown", "write the name of an operator");
+    return {};
+  }
   const auto side = [&](std::string_view name) {
     const doc::Value* written = condition.Find(name);
-    return written == nullptr ? Always(State::kNull) : scope.Fill(*written);
+    const Cases filled = written == nullptr ? Always(State::kNull) : scope.Fill(*written);
+    const bool is_set = *op >= Operator::kIn && *op < Operator::kGreaterThan;
+    return is_set ? AsSet(filled, scope.job()) : filled;
   };
   const Cases key = side("key");
   const Cases value = side("value");
-  const std::optional<Operator> op = pattern::ParseOperator(condition.StringAt("operator"));
-  if (!op) scope.job().Decline("the operator is computed or unknown");
   if (scope.job().refusal()) return {};
   return {Where(key,
                 [&](const Case& k) {

@@ -6,6 +6,7 @@
 #include "convert/language/scope.h"
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
 #include "variables/scan.h"
 
 namespace portcullis::convert {
@@ -162,15 +163,54 @@ Cases ListOfObjects(const Expr& list, const Shape& item) {
   return Always(list, std::move(shape));
 }
 
+// CEL adds `statusCode` to a response that is an object, and puts any other under `body`.
+Cases BodyOfResponse(const Expr& response) {
+  const Expr status = Select(response, "statusCode", false, Type::kInt);
+  const Expr body = Select(response, "body", true);
+  const Expr is_wrapped =
+      And({Has(body), Equal(Size(response), Int(2)), Not(HasType(body, Type::kMap))});
+  return Choose(And(Binary(">=", status, Int(200)), Binary("<", status, Int(300))),
+                Choose(is_wrapped, Existing(body, Shape::OfJson()),
+                       Always(response, Shape::OfJson(Type::kMap))),
+                Always(State::kError));
+}
+
+Cases ServiceEntry(const Value& service, const Scope& scope) {
+  if (!scope.request().policy_namespace.empty())
+    return scope.job().Decline("a Policy cannot call a service", "make it a ClusterPolicy");
+  scope.job().Differs(difference::kServiceCalls);
+  std::vector<Cases> texts{scope.FillText(service.StringAt("url")),
+                           scope.FillText(service.StringAt("caBundle"))};
+  for (const Value& header : doc::Items(service, "headers"))
+    texts.insert(texts.end(), {scope.FillText(header.StringAt("key")),
+                               scope.FillText(header.StringAt("value"))});
+  return WithTexts(texts, [&](const Exprs& values) {
+    Exprs args{values[0]};
+    if (values.size() > 2) args.push_back(Map(Exprs(values.begin() + 2, values.end())));
+    const Expr call = Is(values[1], Op::kString, "")
+                          ? Call("http.Get", args)
+                          : Method(Call("http.Client", {values[1]}), "Get", args);
+    return BodyOfResponse(Once("response", call, scope));
+  });
+}
+
 Cases ApiCallEntry(const Value& call, const Scope& scope) {
   Job& job = scope.job();
+  const Value service = doc::MapAt(call, "service");
+  const Job::Quote quote(job, call.StringAt("urlPath", service.StringAt("url")));
   if (doc::Member(call, "default") != nullptr)
-    return job.Decline("CEL cannot fall back to a default when a call fails");
+    return job.Decline("CEL cannot fall back to a default when a call fails",
+                       "remove `default`, or list the objects and filter them by name");
   const std::string_view method = call.StringAt("method", "GET");
-  if (doc::Member(call, "service") != nullptr || method != "GET")
-    return job.Decline("only GET requests to the API server are converted");
+  if (method != "GET")
+    return job.Decline(
+        "only GET requests are converted, because CEL may repeat or leave out a call",
+        "write the rule in CEL by hand, with http.Post or resource.Post");
+  if (call.StringAt("urlPath").empty()) return ServiceEntry(service, scope);
   const std::optional<ResourcePath> path = ParseResourcePath(call.StringAt("urlPath"));
-  if (!path) return job.Decline("CEL can only get and list resources, by name or by exact labels");
+  if (!path)
+    return job.Decline("CEL can only get and list resources, by name or by exact labels",
+                       "list the resource, and filter it in `jmesPath`");
   const bool is_confined = !scope.request().policy_namespace.empty();
   if (is_confined && path->ns != scope.request().policy_namespace &&
       scope.FillText(path->ns)[0].value != nullptr &&
@@ -198,7 +238,9 @@ Cases ApiCallEntry(const Value& call, const Scope& scope) {
 
 Cases ImageRegistryEntry(const Value& source, const Scope& scope) {
   if (doc::Member(source, "imageRegistryCredentials") != nullptr)
-    return scope.job().Decline("image.GetMetadata takes no credentials");
+    return scope.job().Decline(
+        "image.GetMetadata takes no credentials",
+        "give the engine the registry's credentials, and remove imageRegistryCredentials");
   return WithTexts({scope.FillText(source.StringAt("reference"))}, [&](const Exprs& image) {
     const Expr data = Once("imageMetadata", Call("image.GetMetadata", image), scope);
     const auto field = [data](std::string_view name) {

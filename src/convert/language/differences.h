@@ -29,6 +29,16 @@ inline constexpr std::string_view kExceptionsInScans = "convert-exceptions-in-sc
 inline constexpr std::string_view kExemptions = "convert-exemptions";
 inline constexpr std::string_view kWildcardValues = "convert-wildcard-values";
 inline constexpr std::string_view kLiteralValues = "convert-literal-values";
+inline constexpr std::string_view kSeveralAttestations = "convert-several-attestations";
+inline constexpr std::string_view kUnloggedAttestations = "convert-unlogged-attestations";
+inline constexpr std::string_view kInvalidImages = "convert-invalid-images";
+inline constexpr std::string_view kNestedItems = "convert-nested-items";
+inline constexpr std::string_view kServiceCalls = "convert-service-calls";
+inline constexpr std::string_view kSkippedTriggers = "convert-skipped-triggers";
+inline constexpr std::string_view kFailingTriggers = "convert-failing-triggers";
+inline constexpr std::string_view kOwnedReplicaSets = "convert-owned-replicasets";
+inline constexpr std::string_view kNamespaceObject = "convert-namespace-object";
+inline constexpr std::string_view kAuditOverrides = "convert-audit-overrides";
 
 }  // namespace portcullis::convert::difference
 

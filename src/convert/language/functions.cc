@@ -4,6 +4,7 @@
 
 #include "convert/language/text_tests.h"
 #include "go/regex.h"
+#include "jmespath/functions.h"
 #include "jmespath/jmespath.h"
 
 namespace portcullis::convert {
@@ -56,8 +57,13 @@ Cases ContainsFunction(const Arguments& a) {
 
 Cases JoinFunction(const Arguments& a) {
   const Expr& list = a.value(1);
-  if (list->op != Op::kList || a[1].shape.Item().type != Type::kString)
-    return Always(Method(list, "join", {a.text(0)}, Type::kString));
+  if (list->op != Op::kList || a[1].shape.Item().type != Type::kString) {
+    const Expr is_mixed = Exists(list, "x", [&](const Expr& item) {
+      return a[1].shape.Item().is_json ? Not(HasType(item, Type::kString)) : Bool(false);
+    });
+    return Choose(is_mixed, Always(State::kError),
+                  Always(Method(list, "join", {a.text(0)}, Type::kString)));
+  }
   Expr out = Text("");
   Expr has_null = Bool(false);
   for (std::size_t i = 0; i < list->args.size(); ++i) {
@@ -70,7 +76,8 @@ Cases JoinFunction(const Arguments& a) {
 
 Cases LookupFunction(const Arguments& a) {
   if (!a[1].is(Type::kString))
-    return a.job.Decline("lookup is only converted for a key that is a string");
+    return a.job.Decline("lookup is only converted for a key that is a string",
+                         Job::kRewriteExpression);
   return OrNull(Member(a[0], a.value(1)));
 }
 
@@ -108,9 +115,12 @@ Cases Arithmetic(const Arguments& a, std::string_view op) {
     return one.is(Type::kInt) || one.is(Type::kDouble);
   };
   if (!is_number(a[0]) || !is_number(a[1]))
-    return a.job.Decline("arithmetic is only converted for values that are known to be numbers");
+    return a.job.Decline("arithmetic is only converted for values that are known to be numbers",
+                         "wrap each operand in to_number() if it is no quantity or duration, or "
+                         "else write the rule in CEL by hand");
   const bool are_ints = a[0].is(Type::kInt) && a[1].is(Type::kInt);
-  if (op == "%" && !are_ints) return a.job.Decline("modulo is only converted for integers");
+  if (op == "%" && !are_ints)
+    return a.job.Decline("modulo is only converted for integers", Job::kRewriteExpression);
   Cases result = are_ints && op != "/"
                      ? Always(Binary(op, a.value(0), a.value(1)), Shape::Of(Type::kInt))
                      : Always(Binary(op, AsDouble(a[0]), AsDouble(a[1])));
@@ -122,7 +132,7 @@ Cases Arithmetic(const Arguments& a, std::string_view op) {
 Cases SumFunction(const Arguments& a) {
   if (a.value(0)->op == Op::kList && a.value(0)->args.empty()) return Always(State::kError);
   if (a[0].shape.Item().type != Type::kInt)
-    return a.job.Decline("sum is only converted for lists of integers");
+    return a.job.Decline("sum is only converted for lists of integers", Job::kRewriteExpression);
   return Choose(Equal(Size(a.value(0)), Int(0)), Always(State::kError),
                 Always(Method(a.value(0), "sum", {}, Type::kInt)));
 }
@@ -141,12 +151,15 @@ Cases MergeFunction(const Arguments& a) {
   const Expr entry =
       Map({Name("k"), If(In(Name("k"), a.value(1)), Select(Call("dyn", {a.value(1)}), Name("k")),
                          Select(a.value(0), Name("k")))});
-  return Always(Method(all, "transformMapEntry", {Name("i"), Name("k"), entry}, Type::kMap));
+  return Always(
+      Method(all, "transformMapEntry", {Name("i"), Name("k"), entry}, Type::kMap),
+      a[0].shape.is_json || a[1].shape.is_json ? Shape::OfJson(Type::kMap) : Shape::Of(Type::kMap));
 }
 
 Cases RegexReplace(const Arguments& a, bool is_literal) {
   if (a.value(0)->op != Op::kString || a.value(2)->op != Op::kString)
-    return a.job.Decline("regular expressions are only replaced with constant arguments");
+    return a.job.Decline("regular expressions are only replaced with constant arguments",
+                         Job::kRewriteExpression);
   // Go writes a group as $1 or ${1}, and CEL as \1.
   static const auto kGroup = go::Regex::Compile(R"(^\$(\{([0-9])\}|([0-9])\b))").value();
   std::string by;
@@ -154,7 +167,8 @@ Cases RegexReplace(const Arguments& a, bool is_literal) {
     std::vector<go::Group> groups;
     if (rest[0] == '$' && !is_literal) {
       if (!kGroup->FindSubmatch(rest, groups))
-        return a.job.Decline("only the groups $0 to $9 are converted in a replacement");
+        return a.job.Decline("only the groups $0 to $9 are converted in a replacement",
+                             Job::kRewriteExpression);
       by.append("\\").append(1, rest[rest[1] == '{' ? 2 : 1]);
       rest.remove_prefix(rest[1] == '{' ? 4 : 2);
     } else {
@@ -172,7 +186,8 @@ Cases TrimPrefixFunction(const Arguments& a) {
 
 Cases TruncateFunction(const Arguments& a) {
   if (a.value(1)->op != Op::kInt || a.value(1)->number < 0)
-    return a.job.Decline("truncate is only converted with a constant length");
+    return a.job.Decline("truncate is only converted with a constant length",
+                         Job::kRewriteExpression);
   const Expr start = Method(a.text(0), "substring", {Int(0), a.value(1)}, Type::kString);
   return TextLike(If(Binary(">", Size(a.text(0)), a.value(1)), start, a.text(0)), a[0]);
 }
@@ -204,9 +219,15 @@ Cases Between(const Expr& start, const Expr& end) {
 
 Cases TimeSinceFunction(const Arguments& a) {
   if (!Is(a.value(0), Op::kString, ""))
-    return a.job.Decline("time_since is only converted for times in RFC 3339");
+    return a.job.Decline("time_since is only converted for times in RFC 3339",
+                         Job::kRewriteExpression);
   return Between(TimeOf(a.value(1)),
                  Is(a.value(2), Op::kString, "") ? Call("time.now", {}) : TimeOf(a.value(2)));
+}
+
+Cases ParsedText(const Arguments& a, std::string_view function) {
+  const Expr value = Call(function, {a.text(0)});
+  return a[0].shape.is_json ? MaybeNull(Call("dyn", {value}), Shape::OfJson()) : Always(value);
 }
 
 struct Function {
@@ -233,6 +254,7 @@ constexpr Function kFunctions[] = {
      [](A a) {
        return Always(Equal(Method(a.text(0), "lowerAscii"), Method(a.text(1), "lowerAscii")));
      }},
+    {"image_normalize", "s", [](A a) { return NormalizedImage(a.text(0)); }},
     {"join", "sl", JoinFunction},
     {"keys", "m", KeysFunction},
     {"label_match", "mm", LabelMatchFunction},
@@ -241,8 +263,8 @@ constexpr Function kFunctions[] = {
     {"merge", "mm", MergeFunction},
     {"modulo", "vv", [](A a) { return Arithmetic(a, "%"); }},
     {"multiply", "vv", [](A a) { return Arithmetic(a, "*"); }},
-    {"parse_json", "s", [](A a) { return Always(Call("json.unmarshal", {a.text(0)})); }},
-    {"parse_yaml", "s", [](A a) { return Always(Call("yaml.parse", {a.text(0)})); }},
+    {"parse_json", "s", [](A a) { return ParsedText(a, "json.unmarshal"); }},
+    {"parse_yaml", "s", [](A a) { return ParsedText(a, "yaml.parse"); }},
     {"pattern_match", "st", [](A a) { return Always(MatchesWildcard(a.text(1), a[0])); }},
     {"random", "s", [](A a) { return Always(Call("random", {a.text(0)}, Type::kString)); }},
     {"regex_match", "st", [](A a) { return Always(Test(a.text(1), "matches", a.text(0))); }},
@@ -315,22 +337,57 @@ std::optional<Cases> Evaluated(std::string_view name, const Cases& arguments, Jo
   return answer.ok() ? Always(Literal(answer.value)) : Always(State::kError);
 }
 
+// Splits JSON into the types that a parameter takes. Any other is an error.
+Cases AsParameter(char parameter, const Case& json) {
+  Cases out = Always(State::kError);
+  for (const Type type : {Type::kMap, Type::kList, Type::kDouble, Type::kString}) {
+    for (const Case& one : ByType(json, {type})) {
+      if (one.is(type) && Accepts(parameter, one))
+        out = Choose(one.when, Always(one.value, one.shape), out);
+    }
+  }
+  return out;
+}
+
+// Such as a default of '', which CEL would refuse to compile as a timestamp.
+bool IsInvalidTime(std::string_view function, std::size_t i, const Case& argument, Job& job) {
+  if (!function.starts_with("time_") || !argument.is_constant()) return false;
+  if (function == "time_since" && (i == 0 || (i == 2 && argument.value->text.empty())))
+    return false;
+  const std::optional<Cases> parsed = Evaluated("time_to_cron", {argument}, job);
+  return parsed && parsed->front().state == State::kError;
+}
+
 Cases Apply(std::string_view name, const Cases& arguments, Job& job) {
   if (std::optional<Cases> known = Evaluated(name, arguments, job)) return *known;
   const auto* function = std::ranges::find(kFunctions, name, &Function::name);
   if (function == std::end(kFunctions) || function->parameters.size() != arguments.size())
-    return job.Decline("the function " + std::string(name) + " is not converted");
+    return job.Decline("the function " + std::string(name) + " is not converted",
+                       Job::kRewriteExpression);
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     if (name == "lookup" && arguments[i].is(Type::kList))
-      return job.Decline("lookup is only converted for maps");
-    if (!Accepts(function->parameters[i], arguments[i])) return Always(State::kError);
+      return job.Decline("lookup is only converted for maps", Job::kRewriteExpression);
+    const char parameter = function->parameters[i];
+    if (arguments[i].is_any_json() && parameter != 'v' && parameter != '*') {
+      return Then(AsParameter(parameter, arguments[i]), [&](const Case& one) {
+        Cases typed = arguments;
+        typed[i] = Always(one.value, one.shape)[0];
+        return Apply(name, typed, job);
+      });
+    }
+    if (!Accepts(parameter, arguments[i])) return Always(State::kError);
     if (arguments[i].shape.is_duration)
-      return job.Decline("a difference of times is only converted where it is compared");
+      return job.Decline("a difference of times is only converted where it is compared",
+                         Job::kRewriteExpression);
   }
   if ((name == "to_lower" || name == "to_upper" || name == "equal_fold") &&
       !std::ranges::all_of(arguments, [](const Case& one) { return one.shape.is_plain; }))
     job.Differs(difference::kLetterCase);
-  return function->translate({arguments, job});
+  Cases result = function->translate({arguments, job});
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    if (IsInvalidTime(name, i, arguments[i], job)) return Always(State::kError);
+  }
+  return result;
 }
 
 // Goes through every combination of the arguments' cases.
@@ -356,6 +413,10 @@ Cases ValuesOf(const Case& map) {
 }
 
 Cases CallFunction(std::string_view name, const std::vector<Cases>& arguments, Job& job) {
+  if (const jmespath::Function* function = jmespath::FindFunction(name);
+      function != nullptr && !function->TakesCount(arguments.size()))
+    return job.Decline(function->WrongCountText(arguments.size()),
+                       "correct the call, which always fails in the classic rule too");
   if (name == "not_null") {
     Cases out = Always(State::kNull);
     for (auto argument = arguments.rbegin(); argument != arguments.rend(); ++argument) {

@@ -40,9 +40,16 @@ Shape ImageShape(Job& job) {
   return shape;
 }
 
+Shape ImageGroupShape(Job& job) {
+  Shape shape = Shape::Of(Type::kMap);
+  shape.item = std::make_shared<const Shape>(ImageShape(job));
+  return shape;
+}
+
 // The images of one list of containers, by the containers' names.
 Cases ImageGroup(const Expr& list, Job& job) {
-  Cases out = WithMembers("a group of images", [list, &job](const Expr& name) {
+  Shape shape = ImageGroupShape(job);
+  shape.member = [list, &job](const Expr& name) {
     // The element of a loop over these containers needs no search.
     const Expr& path = list->op == Op::kOrValue ? list->args[0] : list;
     if (name->op == Op::kSelect && name->args[0]->range == path->key &&
@@ -53,12 +60,14 @@ Cases ImageGroup(const Expr& list, Job& job) {
     const Expr container = Index(Loop("filter", list, c, is_named), Int(0));
     return Choose(Loop("exists", list, c, is_named), Always(container, ImageShape(job)),
                   Always(State::kMissing));
-  });
-  out[0].shape.values = [list, &job] {
+  };
+  shape.values = [list, &job] {
     const Expr sorted = Method(list, "sortBy", {Name("c"), Select(Name("c"), "name")}, Type::kList);
     return Always(sorted, Shape::OfList(ImageShape(job)));
   };
-  return Choose(Equal(Size(list), Int(0)), Always(State::kMissing), out);
+  const Expr entry = Map({Select(Name("c"), "name"), Name("c")});
+  const Expr by_name = Method(list, "transformMapEntry", {Name("i"), Name("c"), entry}, Type::kMap);
+  return Choose(Equal(Size(list), Int(0)), Always(State::kMissing), Always(by_name, shape));
 }
 
 }  // namespace
@@ -91,6 +100,11 @@ Expr ImagePart(const Expr& image, std::string_view name) {
               name == "reference" ? If(is_pinned, Plus(Text("@"), part("digest")), tag) : tag);
 }
 
+Cases NormalizedImage(const Expr& image) {
+  return Choose(Test(image, "matches", Text(kImageReference)),
+                Always(ImagePart(image, "reference"), Shape::OfName()), Always(State::kError));
+}
+
 Cases ImagesVariable(const Cases& object, Job& job) {
   const auto is_pod_spec = [](const Cases& spec) {
     const Shape shape = ShapeOf(spec);
@@ -103,18 +117,28 @@ Cases ImagesVariable(const Cases& object, Job& job) {
       !ShapeOf(job_spec).schemas.empty())
     spec = job_spec;
   if (!is_pod_spec(spec)) spec = Member(Member(spec, "template"), "spec");
-  if (!is_pod_spec(spec)) return job.Decline("`images` is only converted for one kind of workload");
+  if (!is_pod_spec(spec))
+    return job.Decline("`images` is only converted for one kind of workload",
+                       "write one rule for each kind");
   Expr all = List({});
   for (const std::string_view name : kContainerLists)
     all = Plus(all, ValueOf(Member(spec, name), List({})));
   const Expr is_valid = All(all, "c", [](const Expr& c) {
     return Test(Select(c, "image", false, Type::kString), "matches", Text(kImageReference));
   });
-  const Cases images = WithMembers("images", [spec, &job](const Expr& key) {
+  Cases images = WithMembers("images", [spec, &job](const Expr& key) {
     if (key->op != Op::kString) return job.Decline("the group of `images` is computed");
     if (std::ranges::count(kContainerLists, key->text) == 0) return Always(State::kMissing);
     return ImageGroup(ValueOf(Member(spec, key->text), List({})), job);
   });
+  images[0].shape.values = [spec, &job] {
+    Expr groups = List({});
+    for (const std::string_view name : {"containers", "ephemeralContainers", "initContainers"}) {
+      const Cases group = ImageGroup(ValueOf(Member(spec, name), List({})), job);
+      groups = Plus(groups, If(When(group, State::kValue), List({ValueOf(group)}), List({})));
+    }
+    return Always(groups, Shape::OfList(ImageGroupShape(job)));
+  };
   return Choose(Variable("imagesAreValid", is_valid), images, Always(State::kFatal));
 }
 

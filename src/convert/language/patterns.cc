@@ -96,9 +96,11 @@ class PatternTranslator {
   // A key with wildcards stands for the first label that it matches.
   Cases MemberFor(const Entry& entry, const Case& map) {
     if (HasVariables(Value::String(entry.key))) {
+      const Job::Quote quote(job_, entry.key);
       return Then(scope_.FillText(entry.key), [&](const Case& key) {
         if (!key.shape.is_plain)
-          job_.Decline("a variable in a key could hold a wildcard or anchor");
+          job_.Decline("a variable in a key could hold a wildcard or anchor",
+                       "read the key in a `deny` condition instead");
         return Member(map, key.value);
       });
     }
@@ -246,6 +248,7 @@ class PatternTranslator {
   }
 
   Expr FitsVariable(const Value& wanted, const Case& value) {
+    const Job::Quote quote(job_, wanted.as_string());
     const Cases filled = scope_.Fill(wanted);
     if (variables::ScanText(wanted.as_string()).pieces.size() != 1 &&
         !std::ranges::all_of(filled, &Case::is_constant))
@@ -269,7 +272,8 @@ class PatternTranslator {
   }
 
   Expr DeclineComputed() {
-    job_.Decline("a variable in a pattern could hold operators or wildcards");
+    job_.Decline("a variable in a pattern could hold operators or wildcards",
+                 "compare the two values in a `deny` condition instead");
     return Bool(false);
   }
 
@@ -336,7 +340,8 @@ Value WithoutReferences(const Value& part, Job& job) {
   if (text.find("$(") == std::string::npos) return part;
   const auto resolved = variables::Template::Compile(part, {}, job.arena());
   if (!resolved.error().empty() || text.find("{{") != std::string::npos) {
-    job.Decline("references $( ) are only converted if they resolve, and stand beside no variable");
+    job.Decline("references $( ) are only converted if they resolve, and stand beside no variable",
+                "write the value, or a variable, in the place of the reference");
     return part;
   }
   return resolved.document();

@@ -58,6 +58,7 @@ Cases Collected(const std::vector<Cases>& parts, bool is_map) {
   }
   const Expr value = is_map ? Map(std::move(values)) : List(std::move(values));
   Shape shape = is_map ? Shape::Of(Type::kMap) : Shape::OfList(ShapeOf(all));
+  shape.is_json = ShapeOf(all).is_json;
   if (!is_map) shape.items = std::make_shared<const std::vector<Cases>>(parts);
   return FailingWith(
       all, std::identity(),
@@ -65,6 +66,9 @@ Cases Collected(const std::vector<Cases>& parts, bool is_map) {
 }
 
 Cases IndexOf(const Case& list, const Expr& index) {
+  if (list.is_any_json())
+    return Then(NullUnless(Type::kList, Itself(list)),
+                [&](const Case& one) { return IndexOf(one, index); });
   if (!list.is(Type::kList) && !list.is(Type::kAny)) return Always(State::kNull);
   const Expr size = Size(list.value);
   const bool from_end = index->op == Op::kInt && index->number < 0;
@@ -73,13 +77,19 @@ Cases IndexOf(const Case& list, const Expr& index) {
                                          : Binary("-", size, Int(-index->number));
   const Shape shape = list.shape.Item();
   const Expr item = Index(list.value, at, shape.type);
-  // Splitting gives at least one part.
-  const bool is_certain = Is(list.value, Op::kMethod, "split") && index->op == Op::kInt &&
-                          (index->number == 0 || index->number == -1);
+  // Splitting gives at least one part, and a Pod has at least one container.
+  const auto is_container = [](const schema::Schema* schema) {
+    return schema->type_name == "io.k8s.api.core.v1.Container";
+  };
+  const bool are_containers = list.value->op == Op::kSelect && !list.value->optional &&
+                              !shape.schemas.empty() &&
+                              std::ranges::all_of(shape.schemas, is_container);
+  const bool is_certain = (are_containers || Is(list.value, Op::kMethod, "split")) &&
+                          index->op == Op::kInt && (index->number == 0 || index->number == -1);
   const Expr exists = is_certain ? Bool(true)
                       : from_end ? Binary(">=", size, Int(-index->number))
                                  : Binary(">", size, index);
-  return Choose(exists, IsConstant(item) ? Always(item) : Always(item, shape),
+  return Choose(exists, IsConstant(item) ? Always(item) : MaybeNull(item, shape),
                 Always(State::kNull));
 }
 
@@ -101,7 +111,8 @@ Cases Flattened(const Case& list) {
   }
   const Case item = ItemOf(list);
   // The APIs of Kubernetes have no lists of lists, but a projection may make one.
-  const bool may_nest = item.is(Type::kAny) && !item.shape.is_scalar && list.value->op == Op::kLoop;
+  const bool may_nest = item.is(Type::kAny) && !item.shape.is_scalar &&
+                        (item.shape.is_json || list.value->op == Op::kLoop);
   if (!item.is(Type::kList) && !may_nest) return Always(list.value, Shape::OfList(item.shape));
   const Expr lists = may_nest ? Loop("map", list.value, item.value, AsList(item)) : list.value;
   return Always(Method(lists, "flatten", {}, Type::kList), Shape::OfList(item.shape.Item()));
@@ -141,7 +152,7 @@ Cases OrElse(const Cases& value, const Cases& otherwise) {
   if (zero != nullptr && Same(zero, otherwise[0].value) && IsFalse(When(value, State::kError))) {
     // The only false value of a type is its zero. A list as the default tells the type.
     Shape shape = ShapeOf(value);
-    if (shape.type == Type::kAny && !shape.is_scalar && zero->op == Op::kList)
+    if (shape.type == Type::kAny && !shape.is_scalar && !shape.is_json && zero->op == Op::kList)
       shape.type = Type::kList;
     shape.items = nullptr;
     if (shape.type == zero->type && !shape.member) return Always(ValueOf(value, zero), shape);
@@ -188,7 +199,9 @@ class QueryTranslator {
   }
 
  private:
-  Cases Decline(std::string reason) const { return scope_.job().Decline(std::move(reason)); }
+  Cases Decline(std::string reason) const {
+    return scope_.job().Decline(std::move(reason), Job::kRewriteExpression);
+  }
 
   Cases Below(const JmesNode& node, const Cases& current) {
     if (scope_.job().refusal()) return Always(State::kError);
@@ -237,9 +250,10 @@ class QueryTranslator {
   Cases Project(const JmesNode& node, const Case& list) {
     if (!list.is(Type::kList) && !list.is(Type::kAny)) return Always(State::kNull);
     const Case item = ItemOf(list);
-    Cases result = OrNull(Part(node, 1, item));
+    const Cases each = MaybeNull(item.value, item.shape);
+    Cases result = OrNull(Below(*node.children[1], each));
     if (node.kind == Kind::kFilterProjection) {
-      result = Then(OrNull(Part(node, 2, item)), [&](const Case& condition) {
+      result = Then(OrNull(Below(*node.children[2], each)), [&](const Case& condition) {
         return Choose(IsTruthy(condition), result, Always(State::kNull));
       });
     }
@@ -257,11 +271,12 @@ class QueryTranslator {
   Cases Projection(const JmesNode& node, const Case& current) {
     Cases from = OrNull(Part(node, 0, current), node.kind != Kind::kProjection);
     if (node.kind == Kind::kValueProjection) {
-      from = Then(from, [](const Case& map) {
+      from = Then(NullUnless(Type::kMap, from), [](const Case& map) {
         return map.is(Type::kMap) || map.is(Type::kAny) ? ValuesOf(map) : Always(State::kNull);
       });
     }
-    return Then(from, [&](const Case& list) { return Project(node, list); });
+    return Then(NullUnless(Type::kList, from),
+                [&](const Case& list) { return Project(node, list); });
   }
 
   Cases MultiSelect(const JmesNode& node, const Case& current) {
@@ -297,7 +312,7 @@ class QueryTranslator {
       case Kind::kIndex:
         return IndexOf(current, Int(node.index));
       case Kind::kFlatten:
-        return Then(OrNull(part(0), true), Flattened);
+        return Then(NullUnless(Type::kList, OrNull(part(0), true)), Flattened);
       case Kind::kProjection:
       case Kind::kFilterProjection:
       case Kind::kValueProjection:
@@ -339,6 +354,7 @@ std::vector<Cases> FillPieces(std::string_view text, const Scope& scope, const C
       out.push_back(Always(Text(piece.text)));
       continue;
     }
+    const Job::Quote quote(scope.job(), piece.hole[0].source);
     const std::vector<Piece>& inside = piece.hole[0].pieces;
     if (inside.size() != 1 || inside[0].text != "@") {
       out.push_back(QueryTranslator(scope, true).Run(inside, nullptr));
@@ -368,14 +384,22 @@ Cases Spliced(const Cases& value) {
       base::Arena arena;
       return Always(Text(variables::SplicedText(*ConstantOf(one.value, arena), arena)));
     }
+    // In CEL, the container stands for the data of its image.
+    for (const Shape* part = &one.shape; part != nullptr; part = part->item.get()) {
+      if (part->member_of) return Always(ToText(ValueOf(WithMembers("an entry of `images`", {}))));
+    }
+    const Expr json = Call("json.marshal", {Call("dyn", {one.value})}, Type::kString);
+    if (one.is_any_json())
+      return Always(If(HasType(one.value, Type::kString), ToText(one.value), json));
     Shape shape = Shape::Of(Type::kString);
     shape.is_plain = one.is(Type::kInt) || one.is(Type::kBool) || one.shape.is_plain;
     if (!one.is(Type::kList) && !one.is(Type::kMap)) return Always(ToText(one.value), shape);
-    return Always(Call("json.marshal", {Call("dyn", {one.value})}, Type::kString));
+    return Always(json);
   });
 }
 
 Cases Scope::Query(std::string_view text, const Cases* document) const {
+  const Job::Quote quote(job(), text);
   return QueryTranslator(*this, false).Run(variables::ScanText(text).pieces, document);
 }
 

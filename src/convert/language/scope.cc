@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/shorten.h"
 #include "base/text.h"
 #include "convert/tree/simplify.h"
 
@@ -89,13 +90,16 @@ Job::Place::Place(Job& job, const std::string& field, bool is_relative)
   job.path_ = is_relative && !outer_.empty() ? outer_ + "." + field : field;
 }
 
-Cases Job::Decline(std::string reason) {
+Cases Job::Decline(std::string reason, std::string_view remedy) {
+  constexpr std::size_t kLongestQuote = 200;
+  if (!quoted_.empty()) reason += " (in " + base::Shortened(quoted_, kLongestQuote) + ")";
+  reason.append("; ").append(remedy);
   if (!refusal_) refusal_.emplace(base::ErrorCode::kUnsupported, std::move(reason), path_);
   return Always(State::kError);
 }
 
 std::optional<base::Error>& Job::refusal() {
-  if (WorkLimit::IsReached()) Decline("it is too large or too deeply nested; split it");
+  if (WorkLimit::IsReached()) Decline("it is too large or too deeply nested", "split it");
   return refusal_;
 }
 
@@ -127,6 +131,12 @@ Scope Scope::With(const std::string& name, const Cases& value) const {
 Scope Scope::WithRequest(Request request) const {
   Scope out = *this;
   out.request_ = std::move(request);
+  return out;
+}
+
+Scope Scope::WithPredicate(const Expr& map) const {
+  Scope out = *this;
+  out.predicate_ = map;
   return out;
 }
 
@@ -196,6 +206,11 @@ Cases Scope::RequestMember(const Expr& key, bool in_braces) const {
 }
 
 Cases Scope::Find(const std::string& name, bool in_braces) const {
+  if (predicate_ != nullptr) {
+    return Choose(Has(Select(predicate_, name, true)),
+                  Member(Always(predicate_, Shape::OfJson(Type::kMap)), name),
+                  WithPredicate(nullptr).Find(name, in_braces));
+  }
   if (const auto found = names_.find(name); found != names_.end()) return found->second();
   if (name == "request") {
     return WithMembers(name, [scope = std::make_shared<const Scope>(*this), in_braces](

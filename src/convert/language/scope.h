@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "base/error.h"
 #include "convert/language/cases.h"
@@ -36,7 +37,26 @@ class Job {
     std::string outer_;
   };
 
-  Cases Decline(std::string reason);
+  // While it lives, reasons quote this expression of the policy. It is borrowed.
+  class Quote {
+   public:
+    Quote(Job& job, std::string_view text) : job_(job), outer_(std::exchange(job.quoted_, text)) {}
+    ~Quote() { job_.quoted_ = outer_; }
+    Quote(const Quote&) = delete;
+    Quote& operator=(const Quote&) = delete;
+
+   private:
+    Job& job_;
+    std::string_view outer_;
+  };
+
+  static constexpr std::string_view kWriteByHand =
+      "move this rule to a policy of its own, and keep that classic or write it in CEL by hand";
+  static constexpr std::string_view kRewriteExpression =
+      "write the expression without that, or write the rule in CEL by hand";
+
+  // `remedy` tells the user what to do.
+  Cases Decline(std::string reason, std::string_view remedy = kWriteByHand);
   std::optional<base::Error>& refusal();
   // Notes something that the new policy does otherwise, for the summary.
   void Differs(std::string_view how) { differences_.emplace(how); }
@@ -52,6 +72,7 @@ class Job {
   base::Arena& arena_;
   const schema::TypeTable& types_;
   std::string path_;
+  std::string_view quoted_;
   std::optional<base::Error> refusal_;
   std::set<std::string> differences_;
   WorkLimit limit_;
@@ -88,6 +109,8 @@ class Scope {
   Scope WithElement(const Case& element, const Expr& index) const;
   // With the `context` of a rule, loop or target. An entry is translated when it is first used.
   Scope WithContext(const doc::Value& owner) const;
+  // With the members of an attestation's predicate, which hide other variables of their names.
+  Scope WithPredicate(const Expr& map) const;
 
   // The variable of this name.
   Cases Find(const std::string& name, bool in_braces) const;
@@ -105,6 +128,7 @@ class Scope {
   Job* job_;
   Request request_;
   std::map<std::string, std::function<Cases()>> names_;
+  Expr predicate_;
   int loops_ = 0;
 };
 
@@ -120,6 +144,8 @@ const Node* FindPlaceholder(const Expr& e);
 Cases TranslateEntry(const doc::Value& entry, const Scope& scope);
 // `registry`, `path`, `tag` and so on of an image; null for other names.
 Expr ImagePart(const Expr& image, std::string_view name);
+// The function `image_normalize`.
+Cases NormalizedImage(const Expr& image);
 // The variable `images` of a Pod's spec (image_variable.cc).
 Cases ImagesVariable(const Cases& object, Job& job);
 

@@ -113,6 +113,12 @@ Shape Shape::OfName() {
   return out;
 }
 
+Shape Shape::OfJson(Type type) {
+  Shape out = Of(type);
+  out.is_json = true;
+  return out;
+}
+
 Shape Shape::OfList(const Shape& item) {
   Shape out = Of(Type::kList);
   out.item = std::make_shared<const Shape>(item);
@@ -137,6 +143,7 @@ Shape Shape::OfSchemas(std::vector<const Schema*> schemas) {
 
 Shape Shape::Item() const {
   if (item != nullptr) return *item;
+  if (is_json) return OfJson();
   std::vector<const Schema*> below;
   below.reserve(schemas.size());
   for (const Schema* schema : schemas) below.push_back(schema->element);
@@ -156,6 +163,12 @@ Cases Member(const Case& of, const Expr& key) {
   }
   if (of.shape.is_scalar || (of.shape.type != Type::kMap && of.shape.type != Type::kAny))
     return Always(State::kNull);
+  if (of.shape.is_json) {
+    const Expr value = Select(of.value, key, true);
+    return Choose(of.is(Type::kMap) ? Bool(true) : HasType(of.value, Type::kMap),
+                  Choose(Has(value), MaybeNull(value, Shape::OfJson()), Always(State::kMissing)),
+                  Always(State::kNull));
+  }
   const std::string_view name = key->op == Op::kString ? std::string_view(key->text) : "";
   std::vector<const Schema*> below;
   bool is_certain = !of.shape.schemas.empty();

@@ -104,7 +104,7 @@ std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
   const Value& loop = owner.value;
   const Cases value = outer.Query(loop.StringAt("list"));
   if (HasVariables(doc::FieldAt(loop, "list")))
-    outer.job().Decline("the list has a variable in braces");
+    outer.job().Decline("the list has a variable in braces", "write `list` without {{ }}");
   std::vector<Check> out;
   for (const Case& list : ListOf(value)) {
     if (Same(list.value, List({}))) continue;
@@ -113,7 +113,8 @@ std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
     const Expr applies = TranslateConditions(loop, "preconditions", scope).holds;
     const bool is_scoped = BoolAt(loop, "elementScope", item.is(Type::kMap) || item.is(Type::kAny));
     if (is_scoped && !item.is(Type::kMap) && !item.is(Type::kAny))
-      outer.job().Decline("elementScope is set for elements that are not maps");
+      outer.job().Decline("elementScope is set for elements that are not maps",
+                          "remove elementScope");
     std::vector<Check> checks = ChecksOn(owner, is_scoped ? Cases{item} : subject, text, scope);
     const Expr fails_first = EndsAtFailure(list, item, applies, checks);
     for (Check& check : checks) {

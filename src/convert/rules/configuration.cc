@@ -9,10 +9,6 @@ namespace {
 
 constexpr std::string_view kRootType = "Object";
 
-bool IsOptionalField(const Expr& value) {
-  return value->op == Op::kIf && Is(value->args[1], Op::kCall, "optional.of");
-}
-
 bool IsNested(const Expr& value) {
   return Contains(value, [](const Expr& e) { return e->op == Op::kStruct; }) ||
          value->op == Op::kMap;
@@ -94,11 +90,6 @@ Expr ConfigurationOf(const Shape& shape, const std::string& type, const Exprs& k
     if (IsOptionalField(args[i + 1])) args[i] = Text("?" + args[i]->text);
   }
   return is_map ? Map(std::move(args)) : Struct(type, std::move(args));
-}
-
-Expr OptionalField(const Expr& is_present, const Expr& value) {
-  if (IsTrue(is_present)) return value;
-  return If(is_present, Call("optional.of", {value}), Call("optional.none", {}));
 }
 
 Expr ForPodOrTemplate(const Expr& configuration, int stage) {

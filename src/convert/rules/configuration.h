@@ -21,9 +21,6 @@ bool FitsField(const Shape& field, const Cases& value);
 // `Object.spec{key: value}` or `{'key': value}`, as the shape demands. Null if it takes neither.
 Expr ConfigurationOf(const Shape& shape, const std::string& type, const Exprs& keys_and_values);
 
-// The value of a struct's field that is only set where `is_present` holds.
-Expr OptionalField(const Expr& is_present, const Expr& value);
-
 // A Pod's configuration for the Pod or the template of its controller, with each value in one
 // variable. Null if it has a list, which would have to be written three times.
 Expr ForPodOrTemplate(const Expr& configuration, int stage);

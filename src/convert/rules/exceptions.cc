@@ -159,7 +159,8 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
     if (std::ranges::any_of(draft.rules, [&](const Rule& rule) {
           return !Same(NamesRule(names, for_containers, rule), is_named);
         }))
-      job.Decline("it names only some of the mutations that become one policy");
+      job.Decline("it names only some of the mutations that become one policy",
+                  "move the rules that it names to a policy of their own");
     if (IsFalse(is_named)) continue;
     if (for_containers && HasGuardOnContainers(draft.rules[0], source))
       job.Decline("it exempts a container, and the anchors or preconditions of the rule " +

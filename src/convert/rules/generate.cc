@@ -109,7 +109,7 @@ class GenerationTranslator {
       if (object.Find(entry.key.as_string()) == nullptr) object.Set(entry.key, entry.value);
     }
     if (spec_.StringAt("apiVersion").empty())
-      job_.Decline("the generated object has no apiVersion");
+      job_.Decline("the generated object has no apiVersion", "add it");
     return ValueOf(scope_.Fill(object.Build(arena)));
   }
 
@@ -120,7 +120,7 @@ class GenerationTranslator {
     RequireCrds(resources, job_);
     const std::size_t slash = kind.rfind('/');
     if (resources.empty() || slash == std::string::npos || slash == 0) {
-      job_.Decline("the kind to clone has no apiVersion");
+      job_.Decline("the kind to clone has no apiVersion", "add it");
       return {};
     }
     Exprs out{Text(kind.substr(0, slash)), Text(resources[0].plural)};
@@ -168,7 +168,7 @@ class GenerationTranslator {
   Expr CloneList(const Value& list) const {
     const Value selector = MapAt(list, "selector");
     if (!doc::Items(selector, "matchExpressions").empty())
-      job_.Decline("resource.List selects only by exact labels");
+      job_.Decline("resource.List selects only by exact labels", "use matchLabels");
     Exprs lists;
     for (const std::string& kind : doc::StringsAt(list, "kinds")) {
       Exprs args = Where(kind, list);
@@ -253,14 +253,14 @@ void RequireSameDeletions(const Rule& rule, const Value& spec, const Source& sou
       HasConditionOnRequest(spec)) {
     scope.job().Decline(
         "the rule is synchronized and matches only some writes of its trigger, and Kyverno deletes "
-        "the objects of a GeneratingPolicy at each update that it does not match; keep the classic "
-        "rule, or make it independent of the operation and the requester");
+        "the objects of a GeneratingPolicy at each update that it does not match",
+        "keep the classic rule, or make it independent of the operation and the requester");
   } else if (!selection.Has("DELETE") && !deletes_on(match::Operation::kDelete) &&
              !GeneratesInsideTrigger(rule, scope)) {
     scope.job().Decline(
         "the rule keeps its objects when their trigger is deleted, and a synchronized "
-        "GeneratingPolicy would delete them; keep the classic rule, or make it independent of the "
-        "operation");
+        "GeneratingPolicy would delete them",
+        "keep the classic rule, or make it independent of the operation");
   }
 }
 
@@ -276,8 +276,14 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
   const Applicability when = ApplicabilityOf(rule, source, scope);
   SpecWriter writer(rule.selection, source, job);
   Expr rest = writer.RequireSelection(when);
-  // An error must not reach the API server, where it would deny the trigger.
-  const Verdict& preconditions = when.preconditions;
+  const bool synchronizes = BoolAt(generate, "synchronize", false);
+  Verdict preconditions = when.preconditions;
+  if (!IsFalse(Simplify(preconditions.error, when.selected())))
+    job.Differs(synchronizes ? difference::kFailingTriggers : difference::kSkippedTriggers);
+  // A classic rule leaves alone a trigger on which its preconditions cannot be evaluated. A
+  // synchronized policy that skipped it would delete its objects, so that one must fail instead,
+  // and not in a match condition, where the error would deny the trigger.
+  if (!synchronizes) preconditions.error = Bool(false);
   rest = And(rest, writer.Require("preconditions", Or(preconditions.holds, preconditions.error)));
   if (!IsTrue(rest)) writer.RequireOfEngine("applies", rest);
   std::vector<Value> generations;
@@ -286,7 +292,6 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
         arena,
         {{"expression", writer.Write(FailingIf(preconditions.error, generation), Type::kBool)}}));
   }
-  const bool synchronizes = BoolAt(generate, "synchronize", false);
   const bool orphans = BoolAt(generate, "orphanDownstreamOnPolicyDelete", false);
   const bool is_retroactive =
       BoolAt(generate, "generateExisting",

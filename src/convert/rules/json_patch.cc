@@ -32,6 +32,10 @@ std::vector<std::string> TokensOf(std::string_view pointer) {
   return out;
 }
 
+Shape ShapeOfMember(const Shape& map, const Expr& key) {
+  return ShapeOf(Member(Always(Name("new"), map)[0], key));
+}
+
 class JsonPatchTranslator {
  public:
   JsonPatchTranslator(const PatchTarget& target, const Scope& scope)
@@ -40,8 +44,10 @@ class JsonPatchTranslator {
   void Add(const Value& operation) {
     const std::string_view op = operation.StringAt("op");
     const std::string_view pointer = operation.StringAt("path");
+    const Job::Quote quote(job_, pointer);
     if (op != "add" && op != "replace" && op != "remove")
-      job_.Decline("of JSON patches, only add, replace and remove are converted");
+      job_.Decline("of JSON patches, only add, replace and remove are converted",
+                   "write a copy or move as an add with a variable, and a test as a precondition");
     if (!pointer.starts_with('/') || pointer == "/")
       job_.Decline("the path of a patch is computed, or empty");
     if (job_.refusal()) return;
@@ -50,16 +56,19 @@ class JsonPatchTranslator {
     for (const std::string& token : TokensOf(pointer)) keys.push_back(KeyOf(token));
     if (op == "add" && Same(keys.back(), Int(-1))) keys.back() = Text("-");
     Cases value = target_.object;
+    Shape shape = ShapeOf(value);  // by the schema, also below a parent that the patch makes
     Expr path = target_.path;
     for (std::size_t i = 0; i < keys.size(); ++i) {
       const bool is_index = keys[i]->type == Type::kInt || Is(keys[i], Op::kString, "-");
       if (op == "add" && i != 0) Create(path, value, is_index, keys[i]);
       if (is_index && !Is(keys[i], Op::kString, "-") &&
           std::ranges::count(shifted_, path->key) != 0 && i + 1 != keys.size())
-        job_.Decline("a patch uses an index that an earlier one has shifted");
+        job_.Decline("a patch uses an index that an earlier one has shifted",
+                     "move that operation to a later rule");
       if (is_index && i + 1 == keys.size() && op != "replace" && !Is(keys[i], Op::kString, "-"))
         shifted_.push_back(path->key);
       value = Step(value, keys[i]);
+      shape = is_index ? shape.Item() : ShapeOfMember(shape, keys[i]);
       path = Below(path, keys[i]);
       if (const auto known = written_.find(path->key); known != written_.end())
         value = known->second;
@@ -71,7 +80,8 @@ class JsonPatchTranslator {
       return;
     }
     if (op == "replace") out_.error = Or(out_.error, Not(is_present));
-    const Expr filled = Filled(doc::FieldAt(operation, "value"), ShapeOf(value));
+    const Expr filled =
+        Filled(doc::FieldAt(operation, "value"), shape.schemas.empty() ? ShapeOf(value) : shape);
     out_.steps.push_back({Operation(op, path, filled), false});
     if (keys.back()->type != Type::kInt) Remember(path, Always(filled));
   }
@@ -140,11 +150,13 @@ class JsonPatchTranslator {
     if (!HasVariables(value)) return Literal(value);
     if (value.is_string()) {
       if ((value.flags() & Value::kQuoted) != 0) return ValueOf(scope_.FillText(value.as_string()));
+      const Job::Quote quote(job_, value.as_string());
       const Cases filled = scope_.Fill(value);
       const Shape own = ShapeOf(filled);
       if (shape.type != Type::kString && !own.is_name && !shape.is_quantity &&
           (own.type == Type::kString || own.type == Type::kAny))
-        job_.Decline("without quotes, YAML decides at run time which type the variable has");
+        job_.Decline("without quotes, YAML decides at run time which type the variable has",
+                     "put the variable in quotes if it is a string");
       return ValueOf(filled, IsFalse(When(filled, State::kNull)) ? nullptr : Null());
     }
     Exprs parts;
@@ -155,8 +167,7 @@ class JsonPatchTranslator {
       }
       const doc::MapEntry& entry = value.as_map()[i];
       const Expr key = ValueOf(scope_.FillText(entry.key.as_string()));
-      const Shape member = ShapeOf(Member(Always(Name("new"), shape)[0], key));
-      parts.insert(parts.end(), {key, Filled(entry.value, member)});
+      parts.insert(parts.end(), {key, Filled(entry.value, ShapeOfMember(shape, key))});
     }
     return value.is_list() ? List(std::move(parts)) : Map(std::move(parts));
   }

@@ -16,7 +16,7 @@ Cases ListOf(const Cases& value) {
 
 ForEachLoop LoopOf(const doc::Value& loop, const Scope& outer) {
   if (HasVariables(doc::FieldAt(loop, "list")))
-    outer.job().Decline("the list has a variable in braces");
+    outer.job().Decline("the list has a variable in braces", "write `list` without {{ }}");
   const Cases value = outer.Query(loop.StringAt("list"));
   const Cases lists = ListOf(value);
   const Case list{Bool(true), State::kValue, ValueOf(lists), ShapeOf(lists)};

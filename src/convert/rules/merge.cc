@@ -5,6 +5,7 @@
 #include "convert/rules/configuration.h"
 #include "convert/rules/patches.h"
 #include "convert/tree/simplify.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "model/field_names.h"
@@ -99,7 +100,7 @@ class MergeTranslator {
     const Type type = ShapeOf(site.value).type;
     if (patch.is_map() || patch.is_list()) {
       if (type != Type::kAny && type != (patch.is_map() ? Type::kMap : Type::kList))
-        job_.Decline("the patch does not fit the type of a field");
+        job_.Decline("the patch does not fit the type of a field", "correct the patch");
       return patch.is_map() ? ResolveMap(patch, site) : ResolveList(patch, site);
     }
     return Scalar(patch, site);
@@ -122,6 +123,7 @@ class MergeTranslator {
   }
 
   Resolved Scalar(const Value& patch, const Site& site) {
+    const Job::Quote quote(job_, patch.is_string() ? patch.as_string() : "");
     const Shape old = ShapeOf(site.value);
     const Cases current = Each(site.value, [](const Case& one) {
       return one.state == State::kValue ? Always(one.value, one.shape) : Always(State::kMissing);
@@ -134,7 +136,9 @@ class MergeTranslator {
       const bool may_merge = one.is(Type::kMap) || (one.is(Type::kAny) && !one.shape.is_scalar);
       if ((may_merge && (old.type == Type::kMap || (old.type == Type::kAny && !old.is_scalar))) ||
           (old.type == Type::kList && site.place.list != MergePlace::List::kReplace))
-        job_.Decline("a variable in the patch could hold a map or list to merge");
+        job_.Decline(
+            "a variable in the patch could hold a map or list to merge",
+            "name each key in the patch, or pass the CRD with --crd if the field is a scalar");
       // What takes the place of a string becomes one.
       if (one.is(Type::kString) || (old.type != Type::kString && !old.is_quantity))
         return Always(one.value, one.shape);
@@ -149,29 +153,51 @@ class MergeTranslator {
             .configuration = ValueOf(value)};
   }
 
-  // The value that the patch gives where there is none. Null: nothing.
-  Expr Fresh(const Value& patch) {
+  // A merge leaves out a member whose variable is null.
+  Expr IsNull(const Value& patch) const {
+    return patch.is_string() ? When(scope_.Fill(patch), State::kNull) : Bool(false);
+  }
+
+  // It also leaves out an item whose key is null.
+  Expr HasNullKey(const Value& item, const MergePlace& list) const {
+    if (list.list != MergePlace::List::kByKeys) return Bool(false);
+    return IsNull(doc::FieldAt(item, list.keys[0]));
+  }
+
+  // The value that the patch gives where there is none. Null: nothing. A list without keys is not
+  // merged but copied, so inside of one (`is_copied`) a variable that is null stays.
+  Expr Fresh(const Value& patch, const MergePlace& place, bool is_copied = false) {
     if (patch.is_null()) return nullptr;
-    if (!patch.is_map() && !patch.is_list()) {
-      const Cases value = scope_.Fill(patch);
-      if (!IsFalse(When(value, State::kNull)))
-        job_.Decline("a variable in a new value could be null");
-      return ValueOf(value);
+    if (!patch.is_map() && !patch.is_list())
+      return ValueOf(scope_.Fill(patch), is_copied && !IsFalse(IsNull(patch)) ? Null() : nullptr);
+    Expr made =
+        patch.is_map() ? FreshMap(patch, place, is_copied) : FreshList(patch, place, is_copied);
+    return made->args.empty() && HasAnyAnchor(patch) ? nullptr : made;
+  }
+
+  Expr FreshList(const Value& patch, const MergePlace& place, bool is_copied) {
+    is_copied = is_copied || place.list != MergePlace::List::kByKeys;
+    Expr items = List({});
+    for (const Value& item : patch.as_list()) {
+      const Expr value = HasAnyAnchor(item) ? nullptr : Fresh(item, place.Item(), is_copied);
+      if (value == nullptr) continue;
+      items = Plus(items, OnlyIf(Or(Bool(is_copied), Not(HasNullKey(item, place))), List({value})));
     }
+    return items;
+  }
+
+  Expr FreshMap(const Value& patch, const MergePlace& place, bool is_copied) {
     Exprs parts;
-    for (std::size_t i = 0; patch.is_list() && i < patch.size(); ++i) {
-      const Value& item = patch.as_list()[i];
-      if (const Expr value = HasAnyAnchor(item) ? nullptr : Fresh(item)) parts.push_back(value);
-    }
-    for (std::size_t i = 0; patch.is_map() && i < patch.size(); ++i) {
-      const doc::MapEntry& entry = patch.as_map()[i];
+    for (const doc::MapEntry& entry : patch.as_map()) {
       const pattern::AnchoredKey key = KeyOf(entry);
       if (key.anchor == Anchor::kCondition || key.anchor == Anchor::kGlobal) continue;
-      if (const Expr value = Fresh(entry.value))
-        parts.insert(parts.end(), {ValueOf(scope_.FillText(key.key)), value});
+      Expr value = Fresh(entry.value, place.Member(key.key), is_copied);
+      if (value == nullptr) continue;
+      if (const Expr is_null = IsNull(entry.value); !is_copied && !IsFalse(is_null))
+        value = OptionalField(Not(is_null), Call("dyn", {value}));
+      parts.insert(parts.end(), {ValueOf(scope_.FillText(key.key)), value});
     }
-    if (parts.empty() && HasAnyAnchor(patch)) return nullptr;
-    return patch.is_map() ? Map(std::move(parts)) : List(std::move(parts));
+    return Map(std::move(parts));
   }
 
   // Whether the patch makes something where there is nothing.
@@ -189,7 +215,8 @@ class MergeTranslator {
   // Anchors that mean nothing in a patch are a part of the key.
   pattern::AnchoredKey KeyOf(const doc::MapEntry& entry) const {
     const std::string_view raw = entry.key.as_string();
-    if (raw == "$patch") job_.Decline("the directive $patch is not converted");
+    if (raw == "$patch")
+      job_.Decline("the directive $patch is not converted", "use patchesJson6902 instead");
     const pattern::AnchoredKey key = ReadAnchor(raw);
     const bool counts = key.anchor == Anchor::kCondition || key.anchor == Anchor::kGlobal ||
                         key.anchor == Anchor::kAddIfMissing;
@@ -224,10 +251,10 @@ class MergeTranslator {
       out = Resolve(entry.value, member);
     } else if (HasAnchor(entry.value, {Anchor::kCondition, Anchor::kGlobal})) {
       job_.Decline("conditions below +( ) are not converted");
-    } else if (const Expr value = Fresh(entry.value)) {
+    } else if (const Expr value = Fresh(entry.value, member.place)) {
+      const Expr adds = Not(Or(member.is_present(), IsNull(entry.value)));
       out.steps = {
-          {.operations = OnlyIf(Not(member.is_present()), Operation("add", member.path, value)),
-           .keeps_first = true}};
+          {.operations = OnlyIf(adds, Operation("add", member.path, value)), .keeps_first = true}};
       Sets(member, scope_.Fill(entry.value));
       out.configuration = If(member.is_present(), ValueOf(member.value), value);
     }
@@ -314,6 +341,7 @@ class MergeTranslator {
     for (const std::string_view key : keys) {
       if (item.Find(key) == nullptr) continue;
       const Expr wanted = ValueOf(scope_.Fill(*item.Find(key)));
+      tests.push_back(Not(IsNull(*item.Find(key))));
       tests.push_back(Where(OrNull(Member({other}, key)), [&](const Case& one) {
         return one.state == State::kValue ? Equal(one.value, wanted) : Bool(key != keys[0]);
       }));
@@ -384,7 +412,7 @@ class MergeTranslator {
       const Expr names = Loop("map", list.value, other, Select(other, "name"));
       const Expr first =
           Method(names, "indexOf", {ValueOf(scope_.Fill(*item.Find("name")))}, Type::kInt);
-      is_changed = And(Equal(each.index, first), one.applies);
+      is_changed = And({Not(HasNullKey(item, site.place)), Equal(each.index, first), one.applies});
     }
     if (!is_ordered && (!one.steps.empty() || is_named))
       NoteMove(item, site, each.item, is_changed, Moved::kNoneOrAll);
@@ -392,7 +420,7 @@ class MergeTranslator {
       job_.Decline("several elements of the loop change one item of a list");
     out.steps.push_back(
         {.operations = ForEach(each, OnlyIf(is_changed, operations)), .depends_on_order = false});
-    return HasAnyAnchor(item) ? Bool(false) : is_new;
+    return HasAnyAnchor(item) ? Bool(false) : And(Not(HasNullKey(item, site.place)), is_new);
   }
 
   // Moves the items of the object that `named` lists to the front, in that order.
@@ -436,7 +464,7 @@ class MergeTranslator {
     Configurable(patch.size() != 0);
     if (!is_keyed && !HasAnyAnchor(patch)) {
       Configurable(false);
-      Expr items = Fresh(patch);
+      Expr items = Fresh(patch, site.place);
       if (site.place.list == MergePlace::List::kUnion) {
         const Expr x = NewLocal("x");
         items = Plus(items, Loop("filter", list.value, x, Not(In(x, items))));
@@ -459,9 +487,15 @@ class MergeTranslator {
       }
       const Expr is_new = Simplify(ResolveItem(item, site, list, is_ordered && is_plain, out));
       if (!is_plain) continue;
+      if (named.size() > 1 && !IsFalse(HasNullKey(item, site.place))) {
+        const Job::Quote quote(job_, item.StringAt(site.place.keys[0]));
+        job_.Decline("the key of one of several list items could be null",
+                     "end the variable with a constant default, such as || 'none'");
+      }
       const Expr path = Below(site.path, Int(position++));
       if (!IsFalse(is_new))
-        insertions.push_back({OnlyIf(is_new, Operation("add", path, Fresh(item)))});
+        insertions.push_back(
+            {OnlyIf(is_new, Operation("add", path, Fresh(item, site.place.Item())))});
     }
     if (is_ordered)
       out.steps.push_back({OnlyIf(Not(target_.has_fixed_positions), Moves(named, site, list))});

@@ -100,7 +100,8 @@ Patch PatchOf(const model::Change& owner, const PatchTarget& target, const Scope
   if (!owner.loops.empty()) {
     const Job::Place place(scope.job(), owner.loops[0].name());
     if (owner.loops[0].merge)
-      scope.job().Decline("a strategic merge in a nested loop is not converted");
+      scope.job().Decline("a strategic merge in a nested loop is not converted",
+                          "use patchesJson6902 instead");
     return LoopPatch(owner.loops[0], target, scope);
   }
   if (owner.merge) return TranslateMerge(owner.merge.value, target, scope);
@@ -182,7 +183,8 @@ class MutationWriter {
       if (patch.moved == Moved::kSome && !source_.keeps_init_order)
         job_.Decline(
             "Kyverno moves the init containers that this merge changes to the front, and the new "
-            "policy would not; pass --keep-init-order if they are to run as they are written");
+            "policy would not",
+            "pass --keep-init-order if they are to run as they are written");
       Write(patch, guard, changed);
     }
   }
@@ -192,7 +194,8 @@ class MutationWriter {
  private:
   void Write(const Patch& patch, const Expr& guard, const Selection& changed) {
     const Expr operations = OnlyIf(guard, FailingIf(patch.error, Concatenation(patch.steps)));
-    if (Same(Tidy(operations), List({}))) job_.Decline("the mutation never changes anything");
+    if (Same(Tidy(operations), List({})))
+      job_.Decline("the mutation never changes anything", "correct the rule, or remove it");
     Expr configuration =
         TakesConfigurations(changed.resources, job_.types()) ? patch.configuration : nullptr;
     if (configuration != nullptr && changed.has_controllers())
@@ -226,10 +229,31 @@ Selection JointSelection(const std::vector<Rule>& rules, Job& job) {
   for (const Rule& rule : rules) {
     if (rule.selection.has_controllers() != rules[0].selection.has_controllers() ||
         rule.suffix != rules[0].suffix)
-      job.Decline("rules for Pods and rules for their controllers change the same objects");
+      job.Decline("rules for Pods and rules for their controllers change the same objects",
+                  "move them to separate policies");
     out.Add(rule.selection);
   }
   return out;
+}
+
+// `apps/v1/Deployment`. Variables may name the trigger's own kind, if that is always the same.
+std::string KindOfTarget(const Value& target, const Selection& triggers, const Scope& scope) {
+  std::string written =
+      std::string(target.StringAt("apiVersion", "*")) + "/" + std::string(target.StringAt("kind"));
+  if (!HasVariables(Value::String(written))) return written;
+  Expr kind = ValueOf(scope.FillText(written));
+  const Resource& own = triggers.resources[0];
+  if (triggers.resources.size() == 1 && own.known != nullptr && own.subresource.empty()) {
+    const Expr object = SubjectOf(triggers, View::kFromTarget);
+    kind = Replace(kind, Select(object, "kind"), Text(own.kind));
+    if (const auto versions = VersionsOf(own, scope.job().types()); versions.size() == 1)
+      kind = Replace(kind, Select(object, "apiVersion"),
+                     Text(match::ApiVersionString(own.group, versions[0])));
+  }
+  if (kind->op == Op::kString) return kind->text;
+  const Job::Quote quote(scope.job(), written);
+  scope.job().Decline("the kind of a target is computed", "write one rule for each kind");
+  return {};
 }
 
 // Which objects a target means, beyond their kind.
@@ -310,7 +334,7 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
   writer.SkipControllerRequests(rules[0], autogen::GeneratedRule::Effect::kMutates, true);
   if (source.is_native) writer.SkipPodReleases();
   if (BoolAt(source.spec, "emitWarning", false))
-    job.Decline("a MutatingPolicy cannot warn of its changes; remove emitWarning first");
+    job.Decline("a MutatingPolicy cannot warn of its changes", "remove emitWarning first");
   // Classic rules run again if something else changes the object after them. IfNeeded also repeats
   // a policy after its own change, which would append an item twice.
   SpecWriter::Members head = writer.Settings(false);
@@ -327,6 +351,10 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
     out.back().notes.emplace_back(
         "Unlike the classic rule, this policy does not run again after a later webhook, such as a "
         "sidecar injector. Set reinvocationPolicy: IfNeeded if running it twice does no harm.");
+  } else if (!source.is_native) {
+    out.back().notes.emplace_back(
+        "Kyverno 1.19 ignores reinvocationPolicy, so there this policy does not run again after a "
+        "later webhook, as the classic rule did.");
   }
 }
 
@@ -340,15 +368,15 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     SpecWriter writer(rule.selection, source, job);
     const Applicability when = ApplicabilityOf(rule, source, ScopeOf(rule, source, job));
     Expr rest = writer.RequireSelection(when);
-    rest = And(rest, writer.Require("preconditions", AsGuard(when.preconditions)));
+    rest = And(rest, writer.Require("preconditions", when.preconditions.holds));
+    if (!IsFalse(Simplify(when.preconditions.error, when.selected())))
+      job.Differs(difference::kSkippedTriggers);
     if (!IsTrue(rest)) writer.RequireOfEngine("applies", rest);
     writer.SkipControllerRequests(rule, autogen::GeneratedRule::Effect::kTriggers, false);
 
     const Scope trigger = ScopeOf(rule, source, job, View::kFromTarget);
     std::optional<Job::Place> place(std::in_place, job, targets[i].path);
-    const std::string version(targets[i].value.StringAt("apiVersion", "*"));
-    const std::string kind = version + "/" + std::string(targets[i].value.StringAt("kind"));
-    if (HasVariables(Value::String(kind))) job.Decline("the kind of a target is computed");
+    const std::string kind = KindOfTarget(targets[i].value, rule.selection, trigger);
     const Selection changed = ForListing(ResourcesOf(kind, job), job);
     if (job.refusal() || changed.resources.empty())
       return static_cast<void>(job.Decline("a target has no kind"));

@@ -273,7 +273,8 @@ Rule Narrowed(Rule rule, const Source& source, Job& job,
   if (rule.selection.operations.empty() || rule.selection.resources.empty())
     job.Decline(
         "the rule never has an effect: for each operation that it matches, its exclude or its "
-        "preconditions rule out every request, or it has nothing to check");
+        "preconditions rule out every request, or it has nothing to check",
+        "correct the rule, or remove it");
   return rule;
 }
 

@@ -31,6 +31,7 @@ struct Source {
   bool is_native = false;               // the target
   bool keeps_tolerance = true;          // for updates of objects that already violate a rule
   bool keeps_init_order = false;        // also where Kyverno's merge changes it
+  bool checks_one_attestation = false;  // of a type, where the classic rule checks all
   bool needs_reinvocation = false;      // the search has found a difference without it
   std::set<std::string> absent_fields;  // that its own CEL reads without a guard
 };

@@ -55,16 +55,6 @@ Expr RequestPart(std::string_view owner, std::string_view name) {
   return Select(Select(Name("request"), owner), name, false, Type::kString);
 }
 
-std::vector<std::string> VersionsOf(const Resource& resource, const schema::TypeTable& types) {
-  if (resource.version != "*" || resource.known == nullptr) return {resource.version};
-  std::vector<std::string> out;
-  for (const schema::Kind* kind : types.All()) {
-    if (kind->served && kind->group == resource.group && kind->kind == resource.kind)
-      out.emplace_back(kind->version);
-  }
-  return out;
-}
-
 Expr HasPair(const Expr& map, std::string_view key, std::string_view value) {
   if (!base::HasWildcard(key)) {
     const Expr member = Select(map, key, true, Type::kString);
@@ -86,7 +76,9 @@ class FilterTranslator {
   // Null if the filter says nothing.
   Expr Translate(const Value& filter) const {
     const Value resources = MapAt(filter, "resources");
-    if (HasVariables(filter)) job_.Decline("variables in match and exclude are not converted");
+    if (HasVariables(filter))
+      job_.Decline("variables in match and exclude are not converted",
+                   "test the variable in a precondition");
     Exprs tests;
     if (const auto kinds = doc::StringsAt(resources, "kinds"); !kinds.empty())
       tests.push_back(Kinds(kinds));
@@ -109,7 +101,7 @@ class FilterTranslator {
         doc::Member(resources, "namespaceSelector") != nullptr)
       tests.push_back(Namespaces(resources));
     if (!doc::Items(filter, "roles").empty() || !doc::Items(filter, "clusterRoles").empty())
-      job_.Decline("CEL policies do not know the roles of the requester; use subjects");
+      job_.Decline("CEL policies do not know the roles of the requester", "use subjects");
     if (!doc::Items(filter, "subjects").empty()) tests.push_back(Subjects(filter));
     return tests.empty() ? nullptr : And(tests);
   }
@@ -261,6 +253,16 @@ class FilterTranslator {
 
 }  // namespace
 
+std::vector<std::string> VersionsOf(const Resource& resource, const schema::TypeTable& types) {
+  if (resource.version != "*" || resource.known == nullptr) return {resource.version};
+  std::vector<std::string> out;
+  for (const schema::Kind* kind : types.All()) {
+    if (kind->served && kind->group == resource.group && kind->kind == resource.kind)
+      out.emplace_back(kind->version);
+  }
+  return out;
+}
+
 bool IsStreaming(std::string_view subresource) {
   return subresource == "exec" || subresource == "attach" || subresource == "portforward" ||
          subresource == "proxy";
@@ -315,7 +317,8 @@ std::vector<Resource> ResourcesOf(std::string_view kind, Job& job) {
   for (const std::string& part :
        {pattern.group, pattern.version, pattern.kind, pattern.subresource}) {
     if (part != "*" && base::HasWildcard(part))
-      job.Decline("the kind " + std::string(kind) + " has a wildcard that resourceRules lack");
+      job.Decline("the kind " + std::string(kind) + " has a wildcard that resourceRules lack",
+                  "list the kinds");
   }
   if (pattern.kind.empty()) return {};
   std::vector<Resource> out;
@@ -359,8 +362,8 @@ std::vector<std::string> KindsWithoutGroup(const Value& match, Job& job) {
 void RequireCrds(const std::vector<Resource>& resources, Job& job) {
   for (const Resource& resource : resources) {
     if (resource.lacks_crd())
-      job.Decline("the new policy must name the resource of the kind " + resource.kind +
-                  "; pass its CRD with --crd, or use --cluster");
+      job.Decline("the new policy must name the resource of the kind " + resource.kind,
+                  "pass its CRD with --crd, or use --cluster");
   }
 }
 
@@ -384,7 +387,7 @@ Selection ForListing(std::vector<Resource> resources, Job& job) {
   RequireCrds(resources, job);
   for (Resource& resource : resources) {
     if (resource.known == nullptr) {
-      job.Decline("Kyverno cannot list the objects of the kind *");
+      job.Decline("Kyverno cannot list the objects of the kind *", "name the kinds");
     } else if (resource.version == "*") {
       resource.version = resource.known->version;
     }

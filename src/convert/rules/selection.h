@@ -38,6 +38,9 @@ std::vector<Resource> ResourcesOf(std::string_view kind, Job& job);
 // Those of a `match` block.
 std::vector<Resource> ResourcesOf(const doc::Value& match, Job& job);
 
+// Its version, or for `*` all that are served.
+std::vector<std::string> VersionsOf(const Resource& resource, const schema::TypeTable& types);
+
 // Whether a filter of the block lists the operation.
 bool NamesOperation(const doc::Value& block, std::string_view operation);
 // Whether a filter of the block selects by the object's labels or annotations.

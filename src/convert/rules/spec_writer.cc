@@ -19,6 +19,9 @@ using doc::Value;
 
 // Longer expressions are beyond what anybody would maintain.
 constexpr std::size_t kLongestExpression = 20'000;
+// A patch is a plain list of steps, and one that injects several containers needs many. CEL itself
+// takes 100,000 characters.
+constexpr std::size_t kLongestPatch = 90'000;
 
 constexpr std::string_view kNotAnOwnedReplicaSet =
     "object.kind != 'ReplicaSet' ||\n"
@@ -165,14 +168,14 @@ Expr SpecWriter::DeclareAll(const Expr& e) {
 Value SpecWriter::Printed(const Expr& e, Type type) {
   if (job_.refusal()) return Value::String("");
   if (const Node* whole = FindPlaceholder(e))
-    job_.Decline(whole->text + " has no equivalent in CEL");
+    job_.Decline(whole->text + " has no equivalent in CEL", "name the members that the rule needs");
   if (!IsClosed(e))
     job_.Decline(
         "whether the rule can be evaluated depends on elementIndex or on {{ @ }} in a list");
   looks_up_ = looks_up_ || Contains(e, [](const Expr& x) {
                 return x->op == Op::kCall &&
                        (x->text.starts_with("resource.") || x->text.starts_with("image.") ||
-                        x->text.starts_with("globalContext."));
+                        x->text.starts_with("globalContext.") || x->text.starts_with("http."));
               });
   if (source_.is_native && Contains(e, NeedsListLibrary))
     Note("It needs Kubernetes 1.35 or later, whose CEL can sort and flatten lists.");
@@ -185,8 +188,9 @@ Value SpecWriter::Printed(const Expr& e, Type type) {
   typed.text = type == Type::kBool ? "==" : "string";
   typed.args = type == Type::kBool ? Exprs{e, Bool(true)} : Exprs{e};
   const std::string text = Print(is_untyped && type != Type::kAny ? MakeNode(std::move(typed)) : e);
-  if (text.size() > kLongestExpression)
-    job_.Decline("the expression would be too long to maintain");
+  const bool is_patch = Contains(e, [](const Expr& x) { return x->op == Op::kStruct; });
+  if (text.size() > (is_patch ? kLongestPatch : kLongestExpression))
+    job_.Decline("the expression would be too long to maintain", "split the rule");
   return doc::MakeString(job_.arena(), text);
 }
 

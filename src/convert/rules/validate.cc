@@ -63,6 +63,7 @@ class ValidateConverter {
   void Run(Drafts& out) {
     const Applicability when = ApplicabilityOf(rule_, source_, scope_);
     const std::vector<ActionChoice> actions = ActionsOf(rule_, source_, scope_);
+    if (actions.size() > 1 && Tolerates()) job_.Differs(difference::kAuditOverrides);
     for (const ActionChoice& action : actions) {
       SpecWriter writer(rule_.selection, source_, job_);
       const Verdict& preconditions = when.preconditions;
@@ -188,6 +189,7 @@ class ValidateConverter {
   Expr Authored(std::string_view written, bool may_use_variables) const {
     Exprs used;
     std::string text = WithReferencesChanged(std::string(written), [&](Reference& reference) {
+      if (reference.name == "namespaceObject") job_.Differs(difference::kNamespaceObject);
       const bool is_old = reference.name == "oldObject";
       if (reference.name == "params" && parameters_ != nullptr) {
         used.push_back(parameters_);
@@ -212,7 +214,8 @@ class ValidateConverter {
     if (source_.settings.ignores_errors && DeclaresEnforce(rule_, source_))
       job_.Decline(
           "an expression that cannot be evaluated denies here, but would not in a CEL policy with "
-          "failurePolicy Ignore");
+          "failurePolicy Ignore",
+          "set failurePolicy: Fail");
     job_.Differs(difference::kErrors);
     std::size_t count = 0;
     for (const Value& condition : doc::Items(rule_.body, "celPreconditions")) {

@@ -5,6 +5,7 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "convert/language/text_tests.h"
+#include "convert/rules/attestations.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/print.h"
@@ -57,18 +58,28 @@ void KeepWorkloads(Rule& rule, Job& job) {
 
 class ImageEntryConverter {
  public:
-  ImageEntryConverter(const Value& entry, const Scope& scope, SpecWriter& writer)
-      : entry_(entry), scope_(scope), job_(scope.job()), arena_(job_.arena()), writer_(writer) {}
+  ImageEntryConverter(const Value& entry, const Source& source, const Scope& scope,
+                      SpecWriter& writer)
+      : entry_(entry),
+        source_(source),
+        scope_(scope),
+        job_(scope.job()),
+        arena_(job_.arena()),
+        writer_(writer) {}
 
   SpecWriter::Members Run() {
     for (const std::string_view field :
          {"key", "issuer", "subject", "roots", "additionalExtensions", "validate"}) {
       if (doc::Member(entry_, field) != nullptr)
-        job_.Decline("the field " + std::string(field) + " is not converted");
+        job_.Decline("the field " + std::string(field) + " is not converted",
+                     field == "validate" ? "write its checks as conditions of each attestation"
+                                         : "name the signer in `attestors` instead");
     }
     if (BoolAt(entry_, "cosignOCI11", false))
-      job_.Decline("an ImageValidatingPolicy does not look for cosignOCI11 signatures");
+      job_.Decline("an ImageValidatingPolicy does not look for cosignOCI11 signatures",
+                   "sign the images with cosign 3 or under a tag, and remove cosignOCI11");
     job_.Differs(difference::kImageAnnotation);
+    job_.Differs(difference::kInvalidImages);
     if (!IsNotary()) job_.Differs(difference::kSignatureFormats);
     std::vector<Value> validations;
     const Expr image = NewLocal("image");
@@ -86,13 +97,14 @@ class ImageEntryConverter {
                    {"message", doc::MakeString(arena_, message)}}));
     };
     if (!doc::Items(entry_, "attestors").empty())
-      require(IsSigned(entry_, "verifyImageSignatures", {image}),
+      require(And(SignatureTests(entry_, "verifyImageSignatures", {image}, Bool(true))),
               "the signature of an image cannot be verified");
     std::vector<Value> attestations;
     for (const Value& attestation : doc::Items(entry_, "attestations")) {
-      if (!doc::Items(attestation, "conditions").empty() ||
-          doc::Items(attestation, "attestors").empty())
-        job_.Decline("attestations are only converted with attestors and without conditions");
+      const Job::Place place(job_, Indexed("attestations", attestations.size()));
+      if (doc::Items(attestation, "attestors").empty())
+        job_.Decline("the attestation has no attestors, so anybody may have signed it",
+                     "name its signers in its own `attestors`");
       const std::string name = "attestation" + std::to_string(attestations.size() + 1);
       const std::string_view type =
           attestation.StringAt("type", attestation.StringAt("predicateType"));
@@ -100,9 +112,12 @@ class ImageEntryConverter {
           arena_, {{"name", doc::MakeString(arena_, name)},
                    {IsNotary() ? "referrer" : "intoto",
                     MapWithoutEmptyContainers(arena_, {{"type", Value::String(type)}})}}));
-      require(IsSigned(attestation, "verifyAttestationSignatures",
-                       {image, Select(Name("attestations"), name)}),
-              "the attestation " + std::string(type) + " of an image cannot be verified");
+      const Exprs subject{image, Select(Name("attestations"), name)};
+      const Expr conditions = MeetsConditions(attestation, entry_, subject, source_, scope_);
+      // A validation for each set, or the simplifier would check the conditions only once.
+      for (const Expr& test :
+           SignatureTests(attestation, "verifyAttestationSignatures", subject, conditions))
+        require(test, AttestationMessage(attestation, type, job_));
     }
     if (validations.empty()) job_.Decline("an ImageValidatingPolicy needs an attestor");
     const auto flag = [&](std::string_view name) {
@@ -137,7 +152,7 @@ class ImageEntryConverter {
     std::vector<std::string> skipped = Skipped();
     if (HasVariables(doc::MakeStringList(arena_, patterns)) ||
         HasVariables(doc::MakeStringList(arena_, skipped)))
-      job_.Decline("variables in image references are not converted");
+      job_.Decline("variables in image references are not converted", "write the patterns out");
     if (ChecksSkippedImages()) skipped.clear();
     std::vector<Value> out;
     if (skipped.empty() && std::ranges::all_of(patterns, IsSameAsGlob)) {
@@ -167,7 +182,8 @@ class ImageEntryConverter {
         out.Set(regexp, Value::String(".*"));
       if (!base::HasWildcard(identity->StringAt(field))) continue;
       if (identity->Find(regexp) != nullptr)
-        job_.Decline("an identity has a wildcard and a regular expression");
+        job_.Decline("an identity has a wildcard and a regular expression",
+                     "keep only one of them");
       const std::string text = WildcardRegex(identity->StringAt(field));
       out.Remove(field);
       out.Set(regexp, doc::MakeString(arena_, text.empty() ? ".*" : text));
@@ -190,18 +206,22 @@ class ImageEntryConverter {
     const Value extensions =
         MapAt(MapAt(MapAt(attestor, "cosign"), "keyless"), "additionalExtensions");
     if (base::HasWildcard(json::ToString(extensions)))
-      job_.Decline("additionalExtensions of a CEL policy have no wildcards");
+      job_.Decline("additionalExtensions of a CEL policy have no wildcards",
+                   "write the exact values");
     if (MapAt(MapAt(attestor, "cosign"), "certificate").Find("hashAlgorithm") != nullptr)
       job_.Decline("a certificate of a CEL policy has no signatureAlgorithm");
     if (HasVariables(attestor))
-      job_.Decline("of an attestor, only the public key may be a variable");
+      job_.Decline("of an attestor, only the public key may be a variable",
+                   "write the other values out");
     const Value name = doc::MakeString(arena_, "attestor" + std::to_string(attestors_.size() + 1));
     return WithRegexps(
         doc::WithEntry(arena_, doc::WithoutEntry(arena_, attestor, "classic"), "name", name));
   }
 
-  // Every set of attestors needs its count of signatures.
-  Expr IsSigned(const Value& owner, std::string_view function, const Exprs& subject) {
+  // Every set of attestors needs its count of signatures. An attestor only counts if what it has
+  // signed meets the `conditions`.
+  Exprs SignatureTests(const Value& owner, std::string_view function, const Exprs& subject,
+                       const Expr& conditions) {
     classic::AttestorDefaults defaults;
     defaults.notary = IsNotary();
     defaults.repository = entry_.StringAt("repository");
@@ -210,7 +230,7 @@ class ImageEntryConverter {
     for (const Value& set : doc::Items(owner, "attestors")) {
       if (std::ranges::any_of(doc::Items(set, "entries"),
                               [](const Value& e) { return doc::Member(e, "attestor") != nullptr; }))
-        job_.Decline("nested attestors are not converted");
+        job_.Decline("nested attestors are not converted", "list them as sets of their own");
       Exprs names;
       // The classic engine hands each attestor to its verifier in the form of the CEL policies.
       const auto collect = [&](const Value& attestor) {
@@ -219,20 +239,32 @@ class ImageEntryConverter {
         const doc::Path path{"cosign", "annotations"};
         attestors_.push_back(Finished(
             is_exempt ? doc::RemoveAt(arena_, attestor, path).value_or(attestor) : attestor));
+        if (subject.size() > 1 && !is_exempt &&
+            BoolAt(MapAt(MapAt(attestor, "cosign"), "ctlog"), "insecureIgnoreTlog", false))
+          job_.Differs(difference::kUnloggedAttestations);
         names.push_back(Select(Name("attestors"), attestors_.back().StringAt("name")));
         return provider::ImageCheck{provider::ImageCheck::State::kRefused, {}};
       };
       const auto required =
           classic::CheckAttestors({&set, 1}, {}, defaults, collect, arena_).required;
-      Exprs args = subject;
-      args.push_back(Verbatim("[" + base::Join(names, ", ", Print) + "]"));
-      tests.push_back(Binary(">=", Call(function, std::move(args)),
-                             Int(static_cast<std::int64_t>(std::max<std::size_t>(required, 1)))));
+      const auto count_of = [&](const Expr& attestors) {
+        Exprs args = subject;
+        args.push_back(attestors);
+        return Call(function, std::move(args));
+      };
+      const Expr one = NewLocal("attestor");
+      const Expr counts = And(Binary(">=", count_of(List({one})), Int(1)), conditions);
+      const Expr count = IsTrue(conditions)
+                             ? count_of(Verbatim("[" + base::Join(names, ", ", Print) + "]"))
+                             : Size(Loop("filter", List(names), one, counts));
+      tests.push_back(
+          Binary(">=", count, Int(static_cast<std::int64_t>(std::max<std::size_t>(required, 1)))));
     }
-    return And(tests);
+    return tests;
   }
 
   Value entry_;
+  const Source& source_;
   const Scope& scope_;
   Job& job_;
   base::Arena& arena_;
@@ -246,7 +278,7 @@ void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Dr
   Rule rule = Narrowed(written, source, job);
   if (doc::Member(rule.body, "imageExtractors") != nullptr) {
     const Job::Place place(job, "imageExtractors");
-    job.Decline("image extractors are not converted; write spec.images in the new policy");
+    job.Decline("image extractors are not converted", "write spec.images in the new policy");
   }
   KeepWorkloads(rule, job);
   const std::vector<model::ImageCheck>& entries = rule.decoded.images;
@@ -263,7 +295,8 @@ void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Dr
                                                                  when.preconditions.holds)));
       if (!IsTrue(rest)) writer.RequireOfEngine("applies", rest);
       writer.SkipControllerRequests(rule, autogen::GeneratedRule::Effect::kChecks, action.enforces);
-      const SpecWriter::Members body = ImageEntryConverter(entries[i].value, scope, writer).Run();
+      const SpecWriter::Members body =
+          ImageEntryConverter(entries[i].value, source, scope, writer).Run();
       SpecWriter::Members head = writer.Settings(true);
       head.insert(head.begin(),
                   {"validationActions", ValidationActions(action.enforces, source, job.arena())});

@@ -187,6 +187,16 @@ Expr ZeroOf(Type type) {
   return nullptr;
 }
 
+Expr OptionalField(const Expr& is_present, const Expr& value) {
+  if (IsTrue(is_present)) return value;
+  return If(is_present, Call("optional.of", {value}), Call("optional.none", {}));
+}
+
+bool IsOptionalField(const Expr& value) {
+  if (value->op == Op::kIf) return IsOptionalField(value->args[1]);
+  return Is(value, Op::kCall, "optional.of") || Is(value, Op::kCall, "optional.none");
+}
+
 Expr Raise(std::string_view message) {
   return Container(Op::kIndex, {}, {Map({}), Text(message)}, Type::kAny);
 }

@@ -112,6 +112,9 @@ Expr If(const Expr& condition, const Expr& then, const Expr& otherwise);
 inline Expr Plus(const Expr& a, const Expr& b) { return Binary("+", a, b); }
 inline Expr Size(const Expr& e) { return Method(e, "size", {}, Type::kInt); }
 inline Expr ToText(const Expr& e) { return Call("string", {e}, Type::kString); }
+// The value of a struct's field or a map's entry that is only set where `is_present` holds.
+Expr OptionalField(const Expr& is_present, const Expr& value);
+bool IsOptionalField(const Expr& value);
 // An expression that fails with this message.
 Expr Raise(std::string_view message);
 

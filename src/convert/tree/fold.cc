@@ -20,9 +20,11 @@ Expr Plain(Op op, std::string_view text, Exprs args, Type type) {
   return MakeNode(std::move(node));
 }
 
-bool IsEmptyConstant(const Expr& e) {
-  return ((e->op == Op::kList || e->op == Op::kMap) && e->args.empty()) || Is(e, Op::kString, "");
+bool IsEmptyRange(const Expr& e) {
+  return (e->op == Op::kList || e->op == Op::kMap) && e->args.empty();
 }
+
+bool IsEmptyConstant(const Expr& e) { return IsEmptyRange(e) || Is(e, Op::kString, ""); }
 
 constexpr std::pair<std::string_view, std::string_view> kOpposites[] = {
     {"==", "!="}, {"!=", "=="}, {"<", ">="}, {">=", "<"}, {">", "<="}, {"<=", ">"}};
@@ -115,7 +117,7 @@ Expr FoldIn(const Expr& item, const Expr& list) {
     for (const Expr& other : list->args) tests.push_back(Equal(item, other));
     return Or(tests);
   }
-  if (IsEmptyConstant(list)) return Bool(false);
+  if (IsEmptyRange(list)) return Bool(false);
   if (Expr has = HasKey(list, item)) return has;
   if (list->op == Op::kLoop || Is(list, Op::kMethod, "sort") || Is(list, Op::kMethod, "flatten"))
     return Exists(list, ItemName(list), [&](const Expr& x) { return Equal(x, item); });
@@ -152,8 +154,7 @@ Expr FuseQuantifier(std::string_view macro, const Expr& range, const Expr& local
 Expr FoldQuantifier(std::string_view macro, const Expr& range, const Expr& local,
                     const Expr& body) {
   const bool is_all = macro == "all";
-  if (IsEmptyConstant(range) || (body->op == Op::kBool && IsTrue(body) == is_all))
-    return Bool(is_all);
+  if (IsEmptyRange(range) || (body->op == Op::kBool && IsTrue(body) == is_all)) return Bool(is_all);
   if (range->op == Op::kList) {
     Exprs each;
     for (const Expr& item : range->args) each.push_back(Replace(body, local, item));
@@ -239,7 +240,7 @@ Expr Method(const Expr& receiver, std::string_view function, Exprs args, Type ty
         Is(receiver, Op::kMethod, "sortBy"))
       return Size(receiver->args[0]);
   }
-  if (IsEmptyConstant(receiver) && (function == "flatten" || function == "sort")) return List({});
+  if (IsEmptyRange(receiver) && (function == "flatten" || function == "sort")) return List({});
   if (function == "flatten" && Is(receiver, Op::kLoop, "map") &&
       receiver->args[2]->op == Op::kList && receiver->args[2]->args.size() == 1)
     return Loop("map", receiver->args[0], receiver->args[1], receiver->args[2]->args[0]);
@@ -330,7 +331,7 @@ Expr Loop(std::string_view macro, const Expr& range, const Expr& local, const Ex
     const Expr folded = FoldQuantifier(macro, range, local, body);
     return folded != nullptr ? folded : Plain(Op::kLoop, macro, {range, local, body}, Type::kBool);
   }
-  if (IsEmptyConstant(range) || (macro == "filter" && IsFalse(body))) return List({});
+  if (IsEmptyRange(range) || (macro == "filter" && IsFalse(body))) return List({});
   if (macro == "filter" ? IsTrue(body) : Same(body, local) && range->type == Type::kList)
     return range;
   if (index != nullptr && Count(body, index) != 0)

@@ -138,9 +138,11 @@ class Printer {
     std::vector<std::string> parts;
     for (std::size_t i = 0; i < values.size(); ++i) {
       std::string text = Nested(values[i]);
-      if (!is_uniform && !IsDynamic(values[i])) text = "dyn(" + text + ")";
+      const bool is_optional = IsOptionalField(values[i]);
+      if (!is_uniform && !is_optional && !IsDynamic(values[i])) text = "dyn(" + text + ")";
       if (e->op == Op::kStruct) text = e->args[2 * i]->text + ": " + text;
-      if (e->op == Op::kMap) text = Write(e->args[2 * i], kOrLevel) + ": " + text;
+      if (e->op == Op::kMap)
+        text = (is_optional ? "?" : "") + Write(e->args[2 * i], kOrLevel) + ": " + text;
       parts.push_back(std::move(text));
     }
     return e->op == Op::kList ? Enclosed("[", parts, "]") : Enclosed(e->text + "{", parts, "}");

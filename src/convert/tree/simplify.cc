@@ -26,6 +26,15 @@ bool SaysTheSame(const Expr& a, const Expr& b) {
                         Same(a->args[1], b->args[0]));
 }
 
+// Whether `fact` is `type(x) == T`, and `e` compares x with null or its type with another.
+bool IsOfOtherType(const Expr& fact, const Expr& e) {
+  if (!Is(fact, Op::kBinary, "==") || !Is(fact->args[0], Op::kCall, "type") ||
+      (!Is(e, Op::kBinary, "==") && !Is(e, Op::kBinary, "!=")))
+    return false;
+  if (e->args[1]->op == Op::kNull) return Same(e->args[0], fact->args[0]->args[0]);
+  return Same(e->args[0], fact->args[0]) && !Same(e->args[1], fact->args[1]);
+}
+
 // What is known at a place in an expression.
 class Facts {
  public:
@@ -60,6 +69,7 @@ class Facts {
     for (const auto& [fact, opposite] : facts_) {
       if (SaysTheSame(fact, e)) return Bool(true);
       if (SaysTheSame(opposite, e)) return Bool(false);
+      if (IsOfOtherType(fact, e)) return Bool(e->text == "!=");
       if (Is(fact, Op::kLoop, "exists") && e->op == Op::kBinary &&
           (e->text == "==" || e->text == "!=") && Same(e->args[1], Int(0)) &&
           Same(e->args[0], Size(fact->args[0])))

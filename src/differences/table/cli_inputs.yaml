@@ -96,6 +96,14 @@
       data: kyverno-golden/kyverno-cli
       when: {documents.*.kind: MutatingPolicy, documents.*.subresources: "*"}
       answer: ["pass (success)", "test exit 0"]
+- id: registry-flag
+  about: Verifying images on the command line
+  peer: Kyverno's CLI verifies images without that flag
+  what: "`portcullis apply` and `portcullis test` contact a registry only if you pass `--registry`. Without it, a rule that verifies an image does not pass"
+  reason: A check of local files should not use the network unless you ask for it
+  advice: Pass `--registry`
+  directions: [denies-more]
+  scope: offline
 - id: unmatched-image-policies
   about: An image policy that does not match the object
   peer: Kyverno's CLI contacts the registry first, so it can fail although the policy does not apply

@@ -108,3 +108,56 @@
   reason: Review your rules about Roles and added capabilities for such gaps. The flag has no effect on policies with a `context`
   directions: [admits-more, denies-more]
   scope: conversion
+- id: convert-several-attestations
+  about: Several attestations
+  what: If an image has several attestations of one type, the new policy checks only one from each attestor, while the classic rule required all of them to meet its conditions. So a clean scan can now outweigh a failed one
+  reason: CEL can read only one attestation of a type. Portcullis gives it [the newest](images.md#where-attestations-come-from), and Kyverno the one that the registry lists last
+  directions: [admits-more]
+  scope: conversion
+- id: convert-unlogged-attestations
+  about: Attestations with `ignoreTlog`
+  what: In Kyverno 1.19, the new policy rejects every attestation in the format of cosign 2, because its attestor ignores the transparency log. If you stay with Kyverno, attest your images with cosign 3 before you apply it
+  reason: Portcullis accepts both formats
+  directions: [denies-more]
+- id: convert-invalid-images
+  about: Invalid image names
+  what: The new policy may admit a Pod with an image name that is not valid, which the classic rule denied
+  reason: No node can pull such an image, and Portcullis still verifies the Pod's other images
+  directions: [admits-more]
+  scope: conversion
+- id: convert-nested-items
+  about: Nested lists in JSON
+  what: If `AnyIn` or one of its relatives meets a list from an attestation or a service that contains null, a list or a map, the condition now counts as one that cannot be evaluated. An attestation then fails
+  reason: The classic rule compared the text that Go prints for such an item
+  directions: [denies-more]
+- id: convert-service-calls
+  about: Service calls
+  what: Kyverno sends its ServiceAccount token with a classic `apiCall`, but not with the `http.Get` of the new policy, so check that the service answers without it. CEL also uses the names `statusCode` and `body` itself, so the response must not depend on top-level fields with these names
+  reason: A call that the service refuses cannot be evaluated, and the policy's `failurePolicy` decides
+  directions: [admits-more, denies-more, other-object]
+  scope: conversion
+- id: convert-skipped-triggers
+  about: Preconditions of triggers
+  what: If a precondition of a generate or mutate-existing rule cannot be evaluated, for example because the object lacks an annotation, the new policy skips the object without an error
+  reason: Kyverno does the same with the classic rule in a cluster. Its CLI and Portcullis report an error
+  directions: [other-message]
+- id: convert-failing-triggers
+  about: Preconditions of synchronized rules
+  what: If a precondition of a synchronized generate rule cannot be evaluated, for example because the object lacks an annotation, the new policy reports an error for that object, which Kyverno's classic engine did not. To avoid that, give the variable a default such as `|| ''` and convert again. Removing the annotation then deletes the generated objects
+  reason: The classic rule keeps the objects of such a trigger, and a GeneratingPolicy that skipped the trigger would delete them
+  directions: [other-message]
+- id: convert-owned-replicasets
+  about: Owned ReplicaSets
+  what: The new policy may skip only the ReplicaSets that Kubernetes' Deployment controller creates, so it can deny a violating ReplicaSet of another controller, as Kyverno does
+  reason: In Portcullis, a classic rule for Pods can skip every ReplicaSet that has an owner
+  directions: [denies-more]
+- id: convert-namespace-object
+  about: "`namespaceObject`"
+  what: "`portcullis apply` now needs the object's Namespace among its files, and reports an error without it"
+  reason: A classic `validate.cel` rule got an empty Namespace instead
+  directions: [denies-more]
+- id: convert-audit-overrides
+  about: Audit overrides
+  what: In a namespace where the rule only audits, the update of an object that already violated it may no longer be reported as a violation
+  reason: Background scans still report the object
+  directions: [other-message]
