@@ -311,6 +311,22 @@ class PatternTranslator {
   Job& job_;
 };
 
+// Also escaped ones. The `$(cat file)` of a shell script is none, because it has a blank.
+bool HasReferences(const Value& part, base::Arena& arena) {
+  const auto has = [&](const Value& one) { return HasReferences(one, arena); };
+  if (part.is_list()) return std::ranges::any_of(part.as_list(), has);
+  if (part.is_map()) {
+    return std::ranges::any_of(part.as_map(), has, &doc::MapEntry::key) ||
+           std::ranges::any_of(part.as_map(), has, &doc::MapEntry::value);
+  }
+  if (!part.is_string() || part.as_string().find("$(") == std::string_view::npos) return false;
+  std::string without_variables(part.as_string());
+  std::ranges::replace(without_variables, '{', '_');
+  const Value text = Value::String(without_variables);
+  const auto alone = variables::Template::Compile(text, {}, arena);
+  return !alone.error().empty() || !doc::DataEqual(alone.document(), text);
+}
+
 }  // namespace
 
 PatternOutcome TranslatePattern(const Value& pattern, const Cases& value, const Scope& scope) {
@@ -336,10 +352,9 @@ Expr WhenUnfilled(const Value& part, const Scope& scope) {
 }
 
 Value WithoutReferences(const Value& part, Job& job) {
-  const std::string text = json::ToString(part);
-  if (text.find("$(") == std::string::npos) return part;
+  if (!HasReferences(part, job.arena())) return part;
   const auto resolved = variables::Template::Compile(part, {}, job.arena());
-  if (!resolved.error().empty() || text.find("{{") != std::string::npos) {
+  if (!resolved.error().empty() || HasVariables(part)) {
     job.Decline("references $( ) are only converted if they resolve, and stand beside no variable",
                 "write the value, or a variable, in the place of the reference");
     return part;
