@@ -24,14 +24,16 @@ spec:
     - subjects: [{kind: ServiceAccount, serviceAccount: {name: portcullis, namespace: portcullis}}]
       nonResourceRules:
         - {verbs: [get], nonResourceURLs: ["*"]}
+      # Each rule names namespaces. Otherwise the API server returns `namespaces: null`, which Argo CD takes for drift.
       resourceRules:
         - {verbs: [get, list, watch], apiGroups: ["*"], resources: ["*"], namespaces: ["*"], clusterScope: true}
         # Access reviews, which store nothing.
         - {verbs: [create], apiGroups: [authorization.k8s.io], resources: ["*"], namespaces: ["*"], clusterScope: true}
-        - {verbs: [create], apiGroups: [authentication.k8s.io], resources: [selfsubjectreviews], clusterScope: true}
+        - {verbs: [create], apiGroups: [authentication.k8s.io], resources: [selfsubjectreviews], namespaces: ["*"], clusterScope: true}
         # The journal, the certificate, the Leases and the webhook configurations. The webhook is never asked about these.
         - {verbs: ["*"], apiGroups: ["", coordination.k8s.io], resources: [secrets, leases], namespaces: [portcullis]}
         - verbs: ["*"]
           apiGroups: [admissionregistration.k8s.io]
           resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
+          namespaces: ["*"]
           clusterScope: true

@@ -13,6 +13,11 @@ releases lack; tests/e2e/chart_values holds the two equal.
 {{- include "portcullis.labelsWith" (list . dict) }}
 {{- end }}
 
+{{- /* Not empty if Helm itself talks to a cluster, as it also does in Flux. Empty under `helm template`, and so under Argo CD. */}}
+{{- define "portcullis.connected" -}}
+{{- if lookup "v1" "Namespace" "" "kube-system" }}true{{ end }}
+{{- end }}
+
 {{- /* The RBAC rule to read a resource, named as in --look-up. */}}
 {{- define "portcullis.reads" -}}
 - apiGroups: [{{ contains "/" . | ternary (first (splitList "/" .)) "" | quote }}]

@@ -8,7 +8,7 @@ a CRD breaks /openapi/v2. A crds/ directory would not do: Argo CD applies it ove
 */}}
 {{- $served := .Capabilities.APIVersions }}
 {{- if and (dig "crds" "install" true (merge dict .Values)) ($served.Has "apiextensions.k8s.io/v1/CustomResourceDefinition") }}
-{{- $connected := lookup "v1" "Namespace" "" "kube-system" }}
+{{- $connected := include "portcullis.connected" . }}
 {{- /* Discovery lacks the kinds of an aggregated API while it is down. */}}
 {{- $aggregated := list }}
 {{- range (lookup "apiregistration.k8s.io/v1" "APIService" "" "").items }}

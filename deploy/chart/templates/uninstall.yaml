@@ -1,3 +1,8 @@
+{{- /*
+Only Helm runs this Job at the right time. `kubectl apply` would run it at once, and Argo CD also when an Application is deleted
+without its resources. With those tools, the webhook configurations are deleted through their owner references.
+*/}}
+{{- if include "portcullis.connected" . }}
 # Before anything else is removed, nobody may ask the server any more.
 # The Job must not outlive its release: if it ran later, it would remove the webhooks of the next one.
 apiVersion: batch/v1
@@ -35,3 +40,4 @@ spec:
           resources:
             requests: {cpu: 10m, memory: 32Mi}
             limits: {memory: 64Mi}
+{{- end }}

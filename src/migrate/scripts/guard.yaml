@@ -7,9 +7,15 @@ spec:
   matchConstraints:
     resourceRules:
       - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [deployments], resourceNames: [portcullis]}
+      # Helm and Argo CD write one of these before they change or prune anything else.
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [configmaps], resourceNames: [portcullis-policies, portcullis-observe]}
       - {apiGroups: [apiextensions.k8s.io], apiVersions: [v1], operations: [DELETE], resources: [customresourcedefinitions]}
   validations:
-    - expression: request.operation != 'UPDATE' || !object.spec.template.spec.containers.exists(c, has(c.args) && '--observe' in c.args)
+    - expression: >-
+        request.kind.kind != 'Deployment' ||
+        !object.spec.template.spec.containers.exists(c, has(c.args) && ('--observe' in c.args || '--observe=true' in c.args))
+      message: Kyverno is stopped, so Portcullis must enforce. To go back, run rollback.sh first
+    - expression: request.kind.kind != 'ConfigMap' || object.metadata.?annotations[?'portcullis/mode'].orValue('') != 'observe'
       message: Kyverno is stopped, so Portcullis must enforce. To go back, run rollback.sh first
     - expression: request.operation != 'DELETE' || !oldObject.metadata.name.endsWith('.kyverno.io')
       message: Portcullis uses the CRDs of Kyverno. Run uninstall.sh before you remove Kyverno
