@@ -55,8 +55,33 @@ std::shared_ptr<const lookup::Cache> CacheWith(const lookup::Cache* cache, const
   return out;
 }
 
+std::string PolicySubject(const policy::PolicyInfo& policy) {
+  return policy.kind + " " + (policy.ns.empty() ? "" : policy.ns + "/") + policy.name;
+}
+
+// What Kyverno generates beside the chart's objects outlives the migration. A second
+// PodDisruptionBudget, for example, makes each eviction of a replica fail.
+base::Result<void> CheckGeneratedForChart(background::Evaluator& evaluator,
+                                          const match::AdmissionRequest& request,
+                                          const std::string& ns, Findings& findings) {
+  engine::Options options;
+  options.purpose = policy::Purpose::kBackground;
+  PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
+  for (const policy::ProducedObject& produced : answer.produced) {
+    if (produced.kind != policy::ProducedObject::Kind::kGenerated ||
+        MetadataField(produced.object, "namespace") != ns)
+      continue;
+    findings.Attention("chart-triggers", PolicySubject(*produced.policy),
+                       "it generates these objects in the namespace of Portcullis, and they stay "
+                       "after the migration; unless you want them, add [*/*," +
+                           ns + ",*] to Kyverno's resourceFilters before you install Portcullis",
+                       Describe(produced.object));
+  }
+  return {};
+}
+
 base::Result<void> CheckChartObject(background::Evaluator& evaluator, const Value& object,
-                                    const Value& user, Findings& findings) {
+                                    const Value& user, const std::string& ns, Findings& findings) {
   base::Arena arena;
   const background::Catalog& catalog = *evaluator.view().catalog;
   engine::ManifestOptions creation;
@@ -64,6 +89,7 @@ base::Result<void> CheckChartObject(background::Evaluator& evaluator, const Valu
   PC_ASSIGN(const match::AdmissionRequest request,
             engine::RequestOf(catalog.snapshot(), object, {}, arena, creation));
   PC_ASSIGN(const bool is_exempt, evaluator.IsExempt(request));
+  if (!is_exempt) PC_TRY(CheckGeneratedForChart(evaluator, request, ns, findings));
   engine::Options options;
   options.hear_all = true;
   options.only = [is_exempt](const policy::PolicyInfo& info) {
@@ -75,9 +101,7 @@ base::Result<void> CheckChartObject(background::Evaluator& evaluator, const Valu
   for (const policy::ResultRow& row : answer.rows) {
     if (row.outcome != policy::Outcome::kFail || !policy::Refuses(row.action)) continue;
     is_told = true;
-    const std::string& ns = row.policy->ns;
-    findings.Attention("chart-denied",
-                       row.policy->kind + " " + (ns.empty() ? "" : ns + "/") + row.policy->name,
+    findings.Attention("chart-denied", PolicySubject(*row.policy),
                        "it denies these objects of the chart of Portcullis; change "
                        "my-values.yaml, or exempt them",
                        Describe(object));
@@ -117,7 +141,8 @@ base::Result<void> CheckChartAdmission(const Survey& survey,
       arena, {{"username", "installer"},
               {"groups", doc::MakeStringList(arena, CommaItems("system:authenticated"))}});
   background::Evaluator evaluator(survey.client, view, background::Evaluator::Use::kReport);
-  for (const Value& object : objects) PC_TRY(CheckChartObject(evaluator, object, user, findings));
+  for (const Value& object : objects)
+    PC_TRY(CheckChartObject(evaluator, object, user, ns, findings));
   return {};
 }
 

@@ -25,6 +25,7 @@ attention:
   monitoring: A scrape configuration needs a look
   metric-missing: A rule or dashboard uses a metric, label or target that Portcullis lacks
   chart-denied: A policy denies an object of our chart, so Helm would fail. The plan assumes a user whom no policy exempts
+  chart-triggers: Installing our chart makes Kyverno generate objects in the namespace of Portcullis, such as a second PodDisruptionBudget, which would block evictions
   values-replaced: A list in `my-values.yaml` lacks planned entries. This blocks the cut-over
   namespace-excluded: Portcullis excludes a namespace in which Kyverno enforces
   namespace-enforced: Policies will apply in Kyverno's namespace

@@ -251,16 +251,23 @@ base::Result<void> CheckArgo(background::ClusterClient& client, const Value& con
                              std::vector<std::string>& out) {
   return ListAll(client, "argoproj.io", "applications", {}, [&](const Value& application) {
     bool prunes = false;
+    bool has_policies = false;
     for (const Value& one : doc::Items(MapAt(application, "status"), "resources")) {
       const bool is_wanted = !doc::BoolAt(one, {"requiresPruning"});
       if (is_wanted && one.StringAt("kind") == "ConfigMap" &&
           one.StringAt("name") == MetadataField(config, "name") &&
           one.StringAt("namespace") == MetadataField(config, "namespace"))
         out.push_back(RemovalAdvice(application));
+      has_policies = has_policies || IsPolicyGroup(one.StringAt("group"));
       prunes = prunes || (IsPolicyGroup(one.StringAt("group")) &&
                           (!is_wanted || IsBeingDeleted(application)));
     }
     if (prunes) out.push_back(Describe(application) + " would prune policies; restore them in Git");
+    // Argo CD retries a refused sync with its commit, even if a later one restores the policies.
+    if (has_policies && !prunes && MapAt(application, "operation").size() != 0)
+      out.push_back(Describe(application) +
+                    " is still syncing, and an earlier commit may prune policies; wait for that "
+                    "sync, or terminate it");
   });
 }
 

@@ -35,7 +35,7 @@ Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena) {
   doc::MapBuilder out(values.values);
   doc::MapBuilder controllers(stage == Stage::kObserve ? Value::EmptyMap()
                                                        : MapAt(values.controllers, "controllers"));
-  // Helm changes the Lease also if the guard refuses the first stage, so that one must not pause.
+  // A tool may change the Lease although the guard refuses the first stage, so it must not pause.
   controllers.Set("paused", Value::Bool(stage == Stage::kEnforce));
   if (stage == Stage::kWithoutPrediction) out.Set("predictKyverno", Value::Bool(false));
   if (stage >= Stage::kWithoutKyverno) {
@@ -48,6 +48,18 @@ Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena) {
   out.Set("observe", Value::Bool(stage == Stage::kObserve));
   out.Set("controllers", controllers.Build(arena));
   return out.Build(arena);
+}
+
+bool HasStage(const Portcullis& installed, Stage stage) {
+  if (!installed.webhook) return false;
+  const Program server = installed.webhook->program();
+  if (server.Switch("observe", false)) return stage == Stage::kObserve;
+  if (server.Switch("pause-controllers", false)) return stage == Stage::kEnforce;
+  if (server.Flag("kyverno-config") != installed.ns + "/portcullis-settings")
+    return stage == Stage::kControllers;
+  // A user's own values may end the prediction before the last stage.
+  return stage == Stage::kWithoutKyverno ||
+         (stage == Stage::kWithoutPrediction && !server.Switch("predict-kyverno", true));
 }
 
 }  // namespace portcullis::migrate

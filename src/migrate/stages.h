@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "migrate/installation.h"
 #include "migrate/values.h"
 
 namespace portcullis::migrate {
@@ -24,6 +25,9 @@ inline constexpr std::array kStages = {Stage::kObserve, Stage::kEnforce, Stage::
 
 std::string_view FileOf(Stage stage);
 Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena);
+
+// Whether the webhook's Deployment has the values of that stage. Its rollout may be unfinished.
+bool HasStage(const Portcullis& installed, Stage stage);
 
 }  // namespace portcullis::migrate
 

@@ -26,6 +26,11 @@ bool DeletesWithRule(const Value& request) {
              [](const Value& entry) { return doc::BoolAt(entry, {"deleteDownstream"}); });
 }
 
+// Such a server only records work for the controllers' own Deployment.
+bool DelegatesControllers(const Program& program) {
+  return program.Flag("controllers-role") == "webhook";
+}
+
 class StatusReader {
  public:
   StatusReader(background::ClusterClient& client, const Installation& found)
@@ -94,6 +99,7 @@ class StatusReader {
       return {};
     }
     CheckRollout(*portcullis_.webhook);
+    out_.lacks_worker = !portcullis_.worker && DelegatesControllers(portcullis_.webhook->program());
     out_.observes = portcullis_.webhook->program().Switch("observe", false);
     out_.plans_to_stop_predicting = portcullis_.webhook->program().Switch("predict-kyverno", false);
     if (out_.observes) enforces = {"Portcullis only observes"};
@@ -109,8 +115,9 @@ class StatusReader {
     PC_ASSIGN(const Value leader, GetLease(portcullis_.ns, "portcullis-controllers"));
     constexpr std::int64_t kLongestSilence = 60;
     const Value spec = MapAt(leader, "spec");
+    // A leader that is deleted together with its permissions cannot release its Lease.
     out_.has_leader =
-        !spec.StringAt("holderIdentity").empty() &&
+        !out_.lacks_worker && !spec.StringAt("holderIdentity").empty() &&
         background::NowSeconds() - background::SecondsOf(spec.StringAt("renewTime")) <=
             kLongestSilence;
     return {};
@@ -240,6 +247,11 @@ class StatusReader {
   Status out_;
 };
 
+// Whether those of Portcullis run as soon as they have a leader.
+bool MayRunControllers(const Status& status) {
+  return status.has_controllers && !status.is_paused && !status.waits_for_kyverno;
+}
+
 Reasons Engines(bool kyverno, bool portcullis) {
   Reasons out;
   if (kyverno) out.emplace_back("kyverno");
@@ -286,7 +298,7 @@ Reasons Status::Enforcing() const {
 }
 
 Reasons Status::RunningControllers() const {
-  return Engines(kyverno_runs_controllers, has_controllers && !is_paused && !waits_for_kyverno);
+  return Engines(kyverno_runs_controllers, has_leader && MayRunControllers(*this));
 }
 
 Step Status::Next() const {
@@ -368,10 +380,14 @@ Reasons Status::Problems() const {
   if (Enforcing().empty())
     out.emplace_back(has_kyverno || has_portcullis ? "no engine enforces"
                                                    : "neither Kyverno nor Portcullis is installed");
-  if (RunningControllers().size() > 1)
+  if (kyverno_runs_controllers && MayRunControllers(*this))
     out.emplace_back("both engines run controllers; run cut-over.sh or rollback.sh");
   if (is_paused && Phase() == "done")
     out.emplace_back("no engine runs controllers, because those of Portcullis are paused");
+  if (lacks_worker)
+    out.emplace_back(
+        "the Deployment portcullis-controllers is missing; deploy the values that enable the "
+        "controllers again");
   if (kyverno_has_dead_webhooks)
     out.emplace_back("no Pod answers Kyverno's webhooks, so requests may be rejected");
   return out;

@@ -59,6 +59,7 @@ struct Status {
   std::vector<std::string> portcullis_enforces;
   bool has_controllers = false;  // also paused ones, and Pods that are still stopping
   bool has_leader = false;
+  bool lacks_worker = false;  // the webhook leaves the controllers to a Deployment that is missing
   bool is_paused = false;
   bool waits_for_kyverno = false;  // its controllers do, because those of Kyverno run
   bool keeps_policies = false;     // keep-policies.yaml is applied

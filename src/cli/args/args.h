@@ -76,7 +76,8 @@ struct MigrateArgs {
   std::string directory;
   std::string image;
   std::string chart = "deploy/chart";
-  std::string step;  // empty: the next one
+  std::string step;   // empty: the next one
+  std::string stage;  // "1" to "5"; empty: any
   std::string wait = "0s";
   bool lists_sources = false;
   std::string table;

@@ -22,6 +22,7 @@
 #include "migrate/own_values.h"
 #include "migrate/prediction_end.h"
 #include "migrate/protection.h"
+#include "migrate/stages.h"
 #include "migrate/status.h"
 #include "migrate/values.h"
 #include "report/output.h"
@@ -66,6 +67,15 @@ base::Result<bool> HasOutdatedSettings(const Args& args, MigrationSite& site,
                                               doc::MapAt(planned, "kyvernoSettings"));
 }
 
+// The cluster shows nothing of a commit until the GitOps tool has fetched it.
+void RequireStage(migrate::Stage stage, MigrationVerdict& verdict) {
+  if (!migrate::HasStage(verdict.found.portcullis, stage)) {
+    verdict.obstacles = {std::string(migrate::FileOf(stage)) + " is not deployed"};
+  } else if (verdict.obstacles.empty()) {
+    verdict.obstacles = verdict.status.portcullis_is_ready;
+  }
+}
+
 base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& site,
                                               base::Arena& arena) {
   MigrationVerdict out;
@@ -84,6 +94,8 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
     // Only running controllers have found and stored all holds.
     if (out.status.has_controllers) out.obstacles = out.status.Obstacles(migrate::Step::kUninstall);
   }
+  if (!args.migrate.stage.empty())
+    RequireStage(static_cast<migrate::Stage>(args.migrate.stage.front() - '1'), out);
   if (out.step == migrate::Step::kUninstall) {
     PC_ASSIGN(const bool is_outdated, HasOutdatedSettings(args, site, out.found, arena));
     if (is_outdated)

@@ -106,7 +106,8 @@ void DeclareMigrateStatus(Command& migrate, Parsed& parsed) {
                     "the cluster could not be read"},
        .examples = {"portcullis migrate status",
                     "portcullis migrate status --before enforce --plan migration --wait 5m"},
-       .common = {"--before", "--plan", "--wait", "--context", "--namespace", "--output"}});
+       .common = {"--before", "--stage", "--plan", "--wait", "--context", "--namespace",
+                  "--output"}});
   const FlagGroup flags = command.Group();
   AddMigratedCluster(flags, args);
   flags
@@ -115,6 +116,10 @@ void DeclareMigrateStatus(Command& migrate, Parsed& parsed) {
            "are the parts of cut-over.sh")
       .OneOf({"observe", "enforce", "stop-kyverno", "start-controllers", "uninstall", "roll-back",
               "start-kyverno-controllers", "remove-from-git", "finish", "stop-predicting"});
+  flags
+      .Add("--stage NUMBER", &args.migrate.stage,
+           "the stage that you have committed; no step is safe until it is rolled out")
+      .OneOf({"1", "2", "3", "4", "5"});
   flags.Add("--plan DIR", &args.migrate.directory,
             "also check the files and the kept objects of the plan in this directory");
   flags.Add("--unlabeled-sources", &args.migrate.lists_sources,

@@ -74,7 +74,9 @@ observe() {
     sleep 2 # for requests that are under way
   fi
   if is_in_git; then
-    echo "Now commit the values of $dir/stage-1-observe.yaml. Kyverno enforces meanwhile." >&2
+    remove_guard
+    sleep 2 # for all API servers to notice
+    echo "Now commit the values of $dir/stage-1-observe.yaml, or sync that commit again if it was refused. Kyverno enforces meanwhile." >&2
   else
     deploy --set observe=true
   fi

@@ -12,8 +12,14 @@ if [[ ${MIGRATE_ACCEPT_NEW_VALUES:-} != yes ]]; then
       "GeneratingPolicies. Or save the objects, and set MIGRATE_ACCEPT_NEW_VALUES=yes, which skips this check"
 fi
 
+# Git may already have the first stage, and a GitOps tool keeps trying it. So the guard against that stage stays until `observe` is ready for it.
+if is_in_git; then
+  kubectl delete validatingadmissionpolicybindings,validatingadmissionpolicies portcullis-migration --ignore-not-found
+else
+  remove_guard
+fi
+
 # Kyverno enforces beside Portcullis, and collects triggers in UpdateRequests. Portcullis leaves native policies to it, and goes on generating.
-remove_guard
 start_kyverno "${kyverno_admission[@]}"
 await observe
 sleep 3 # for all API servers to call it
