@@ -26,7 +26,7 @@ jobs:
           - {name: long failures of neighbours, cache: cluster, command: "./dev e2e neighbours:--seconds=90"}
           - {name: a tenth of the largest cluster, cache: cluster, command: ./dev build && export PORTCULLIS_KUBERNETES=1.34 && bench/large_cluster.py --check rbac tenants lookups && bench/large_cluster.py --check --mock clones together}
           - {name: new seeds of the controllers' simulation, cache: cluster, command: ./dev test other/ctest && build/release/bin/controller_simulator 5000 "$(date +%s)"}
-          - {name: a real node, cache: cluster, command: ./dev e2e node}
+          - {name: a real node, cache: cluster, command: ./dev e2e node && ./dev e2e installers:--from-release}
           - {name: Kubernetes 1.30, cache: cluster, command: PORTCULLIS_KUBERNETES=1.30 ./dev e2e}
           - {name: Kubernetes 1.34, cache: cluster, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}
           - {name: clang and libc++, cache: libcxx, command: apt-get install -y libc++-19-dev libc++abi-19-dev make python3-six unicode-data && tools/check_libcxx}
