@@ -13,7 +13,7 @@ target_link_libraries(simulation PUBLIC pc_background PRIVATE pc_warnings pc_tes
 target_link_options(simulation INTERFACE ${simulated})
 
 add_executable(controller_simulator main.cc)
-target_link_libraries(controller_simulator PRIVATE simulation pc_warnings)
+target_link_libraries(controller_simulator PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME controller_simulation COMMAND controller_simulator $<IF:$<CONFIG:Release>,200,10>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
@@ -21,4 +21,12 @@ add_executable(hold_examples day_two_examples.cc hold_examples.cc)
 target_link_libraries(hold_examples PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME hold_examples COMMAND hold_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 
-pc_test_directory()
+pc_test_code(hold_examples)
+if(build_type STREQUAL "RELEASE")
+  # Unlike other tests, the seeds take longer to run than to compile.
+  foreach(target simulation controller_simulator)
+    target_compile_options(${target} PRIVATE -O1 $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+  endforeach()
+else()
+  pc_test_code(simulation controller_simulator)
+endif()
