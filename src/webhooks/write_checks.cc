@@ -122,17 +122,6 @@ std::vector<std::string> DetailedWarnings(const policy::LoadReport& compatible,
   return warnings;
 }
 
-// The labels of a generated object identify its rule by name.
-base::ErrorList NamelessGenerateRules(const Value& object) {
-  policy::FieldErrors errors;
-  const auto rules = doc::Items(doc::MapAt(object, "spec"), "rules");
-  for (std::size_t i = 0; i < rules.size(); ++i) {
-    if (doc::MapAt(rules[i], "generate").size() != 0 && rules[i].StringAt("name").empty())
-      errors.Required(policy::Child(policy::Index("spec.rules", i), "name"));
-  }
-  return errors.list();
-}
-
 }  // namespace
 
 bool NeedsNoWriteCheck(const match::AdmissionRequest& request) {
@@ -177,12 +166,8 @@ base::Result<engine::Answer> AnswerWrite(const schema::TypeTable& types,
         {.value = InWatchedVersion(object, arena), .span = {}, .types = &types, .replaced = {}},
         policy::LoadMode::kStrict);
   }
-  if (compatible.errors.empty() && strict.errors.empty()) {
+  if (compatible.errors.empty() && strict.errors.empty())
     strict.errors = WebhookFieldErrors(object, arena);
-    // A rule cannot be renamed, so a policy that is stored with such a rule can still be updated.
-    if (strict.errors.empty() && NamelessGenerateRules(request.old_object).empty())
-      strict.errors = NamelessGenerateRules(object);
-  }
 
   answer.allowed = !compatible.refusal && strict.errors.empty();
   if (compatible.refusal) {

@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "doc/accessors.h"
 #include "doc/edit.h"
@@ -32,25 +33,41 @@ Reads ReadsOfQuery(const jmespath::Expression& expression, QueryRoot root) {
   return out;
 }
 
-// The text may have `{{ }}` variables, which are counted by themselves.
-Reads ReadsOfQuery(std::string_view text, QueryRoot root) {
+// Parses a text that may have `{{ }}` variables, with stand-ins for those.
+base::Result<jmespath::Expression> ParseAroundVariables(std::string_view text) {
   base::Arena arena;
   const auto compiled = variables::Template::Compile(Value::String(text), {}, arena);
-  // In a JSON literal only a number can stand for a variable.
-  for (const std::string_view stand_in : {jmespath::kHole, std::string_view("0")}) {
+  const auto parse_with = [&](std::string_view stand_in) {
     std::string filled(text);
     for (const variables::Hole& hole : compiled.holes()) {
       if (const std::size_t at = filled.find(hole.text); at != std::string::npos)
         filled.replace(at, hole.text.size(), stand_in);
     }
-    if (const auto parsed = jmespath::Expression::Parse(filled); parsed.ok())
-      return ReadsOfQuery(*parsed, root);
-  }
-  return compiled.holes().empty() || root == QueryRoot::kValue ? Reads() : Reads::WholeRequest();
+    return jmespath::Expression::Parse(filled);
+  };
+  auto parsed = parse_with(jmespath::kHole);
+  if (parsed.ok()) return parsed;
+  // In a JSON literal only a number can stand for a variable.
+  if (auto in_literal = parse_with("0"); in_literal.ok()) return in_literal;
+  return parsed;
+}
+
+// The text may have `{{ }}` variables, which are counted by themselves.
+Reads ReadsOfQuery(std::string_view text, QueryRoot root) {
+  if (const auto parsed = ParseAroundVariables(text); parsed.ok())
+    return ReadsOfQuery(*parsed, root);
+  base::Arena arena;
+  const bool is_fixed =
+      variables::Template::Compile(Value::String(text), {}, arena).holes().empty();
+  return is_fixed || root == QueryRoot::kValue ? Reads() : Reads::WholeRequest();
+}
+
+std::string_view TextBetweenBraces(const variables::Hole& hole) {
+  constexpr std::size_t kBraces = 2;
+  return std::string_view(hole.text).substr(kBraces, hole.text.size() - 2 * kBraces);
 }
 
 Reads ReadsOfVariables(const Value& part) {
-  constexpr std::size_t kBraces = 2;
   base::Arena arena;
   const auto compiled = variables::Template::Compile(part, {}, arena);
   Reads out;
@@ -58,8 +75,7 @@ Reads ReadsOfVariables(const Value& part) {
     if (hole.expression != nullptr) {
       out |= ReadsOfQuery(*hole.expression, QueryRoot::kVariables);
     } else if (hole.error.empty()) {
-      const std::string_view text = hole.text;
-      out |= ReadsOfQuery(text.substr(kBraces, text.size() - 2 * kBraces), QueryRoot::kVariables);
+      out |= ReadsOfQuery(TextBetweenBraces(hole), QueryRoot::kVariables);
     }
   }
   return out;
@@ -177,6 +193,22 @@ Reads ReadsOfRule(const Value& rule) {
   // An assertion tree has its expressions in its keys, and can reach the whole request.
   if (decoded.validate.assertion) out.requester = out.old_object = true;
   return out;
+}
+
+std::string SyntaxErrorIn(const Value& part) {
+  base::Arena arena;
+  const auto compiled = variables::Template::Compile(part, {}, arena);
+  std::vector<std::string_view> queries;
+  for (const variables::Hole& hole : compiled.holes()) {
+    if (hole.expression == nullptr) queries.push_back(TextBetweenBraces(hole));
+  }
+  if (const std::string_view query = MapAt(part, "variable").StringAt("jmesPath"); !query.empty())
+    queries.push_back(query);
+  for (const std::string_view query : queries) {
+    if (const auto parsed = ParseAroundVariables(query); !parsed.ok())
+      return "cannot parse \"" + std::string(query) + "\": " + parsed.error().message;
+  }
+  return {};
 }
 
 PolicyFacts FactsOf(const Value& document, base::Arena& arena) {

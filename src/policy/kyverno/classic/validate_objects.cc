@@ -130,16 +130,15 @@ void ValidateCleanup(const Value& document, const Surroundings& surroundings, Fi
     errors.PlaceLast("spec.exclude");
   }
   // With a default, such a condition would select the objects that it is meant to keep.
-  if (const Reads reads = ReadsOfRule(*spec); reads.object && reads.old_object && reads.requester) {
-    // A query that cannot be parsed counts as reading all of these.
-    errors.Refused("spec.conditions",
-                   "a variable has a syntax error, or reads the whole request, but a cleanup "
-                   "policy has no request.object",
-                   "check the expressions with nested {{ }}, and read the object as `target`");
-  } else if (reads.object || reads.old_object) {
-    errors.Refused("spec.conditions", "a cleanup policy has no request.object or request.oldObject",
-                   "read the object as `target`, as in {{ target.metadata.name }}");
+  if (const Reads reads = ReadsOfRule(*spec); !reads.object && !reads.old_object) return;
+  for (std::size_t i = 0; i < context.size(); ++i) {
+    if (const std::string problem = SyntaxErrorIn(context[i]); !problem.empty())
+      return errors.Refused(Index("spec.context", i), problem);
   }
+  if (const std::string problem = SyntaxErrorIn(doc::MapAt(*spec, "conditions")); !problem.empty())
+    return errors.Refused("spec.conditions", problem);
+  errors.Refused("spec.conditions", "a cleanup policy has no request.object or request.oldObject",
+                 "read the object as `target`, as in {{ target.metadata.name }}");
 }
 
 void ValidateGlobalEntry(const Value& document, FieldErrors& errors) {

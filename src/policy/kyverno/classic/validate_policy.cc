@@ -285,7 +285,16 @@ void ValidateNewSpec(const Value& document, const Value& replaced, FieldErrors& 
   const Value spec = doc::MapAt(document, "spec");
   if (replaced.is_map() && doc::DataEqual(spec, doc::MapAt(replaced, "spec"))) return;
   const std::vector<model::Rule> rules = model::DecodePolicy(spec).rules;
+  // The labels of a generated object identify its rule by name.
+  const auto lacks_name = [](const model::Rule& rule) {
+    return rule.type == model::RuleType::kGenerate && rule.name.empty();
+  };
+  // A rule cannot be renamed, so a policy that is stored with such a rule can still be updated.
+  const bool needs_names =
+      std::ranges::none_of(model::DecodePolicy(doc::MapAt(replaced, "spec")).rules, lacks_name);
   for (std::size_t i = 0; i < rules.size(); ++i) {
+    if (needs_names && lacks_name(rules[i]))
+      return errors.Required(Index("spec.rules", i) + ".name");
     const model::Check& check = rules[i].validate;
     if (!check.assertion || check.form != model::Check::Form::kNone) continue;
     const std::string path = Index("spec.rules", i) + ".validate";

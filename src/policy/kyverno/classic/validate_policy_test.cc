@@ -394,6 +394,42 @@ TEST(ValidateException, ForbidsUsersInTheBackground) {
   EXPECT_EQ(Validate(head + "  background: false\n").text, "");
 }
 
+TEST(ValidateNewSpec, OnlyANewGenerateRuleNeedsAName) {
+  base::Arena arena;
+  const auto policy = [&](const std::string& rule) {
+    return *yaml::Parse(arena.CopyString("spec: {rules: [" + rule + "]}"), arena);
+  };
+  const auto rejected_field = [&](const std::string& rule, const doc::Value& replaced) {
+    FieldErrors errors;
+    ValidateNewSpec(policy(rule), replaced, errors);
+    return errors.empty() ? "" : errors.list()[0].path;
+  };
+  const std::string nameless = "{name: '', generate: {kind: Secret, name: a}}";
+  EXPECT_EQ(rejected_field(nameless, {}), "spec.rules[0].name");
+  EXPECT_EQ(rejected_field(nameless, policy("")), "spec.rules[0].name");
+  EXPECT_EQ(rejected_field(nameless, policy("{name: '', generate: {kind: Secret, name: b}}")), "");
+  EXPECT_EQ(rejected_field("{name: '', validate: {deny: {}}}", {}), "");
+}
+
+TEST(ValidateCleanup, TellsASyntaxErrorFromAUseOfTheRequest) {
+  const auto with = [](const std::string& key, const std::string& query = "target") {
+    return Validate(
+        "apiVersion: kyverno.io/v2\nkind: ClusterCleanupPolicy\nmetadata: {name: x}\nspec:\n"
+        "  match: {any: [{resources: {kinds: [Pod]}}]}\n  schedule: '@daily'\n"
+        "  context: [{name: c, variable: {jmesPath: \"" +
+        query +
+        "\"}}]\n"
+        "  conditions: {all: [{operator: Equals, value: a, key: \"" +
+        key + "\"}]}\n");
+  };
+  const std::string unclosed = "to_upper('{{ target.kind }}'";
+  EXPECT_EQ(with("{{" + unclosed + ")}}").text, "");
+  EXPECT_TRUE(with("{{" + unclosed + "}}").text.starts_with("cannot parse \"" + unclosed));
+  EXPECT_EQ(with("a", unclosed).path, "spec.context[0]");
+  for (const char* key : {"{{ request }}", "{{ request.object.kind }}"})
+    EXPECT_EQ(with(key).text, "a cleanup policy has no request.object or request.oldObject");
+}
+
 TEST(ValidateCleanup, ChecksScheduleAndContext) {
   const std::string head =
       "apiVersion: kyverno.io/v2\nkind: ClusterCleanupPolicy\nmetadata: {name: x}\nspec:\n"
