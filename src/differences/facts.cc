@@ -282,7 +282,7 @@ class FactWriter {
  public:
   FactWriter(const std::vector<Scoped>& all, base::Arena& arena) : all_(all), arena_(arena) {}
 
-  Value Facts(const Scoped& one) {
+  Value Facts(const Scoped& one, const SingleVersionKinds& single) {
     constexpr std::string_view kFamilies[] = {"native", "cel", "classic"};
     constexpr std::string_view kTypes[] = {"validate",       "verifyImages", "mutate",
                                            "mutateExisting", "generate",     "delete",
@@ -291,6 +291,11 @@ class FactWriter {
     const Value spec = FieldOf(rule.document, "spec");
     Texts resources = one.own;
     resources.insert(one.controllers.begin(), one.controllers.end());
+    Texts with_versions;
+    for (const std::string& kind : one.kinds) {
+      const auto pattern = policy::kyverno::classic::KindPattern::Parse(kind);
+      if (!single.contains(pattern.group + "/" + pattern.kind)) with_versions.insert(kind);
+    }
     Texts products;
     for (const std::string& kind : rule.products) {
       if (analysis::IsKnown(kind)) products.insert(ResourceOfKind(kind));
@@ -310,6 +315,7 @@ class FactWriter {
         {"document", rule.document},
         {"failurePolicy", Text(model::DecodeSettings(spec).ignores_errors ? "Ignore" : "Fail")},
         {"kinds", List(one.kinds)},
+        {"kindsWithVersions", List(with_versions)},
         {"resources", List(resources)},
         {"operations", List(one.operations)},
         {"controllers", Value::Bool(!one.controllers.empty())},
@@ -517,12 +523,13 @@ std::string ResourceOfKind(std::string_view kind) {
   return pattern.subresource.empty() ? out : out + "/" + pattern.subresource;
 }
 
-Value FactsOf(std::span<const Value> documents, base::Arena& arena) {
+Value FactsOf(std::span<const Value> documents, base::Arena& arena,
+              const SingleVersionKinds& single) {
   std::vector<Scoped> all;
   for (const Value& document : documents) AddRules(document, all, arena);
   FactWriter writer(all, arena);
   doc::ListBuilder out;
-  for (const Scoped& one : all) out.Add(writer.Facts(one));
+  for (const Scoped& one : all) out.Add(writer.Facts(one, single));
   return out.Build(arena);
 }
 

@@ -116,9 +116,9 @@ base::Result<Finder> Finder::Compile(const Table& table) {
   return out;
 }
 
-base::Result<std::vector<Match>> Finder::Find(std::span<const Value> documents,
-                                              base::Arena& arena) const {
-  return FindIn(FactsOf(documents, arena));
+base::Result<std::vector<Match>> Finder::Find(std::span<const Value> documents, base::Arena& arena,
+                                              const SingleVersionKinds& single) const {
+  return FindIn(FactsOf(documents, arena, single));
 }
 
 base::Result<std::vector<Match>> Finder::FindIn(const Value& rules) const {

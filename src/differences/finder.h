@@ -11,6 +11,7 @@
 
 #include "base/arena.h"
 #include "cel/eval/program.h"
+#include "differences/facts.h"
 #include "differences/table.h"
 #include "doc/value.h"
 
@@ -37,8 +38,8 @@ class Finder {
   static base::Result<Finder> Compile(const Table& table);
 
   // `documents` are policies and exceptions. The matches borrow from them and from `arena`.
-  base::Result<std::vector<Match>> Find(std::span<const doc::Value> documents,
-                                        base::Arena& arena) const;
+  base::Result<std::vector<Match>> Find(std::span<const doc::Value> documents, base::Arena& arena,
+                                        const SingleVersionKinds& single = {}) const;
   // `mismatch` has the form of table/README.md.
   base::Result<Judgement> Judge(const doc::Value& mismatch, base::Arena& arena) const;
 

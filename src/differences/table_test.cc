@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 
 #include "differences/facts.h"
@@ -49,6 +50,28 @@ TEST(DifferenceTable, EmptySourcesAnnounceNothing) {
   const std::set<std::string> of_clone = rows(R"("clone":{"name":"s"},"cloneList":{})");
   EXPECT_TRUE(of_clone.contains("late-sources"));
   EXPECT_TRUE(of_clone.contains("clones-outlive-rules"));
+}
+
+TEST(DifferenceTable, AKindWithOneVersionHasNoDifferentVersions) {
+  base::Arena arena;
+  std::vector<doc::Value> documents;
+  for (const std::string version : {"v1", "*"}) {
+    const std::string text =
+        R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"p)" +
+        std::to_string(documents.size()) +
+        R"("},"spec":{"rules":[{"name":"r","validate":{"deny":{}},
+        "match":{"resources":{"kinds":["example.com/)" +
+        version + R"(/Widget"]}}}]}})";
+    documents.push_back(json::Parse(arena.CopyString(text), arena).value());
+  }
+  const Finder finder = Finder::Compile(Table::BuiltIn()).value();
+  const auto warns = [&](const SingleVersionKinds& single) {
+    return std::ranges::any_of(
+        finder.Find(documents, arena, single).value(),
+        [](const Match& match) { return match.row->id == "versions-in-one-webhook"; });
+  };
+  EXPECT_TRUE(warns({"example.org/Widget"}));
+  EXPECT_FALSE(warns({"example.com/Widget"}));
 }
 
 TEST(DifferenceFacts, ResourcesOfKinds) {

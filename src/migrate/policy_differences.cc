@@ -1,6 +1,7 @@
 // The part of differences.h that is about policies and exceptions.
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -60,6 +61,16 @@ void CheckExpiredExceptions(const Survey& survey, Findings& findings) {
   }
 }
 
+differences::SingleVersionKinds KindsWithOneVersion(const background::ApiResources& served) {
+  std::map<std::string, int> versions;
+  for (const background::ResourcePtr& one : served.all()) ++versions[one->group + "/" + one->kind];
+  differences::SingleVersionKinds out;
+  for (const auto& [kind, count] : versions) {
+    if (count == 1) out.insert(kind);
+  }
+  return out;
+}
+
 }  // namespace
 
 std::vector<std::pair<std::string, std::string>> BrokenPolicies(const Survey& survey) {
@@ -75,7 +86,8 @@ base::Result<void> FindPolicyDifferences(const Survey& survey, const Examples& e
                                          Findings& findings) {
   PC_ASSIGN(const differences::Finder finder,
             differences::Finder::Compile(differences::Table::BuiltIn()));
-  PC_TRY(FindInPolicies(finder, survey.builder->policies().all(), examples, findings));
+  PC_TRY(FindInPolicies(finder, survey.builder->policies().all(), examples, findings,
+                        /*is_verbose=*/false, KindsWithOneVersion(*survey.client.resources())));
   for (const background::PolicyEntry& policy : survey.catalog().policies()) {
     if (policy.info->type->family != policy::Family::kNative &&
         controllers::AsksForNativePolicy(survey.DocumentOf(policy)))

@@ -138,7 +138,8 @@ bool IsKyvernoDocument(const world::PolicySource& source) {
 
 base::Result<void> FindInPolicies(const differences::Finder& finder,
                                   std::span<const world::PolicySource> sources,
-                                  const Examples& examples, Findings& findings, bool is_verbose) {
+                                  const Examples& examples, Findings& findings, bool is_verbose,
+                                  const differences::SingleVersionKinds& single) {
   std::vector<Value> documents;
   for (const world::PolicySource& source : sources) {
     if (!IsKyvernoDocument(source)) continue;
@@ -155,7 +156,7 @@ base::Result<void> FindInPolicies(const differences::Finder& finder,
     }
   }
   base::Arena arena;
-  PC_ASSIGN(const std::vector<differences::Match> matches, finder.Find(documents, arena));
+  PC_ASSIGN(const std::vector<differences::Match> matches, finder.Find(documents, arena, single));
   for (const differences::Match& match : matches) {
     const Row& row = *match.row;
     if (row.is_harmless() && !is_verbose) continue;

@@ -33,7 +33,8 @@ bool IsKyvernoDocument(const world::PolicySource& source);
 base::Result<void> FindInPolicies(const differences::Finder& finder,
                                   std::span<const world::PolicySource> sources,
                                   const Examples& examples, Findings& findings,
-                                  bool is_verbose = false);
+                                  bool is_verbose = false,
+                                  const differences::SingleVersionKinds& single = {});
 
 // A finding for a row of the built-in table that only the caller can detect.
 void AddDifference(std::string_view id, std::string subject, std::string object,

@@ -75,7 +75,7 @@
   subject: Classic policies for different versions of one kind
   policy: >-
     rule.family == 'classic' && rule.type in ['validate', 'verifyImages', 'mutate'] && rules.exists(r, r.family == 'classic' && r.type == rule.type &&
-    r.subject != rule.subject && r.kinds.exists(other, !(other in rule.kinds) && rule.kinds.exists(k,
+    r.subject != rule.subject && r.kinds.exists(other, !(other in rule.kinds) && rule.kindsWithVersions.exists(k,
     k.matches('^([^/]+[.][^/]+|autoscaling)/v[0-9][^/]*/[^/]+$') && !k.matches('^(networking|rbac.authorization).k8s.io/') && k.split('/')[2] ==
     other.split('/').reverse()[0])))
   request: blamed
