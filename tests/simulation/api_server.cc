@@ -467,8 +467,10 @@ Response ApiServer::Update(const Request& request, const Selection& selection) {
 
 Response ApiServer::Delete(const Request& request, const Selection& selection) {
   const Value options = request.body.empty() ? Value::EmptyMap() : Parse(request.body);
-  const std::string_view propagation = options.StringAt(
-      "propagationPolicy", selection.resource->plural == "jobs" ? "Orphan" : "Background");
+  const bool orphans =
+      doc::BoolAt(options, "orphanDependents", selection.resource->plural == "jobs");
+  const std::string_view propagation =
+      options.StringAt("propagationPolicy", orphans ? "Orphan" : "Background");
   if (propagation == "Foreground" || selection.resource->plural == "namespaces")
     NotModelled(request, "this deletion");
   const std::string key = KeyOf(*selection.resource, selection.ns, selection.name);

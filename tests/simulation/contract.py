@@ -163,10 +163,12 @@ def test_a_finalizer_delays_a_deletion(api):
 
 def test_a_job_orphans_its_dependents_by_default(api):
     pod = {"spec": POD["spec"] | {"restartPolicy": "Never"}}
-    for name in ("orphaning", "cascading"):
+    for name in ("orphaning", "cascading", "not-orphaning"):
         api.create(MAPS, name, metadata=owned_by(api.create(JOBS, name, spec={"template": pod})))
     api.must("DELETE", JOBS + "/cascading", {"propagationPolicy": "Background"})
     api.wait("the dependent is collected", lambda: not api.find(MAPS + "/cascading"))
+    api.must("DELETE", JOBS + "/not-orphaning", {"orphanDependents": False})
+    api.wait("the other spelling of Background does the same", lambda: not api.find(MAPS + "/not-orphaning"))
     api.must("DELETE", JOBS + "/orphaning")
     api.wait("the Job is gone", lambda: not api.find(JOBS + "/orphaning"))
     assert "ownerReferences" not in api.find(MAPS + "/orphaning")["metadata"]

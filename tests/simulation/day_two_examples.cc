@@ -32,6 +32,25 @@ void AddMutation(Example& e, const std::string& operation) {
     "patchStrategicMerge":{"data":{"v":"mutated"}}})");
 }
 
+void ServeMutatingPolicies(Example& e) {
+  e.cluster().server().AddResource({.group = "policies.kyverno.io",
+                                    .version = "v1",
+                                    .plural = "mutatingpolicies",
+                                    .kind = "MutatingPolicy",
+                                    .has_status = true});
+  e.Restart();
+}
+
+void ExpectAnOldDeletionToSpareANewTarget(Example& e) {
+  e.cluster().Delete(kForeignKey);
+  e.Do(kDelete, 0);
+  e.cluster().Create(R"({"kind":"ConfigMap","metadata":{"namespace":"shop","name":"data-web-3"}})");
+  e.cluster().RunFor(kResyncPeriod);
+  Expect(e.ValueOf(kForeignKey).empty());
+  e.Do(kDelete, 1);
+  Expect(e.ValueOf(kForeignKey) == "mutated");
+}
+
 void HoldsOutlastThePredictionUntilTheirUserEndsThem(Example& e) {
   e.Begin({.data = Form::kOperations, .password = Form::kClassic, .budget = true});
   e.Do(kEdit, 0, "data");
@@ -75,12 +94,7 @@ void AHeldTargetOutlastsThePrediction(Example& e) {
 
 void ARequestEndsNoHoldThatItKeptBeforeTheSwitch(Example& e) {
   e.Begin({});
-  e.cluster().server().AddResource({.group = "policies.kyverno.io",
-                                    .version = "v1",
-                                    .plural = "mutatingpolicies",
-                                    .kind = "MutatingPolicy",
-                                    .has_status = true});
-  e.Restart();
+  ServeMutatingPolicies(e);
   e.cluster().Create(R"({"apiVersion":"policies.kyverno.io/v1","kind":"MutatingPolicy",
     "metadata":{"name":"added"},"spec":{"evaluation":{"mutateExisting":{"enabled":true}},
     "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
@@ -123,7 +137,7 @@ void AnObjectUnderAnExceptionIsListed(Example& e) {
 }
 
 void TheNextLeaderRunsRulesForAnExpiredObject(Example& e) {
-  Setup setup{.once = true};
+  Setup setup{.budget = true};
   setup.settings.cleans_up = true;
   e.BeginAsGiven(setup);
   e.cluster().Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy",
@@ -132,12 +146,15 @@ void TheNextLeaderRunsRulesForAnExpiredObject(Example& e) {
     "generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"shop","name":"added-web-0",
     "data":{"data":{"v":"made"}}}}]}})");
   e.cluster().RunFor(kUntilListed);
-  e.cluster().Patch(ObjectKey("once", 0),
+  e.Do(kDelete, 1);  // the rule's own deletion triggers nothing
+  Expect(e.ValueOf("budget", 1) == "gone" && e.ValueOf("added", 0) == "gone");
+  e.cluster().Delete(kBudgetKey);  // or it would take the label off again
+  e.cluster().Patch(ObjectKey("budget", 0),
                     R"({"metadata":{"labels":{"cleanup.kyverno.io/ttl":"2020-01-01"},
     "annotations":{"cleanup.kyverno.io/propagation-policy":"Background"}}})");
   const std::uint64_t end = e.cluster().now() + 3 * kResyncPeriod;
-  while (e.ValueOf("once", 0) != "gone" && e.cluster().now() < end) e.cluster().RunFor(1);
-  Expect(e.ValueOf("once", 0) == "gone" && e.ValueOf("added", 0) == "gone");
+  while (e.ValueOf("budget", 0) != "gone" && e.cluster().now() < end) e.cluster().RunFor(1);
+  Expect(e.ValueOf("budget", 0) == "gone" && e.ValueOf("added", 0) == "gone");
   e.Do(kCrash);
   e.cluster().RunFor(2 * kResyncPeriod);
   Expect(e.ValueOf("added", 0) == "made");
@@ -146,13 +163,7 @@ void TheNextLeaderRunsRulesForAnExpiredObject(Example& e) {
 void ADeletionWithoutItsTargetIsFinished(Example& e) {
   e.BeginAsGiven({});
   AddMutation(e, "DELETE");
-  e.cluster().Delete(kForeignKey);
-  e.Do(kDelete, 0);
-  e.cluster().Create(R"({"kind":"ConfigMap","metadata":{"namespace":"shop","name":"data-web-3"}})");
-  e.cluster().RunFor(kResyncPeriod);
-  Expect(e.ValueOf(kForeignKey).empty());
-  e.Do(kDelete, 1);
-  Expect(e.ValueOf(kForeignKey) == "mutated");
+  ExpectAnOldDeletionToSpareANewTarget(e);
 }
 
 void AReturningSourceLeavesWhatATeamHasMadeItsOwn(Example& e) {
@@ -231,6 +242,20 @@ void AChangeOfASecretCostsWhatItTouches(Example& e) {
   }
 }
 
+void AMutatingPolicyWithoutItsTargetIsFinished(Example& e) {
+  e.BeginAsGiven({});
+  ServeMutatingPolicies(e);
+  e.cluster().Create(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"MutatingPolicy",
+    "metadata":{"name":"added"},"spec":{"evaluation":{"mutateExisting":{"enabled":true}},
+    "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
+      "operations":["DELETE"],"resources":["deployments"]}]},
+    "targetMatchConstraints":{"expression":"resource.Get('v1', 'configmaps', 'shop', 'data-web-3')"},
+    "mutations":[{"patchType":"JSONPatch","jsonPatch":{"expression":
+      "[JSONPatch{op: 'add', path: '/data', value: {'v': 'mutated'}}]"}}]}})x");
+  e.cluster().RunFor(kUntilListed);
+  ExpectAnOldDeletionToSpareANewTarget(e);
+}
+
 }  // namespace
 
 void RunDayTwoExamples() {
@@ -240,7 +265,8 @@ void RunDayTwoExamples() {
         AnEditOfATerminatingObjectIsUndone, AStoredRuleWithoutANameDeletesItsObjects,
         ACloneLosesItsTrackingOnlyWithAChange, AChangeOfASecretCostsWhatItTouches,
         ARequestEndsNoHoldThatItKeptBeforeTheSwitch, AnObjectUnderAnExceptionIsListed,
-        TheNextLeaderRunsRulesForAnExpiredObject, AHeldEditOutlastsASecondRenaming}) {
+        TheNextLeaderRunsRulesForAnExpiredObject, AHeldEditOutlastsASecondRenaming,
+        AMutatingPolicyWithoutItsTargetIsFinished}) {
     Example example;
     run(example);
   }

@@ -139,8 +139,14 @@ base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
   const Value preconditions =
       MapWithoutUnset(arena, {{"uid", Value::String(MetadataField(live, "uid"))},
                               {"resourceVersion", MetadataField(live, "resourceVersion")}});
+  // Rules and cleanup use one account, and only the options tell a later leader who has deleted a
+  // generated object. So cleanup asks for Background in its other spelling.
+  const bool looks_like_rule = own == nullptr && options.propagation == "Background" &&
+                               LabelsOf(live).Find(kPolicyNameLabel) != nullptr;
   const std::string body = json::ToString(MapWithoutUnset(
-      arena, {{"preconditions", preconditions}, {"propagationPolicy", options.propagation}}));
+      arena, {{"preconditions", preconditions},
+              {"propagationPolicy", looks_like_rule ? std::string_view() : options.propagation},
+              {"orphanDependents", looks_like_rule ? Value::Bool(false) : Value()}}));
   // The preconditions do not cover the cause of a rule's deletion, so the rule runs again instead.
   const auto may_repeat = [this] { return own == nullptr && (!may_write || may_write()); };
   const kube::ApiAnswer answer = client.Call(

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
-#include "background/triggers/downstream.h"
 #include "background/triggers/recorded_request.h"
 #include "background/triggers/recorded_update.h"
 #include "engine/review.h"
@@ -69,29 +68,18 @@ std::string RivalKey(const match::AdmissionRequest& request) {
   return std::string(uid.empty() ? request.uid : uid).append(request.sub_resource);
 }
 
-// Whether the object is of a rule that synchronizes, or that is gone and may have.
-bool MayBeSynchronized(const Catalog& catalog, const Value& object) {
-  const std::string id = Owner::Of(object, catalog).rule;
-  const auto rule = std::ranges::find(catalog.rules(), id, &TriggerRule::id);
-  return LabelsOf(object).Find(kPolicyNameLabel) != nullptr &&
-         (rule == catalog.rules().end() || rule->synchronizes);
-}
-
 // Cleanup deletes with the same account, but `skipBackgroundRequests` does not cover that.
-// `is_inherited`: the request is older than this leader, so only its form can tell.
-bool MayBeDeletionByRule(const OwnWrites& own, const Catalog& catalog,
-                         const match::AdmissionRequest& request, bool is_inherited) {
-  if (FieldAt(request.options, {"preconditions", "resourceVersion"}).is_null()) return false;
-  return own.HasDeleted(MetadataField(request.old_object, "uid")) ||
-         (is_inherited && MayBeSynchronized(catalog, request.old_object) &&
-          request.options.StringAt("propagationPolicy") == "Background");
+// Writer::Delete gives this form only to the deletions of rules.
+bool MayBeDeletionByRule(const match::AdmissionRequest& request) {
+  return !FieldAt(request.options, {"preconditions", "resourceVersion"}).is_null() &&
+         request.options.StringAt("propagationPolicy") == "Background" &&
+         LabelsOf(request.old_object).Find(kPolicyNameLabel) != nullptr;
 }
 
-base::Result<bool> IsOwnRequest(Environment& env, const Catalog& catalog,
-                                const match::AdmissionRequest& request, bool is_inherited) {
+base::Result<bool> IsOwnRequest(Environment& env, const match::AdmissionRequest& request) {
   const std::string_view user = request.user_info.StringAt("username");
   const bool may_be = request.operation == match::Operation::kDelete
-                          ? MayBeDeletionByRule(env.own_writes, catalog, request, is_inherited)
+                          ? MayBeDeletionByRule(request)
                           : request.options.StringAt("fieldManager") == kFieldManager;
   if (!may_be) return false;
   base::Arena arena;
@@ -209,8 +197,7 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     for (const Value& id : doc::Items(record->entry, "excludedFrom")) {
       if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
     }
-    PC_ASSIGN(const bool is_own,
-              IsOwnRequest(env, *view.catalog, request, time <= batch.leads_since));
+    PC_ASSIGN(const bool is_own, IsOwnRequest(env, request));
     const Value trigger = !request.sub_resource.empty() ? stored[ref.Path()]
                           : request.object.is_null()    ? request.old_object
                                                         : request.object;
@@ -255,9 +242,8 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
        ++at)
     done_before.insert(*at);
   jobs_.Run(
-      [key, object, done_before, view = env_.view, began = began_](Environment& env) {
+      [key, object, done_before, view = env_.view](Environment& env) {
         auto batch = std::make_shared<Batch>();
-        batch->leads_since = began;
         batch->shard = static_cast<std::size_t>(key.front() - '0');
         if (const base::Result<void> read = Read(env, *view, object, done_before, *batch);
             !read.ok()) {

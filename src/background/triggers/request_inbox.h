@@ -52,7 +52,6 @@ class RequestInbox {
     std::deque<AcceptedRequest> accepted;
     std::vector<std::string> decided;  // keys
     bool waits = false;
-    std::int64_t leads_since = 0;  // seconds
   };
 
   static base::Result<void> Read(Environment& env, const PolicyView& view,
@@ -73,7 +72,6 @@ class RequestInbox {
   std::set<std::string> removed_;
   std::deque<std::string> removed_in_order_;
   bool is_stopped_ = false;
-  const std::int64_t began_ = NowSeconds();
   Jobs jobs_;
   controllers::WorkQueue queue_;  // by shard and object
 };
