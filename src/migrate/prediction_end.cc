@@ -62,7 +62,7 @@ base::Result<void> AddChanges(background::ClusterClient& client, background::Pol
       DecodeJournalPart(marks->second, kPart, task.state);
     task.needs_comparison = task.needs_comparison || task.state.marks.needs_comparison;
     if (stored.checkpoint.rules.contains(owner.rule))
-      task.held_targets = stored.checkpoint.rules.at(owner.rule).held_targets;
+      task.RecallTargets(stored.checkpoint.rules.at(owner.rule));
   };
   sink.problem = [](const std::string&, const base::Error&) {};  // the second plan reports them
   sink.change = [&](const std::string& cause, const background::Change& change) {
@@ -139,7 +139,8 @@ base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterC
   PC_ASSIGN(const background::Backlog backlog,
             background::Backlog::Read(client, place.ns, place.name));
   AddBacklog(backlog, out);
-  PC_ASSIGN(const background::StoredState stored, ReadState(client, place));
+  PC_ASSIGN(background::StoredState stored, ReadState(client, place));
+  NoteUpgrade(view, stored.checkpoint);
   PC_TRY(AddChanges(client, view, enabled, stored, out));
   for (const auto& [id, record] : stored.checkpoint.rules) {
     if (record.api_version.empty() && !record.is_removed)

@@ -35,6 +35,10 @@ controllers::Selection EnabledControllers() {
 
 }  // namespace
 
+std::string Unpacked(std::string_view entry) {
+  return *go::GzipDecompress(*go::Base64Decode(entry), background::kJournalShardBytes);
+}
+
 // One version of the cluster's policies.
 struct Cluster::Policies {
   Policies(std::vector<input::InputFile> files, world::Options options)
@@ -243,9 +247,7 @@ std::vector<background::Backlog::Item> Cluster::Listed() const {
   const Value packed = doc::FieldAt(server_.Find("secrets/portcullis/portcullis-journal-0"),
                                     {"data", background::kBacklogKey});
   if (packed.is_null()) return {};
-  const std::string text =
-      *go::GzipDecompress(*go::Base64Decode(packed.as_string()), background::kJournalShardBytes);
-  return background::Backlog::Parse(text)->items();
+  return background::Backlog::Parse(Unpacked(packed.as_string()))->items();
 }
 
 const Cluster::Policies& Cluster::CurrentPolicies() {

@@ -60,6 +60,9 @@ struct Observations {
   unsigned trigger_reads = 0;  // by the replicas; each run of a rule begins with one
 };
 
+// The JSON of a value in a Secret of the journal.
+std::string Unpacked(std::string_view entry);
+
 class Cluster {
  public:
   static constexpr int kReplicas = 2;

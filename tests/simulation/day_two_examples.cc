@@ -1,7 +1,10 @@
 // What teams do after a cut-over, and the end of their migration, in the simulated cluster.
 
+#include <functional>
 #include <string>
 
+#include "background/triggers/checkpoint.h"
+#include "background/triggers/journal.h"
 #include "example.h"
 
 namespace portcullis::simulation {
@@ -82,14 +85,18 @@ void AHeldEditOutlastsASecondRenaming(Example& e) {
   Expect(e.Held() == Names{"password-web-0"});
 }
 
-void AHeldTargetOutlastsThePrediction(Example& e) {
-  e.Begin({});
-  AddMutation(e, "CREATE");
+void ExpectTheTargetToOutlastThePrediction(Example& e) {
   StopPredicting(e);
   Expect(e.Held() == Names{"data-web-3"});
   Expect(e.ValueOf(kForeignKey) == "foreign");
   e.Do(kCreate, 2);
   Expect(e.ValueOf(kForeignKey) == "mutated");
+}
+
+void AHeldTargetOutlastsThePrediction(Example& e) {
+  e.Begin({});
+  AddMutation(e, "CREATE");
+  ExpectTheTargetToOutlastThePrediction(e);
 }
 
 void ARequestEndsNoHoldThatItKeptBeforeTheSwitch(Example& e) {
@@ -256,6 +263,61 @@ void AMutatingPolicyWithoutItsTargetIsFinished(Example& e) {
   ExpectAnOldDeletionToSpareANewTarget(e);
 }
 
+// Stops the replicas first.
+void EditCheckpoint(Example& e, const std::function<void(background::Checkpoint&)>& edit) {
+  const std::string key = "secrets/portcullis/portcullis-journal-0";
+  e.cluster().StopReplicas();
+  background::Checkpoint checkpoint = *background::Checkpoint::Parse(
+      Unpacked(doc::MapAt(e.cluster().server().Find(key), "data").StringAt("checkpoint")));
+  edit(checkpoint);
+  Expect(e.cluster()
+             .Patch(key, R"({"data":{"checkpoint":")" + background::PackEntry(checkpoint.ToJson()) +
+                             R"("}})")
+             .ok());
+}
+
+void DropWhatVersion02DoesNotKnow(background::Checkpoint& checkpoint) {
+  checkpoint.upgraded_at.reset();
+  for (auto& [id, record] : checkpoint.rules) record.held_targets.clear();
+}
+
+void AHeldTargetNeedsNoRoomInTheJournal(Example& e) {
+  e.Begin({.once = true});
+  EditCheckpoint(e, [](background::Checkpoint& checkpoint) {
+    for (int i = 0; i < 5000; ++i)
+      checkpoint.rules.at("ClusterPolicy//once/r")
+          .held_targets.insert("other-" + std::to_string(i));
+  });
+  e.Start();
+  AddMutation(e, "CREATE");
+  ExpectTheTargetToOutlastThePrediction(e);
+}
+
+void ATargetThatVersion02HeldOutlastsThePrediction(Example& e) {
+  e.Begin({});
+  AddMutation(e, "CREATE");
+  EditCheckpoint(e, DropWhatVersion02DoesNotKnow);
+  ExpectTheTargetToOutlastThePrediction(e);
+}
+
+void AnUpgradeHoldsWhatWasRestoredBeforeIt(Example& e) {
+  e.Begin({.clone = Form::kClassic});
+  // Version 0.2 handles the trigger's creation, and leaves the restored object unclaimed.
+  EditCheckpoint(e, DropWhatVersion02DoesNotKnow);
+  e.cluster().Delete(ObjectKey("clone", 0));
+  e.cluster().Create(R"({"kind":"Secret","stringData":{"v":"old"},"metadata":{"namespace":"shop",
+    "name":"clone-web-0","labels":{"generate.kyverno.io/policy-name":"clone",
+    "generate.kyverno.io/rule-name":"r","generate.kyverno.io/trigger-uid":"lost"}}})",
+                     kBackupUser);
+  e.Start();
+  Expect(e.ValueOf("clone", 0) == "old" && e.Held() == Names{"clone-web-0"});
+  e.Do(kRelease, 0, "clone");
+  e.cluster().RunFor(kResyncPeriod);
+  Expect(e.ValueOf("clone", 0) == "first");
+  e.Do(kRestoreNamespace, 0, "clone");
+  Expect(e.ValueOf("clone", 0) == e.ValueOf(kSourceKey) && e.Held().empty());
+}
+
 }  // namespace
 
 void RunDayTwoExamples() {
@@ -266,7 +328,8 @@ void RunDayTwoExamples() {
         ACloneLosesItsTrackingOnlyWithAChange, AChangeOfASecretCostsWhatItTouches,
         ARequestEndsNoHoldThatItKeptBeforeTheSwitch, AnObjectUnderAnExceptionIsListed,
         TheNextLeaderRunsRulesForAnExpiredObject, AHeldEditOutlastsASecondRenaming,
-        AMutatingPolicyWithoutItsTargetIsFinished}) {
+        AMutatingPolicyWithoutItsTargetIsFinished, AHeldTargetNeedsNoRoomInTheJournal,
+        ATargetThatVersion02HeldOutlastsThePrediction, AnUpgradeHoldsWhatWasRestoredBeforeIt}) {
     Example example;
     run(example);
   }

@@ -304,8 +304,7 @@ void ARollbackFindsTheMarksThatItWrote() {
     if (object.StringAt("kind") != "Secret") continue;
     const doc::Value data = doc::MapAt(object, "data");
     for (const auto& [key, value] : data.as_map())
-      entries.emplace(key.as_string(), *go::GzipDecompress(*go::Base64Decode(value.as_string()),
-                                                           background::kJournalShardBytes));
+      entries.emplace(key.as_string(), Unpacked(value.as_string()));
   }
   background::TriggerState state;
   for (const auto part : {background::JournalPart::kBehind, background::JournalPart::kDoubtful}) {

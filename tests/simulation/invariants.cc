@@ -11,7 +11,6 @@
 
 #include "background/cluster/objects.h"
 #include "background/triggers/checkpoint.h"
-#include "background/triggers/journal.h"
 #include "causes.h"
 #include "excuses.h"
 #include "go/encoding.h"
@@ -359,8 +358,7 @@ class Judge : private Model {
       const auto next = std::next(at);
       if (!excuses_.MayInherit(at->first, next == checkpoints_.end() ? now_ : next->first))
         continue;
-      const auto checkpoint = background::Checkpoint::Parse(
-          *go::GzipDecompress(*go::Base64Decode(at->second), background::kJournalShardBytes));
+      const auto checkpoint = background::Checkpoint::Parse(Unpacked(at->second));
       for (const auto& [id, record] : checkpoint->rules) {
         if (record.lacks_marks && id.find("//" + std::string(rule)) != std::string::npos)
           return true;

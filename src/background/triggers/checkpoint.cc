@@ -70,6 +70,8 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
   };
   Checkpoint out;
   out.start = IntegerAt(root, {"start"});
+  if (const Value time = FieldAt(root, {"upgradedAt"}); time.is_int())
+    out.upgraded_at = time.as_int();
   for (const auto& [id, rule] : MapAt(root, "rules").as_map()) {
     out.rules[std::string(id.as_string())] = {std::string(rule.StringAt("apiVersion")),
                                               moment(MapAt(rule, "since")),
@@ -89,7 +91,9 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
                                               BoolAt(rule, {"listsObjects"}),
                                               BoolAt(rule, {"ended"}),
                                               IntegerAt(rule, {"contentDigest"}),
-                                              ReadUids(rule, "heldTargets")};
+                                              ReadUids(rule, "heldTargets"),
+                                              IntegerAt(rule, {"holdsTargetsUntil"}),
+                                              BoolAt(rule, {"hasDeleted"})};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
@@ -110,29 +114,33 @@ std::string Checkpoint::ToJson() const {
   doc::MapBuilder records;
   for (const auto& [id, rule] : rules) {
     records.Set(
-        id, MapWithoutUnset(arena,
-                            {{"apiVersion", rule.api_version},
-                             {"uid", rule.policy_uid},
-                             {"since", moment(rule.since)},
-                             {"resourceVersion", Value::Int(rule.version)},
-                             {"digest", Value::Int(rule.digest)},
-                             {"contentDigest",
-                              rule.content_digest == 0 ? Value() : Value::Int(rule.content_digest)},
-                             {"matchDigest", Value::Int(rule.match_digest)},
-                             {"targetDigest",
-                              rule.target_digest == 0 ? Value() : Value::Int(rule.target_digest)},
-                             {"deletes", Value::Bool(rule.deletes)},
-                             {"clonesList", Value::Bool(rule.clones_list)},
-                             {"removed", rule.is_removed ? Value::Bool(true) : Value()},
-                             {"recorded", rule.is_recorded ? Value::Bool(true) : Value()},
-                             {"lacksMarks", rule.lacks_marks ? Value::Bool(true) : Value()},
-                             {"followedSince",
-                              rule.followed_since == 0 ? Value() : Value::Int(rule.followed_since)},
-                             {"compared", rule.is_compared ? Value::Bool(true) : Value()},
-                             {"listsObjects", rule.lists_objects ? Value::Bool(true) : Value()},
-                             {"ended", rule.has_ended ? Value::Bool(true) : Value()},
-                             {"heldTargets", UidsValue(rule.held_targets, arena)},
-                             {"paired", PairingsValue(rule.paired, arena)}}));
+        id,
+        MapWithoutUnset(
+            arena,
+            {{"apiVersion", rule.api_version},
+             {"uid", rule.policy_uid},
+             {"since", moment(rule.since)},
+             {"resourceVersion", Value::Int(rule.version)},
+             {"digest", Value::Int(rule.digest)},
+             {"contentDigest",
+              rule.content_digest == 0 ? Value() : Value::Int(rule.content_digest)},
+             {"matchDigest", Value::Int(rule.match_digest)},
+             {"targetDigest", rule.target_digest == 0 ? Value() : Value::Int(rule.target_digest)},
+             {"deletes", Value::Bool(rule.deletes)},
+             {"clonesList", Value::Bool(rule.clones_list)},
+             {"removed", rule.is_removed ? Value::Bool(true) : Value()},
+             {"recorded", rule.is_recorded ? Value::Bool(true) : Value()},
+             {"lacksMarks", rule.lacks_marks ? Value::Bool(true) : Value()},
+             {"followedSince",
+              rule.followed_since == 0 ? Value() : Value::Int(rule.followed_since)},
+             {"compared", rule.is_compared ? Value::Bool(true) : Value()},
+             {"listsObjects", rule.lists_objects ? Value::Bool(true) : Value()},
+             {"ended", rule.has_ended ? Value::Bool(true) : Value()},
+             {"heldTargets", UidsValue(rule.held_targets, arena)},
+             {"holdsTargetsUntil",
+              rule.holds_targets_until == 0 ? Value() : Value::Int(rule.holds_targets_until)},
+             {"hasDeleted", rule.has_deleted ? Value::Bool(true) : Value()},
+             {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;
   for (const auto& [name, mark] : handled) marks.Set(name, moment(mark));
@@ -145,6 +153,7 @@ std::string Checkpoint::ToJson() const {
   return json::ToString(
       MapWithoutUnset(arena, {{"version", Value::Int(1)},
                               {"start", Value::Int(start)},
+                              {"upgradedAt", upgraded_at ? Value::Int(*upgraded_at) : Value()},
                               {"rules", records.Build(arena)},
                               {"handled", marks.Build(arena)},
                               {"recent", recent.empty() ? Value() : paths.Build(arena)}}));

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -40,6 +41,9 @@ struct RuleRecord {
   bool has_ended = false;           // its grace period is over, and only that list is left of it
   std::int64_t content_digest = 0;  // of the version that `digest` names; 0: none, or not known
   std::set<std::string> held_targets = {};  // UIDs, for a mutate-existing rule
+  // Each target that was created up to this second may be held too. 0: that set is complete.
+  std::int64_t holds_targets_until = 0;
+  bool has_deleted = false;  // `deletes` was set in an earlier version of this policy
 
   bool operator==(const RuleRecord&) const = default;
 };
@@ -52,6 +56,9 @@ struct Checkpoint {
   // whether they were handled. Rules without `synchronize` have run for their creation, and for
   // their updates up to this Trigger::content.
   std::map<std::string, std::map<std::string, std::uint64_t>> recent;
+  // When a leader took the journal over from version 0.2 or earlier, in seconds; 0: none has.
+  // Nullopt: such a version has written it last.
+  std::optional<std::int64_t> upgraded_at;
 
   static base::Result<Checkpoint> Parse(std::string_view text);
   std::string ToJson() const;

@@ -190,7 +190,8 @@ class GenerateRun final : public RuleEvaluation {
     return rule_.synchronizes && !rule_.is_volatile && !rule_.MatchesEvents() &&
            owner.rule == rule_.id && owner != owner_ && !IsOriginal(live) &&
            Known(live) == nullptr && (!only_adopts_ || HasLostTrigger(owner)) &&
-           !task_.needs_comparison && !task_.state.marks.is_behind;
+           !task_.needs_comparison && !task_.state.marks.is_behind &&
+           !prediction_.HoldsRestored(task_, live);
   }
 
   // Whether only the labels of an object must change to make it this rule's, for this trigger.

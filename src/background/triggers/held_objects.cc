@@ -1,5 +1,6 @@
 #include "background/triggers/held_objects.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <set>
@@ -88,8 +89,19 @@ void HeldObjects::Retain(const std::function<bool(const Owner&, const Downstream
   for (const Key& key : ended) End(key);
 }
 
-void HeldObjects::LearnTargets(const std::string& rule, const RuleOutcome& outcome) {
+void HeldObjects::StoreTarget(const Downstream& target, RuleRecord& record) {
   constexpr std::size_t kMaxStored = 5000;  // of all rules; the checkpoint must fit into a Secret
+  if (record.held_targets.contains(target.uid)) return;
+  std::size_t count = 0;
+  for (const auto& item : records_) count += item.second.held_targets.size();
+  if (count < kMaxStored) {
+    record.held_targets.insert(target.uid);
+  } else {
+    record.holds_targets_until = std::max(record.holds_targets_until, target.created);
+  }
+}
+
+void HeldObjects::LearnTargets(const std::string& rule, const RuleOutcome& outcome) {
   if (!records_.contains(rule)) return;
   if (outcome.is_conclusive) swept_.insert(rule);
   if (outcome.error) failed_.insert(rule);
@@ -97,26 +109,21 @@ void HeldObjects::LearnTargets(const std::string& rule, const RuleOutcome& outco
   for (const Downstream& target : outcome.objects) {
     if (!Has(rule, target.ref)) stored.erase(target.uid);
   }
-  if (outcome.held.empty()) return;
-  std::size_t count = 0;
-  for (const auto& [id, record] : records_) count += record.held_targets.size();
-  for (const Hold& hold : outcome.held) {
-    if (count < kMaxStored && stored.insert(hold.object.uid).second) ++count;
-  }
+  for (const Hold& hold : outcome.held) StoreTarget(hold.object, records_.at(rule));
 }
 
-std::set<std::string> HeldObjects::TargetsOf(const std::string& rule) const {
-  return records_.contains(rule) ? records_.at(rule).held_targets : std::set<std::string>();
+void HeldObjects::RecallTargets(RuleTask& task) const {
+  if (records_.contains(task.rule->id)) task.RecallTargets(records_.at(task.rule->id));
 }
 
 void HeldObjects::OnResync() {
-  std::set<std::string> held;
-  for (const auto& [key, owner] : owners_)
-    held.insert(states_.Of(owner).holds.at(key.second).object.uid);
   for (auto& [id, record] : records_) {
-    if (swept_.contains(id) && !failed_.contains(id))
-      std::erase_if(record.held_targets,
-                    [&](const std::string& uid) { return !held.contains(uid); });
+    if (!swept_.contains(id) || failed_.contains(id)) continue;
+    record.held_targets.clear();
+    record.holds_targets_until = 0;
+    for (const auto& [owner, state] : states_.OfRule(id)) {
+      for (const auto& [key, hold] : state.holds) StoreTarget(hold.object, record);
+    }
   }
   swept_.clear();
   failed_.clear();

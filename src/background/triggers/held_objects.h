@@ -33,7 +33,7 @@ class HeldObjects {
   void Retain(const std::function<bool(const Owner&, const Downstream&)>& keep);
   // The next three keep RuleRecord::held_targets, so that those holds outlast the prediction.
   void LearnTargets(const std::string& rule, const RuleOutcome& outcome);
-  std::set<std::string> TargetsOf(const std::string& rule) const;
+  void RecallTargets(RuleTask& task) const;
   // Forgets the targets that the passes since the last call have not held again.
   void OnResync();
   std::vector<Owner> owners() const;
@@ -44,6 +44,7 @@ class HeldObjects {
   using Key = std::pair<std::string, std::string>;  // RuleId, ObjectRef::Key
 
   void End(const Key& key);
+  void StoreTarget(const Downstream& target, RuleRecord& record);
 
   Environment& env_;
   TriggerStates& states_;

@@ -37,7 +37,7 @@ struct RunEvidence {
   bool RelabelsInKyverno() const { return !task.rule->is_cel() && RunsInKyverno(); }
 };
 
-// While the prediction is off, each question has the answer false.
+// While the prediction is off, each question about the present has the answer false.
 class KyvernoPrediction {
  public:
   // `view` is borrowed.
@@ -77,6 +77,16 @@ class KyvernoPrediction {
   // Whether it decides in each run about the holds of objects that belong to another trigger or
   // rule, and of targets. Otherwise only the journal can show them.
   bool FindsHoldsAgain() const { return is_on_; }
+  // Version 0.2 takes no restored object over, and an upgrade must not change those that it has
+  // left.
+  bool HoldsRestored(const RuleTask& task, const doc::Value& live) const {
+    return is_on_ && CreationOf(live).seconds <= task.upgraded_at;
+  }
+  // Whether a pass over existing triggers holds the rule's targets, or did until the switch.
+  bool MayHaveHeldTargetsOf(const TriggerRule& rule) const {
+    return view_.kyverno_compat && !rule.generates && rule.on_existing &&
+           (rule.is_unlisted || rule.names_operations || !rule.runs_in_background);
+  }
   // Whether the next leader must hold the deletions that it finds due for this trigger.
   bool FallsBehind(const RuleOutcome& outcome) const { return is_on_ && outcome.falls_behind; }
 

@@ -20,8 +20,7 @@ class MutateExistingRun final : public RuleEvaluation {
 
  private:
   base::Result<void> OnTriggerRead(const ObjectRef& trigger, const Value& stored) override {
-    may_be_exempt_ =
-        !task_.held_targets.empty() && MayBeOfExcludedUser(view_, *trigger.resource, stored);
+    may_be_exempt_ = MayBeOfExcludedUser(view_, *trigger.resource, stored);
     if (!prediction_.NeedsEvidence()) return {};
     PC_ASSIGN(matches_in_kyverno_, MatchesInKyverno(trigger, stored));
     return {};
@@ -80,8 +79,9 @@ class MutateExistingRun final : public RuleEvaluation {
     if (rule_.is_cel() && view_.filter != nullptr &&
         view_.filter->ExemptsResource(RequestFor(*resource, object)))
       return {};
-    const Downstream target{ObjectRef::Of(resource, object),
-                            std::string(MetadataField(object, "uid"))};
+    const Downstream target{.ref = ObjectRef::Of(resource, object),
+                            .uid = std::string(MetadataField(object, "uid")),
+                            .created = CreationOf(object).seconds};
     if (!produced.is_unchanged && !mutated_.contains(target.uid)) {
       Value live = object;
       // The patch may have changed the labels. The writer refuses a tenant's other namespaces.
@@ -95,7 +95,9 @@ class MutateExistingRun final : public RuleEvaluation {
       situation.is_released = IsReleased(object);
       // Only a request that would have ended the hold before the switch ends it afterwards.
       const bool ends_hold = IsFresh() && !situation.is_unlisted && !may_be_exempt_;
-      situation.is_held = !ends_hold && task_.held_targets.contains(target.uid);
+      const bool may_be_held =
+          task_.holds_targets_until != 0 && target.created <= task_.holds_targets_until;
+      situation.is_held = !ends_hold && (may_be_held || task_.held_targets.contains(target.uid));
       Decision decision = DecideTarget(situation);
       if (decision.reason == Reason::kDiffers && IsFresh())
         decision.reason = Reason::kTriggerChanged;

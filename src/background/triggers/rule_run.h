@@ -77,16 +77,18 @@ struct RuleTask {
   std::int64_t checked_source = 0;
   bool stores_marks = false;  // false in a plan, which has no journal
 
-  // The next two are what the prediction has left, by UID. While it is on, only the first is set,
+  // The next three are what the prediction has left. While it is on, only the first is set,
   // and only for a trigger that has no objects yet.
   std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};  // of any rule
   std::set<std::string> held_targets = {};
+  std::int64_t holds_targets_until = 0;  // as in RuleRecord
 
   // The rest are evidence for the prediction.
 
   // An object that this leader has not compared with the rule may have differed for a long time.
   bool needs_comparison = false;
   std::int64_t followed_since = 0;  // seconds; later changes are for Portcullis to carry out
+  std::int64_t upgraded_at = 0;     // as in Checkpoint
   std::int64_t rule_version = 0;    // a resourceVersion of the policy since its last edit
   bool saw_rule_edit = false;       // this leader has had an earlier version of the rule
   std::string last_state = {};      // of a deleted trigger, as JSON; empty: no watch has shown it
@@ -96,6 +98,10 @@ struct RuleTask {
     return all_held_updates != nullptr && all_held_updates->contains(uid)
                ? &all_held_updates->at(uid)
                : nullptr;
+  }
+  void RecallTargets(const RuleRecord& record) {
+    held_targets = record.held_targets;
+    holds_targets_until = record.holds_targets_until;
   }
   bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
   // Whether it runs for a request about the trigger.

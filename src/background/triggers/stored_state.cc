@@ -5,6 +5,7 @@
 
 #include "background/triggers/backlog.h"
 #include "background/triggers/journal.h"
+#include "background/triggers/kyverno_prediction.h"
 #include "base/join.h"
 
 namespace portcullis::background {
@@ -27,6 +28,17 @@ base::Result<StoredState> ReadState(ClusterClient& client, const RuntimeOptions&
     out.origins.merge(origins);
   }
   return out;
+}
+
+void NoteUpgrade(const PolicyView& view, Checkpoint& checkpoint) {
+  if (checkpoint.upgraded_at) return;
+  const std::int64_t now = NowSeconds();
+  checkpoint.upgraded_at = checkpoint.start == 0 ? 0 : now;
+  // Those versions do not store which targets they hold.
+  for (const TriggerRule& rule : view.catalog->rules()) {
+    if (checkpoint.rules.contains(rule.id) && KyvernoPrediction(view).MayHaveHeldTargetsOf(rule))
+      checkpoint.rules.at(rule.id).holds_targets_until = now;
+  }
 }
 
 void WarnOfUnknownTriggers(Environment& env, std::string_view reason,

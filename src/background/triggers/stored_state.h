@@ -30,6 +30,9 @@ void WarnOfUnknownTriggers(Environment& env, std::string_view reason,
 // After a first installation, but also after uninstalling or `helm upgrade --force`.
 void WarnOfNewJournal(Environment& env);
 
+// Completes a checkpoint that is new, or that version 0.2 or earlier has written last.
+void NoteUpgrade(const PolicyView& view, Checkpoint& checkpoint);
+
 }  // namespace portcullis::background
 
 #endif  // PORTCULLIS_BACKGROUND_TRIGGERS_STORED_STATE_H_

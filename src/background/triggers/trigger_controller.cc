@@ -57,6 +57,7 @@ void TriggerController::Load() {
     env_.complaints.Tell("read the journal", state.ok() ? "" : state.error().message);
     if (!state.ok()) return load_.Start(1000);
     saved_ = checkpoint_ = state->checkpoint;
+    NoteUpgrade(*env_.view, checkpoint_);
     if (checkpoint_.start == 0) {
       checkpoint_.start = env_.started;
       WarnOfNewJournal(env_);
@@ -135,6 +136,7 @@ void TriggerController::Update() {
     state->id = rule.id;
     state->policy_uid = rule.policy->uid;
     state->rule = &rule;
+    state->upgraded_at = checkpoint_.upgraded_at.value_or(0);
     state->resources.clear();
     if (rule.follows_watch() || rule.on_existing || rule.synchronizes) {
       for (const ResourcePtr& resource : env_.client.resources()->Matching(rule.resources))
@@ -229,6 +231,7 @@ void TriggerController::ReconcileRule(const std::string& id,
               const RuleRecord old = std::exchange(record, fresh);
               record.paired = old.paired;
               record.held_targets = old.held_targets;
+              record.holds_targets_until = old.holds_targets_until;
               record.lacks_marks = old.lacks_marks;
               // A record with another policy UID is of a rule that has come back, and so begins
               // anew.

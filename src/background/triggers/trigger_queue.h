@@ -34,6 +34,7 @@ struct ActiveRule {
   Moment written;                                // of the version that this leader has
   std::int64_t followed_since = 0;               // as in RuleRecord
   bool is_compared = false;                      // the same
+  std::int64_t upgraded_at = 0;                  // as in Checkpoint
   bool saw_edit = false;                         // this leader has had an earlier version
   std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;

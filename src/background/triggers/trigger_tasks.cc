@@ -23,7 +23,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   if (!active.rule->generates) task.mutated = item.objects;
   if (item.failures.attempts != 0 || !item.kept_key.empty())
     task.overdue_since = item.order / 1'000'000;
-  if (!prediction.FindsHoldsAgain()) task.held_targets = parts_.held.TargetsOf(active.id);
+  if (!prediction.FindsHoldsAgain()) parts_.held.RecallTargets(task);
   if (!active.rule->synchronizes) return task;
   task.state = parts_.states.Of(owner);
   // Each new hold makes the store collect them again, so a cut-over must not ask in every run.
@@ -41,6 +41,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.needs_comparison = (prediction.HoldsUnfollowedObjects() && !active.is_compared) ||
                           task.state.marks.needs_comparison;
   task.followed_since = active.followed_since;
+  task.upgraded_at = active.upgraded_at;
   task.rule_version = active.written.version;
   task.saw_rule_edit = active.saw_edit;
   task.last_state = item.last_state;
