@@ -21,19 +21,19 @@ namespace {
 
 using doc::Value;
 
-// Whether only the API server's spelling of quantities differs, as between 4000m and 4.
-bool IsSameAsStored(const Value& a, const Value& b, bool is_quantity = false) {
+// Whether `b` has all that `a` has, in any spelling of quantities, such as 4000m and 4.
+bool IsPartOf(const Value& a, const Value& b, bool is_quantity = false) {
   if (a.is_map() && b.is_map())
-    return a.size() == b.size() && std::ranges::all_of(a.as_map(), [&](const doc::MapEntry& entry) {
-             const std::string_view key = entry.key.is_string() ? entry.key.as_string() : "";
-             const Value* other = b.Find(key);
-             return other != nullptr && IsSameAsStored(entry.value, *other,
-                                                       is_quantity || key == "hard" ||
-                                                           key == "limits" || key == "requests");
-           });
+    return std::ranges::all_of(a.as_map(), [&](const doc::MapEntry& entry) {
+      const std::string_view key = entry.key.is_string() ? entry.key.as_string() : "";
+      const Value* other = b.Find(key);
+      return other != nullptr &&
+             IsPartOf(entry.value, *other,
+                      is_quantity || key == "hard" || key == "limits" || key == "requests");
+    });
   if (a.is_list() && b.is_list())
     return std::ranges::equal(a.as_list(), b.as_list(), [&](const Value& x, const Value& y) {
-      return IsSameAsStored(x, y, is_quantity);
+      return IsPartOf(x, y, is_quantity);
     });
   const auto read = [](const Value& value, schema::Quantity& out) {
     return schema::Quantity::Parse(
@@ -47,8 +47,10 @@ bool IsSameAsStored(const Value& a, const Value& b, bool is_quantity = false) {
 
 bool OnlyRespells(const Change& change) {
   base::Arena arena;
-  return change.verb == Change::Verb::kUpdate &&
-         IsSameAsStored(ContentOf(change.before, arena), ContentOf(change.after, arena)) &&
+  const Value before = ContentOf(change.before, arena);
+  const Value after = ContentOf(change.after, arena);
+  return change.verb == Change::Verb::kUpdate && IsPartOf(before, after) &&
+         IsPartOf(after, before) &&
          !doc::DataEqual(MapAt(change.before, "spec"), MapAt(change.after, "spec"));
 }
 
@@ -150,7 +152,10 @@ class Planner {
 
   // Mutating policies may add again what an update would remove, and then nothing is written.
   Value Admitted(const Change& change, base::Arena& arena) {
-    if (OnlyRespells(change)) return change.before;
+    // As in Synchronize, the further fields of a stored spec count as the API server's defaults.
+    if (doc::Member(change.before, "spec") != nullptr &&
+        IsPartOf(ContentOf(change.after, arena), ContentOf(change.before, arena)))
+      return change.before;
     match::AdmissionRequest request =
         RequestFor(*change.object.resource, change.after, match::Operation::kUpdate);
     request.old_object = change.before;
