@@ -229,8 +229,10 @@ void Runtime::Tick() {
     parts.last_resync = now;
     if (env_.enabled.reports) parts.leader->scanner.emplace(env_, parts.reports);
     if (env_.enabled.has_triggers()) parts.leader->triggers.emplace(env_, parts.reports);
-    if (env_.enabled.cleanup) parts.leader->cleanup.emplace(env_);
-    if (env_.enabled.ttl) parts.leader->ttl.emplace(env_);
+  }
+  if (leads && !(parts.leader->triggers && parts.leader->triggers->WouldMissDeletions())) {
+    if (env_.enabled.cleanup && !parts.leader->cleanup) parts.leader->cleanup.emplace(env_);
+    if (env_.enabled.ttl && !parts.leader->ttl) parts.leader->ttl.emplace(env_);
   }
   const bool resyncs = std::chrono::milliseconds(now - parts.last_resync) >= env_.tuning.resync;
   if (resyncs) parts.last_resync = now;

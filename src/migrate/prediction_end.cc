@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <set>
 #include <utility>
@@ -56,10 +57,12 @@ base::Result<void> AddChanges(background::ClusterClient& client, background::Pol
   std::optional<base::Error> outage;
   background::PlanSink sink;
   sink.recall = [&](const background::Owner& owner, background::RuleTask& task) {
-    constexpr auto kPart = background::JournalPart::kBehind;
-    if (const auto marks = stored.origins.find(JournalKeyOf(owner, kPart));
-        marks != stored.origins.end())
-      DecodeJournalPart(marks->second, kPart, task.state);
+    for (const auto part : {background::JournalPart::kBehind, background::JournalPart::kDoubtful}) {
+      if (const auto marks = stored.origins.find(JournalKeyOf(owner, part));
+          marks != stored.origins.end())
+        DecodeJournalPart(marks->second, part, task.state);
+    }
+    task.applied = std::make_shared<std::set<std::string>>(task.state.marks.applied);
     task.needs_comparison = task.needs_comparison || task.state.marks.needs_comparison;
     if (stored.checkpoint.rules.contains(owner.rule))
       task.RecallTargets(stored.checkpoint.rules.at(owner.rule));

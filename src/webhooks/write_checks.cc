@@ -166,8 +166,9 @@ base::Result<engine::Answer> AnswerWrite(const schema::TypeTable& types,
         {.value = InWatchedVersion(object, arena), .span = {}, .types = &types, .replaced = {}},
         policy::LoadMode::kStrict);
   }
-  if (compatible.errors.empty() && strict.errors.empty())
+  if (compatible.errors.empty() && strict.errors.empty()) {
     strict.errors = WebhookFieldErrors(object, arena);
+  }
 
   answer.allowed = !compatible.refusal && strict.errors.empty();
   if (compatible.refusal) {

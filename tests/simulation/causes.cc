@@ -5,6 +5,15 @@
 #include "kube/lease.h"
 
 namespace portcullis::simulation {
+namespace {
+
+bool Synchronizes(const Value& policy) {
+  const auto rules = doc::Items(MapAt(policy, "spec"), "rules");
+  return rules.empty() ? doc::BoolAt(policy, {"spec", "evaluation", "synchronize", "enabled"})
+                       : doc::BoolAt(rules.front(), {"generate", "synchronize"});
+}
+
+}  // namespace
 
 void Causes::See(const Write& write) {
   using enum Ending::Kind;
@@ -25,15 +34,20 @@ void Causes::See(const Write& write) {
   if (write.Key() == kSourceKey && write.after.is_null())
     endings_.push_back({kSource, write.time, "clone", {}});
   if (!write.resource->plural.ends_with("policies")) return;
-  if (write.before.is_null())
-    policy_versions_[std::string(MetadataField(object, "name"))] = write.version;
+  if (!write.before.is_null() && Synchronizes(write.before) != Synchronizes(object))
+    switches_.emplace_back(RuleOf(object), write.time);
+  const std::string name(MetadataField(object, "name"));
+  if (write.before.is_null() &&
+      (excuses_.WasLoaded(UidOf(object)) || !policy_versions_.contains(name)))
+    policy_versions_[name] = write.version;
   if (write.after.is_null() || (write.before.is_null() && write.Key() == kBudgetKey))
     endings_.push_back({kPolicy, write.time, RuleOf(object), {}});
   for (int number = 0; number < kTriggers && write.Key() == kBudgetKey; ++number) {
     Span& span = without_rule_[ObjectKey("budget", number)];
     const bool has_rule = model_.HasBudgetFor("web-" + std::to_string(number));
     if (has_rule && span.to == 0) span.to = write.time;
-    if (!has_rule && span.to != 0) span = {write.time, 0};
+    const bool goes_on = span.from != 0 && !excuses_.WasLoaded(UidOf(object));
+    if (!has_rule && span.to != 0) span = {goes_on ? span.from : write.time, 0};
   }
 }
 
@@ -97,8 +111,13 @@ bool Causes::WasEditedWhileGenerated(std::string_view rule, const Value& object,
 }
 
 bool Causes::MayBeUnseen(const Ending& ending) const {
-  return excuses_.MayMiss(ending.time,
-                          AfterWorking(ending.time, ending.trigger_uid.empty() ? kGracePeriod : 0));
+  if (excuses_.IsCutOffAt(ending.time) ||
+      (ending.kind == Ending::Kind::kPolicy && excuses_.MayLackHistory(ending.time)))
+    return true;
+  // A leader watches a source only once it has run the rule, which it does not in a pause.
+  return excuses_.MayMiss(
+      ending.kind == Ending::Kind::kSource ? LastWorking(ending.time) : ending.time,
+      AfterWorking(ending.time, ending.trigger_uid.empty() ? kGracePeriod : 0));
 }
 
 std::string_view Causes::OfHeldUpdate(std::string_view rule, const Value& trigger,
@@ -107,8 +126,13 @@ std::string_view Causes::OfHeldUpdate(std::string_view rule, const Value& trigge
     return "an edit that the rule keeps";
   if (rule == "password" && (model_.settings().excludes_user || life.is_taken_over))
     return "Kyverno might keep the random values";
+  const bool has_new_policy =
+      std::ranges::any_of(EndingsOf(rule, object, life), [&](const Ending& one) {
+        return one.kind == Ending::Kind::kPolicy &&
+               (life.AwaitsTakeover() || (life.is_edited && MayBeUnseen(one)));
+      });
   const bool is_left_over = (TriggerUidOf(object) != UidOf(trigger) && !life.AwaitsTakeover()) ||
-                            !model_.HasPolicy(PolicyOf(object));
+                            has_new_policy || !model_.HasPolicy(PolicyOf(object));
   return is_left_over ? "it is left from an earlier trigger or policy" : "";
 }
 
@@ -126,6 +150,12 @@ std::string_view Causes::OfHeldDeletion(std::string_view rule, const Value& obje
   if (life.is_taken_over) return "the rule has taken the object over";
   for (const Ending& ending : endings) {
     if (MayBeUnseen(ending)) return "no leader saw the cause through";
+    const auto is_near = [&](const auto& one) {
+      constexpr std::uint64_t kLongestLag = 3000;
+      return one.first == rule && ending.time <= one.second + kLongestLag &&
+             one.second <= AfterWorking(ending.time, kLongestLag);
+    };
+    if (std::ranges::any_of(switches_, is_near)) return "the rule did not synchronize at the time";
     const auto follows_at_once = [&](const Ending& next) {
       return next.kind != ending.kind && next.time >= ending.time &&
              next.time <= AfterWorking(ending.time, kGracePeriod / 2) &&
@@ -140,6 +170,7 @@ std::string_view Causes::OfUnclaimed(std::string_view rule, const Value& trigger
                                      const Value& object, const Life& life) const {
   const bool has_policy = model_.HasPolicy(PolicyOf(object));
   if (!has_policy && rule == "password") return "the renamed policy has not taken it over";
+  if (life.is_applied) return "somebody has applied it";
   if (has_policy && model_.IsWanted(rule, trigger)) return {};
   if (life.AwaitsTakeover()) return "it was restored, and no trigger needs it";
   if (deleted_triggers_.contains(TriggerUidOf(object)) && model_.FormOf(rule) == Form::kOperations)

@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "excuses.h"
@@ -64,9 +65,10 @@ class Causes {
   const Excuses& excuses_;
   std::vector<Ending> endings_;
   std::vector<Span> pauses_;
-  std::map<std::string, Span> without_rule_;               // by the key of a budget
-  std::map<std::string, std::int64_t> policy_versions_;    // of their creation, by name
-  std::map<std::string, std::uint64_t> deleted_triggers_;  // by UID
+  std::vector<std::pair<std::string, std::uint64_t>> switches_;  // of a rule's `synchronize`
+  std::map<std::string, Span> without_rule_;                     // by the key of a budget
+  std::map<std::string, std::int64_t> policy_versions_;          // of their creation, by name
+  std::map<std::string, std::uint64_t> deleted_triggers_;        // by UID
 };
 
 }  // namespace portcullis::simulation

@@ -57,6 +57,7 @@ struct Cluster::Call {
   std::optional<ApiServer::Watch> watch;
   SeededScheduler::EventId timeout;
   bool has_ended = false;  // for the caller
+  bool has_arrived = false;
   bool has_events_due = false;
   bool polls_for_pause = false;
 
@@ -92,7 +93,9 @@ class Cluster::Transport final : public net::HttpTransport {
         cluster_.replicas_[static_cast<std::size_t>(replica_)].journal_missed_at != cluster_.now();
     call->callbacks = std::move(callbacks);
     SeededScheduler& scheduler = cluster_.scheduler_;
-    call->timeout = scheduler.After(http.idle_timeout, [call] {
+    call->timeout = scheduler.After(http.idle_timeout, [&cluster = cluster_, call] {
+      if (!call->has_arrived)
+        cluster.observations_.timeouts.emplace_back(call->request.sent_at, cluster.now());
       call->response.error = "timed out";
       call->End();
     });
@@ -288,6 +291,10 @@ const Cluster::Policies& Cluster::CurrentPolicies() {
 
 void Cluster::LoadPolicies(Replica& replica) {
   const background::ViewPtr view = CurrentPolicies().view;
+  if (&replica == &replicas_[static_cast<std::size_t>(leader_)]) {
+    for (const background::PolicyEntry& policy : view->catalog->policies())
+      observations_.loaded_policies.insert(policy.uid);
+  }
   if (std::exchange(replica.view, view) != view && replica.runtime != nullptr)
     replica.runtime->OnLoaded();
 }
@@ -373,6 +380,7 @@ bool Cluster::Record(const match::AdmissionRequest& request, const Policies& pol
 
 void Cluster::Receive(const std::shared_ptr<Call>& call) {
   Dice& dice = scheduler_.dice();
+  call->has_arrived = true;
   if (faults_.errors != 0 && dice.Chance(faults_.errors)) {
     constexpr std::array kStatuses = {403, 429, 500, 503};
     Note(Kind::kFailedCall);
@@ -393,10 +401,22 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
   } else if (call->request.method == "GET") {
     if (call->request.target.find("/deployments/") != std::string::npos)
       ++observations_.trigger_reads;
+    NoteStartOfLeader(call->request);
     Answer(call, server_.Handle(call->request));
   } else {
     scheduler_.Start([this, call] { Answer(call, server_.Handle(call->request)); });
   }
+}
+
+void Cluster::NoteStartOfLeader(const Request& read) {
+  if (observations_.disruptions.empty()) return;
+  const bool reads_journal = read.target.ends_with(
+      "/portcullis-journal-" + std::to_string(background::kOriginShards.back()));
+  const bool lists_triggers = read.target.starts_with("/apis/apps/v1/deployments?") &&
+                              read.target.find("labelSelector") == std::string::npos;
+  if (!reads_journal && !(lists_triggers && is_leader_starting_)) return;
+  is_leader_starting_ = reads_journal;
+  Note(Kind::kNewLeader);
 }
 
 void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response) {

@@ -46,6 +46,7 @@ struct Disruption {
     kCrash,    // a replica is killed or cut off, or cannot finish its work after SIGTERM
     kRestart,  // it stops in good order
     kExpiredHistory,
+    kNewLeader,  // after one of the others, it reads the journal or first lists the triggers
   };
   Kind kind = Kind::kFailedCall;
   std::uint64_t time = 0;
@@ -55,9 +56,12 @@ struct Disruption {
 struct Observations {
   std::vector<Disruption> disruptions;
   std::set<std::int64_t> unanswered;  // the resourceVersions of writes whose answer was lost
+  // From when to when a replica has waited for a call that it sent while it was cut off.
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> timeouts;
   // For each replica, when it was told that the controllers are paused, or no longer are.
   std::array<std::map<std::uint64_t, bool>, 2> pauses;
-  unsigned trigger_reads = 0;  // by the replicas; each run of a rule begins with one
+  std::set<std::string> loaded_policies;  // the UIDs of those that a leader has had
+  unsigned trigger_reads = 0;             // by the replicas; each run of a rule begins with one
 };
 
 // The JSON of a value in a Secret of the journal.
@@ -126,6 +130,7 @@ class Cluster {
   void Receive(const std::shared_ptr<Call>& call);
   void Answer(const std::shared_ptr<Call>& call, const Response& response);
   void SendEvents(const std::shared_ptr<Call>& call);
+  void NoteStartOfLeader(const Request& read);
   void Note(Disruption::Kind kind) { observations_.disruptions.push_back({kind, now()}); }
 
   const Settings settings_;
@@ -136,6 +141,7 @@ class Cluster {
   webhooks::RequestFilter filter_;
   std::vector<std::unique_ptr<Policies>> policies_;  // each version that was loaded
   bool are_policies_stale_ = true;
+  bool is_leader_starting_ = false;
   bool is_manager_due_ = false;
   bool predicts_kyverno_ = settings_.kyverno_compat;
   std::array<Replica, kReplicas> replicas_;

@@ -318,6 +318,40 @@ void AnUpgradeHoldsWhatWasRestoredBeforeIt(Example& e) {
   Expect(e.ValueOf("clone", 0) == e.ValueOf(kSourceKey) && e.Held().empty());
 }
 
+void AnAppliedObjectStaysWhenItsRuleReturns(Example& e) {
+  for (const bool predicts : {false, true}) {
+    for (const std::uint64_t absence : {std::uint64_t{0}, 2 * kGracePeriod}) {
+      e.BeginAsGiven(
+          {.settings = {.kyverno_compat = predicts}, .clone = Form::kClassic, .budget = true});
+      e.DoAtOnce({{kApplyOwn, 0, "clone"}, {kApplyOwn, 0, "data", absence}, {kRecreatePolicy, 3}});
+      e.Do(kRotate);
+      e.Restart();
+      e.Do(kUpdate, 0);
+      Expect(e.ValueOf("budget", 0) == "own" && e.ValueOf("clone", 0) == "first");
+      Expect(e.ValueOf("budget", 1) == "budget" && e.ValueOf("clone", 1) == e.ValueOf(kSourceKey));
+      Expect(ListedNames(e.cluster(), background::BacklogState::kUnclaimed) ==
+             Names{"budget-web-0", "clone-web-0"});
+      e.cluster().Patch(ObjectKey("budget", 0), R"({"metadata":{"labels":null}})");
+      e.Do(kDeleteObject, 0, "clone");
+      Expect(e.ValueOf("budget", 0) == "own" && e.ValueOf("clone", 0) == e.ValueOf(kSourceKey));
+    }
+  }
+}
+
+void AnotherRuleTakesOverAllButTheAppliedObject(Example& e) {
+  e.BeginAsGiven({.budget = true});
+  e.DoAtOnce({{kApplyOwn, 0, "data", 100}, {kEdit, 1, "budget"}});
+  AddRule(e, "", R"("name":"r","generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"shop",
+    "name":"budget-{{request.object.metadata.name}}","synchronize":true,"generateExisting":true,
+    "data":{"data":{"v":"made"}}})");
+  e.Restart();
+  e.cluster().RunFor(kResyncPeriod);
+  Expect(e.ValueOf("budget", 0) == "own" && e.ValueOf("budget", 1) == "made");
+  Expect(ListedNames(e.cluster(), background::BacklogState::kUnclaimed) == Names{"budget-web-0"});
+  e.Do(kDeleteObject, 0, "budget");
+  Expect(e.ValueOf("budget", 0) == "made");
+}
+
 }  // namespace
 
 void RunDayTwoExamples() {
@@ -329,7 +363,8 @@ void RunDayTwoExamples() {
         ARequestEndsNoHoldThatItKeptBeforeTheSwitch, AnObjectUnderAnExceptionIsListed,
         TheNextLeaderRunsRulesForAnExpiredObject, AHeldEditOutlastsASecondRenaming,
         AMutatingPolicyWithoutItsTargetIsFinished, AHeldTargetNeedsNoRoomInTheJournal,
-        ATargetThatVersion02HeldOutlastsThePrediction, AnUpgradeHoldsWhatWasRestoredBeforeIt}) {
+        ATargetThatVersion02HeldOutlastsThePrediction, AnUpgradeHoldsWhatWasRestoredBeforeIt,
+        AnAppliedObjectStaysWhenItsRuleReturns, AnotherRuleTakesOverAllButTheAppliedObject}) {
     Example example;
     run(example);
   }

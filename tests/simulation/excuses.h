@@ -25,7 +25,7 @@ class Excuses {
     const std::uint64_t sent = write.request.sent_at;
     return observations_.unanswered.contains(write.version) ||
            (Has({kFailedCall, kCrash}, sent, std::min(now, sent + kUntilCheckpoint)) &&
-            Has({kCrash, kRestart}, sent, now));
+            Has({kNewLeader}, sent, now));
   }
 
   // Whether a later leader may know nothing of an object that a rule made or took over at `time`.
@@ -33,28 +33,53 @@ class Excuses {
   bool MayBeUnrecorded(std::uint64_t time, std::uint64_t now) const {
     constexpr std::uint64_t kUntilRecorded = 3000;
     return Has({kFailedCall, kCrash}, time - kUnderWay, time + kUntilRecorded) &&
-           Has({kCrash, kRestart}, time - kUnderWay, now);
+           Has({kNewLeader}, time, now);
   }
 
   // Whether a new leader has started since a trigger was deleted. The journal has nothing on an
   // object that has outlived its trigger, so the next trigger then adopts it as it is, like one
   // from a backup.
   bool MayAdoptUnseen(std::uint64_t deleted, std::uint64_t now) const {
-    return MayLackLeader(deleted) || Has({kCrash, kRestart}, deleted, now);
+    return Has({kNewLeader}, deleted, now);
   }
 
   // Whether a new leader may have read a checkpoint that was current from `from` to `to`. If that
   // says that marks are not stored yet, nothing shows what was held, as after a lost journal.
   bool MayInherit(std::uint64_t from, std::uint64_t to) const {
-    return Has({kCrash, kRestart}, from - kUnderWay, to);
+    return Has({kNewLeader}, from, to + kUnderWay);
   }
 
   // Whether the leader may not have seen a change at `time`, or may have lost it before it could
-  // act on it at `due`. After the deletion of a generated object, a successor then looks like
-  // somebody else's, so the rule refuses it.
+  // act on it at `due`.
   bool MayMiss(std::uint64_t time, std::uint64_t due) const {
-    return MayLackLeader(time) || Has({kFailedCall, kCrash, kRestart, kExpiredHistory},
+    return MayLackLeader(time) || Has({kFailedCall, kCrash, kRestart, kExpiredHistory, kNewLeader},
                                       time - kUntilRetried, due + kUntilRetried);
+  }
+
+  // Whether the leader may not have seen somebody delete an object that was created at `created`. A
+  // successor then looks like somebody else's object, so the rule refuses it.
+  bool MayMissDeletion(std::uint64_t created, std::uint64_t time, std::uint64_t due) const {
+    return (MayMiss(time, due) || IsCutOffAt(time)) &&
+           Has({kFailedCall, kCrash, kRestart, kExpiredHistory}, created - kUnderWay,
+               due + kUntilRetried);
+  }
+
+  // Whether a replica still waits for a call that was lost, which may be a watch.
+  bool IsCutOffAt(std::uint64_t time) const {
+    return std::ranges::any_of(observations_.timeouts, [&](const auto& call) {
+      return call.first <= time && time <= call.second + kUntilRetried;
+    });
+  }
+
+  // A policy that is deleted within moments of its creation may never reach the leader.
+  bool WasLoaded(const std::string& uid) const {
+    return observations_.loaded_policies.contains(uid);
+  }
+
+  // The leader reads the history of a deleted policy from a version that is up to two minutes old.
+  bool MayLackHistory(std::uint64_t deleted) const {
+    constexpr std::uint64_t kOldestVersion = 120'000;
+    return Has({kExpiredHistory}, deleted - kOldestVersion, deleted);
   }
 
   // A precondition covers only the object that is written. So a job can act on a trigger or source
@@ -81,8 +106,11 @@ class Excuses {
 
   bool MayLackLeader(std::uint64_t time) const {
     constexpr std::uint64_t kUntilLeaseExpires = 20'000;
-    return Has({kCrash}, time - kUntilLeaseExpires, time) ||
-           Has({kRestart}, time - kUntilRetried, time);
+    // A leader that stops in good order can still fail to release its Lease.
+    return std::ranges::any_of(observations_.disruptions, [&](const Disruption& stop) {
+      return (stop.kind == kCrash || stop.kind == kRestart) && stop.time <= time &&
+             time <= stop.time + kUntilLeaseExpires && !Has({kNewLeader}, stop.time, time);
+    });
   }
 
   bool Has(std::initializer_list<Disruption::Kind> kinds, std::uint64_t from,

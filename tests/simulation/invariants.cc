@@ -135,8 +135,6 @@ class Judge : private Model {
       const Value trigger = Find(TriggerKey(number));
       for (const std::string_view rule : kSynchronizedRules) {
         if (!IsWanted(rule, trigger)) unwanted_[ObjectKey(rule, number)] = now_;
-        if (IsWanted(rule, trigger))
-          lives_[UidOf(Find(ObjectKey(rule, number)))].is_applied = false;
         if (!trigger.is_null() && !Matches(rule, trigger))
           unmatched_[{std::string(rule), UidOf(trigger)}] = now_;
       }
@@ -169,7 +167,11 @@ class Judge : private Model {
       life.is_edited = true;
       life.replaced = deletions_[key];
       life.is_taken_over = true;
+      life.is_applied = life.is_users = false;
     } else {
+      // An earlier edit may be held, and an object without a trigger has no grace period.
+      if (write.request.user == kApplyingUser && !life.is_edited)
+        life.is_users = !TriggerWithUid(TriggerUidOf(object)).is_null();
       life.is_edited = true;
       if (!life.has_edit) life.edited = now_;
       life.has_edit = life.has_edit || ChangesData(write);
@@ -247,6 +249,9 @@ class Judge : private Model {
     if (write.after.is_null()) return CheckDeletion(write, rule);
     const bool keeps_trigger = TriggerUidOf(write.before) == TriggerUidOf(write.after);
     const bool is_takeover = !keeps_trigger || PolicyOf(write.before) != PolicyOf(write.after);
+    if (std::exchange(life.is_users, false) && keeps_trigger && !MayBeUnrecorded(life))
+      Break(1, write.Key() + " is overwritten, although it was applied in its grace period");
+    life.is_applied = false;
     if (ChangesData(write)) {
       // An edit that only removes a key leaves no trace in the object. A rule that overwrites what
       // a deleted rule has left behind knows nothing else about it.
@@ -434,8 +439,8 @@ class Judge : private Model {
         !life.predecessor.empty() &&
         (unwanted_[key] > life.began || IsCloneSource(key, object, life.predecessor) ||
          Excuse("a successor is refused",
-                excuses_.MayMiss(causes_.LastWorking(life.replaced),
-                                 causes_.AfterWorking(life.replaced, 0))));
+                excuses_.MayMissDeletion(life.began, causes_.LastWorking(life.replaced),
+                                         causes_.AfterWorking(life.replaced, 0))));
     if (object.is_null() || (life.is_ours && !may_be_refused))
       Break(5, key + " is not restored, and its trigger is listed as failed");
   }

@@ -68,7 +68,8 @@ struct Life {
   std::uint64_t replaced = 0;      // when the user deleted that one
   bool is_restored = false;        // from a backup
   bool is_taken_over = false;      // from another trigger, policy or user
-  bool is_applied = false;         // by a team, since its rule last generated it
+  bool is_applied = false;         // by a team, while its rule did not generate it
+  bool is_users = false;           // because of that, so that no rule may take it back
   bool may_keep_metadata = false;  // it was edited before the prediction was turned off
   bool has_dormant_hold = false;   // it was then unclaimed too, so its next trigger finds the edit
 

@@ -14,21 +14,6 @@ std::uint64_t StoredHash(const Value& value) {
   return value.is_int() ? static_cast<std::uint64_t>(value.as_int()) : 0;
 }
 
-std::set<std::string> ReadUids(const Value& holder, std::string_view field) {
-  std::set<std::string> out;
-  for (const Value& uid : doc::Items(holder, field)) {
-    if (uid.is_string()) out.emplace(uid.as_string());
-  }
-  return out;
-}
-
-// Null if there are none.
-Value UidsValue(const std::set<std::string>& all, base::Arena& arena) {
-  doc::ListBuilder out;
-  for (const std::string& uid : all) out.Add(Value::String(uid));
-  return all.empty() ? Value() : out.Build(arena);
-}
-
 std::map<std::string, Pairing> ReadPairings(const Value& stored) {
   std::map<std::string, Pairing> out;
   for (const auto& [resource, one] : stored.as_map()) {
@@ -59,6 +44,20 @@ Value PairingsValue(const std::map<std::string, Pairing>& pairings, base::Arena&
 }
 
 }  // namespace
+
+std::set<std::string> ReadUids(const Value& holder, std::string_view field) {
+  std::set<std::string> out;
+  for (const Value& uid : doc::Items(holder, field)) {
+    if (uid.is_string()) out.emplace(uid.as_string());
+  }
+  return out;
+}
+
+Value UidsValue(const std::set<std::string>& all, base::Arena& arena) {
+  doc::ListBuilder out;
+  for (const std::string& uid : all) out.Add(Value::String(uid));
+  return all.empty() ? Value() : out.Build(arena);
+}
 
 base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
   base::Arena arena;

@@ -17,6 +17,10 @@
 
 namespace portcullis::background {
 
+// A set of UIDs in the journal is a list, or null if it is empty.
+std::set<std::string> ReadUids(const doc::Value& holder, std::string_view field);
+doc::Value UidsValue(const std::set<std::string>& all, base::Arena& arena);
+
 struct RuleRecord {
   std::string api_version;   // of the policy; empty: it is from a file
   Moment since;              // older triggers are existing ones

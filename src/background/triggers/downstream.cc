@@ -1,6 +1,7 @@
 #include "background/triggers/downstream.h"
 
 #include <algorithm>
+#include <iterator>
 #include <vector>
 
 #include "background/cluster/objects.h"
@@ -53,6 +54,18 @@ Value ContentOfPart(const Value& object, ObjectPart part, base::Arena& arena) {
   return doc::WithEntry(arena, MapAt(content, "metadata"), "labels", labels.Build(arena));
 }
 
+// `field` is a map of base64 texts, which the API server decodes and encodes again.
+Value WithoutLineBreaks(const Value& object, std::string_view field, base::Arena& arena) {
+  doc::MapBuilder out(MapAt(object, field));
+  for (const auto& [key, value] : MapAt(object, field).as_map()) {
+    if (!value.is_string()) continue;
+    std::string text(value.as_string());
+    if (std::erase(text, '\n') + std::erase(text, '\r') != 0)
+      out.Set(key, doc::MakeString(arena, text));
+  }
+  return out.size() == 0 ? object : doc::WithEntry(arena, object, field, out.Build(arena));
+}
+
 // The same maps and lists, with `true` in place of each other value.
 Value ShapeOf(const Value& value, base::Arena& arena) {
   if (value.is_list()) {
@@ -95,16 +108,27 @@ std::uint64_t LayoutOfPart(const Value& object, ObjectPart part) {
   return out;
 }
 
+// Whoever has written the rule's labels too has restored the object from a backup.
+bool IsOfRestore(const Value& entry) {
+  const Value labels = MapAt(FieldAt(entry, {"fieldsV1", "f:metadata"}), "f:labels");
+  return std::ranges::any_of(labels.as_map(), [](const doc::MapEntry& label) {
+    return label.key.as_string().find(kGeneratePrefix) != std::string_view::npos;
+  });
+}
+
+// Whether others have written fields of this part, other than by restoring the object.
+bool HasEditOfOthers(const Value& object, ObjectPart part) {
+  return std::ranges::any_of(EntriesOfOthers(object, part), [&](const Value& entry) {
+    return !IsOfRestore(entry) || SecondsOf(entry.StringAt("time")) > CreationOf(object).seconds;
+  });
+}
+
 // `field` is "labels" or "annotations".
 bool IsValueEdited(const Value& object, std::string_view field, std::string_view key) {
-  const auto is_link = [](const doc::MapEntry& label) {
-    return label.key.as_string().find(kGeneratePrefix) != std::string_view::npos;
-  };
   return std::ranges::any_of(
       EntriesOfOthers(object, ObjectPart::kMetadata), [&](const Value& entry) {
         const Value owned = MapAt(MapAt(entry, "fieldsV1"), "f:metadata");
-        // Whoever has written the rule's labels too has restored the object from a backup.
-        return std::ranges::none_of(MapAt(owned, "f:labels").as_map(), is_link) &&
+        return !IsOfRestore(entry) &&
                MapAt(owned, "f:" + std::string(field)).Find("f:" + std::string(key)) != nullptr;
       });
 }
@@ -127,6 +151,28 @@ bool OwnsContent(const Value& entry) {
     return MapAt(field.value, "f:labels").size() + MapAt(field.value, "f:annotations").size() != 0;
   };
   return std::ranges::any_of(MapAt(entry, "fieldsV1").as_map(), has_members);
+}
+
+// The entries of managedFields for what users have written, and no rule has undone.
+std::vector<Value> StandingEdits(const Value& object) {
+  // Whoever has restored the object from a backup has written it at its creation.
+  const std::int64_t since =
+      std::max(LastWriteOf(object).of_controllers, CreationOf(object).seconds + 1);
+  const auto has_applied = [&](const Value& entry) {
+    const std::string_view manager = entry.StringAt("manager");
+    if (IsControllersManager(manager) || manager.starts_with("kube-") ||
+        manager == "clusterrole-aggregation-controller" || !entry.StringAt("subresource").empty() ||
+        !OwnsContent(entry))
+      return false;
+    // Times have whole seconds, so only the fields tell whether the rule wrote last.
+    if (SecondsOf(entry.StringAt("time")) == since) return OwnsMembers(MapAt(entry, "fieldsV1"));
+    // A server-side apply that changes no value gets no time.
+    return entry.StringAt("time").empty() || SecondsOf(entry.StringAt("time")) >= since;
+  };
+  std::vector<Value> out;
+  std::ranges::copy_if(doc::Items(MapAt(object, "metadata"), "managedFields"),
+                       std::back_inserter(out), has_applied);
+  return out;
 }
 
 }  // namespace
@@ -190,7 +236,11 @@ bool HasController(const Value& object) {
 
 bool IsWrittenByOthers(const Value& object) {
   const LastWrite write = LastWriteOf(object);
-  return write.by_others != 0 && write.by_others >= write.of_controllers;
+  // Times have whole seconds, and a rule can take an object over in the second of its restore.
+  if (write.by_others == write.of_controllers)
+    return HasEditOfOthers(object, ObjectPart::kBody) ||
+           HasEditOfOthers(object, ObjectPart::kMetadata);
+  return write.by_others > write.of_controllers;
 }
 
 bool HasBodyOfOthers(const Value& object) {
@@ -200,29 +250,21 @@ bool HasBodyOfOthers(const Value& object) {
   });
 }
 
-bool IsAppliedByOthers(const Value& object) {
-  // Whoever has restored the object from a backup has written it at its creation.
-  const std::int64_t since =
-      std::max(LastWriteOf(object).of_controllers, CreationOf(object).seconds + 1);
-  const auto has_applied = [&](const Value& entry) {
-    const std::string_view manager = entry.StringAt("manager");
-    if (IsControllersManager(manager) || manager.starts_with("kube-") ||
-        manager == "clusterrole-aggregation-controller" || !entry.StringAt("subresource").empty() ||
-        !OwnsContent(entry))
-      return false;
-    // Times have whole seconds, so only the fields tell whether the rule wrote last.
-    if (SecondsOf(entry.StringAt("time")) == since) return OwnsMembers(MapAt(entry, "fieldsV1"));
-    // A server-side apply that changes no value gets no time.
-    return entry.StringAt("time").empty() || SecondsOf(entry.StringAt("time")) >= since;
-  };
-  return std::ranges::any_of(doc::Items(MapAt(object, "metadata"), "managedFields"), has_applied);
+bool IsAppliedByOthers(const Value& object) { return !StandingEdits(object).empty(); }
+
+bool HasManifestOfOthers(const Value& object) {
+  return std::ranges::any_of(StandingEdits(object), [](const Value& entry) {
+    const Value annotations = MapAt(FieldAt(entry, {"fieldsV1", "f:metadata"}), "f:annotations");
+    return entry.StringAt("operation") == "Apply" ||
+           annotations.Find("f:kubectl.kubernetes.io/last-applied-configuration") != nullptr ||
+           annotations.Find("f:meta.helm.sh/release-name") != nullptr;
+  });
 }
 
 bool CanBeEdited(const Value& live, const Value& wanted, ObjectPart part) {
   base::Arena arena;
-  return !EntriesOfOthers(live, part).empty() ||
-         !Covers(ShapeOf(ContentOfPart(live, part, arena), arena),
-                 ShapeOf(ContentOfPart(wanted, part, arena), arena));
+  return HasEditOfOthers(live, part) || !Covers(ShapeOf(ContentOfPart(live, part, arena), arena),
+                                                ShapeOf(ContentOfPart(wanted, part, arena), arena));
 }
 
 Value WithMetadataRestored(const Value& live, const Value& wanted, base::Arena& arena) {
@@ -294,6 +336,8 @@ Value Storable(const ApiResource& resource, const Value& generated, base::Arena&
                          : value);
     if (pairs.size() != 0) out = WithMetadata(out, field, pairs.Build(arena), arena);
   }
+  if (resource.name() == "secrets") out = WithoutLineBreaks(out, "data", arena);
+  if (resource.name() == "configmaps") out = WithoutLineBreaks(out, "binaryData", arena);
   const Value plain = MapAt(out, "stringData");
   if (resource.name() != "secrets" || plain.size() == 0) return out;
   doc::MapBuilder data(MapAt(out, "data"));

@@ -76,8 +76,11 @@ struct Downstream {
   // Set until the watch shows it: for how many minutes it has been expected.
   std::optional<unsigned> expected_for = {};
   std::optional<GracePeriod> grace = {};
-  std::string heir = {};    // the UID of another trigger for which the rule generates it too
-  bool is_applied = false;  // IsAppliedByOthers, as far as the watch shows
+  std::string heir = {};          // the UID of another trigger for which the rule generates it too
+  bool is_applied = false;        // IsAppliedByOthers, as far as the watch shows
+  bool has_new_manifest = false;  // HasManifestOfOthers, and its layout has changed since `synced`
+  bool is_copy = false;           // it is neither confirmed nor IsOriginal
+  unsigned generated_in = 0;      // the ActiveRule::life in which it was last confirmed
   // This leader saw its policy go and come back, and the new rule has not generated it.
   bool is_of_deleted_policy = false;
   // Why it stays, although its trigger exists and its rule no longer generates it.
@@ -88,8 +91,9 @@ inline constexpr std::string_view kUnclaimedMessage =
     "a generated object is kept, because its trigger is unknown";
 
 inline constexpr std::string_view kAppliedDetail =
-    "no rule generates it now, but it is kept, because somebody else has applied or edited it; to "
-    "make it yours, remove its label generate.kyverno.io/policy-name";
+    "it is kept as it is, because somebody else has applied or edited it while no rule generated "
+    "it; "
+    "to make it yours, remove its label generate.kyverno.io/policy-name";
 
 // What the labels of a generated object say about its origin.
 struct Owner {
@@ -127,6 +131,8 @@ bool HasBodyOfOthers(const doc::Value& object);
 // Whether somebody has applied a manifest over the object or edited it, and no rule has undone
 // that. It is then not deleted after a grace period. It needs only the metadata.
 bool IsAppliedByOthers(const doc::Value& object);
+// The same, but only for a server-side or client-side apply, or a Helm release.
+bool HasManifestOfOthers(const doc::Value& object);
 // Whether a new layout of this part can come from an edit: others have written some of its fields,
 // or it lacks some of those in `wanted`.
 bool CanBeEdited(const doc::Value& live, const doc::Value& wanted, ObjectPart part);

@@ -13,7 +13,6 @@
 #include "background/triggers/rule_life.h"
 #include "background/triggers/rule_lookups.h"
 #include "background/triggers/sync_history.h"
-#include "go/url.h"
 
 namespace portcullis::background {
 namespace {
@@ -71,6 +70,10 @@ class GenerateRun final : public RuleEvaluation {
       PC_ASSIGN(situation.saw_trigger_change, SawDeletion(trigger, stored, owner_.trigger_uid));
     }
     PC_TRY(SettleUnwanted(situation));
+    // No later run can find these holds again if the rule is removed or stops synchronizing.
+    for (const Hold& hold : out_.held) {
+      if (stored.is_null()) out_.doubtful[hold.object.uid] = true;
+    }
     out_.unpairs = out_.obsolete.empty() &&
                    (!situation.matches_every_request || !out_.held.empty() || is_kept_for_user_);
     out_.is_conclusive = true;
@@ -151,16 +154,6 @@ class GenerateRun final : public RuleEvaluation {
     const Downstream* known = Known(live);
     return (known != nullptr && known->is_doubtful) ||
            task_.state.marks.doubtful.contains(std::string(MetadataField(live, "uid")));
-  }
-
-  // Whether Kyverno may have ignored the request that edited the object or deleted its source.
-  base::Result<bool> MayMissObject(const ObjectRef& ref, const Value& live) {
-    if (!prediction_.MayIgnoreEditsUnder(rule_)) return false;
-    PC_ASSIGN(const bool may_miss_edit, MayBeMissed(*ref.resource, live));
-    const std::string_view ns = GenerateLabel(live, "source-namespace");
-    if (may_miss_edit || ns.empty()) return may_miss_edit;
-    // The clone stands for its source.
-    return MayBeMissed(*ref.resource, WithMetadata(live, "namespace", Value::String(ns), arena_));
   }
 
   RunEvidence Evidence() const {
@@ -274,16 +267,6 @@ class GenerateRun final : public RuleEvaluation {
     return is_missing ? Source::kMissing : Source::kPresent;
   }
 
-  // Whether nothing needs to be created in the namespace, because it is being deleted or went with
-  // the trigger.
-  bool IsLeaving(const std::string& ns) {
-    const bool has_trigger = ns == request_.ns;
-    if (ns.empty() || (!has_trigger && (IsFresh() || !rule_.synchronizes))) return false;
-    const base::Result<Value> found =
-        writer_.client.Get("/api/v1/namespaces/" + go::PathEscape(ns), arena_);
-    return found.ok() && (found->is_null() ? has_trigger : IsTerminating(*found));
-  }
-
   base::Result<void> Write(const policy::ProducedObject& produced) override {
     Value wanted = produced.object;
     PC_ASSIGN(const ResourcePtr resource,
@@ -305,6 +288,10 @@ class GenerateRun final : public RuleEvaluation {
         out_.vanished.insert(known.uid);
     }
     if (live.is_null()) return Create(ref, wanted, source);
+    if (LeaveToUser(live, source)) {
+      if (Known(live) == nullptr && !only_adopts_) out_.contested.push_back(ref);
+      return {};
+    }
 
     Situation situation = Described();
     situation.result = Result::kGenerates;
@@ -324,6 +311,13 @@ class GenerateRun final : public RuleEvaluation {
     prediction_.DescribeWanted(Evidence(), Known(live), situation);
     situation.is_doubtful = IsDoubtful(live);
     return SettleWanted(situation, ref, live, wanted, source);
+  }
+
+  bool LeaveToUser(const Value& live, const Value& source = {}) {
+    if (!IsTakenByUser(task_, live, source)) return false;
+    if (OwnerOf(live) == owner_) out_.applied.emplace(MetadataField(live, "uid"));
+    is_kept_for_user_ = true;
+    return true;
   }
 
   base::Result<void> Create(const ObjectRef& ref, const Value& wanted, const Value& source) {
@@ -368,6 +362,11 @@ class GenerateRun final : public RuleEvaluation {
     if (is_own && IsRestored(live)) {
       out_.doubtful[object.uid] = prediction_.LosesRestored(rule_);
     } else if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
+      if (decision.action == Action::kHoldUpdate) {  // after the next write, it looks unedited
+        out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
+        PC_TRY(AwaitMarks(task_.state.marks.held_updates.contains(object.uid)));
+        out_.held_updates.erase(object.uid);
+      }
       PC_ASSIGN(live, RestoreLabels(situation, decision, ref, live, wanted));
     }
     Synchronized result{false, live};
@@ -490,7 +489,7 @@ class GenerateRun final : public RuleEvaluation {
       PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
       if (MetadataField(live, "uid") != known.uid || OwnerOf(live).rule.empty())
         out_.vanished.insert(known.uid);
-      if (live.is_null()) continue;
+      if (live.is_null() || LeaveToUser(live)) continue;
       if (known.grace && IsAppliedByOthers(live)) {
         // Its grace period never ends, and it outlives its trigger.
         is_kept_for_user_ = true;
@@ -505,7 +504,7 @@ class GenerateRun final : public RuleEvaluation {
       const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
       situation.history = HistoryOfUnwanted(task_, known, is_dropped);
       situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
-      situation.is_doubtful = IsDoubtful(live);
+      situation.is_doubtful = IsDoubtful(live) && !Has(kDeletedUnderKyverno);
       if (known.saw_source && situation.source == Source::kMissing) {
         PC_ASSIGN(const bool may_be_missed, MayMissObject(known.ref, live));
         situation.saw_source = !may_be_missed;

@@ -73,7 +73,9 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
                 SourceKey(owner.rule, GenerateLabel(object, "source-uid")),
                 last.of_controllers > last.by_others,
                 FieldLayout::Of(object),
-                IsAppliedByOthers(object)};
+                IsAppliedByOthers(object),
+                HasManifestOfOthers(object),
+                IsOriginal(object)};
   };
   watched.informer.emplace(env_.client.api(), env_.complaints,
                            kube::WatchTarget{.path = resource->Path(),
@@ -132,6 +134,9 @@ Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) co
   const Seen* seen = Find(object.ref);
   object.is_clone = seen != nullptr && seen->source != 0;
   object.is_source = !clones_.empty() && clones_.contains(SourceKey(owner.rule, object.uid));
+  object.has_new_manifest =
+      seen != nullptr && seen->has_manifest && seen->layout != object.synced.layout;
+  object.is_copy = seen != nullptr && !seen->is_original && !object.is_confirmed;
   object.heir.clear();
   const auto found = contenders_.empty() ? contenders_.end() : contenders_.find(object.ref.Key());
   if (found == contenders_.end()) return object;
@@ -202,9 +207,10 @@ std::set<std::string> GeneratedObjects::Withdraw(const Owner& owner) {
 
 void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   TriggerState& state = states_.Edit(owner);
+  const bool is_repeated = outcome.error && IsTransient(*outcome.error);
   // The watch may have shown both the creation and the deletion before the rule's run had ended.
   std::erase_if(state.objects, [&](const Downstream& known) {
-    return known.expected_for && outcome.vanished.contains(known.uid);
+    return !is_repeated && known.expected_for && outcome.vanished.contains(known.uid);
   });
   for (const Downstream& object : outcome.objects) {
     Watch(object.ref.resource);
@@ -219,7 +225,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
       if (former != nullptr) known->synced = former->synced;
     }
     known->is_confirmed = true;
-    known->is_of_deleted_policy = false;
+    known->generated_in = object.generated_in;
     known->left_because.reset();
     known->saw_source = object.saw_source;
     known->is_doubtful = known->is_doubtful && object.is_doubtful;
@@ -234,7 +240,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   }
   state.drawn_version = std::max(state.drawn_version, outcome.drawn_version);
   Pair(owner, outcome.objects);
-  if (outcome.error && IsTransient(*outcome.error)) return;
+  if (is_repeated) return;
   const std::set<std::string> before = Withdraw(owner);
   for (const ObjectRef& object : outcome.contested) {
     contenders_[object.Key()].insert(owner);

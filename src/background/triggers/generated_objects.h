@@ -96,7 +96,9 @@ class GeneratedObjects {
     std::size_t source = 0;         // SourceKey; 0: it is no clone
     bool is_by_controller = false;  // its last write, which may be Kyverno's
     FieldLayout layout;
-    bool is_applied = false;  // IsAppliedByOthers
+    bool is_applied = false;    // IsAppliedByOthers
+    bool has_manifest = false;  // HasManifestOfOthers
+    bool is_original = false;
   };
   struct Downstreams {
     ResourcePtr resource;

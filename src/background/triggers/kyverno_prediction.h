@@ -48,10 +48,11 @@ class KyvernoPrediction {
   // Adds the evidence about an object that the rule generates.
   void DescribeWanted(const RunEvidence& run, const Downstream* known, Situation& out) const;
   // The same for one that it no longer generates. If Kyverno has deleted the object with an earlier
-  // policy, and the trigger has not changed since, nothing is left to predict.
+  // policy, nothing is left to predict, and no update of the trigger cuts the grace period short.
   void DescribeUnwanted(const Downstream& known, Situation& out) const {
-    out.kyverno_compat =
-        is_on_ && !(known.is_of_deleted_policy && out.event == Situation::Event::kNone);
+    if (!is_on_ || !known.is_of_deleted_policy) return;
+    out.kyverno_compat = false;
+    if (out.IsByTrigger()) out.event = Situation::Event::kNone;
   }
   // `created` is the creation of the target.
   TargetSituation DescribeTarget(const RuleTask& task, const Moment& created, bool may_be_ignored,

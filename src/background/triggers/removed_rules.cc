@@ -50,16 +50,22 @@ void RemovedRules::OnLoaded(const std::string& id) {
   End(id, /*is_gone=*/false);
 }
 
-void RemovedRules::OnRecreated(const std::string& id) {
-  if (!records_.contains(id)) return;
-  const std::map<std::string, Remnant> remnants = RemnantsOf(id);
-  for (auto& [owner, state] : states_.OfRule(id)) {
-    for (Downstream& object : state.objects) {
-      const auto remnant = remnants.find(object.uid);
-      object.is_of_deleted_policy =
-          remnant != remnants.end() &&
-          FateOfRemnant(id, records_.at(id), remnant->second, *env_.view).action == Action::kDelete;
-    }
+void RemovedRules::MarkApplied(SyncStateStore& store) const {
+  for (const auto& item : records_) {
+    const RuleRecord& record = item.second;
+    if (!record.lists_objects && !(record.deletes && IsUnderWay(item.first))) continue;
+    generated_.ForEach(item.first, [&](const Owner& owner, const Downstream& one) {
+      const TriggerState& state = states_.Of(owner);
+      if (!one.has_new_manifest || state.marks.held_updates.contains(one.uid)) return;
+      RuleRecord deleting = record;
+      deleting.deletes = true;
+      if (FateOfRemnant(owner.rule, deleting, Remnant::Of(one, state, record), *env_.view).action !=
+          Action::kDelete)
+        return;
+      SyncMarks marks = state.marks;
+      marks.applied.insert(one.uid);
+      store.SetMarks(owner, std::move(marks));
+    });
   }
 }
 
@@ -101,7 +107,8 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   Removal& removal = *found->second;
   const auto known = records_.find(id);
   const bool leaves_nothing = known != records_.end() && !known->second.deletes &&
-                              !known->second.is_removed && generated_.TriggersOf(id).empty();
+                              !known->second.has_deleted && !known->second.is_removed &&
+                              generated_.TriggersOf(id).empty();
   // `synchronize` may have been turned on since the record was stored.
   if (leaves_nothing && generated_.is_listing()) return done({true});
   if (known == records_.end() || !env_.enabled.generate || leaves_nothing) {
@@ -158,7 +165,8 @@ void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, cons
           if (!is_lasting || last.error().code == base::ErrorCode::kForbidden)
             return done({true, is_lasting ? kSlowRemovalRetry : 0});
           // A rule that has synchronized once may have done so again in its last version.
-          removed.lists_objects = std::exchange(removed.deletes, false) || !removed.paired.empty();
+          removed.lists_objects = std::exchange(removed.deletes, false) || removed.has_deleted ||
+                                  !removed.paired.empty();
           if (removed.lists_objects)
             env_.Fail(Controller::kGenerate,
                       "the downstreams of the removed rule " + id + " are kept", last.error());
@@ -196,11 +204,8 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
 
 std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) const {
   std::map<std::string, Remnant> out;
-  const bool lacks_marks = records_.contains(id) && records_.at(id).lacks_marks;
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
-    const TriggerState& state = states_.Of(owner);
-    Remnant& remnant = out[one.uid] = {one, state.MayHoldDeletionOf(one)};
-    remnant.is_doubtful = one.is_doubtful || lacks_marks || state.marks.doubtful.contains(one.uid);
+    out[one.uid] = Remnant::Of(one, states_.Of(owner), records_.at(id));
   });
   return out;
 }
@@ -217,9 +222,14 @@ std::vector<Hold> RemovedRules::LeftoversOf(const std::string& id, RuleRecord re
 
 void RemovedRules::ForgetEnded() {
   if (env_.enabled.generate && !generated_.is_complete()) return;
-  std::erase_if(records_, [this](const auto& item) {
-    return item.second.has_ended && LeftoversOf(item.first, item.second).empty();
-  });
+  std::set<std::pair<Moment, std::string>> unused;
+  for (const auto& [id, record] : records_) {
+    if (record.has_ended && LeftoversOf(id, record).empty()) unused.emplace(record.since, id);
+  }
+  // A backup may bring their objects back.
+  constexpr std::size_t kMaxUnused = 100;
+  for (; unused.size() > kMaxUnused; unused.erase(unused.begin()))
+    records_.erase(unused.begin()->second);
 }
 
 void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const Done& done) {

@@ -22,6 +22,7 @@
 #include "background/triggers/generated_objects.h"
 #include "background/triggers/held_objects.h"
 #include "background/triggers/rule_life.h"
+#include "background/triggers/sync_state_store.h"
 
 namespace portcullis::background {
 
@@ -42,15 +43,14 @@ class RemovedRules {
 
   void OnUnloaded(const std::string& id);
   void OnLoaded(const std::string& id);
-  // Call it before OnLoaded if this leader has seen the rule go. Kyverno has then deleted its
-  // objects, so their deletion is not held if the rule that has come back does not generate them.
-  void OnRecreated(const std::string& id);
+  // Marks the objects over which somebody has applied a manifest, before a rule takes them over.
+  void MarkApplied(SyncStateStore& store) const;
   // Starts all grace periods again.
   void Restart();
   void RetryFailed();
   // Called about once a minute, so that the history of a policy can be read when it is deleted.
   void NoteVersions();
-  // Called as often. Forgets the ended rules that have no object left to list.
+  // Called as often. Forgets the oldest of the ended rules that have no object left to list.
   void ForgetEnded();
 
   // Whether the rule is not loaded, and has not ended yet.

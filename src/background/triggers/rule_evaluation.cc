@@ -6,6 +6,7 @@
 #include "background/excluded_users.h"
 #include "background/triggers/recorded_update.h"
 #include "engine/review.h"
+#include "go/url.h"
 #include "json/json.h"
 
 namespace portcullis::background {
@@ -93,6 +94,23 @@ base::Result<bool> RuleEvaluation::SawDeletion(const ObjectRef& trigger, const V
   if (!is_selected) return false;
   PC_ASSIGN(const bool is_excepted, IsExcepted(request));
   return !is_excepted;
+}
+
+base::Result<bool> RuleEvaluation::MayMissObject(const ObjectRef& ref, const Value& live) {
+  if (!prediction_.MayIgnoreEditsUnder(rule_)) return false;
+  PC_ASSIGN(const bool may_miss_edit, MayBeMissed(*ref.resource, live));
+  const std::string_view ns = GenerateLabel(live, "source-namespace");
+  if (may_miss_edit || ns.empty()) return may_miss_edit;
+  // The clone stands for its source.
+  return MayBeMissed(*ref.resource, WithMetadata(live, "namespace", Value::String(ns), arena_));
+}
+
+bool RuleEvaluation::IsLeaving(const std::string& ns) {
+  const bool has_trigger = ns == request_.ns;
+  if (ns.empty() || (!has_trigger && (IsFresh() || !rule_.synchronizes))) return false;
+  const base::Result<Value> found =
+      writer_.client.Get("/api/v1/namespaces/" + go::PathEscape(ns), arena_);
+  return found.ok() && (found->is_null() ? has_trigger : IsTerminating(*found));
 }
 
 // A transient failure wins, because it is retried for longer.

@@ -64,6 +64,11 @@ class RuleEvaluation {
                                  const std::string& uid);
   // Whether Kyverno may ignore a request about the object; it is null if only its kind is known.
   base::Result<bool> MayBeMissed(const ApiResource& resource, const doc::Value& object);
+  // Whether Kyverno may have ignored the request that edited the object or deleted its source.
+  base::Result<bool> MayMissObject(const ObjectRef& ref, const doc::Value& live);
+  // Whether nothing needs to be created in the namespace, because it is being deleted or went with
+  // the trigger.
+  bool IsLeaving(const std::string& ns);
   base::Result<void> EvaluateRequest();
   base::Result<void> RunEngine(const match::AdmissionRequest& request,
                                const policy::Reconciling& reconciling);

@@ -140,6 +140,16 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
   return std::optional(std::move(record));
 }
 
+Remnant Remnant::Of(const Downstream& object, const TriggerState& state, const RuleRecord& record) {
+  // The others stay in any case, so there is no deletion to hold.
+  const bool can_go = !object.is_copy && !state.marks.applied.contains(object.uid);
+  Remnant out{object, can_go && state.MayHoldDeletionOf(object)};
+  out.is_applied = object.is_applied || state.marks.applied.contains(object.uid);
+  out.is_doubtful = can_go && (object.is_doubtful || record.lacks_marks ||
+                               state.marks.doubtful.contains(object.uid));
+  return out;
+}
+
 Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Remnant& remnant,
                        const PolicyView& view) {
   return Decide(AfterRemoval(id, record, remnant, view));
@@ -173,7 +183,7 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       const auto seen = known.find(std::string(MetadataField(object, "uid")));
       Remnant remnant = seen == known.end() ? Remnant() : seen->second;
       remnant.is_clone = !GenerateLabel(object, "source-uid").empty();
-      remnant.is_applied = had_grace_period && IsAppliedByOthers(object);
+      remnant.is_applied = had_grace_period && (remnant.is_applied || IsAppliedByOthers(object));
       remnant.is_doubtful = remnant.is_doubtful || is_unnoticed || record.lacks_marks;
       const base::Result<void> deleted =
           SettleRemnant(writer, id, ObjectRef::Of(resource, object), object, remnant,

@@ -12,6 +12,7 @@
 #include "background/evaluator.h"
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/downstream.h"
+#include "background/triggers/trigger_state.h"
 
 namespace portcullis::background {
 
@@ -33,6 +34,8 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
 // A downstream of a removed rule.
 struct Remnant : Downstream {
   bool is_held = false;  // its deletion was held before
+
+  static Remnant Of(const Downstream& object, const TriggerState& state, const RuleRecord& record);
 };
 
 // What becomes of it after the grace period, as far as the watch can tell.

@@ -21,6 +21,7 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
     out.error = ended.error();
     out.is_cut_short = true;
   }
+  for (Downstream& generated : out.objects) generated.generated_in = task.life;
   out.has_trigger = !object.is_null();
   if (!out.error) return out;
   out.is_cut_short = out.is_cut_short || IsTransient(*out.error);
@@ -40,6 +41,7 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
 
   SyncMarks out = state.marks;
   out.awaits_source = out.awaits_source || outcome.awaits_source;
+  out.applied.insert(outcome.applied.begin(), outcome.applied.end());
   for (const auto& [uid, is_doubtful] : outcome.doubtful) {
     out.doubtful.erase(uid);
     if (is_doubtful) out.doubtful.insert(uid);

@@ -76,6 +76,7 @@ struct RuleTask {
   // unchanged. The other clones of that version need not ask again.
   std::int64_t checked_source = 0;
   bool stores_marks = false;  // false in a plan, which has no journal
+  std::shared_ptr<const std::set<std::string>> applied = {};  // SyncMarks::applied of all rules
 
   // The next three are what the prediction has left. While it is on, only the first is set,
   // and only for a trigger that has no objects yet.
@@ -90,6 +91,7 @@ struct RuleTask {
   std::int64_t followed_since = 0;  // seconds; later changes are for Portcullis to carry out
   std::int64_t upgraded_at = 0;     // as in Checkpoint
   std::int64_t rule_version = 0;    // a resourceVersion of the policy since its last edit
+  unsigned life = 0;                // as in ActiveRule
   bool saw_rule_edit = false;       // this leader has had an earlier version of the rule
   std::string last_state = {};      // of a deleted trigger, as JSON; empty: no watch has shown it
 
@@ -129,6 +131,7 @@ struct RuleOutcome {
   std::vector<Hold> held;
   std::map<std::string, UpdateHold> held_updates;  // by UID, for SyncMarks
   std::map<std::string, bool> doubtful;  // by UID, the objects that now are, or no longer are
+  std::set<std::string> applied;         // for SyncMarks
   // Downstreams whose deletion must wait, each with a literal that says why it is due.
   std::vector<std::pair<Downstream, std::string_view>> obsolete;
   std::map<std::string, Reason> left;  // by UID, for Downstream::left_because

@@ -95,6 +95,20 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   return {in.task.Has(kSourceChanged) ? kSourceEdited : kInSync};
 }
 
+bool IsTakenByUser(const RuleTask& task, const Value& live, const Value& source) {
+  const std::string uid(MetadataField(live, "uid"));
+  if (task.applied != nullptr && task.applied->contains(uid)) return true;
+  const Downstream* known = task.state.Find(uid);
+  if (known == nullptr || !known->synced.layout || task.state.marks.held_updates.contains(uid))
+    return false;
+  // Without a grace period, a new rule or source shows that there was a time without one.
+  const bool was_ungenerated =
+      known->grace || task.Has(kIntroduced) || known->is_of_deleted_policy ||
+      (!source.is_null() && MetadataField(source, "uid") != GenerateLabel(live, "source-uid"));
+  return was_ungenerated && HasManifestOfOthers(live) &&
+         FieldLayout::Of(live) != known->synced.layout;
+}
+
 UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const Value& live,
                      const Value& source) {
   const auto& holds = task.state.marks.held_updates;

@@ -28,6 +28,9 @@ struct SyncHistory {
   bool is_edit_held = false;  // by an earlier run
 };
 
+// Whether the object belongs in SyncMarks::applied. `source` is what the rule clones now, or null.
+bool IsTakenByUser(const RuleTask& task, const doc::Value& live, const doc::Value& source);
+
 // What to store when the update of `live` is held.
 UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const doc::Value& live,
                      const doc::Value& source);

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <string_view>
 
+#include "background/triggers/checkpoint.h"
 #include "json/json.h"
 #include "webhooks/route.h"
 
@@ -54,11 +55,11 @@ std::string EncodeJournalPart(const TriggerState& state, JournalPart part) {
   if (part == JournalPart::kOffer) return state.offered_request;
   if (part == JournalPart::kAwaitsSource) return state.marks.awaits_source ? "{}" : "";
   if (part == JournalPart::kBehind) return state.marks.is_behind ? EncodeBehind(state.marks) : "";
-  if (state.marks.doubtful.empty()) return {};
+  if (state.marks.doubtful.empty() && state.marks.applied.empty()) return {};
   base::Arena arena;
-  doc::ListBuilder uids;
-  for (const std::string& uid : state.marks.doubtful) uids.Add(Value::String(uid));
-  return json::ToString(MapWithoutUnset(arena, {{"uids", uids.Build(arena)}}));
+  return json::ToString(
+      MapWithoutUnset(arena, {{"uids", UidsValue(state.marks.doubtful, arena)},
+                              {"applied", UidsValue(state.marks.applied, arena)}}));
 }
 
 void DecodeJournalPart(const std::string& text, JournalPart part, TriggerState& state) {
@@ -86,9 +87,8 @@ void DecodeJournalPart(const std::string& text, JournalPart part, TriggerState& 
             false, static_cast<std::uint64_t>(source.is_int() ? source.as_int() : 0)};
       break;
     case JournalPart::kDoubtful:
-      for (const Value& uid : doc::Items(entry, "uids")) {
-        if (uid.is_string()) marks.doubtful.emplace(uid.as_string());
-      }
+      marks.doubtful.merge(ReadUids(entry, "uids"));
+      marks.applied.merge(ReadUids(entry, "applied"));
       break;
   }
 }
@@ -101,6 +101,7 @@ SyncStateStore::SyncStateStore(Environment& env, TriggerStates& states,
 
 void SyncStateStore::Load(const std::string& rule) {
   held_updates_.reset();
+  applied_.reset();
   for (const JournalPart part : kAllParts) {
     const std::string prefix = JournalKeyOf({rule, {}}, part);
     auto entry = unloaded_.lower_bound(prefix);
@@ -139,6 +140,7 @@ void SyncStateStore::SetMarks(const Owner& owner, SyncMarks marks) {
   if (marks == states_.Of(owner).marks) return;
   TriggerState& state = states_.Edit(owner);
   if (marks.held_updates != state.marks.held_updates) held_updates_.reset();
+  if (marks.applied != state.marks.applied) applied_.reset();
   TriggerState before;
   before.marks = std::exchange(state.marks, std::move(marks));
   for (const JournalPart part : kMarkParts) {
@@ -154,6 +156,14 @@ std::shared_ptr<const std::map<std::string, UpdateHold>> SyncStateStore::HeldUpd
   for (const auto& [owner, state] : states_.all())
     all->insert(state.marks.held_updates.begin(), state.marks.held_updates.end());
   return held_updates_ = std::move(all);
+}
+
+std::shared_ptr<const std::set<std::string>> SyncStateStore::AppliedObjects() {
+  if (applied_ != nullptr) return applied_;
+  auto all = std::make_shared<std::set<std::string>>();
+  for (const auto& [owner, state] : states_.all())
+    all->insert(state.marks.applied.begin(), state.marks.applied.end());
+  return applied_ = std::move(all);
 }
 
 bool SyncStateStore::HasUnsavedMarks(const std::string& rule) const {
@@ -205,6 +215,7 @@ void SyncStateStore::Tidy(const std::function<bool(const Owner&)>& is_needed) {
     state.offered_request.clear();
     state.marks = {};
     held_updates_.reset();
+    applied_.reset();
     for (const JournalPart part : kAllParts) {
       if (!EncodeJournalPart(before, part).empty()) Save({owner, part});
     }

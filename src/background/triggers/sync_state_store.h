@@ -46,6 +46,7 @@ class SyncStateStore {
 
   // Of all rules and triggers, by UID. After a change of them, it goes through all records.
   std::shared_ptr<const std::map<std::string, UpdateHold>> HeldUpdates();
+  std::shared_ptr<const std::set<std::string>> AppliedObjects();
 
   bool HasUnsavedMarks(const std::string& rule) const;
   // Whether a write is under way: of one of the owner's marks, or of anything.
@@ -73,6 +74,7 @@ class SyncStateStore {
   std::map<Entry, Pending> pending_;
   std::set<Entry> failed_;
   std::shared_ptr<const std::map<std::string, UpdateHold>> held_updates_;  // null: out of date
+  std::shared_ptr<const std::set<std::string>> applied_;                   // the same
   // What the last Tidy found unneeded. It must be so twice in a row, since the watch may lag.
   std::set<Owner> unneeded_;
   bool has_tidied_ = false;

@@ -101,6 +101,7 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
     if (!state->second->rule->generates) {
       for (const std::string& uid : kept.finished) item.objects.push_back({{}, uid});
     }
+    if (!kept.request.empty()) inherited_requests_.insert(kept.Key());
     queue_->Add(kept.uid, kept.trigger, std::move(item));
   }
   if (inbox_) return;
@@ -116,6 +117,7 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
 
 void TriggerController::Update() {
   if (!queue_) return;
+  removed_.MarkApplied(*store_);
   NoteProgress();  // a watch that is replaced by that of another version hands its progress on
   for (const auto& [id, state] : rules_) state->rule = nullptr;
   std::map<std::string, ResourcePtr> wanted;
@@ -126,11 +128,14 @@ void TriggerController::Update() {
       continue;
     }
     std::shared_ptr<RuleState>& state = rules_[rule.id];
-    const bool is_replaced = state != nullptr && state->policy_uid != rule.policy->uid;
-    if (is_replaced || removed_.confirmed()->contains(rule.id) ||
-        (removed_.IsUnderWay(rule.id) && checkpoint_.rules[rule.id].policy_uid != rule.policy->uid))
-      removed_.OnRecreated(rule.id);
-    if (state == nullptr || is_replaced) state = std::make_shared<RuleState>();
+    if (state == nullptr || state->policy_uid != rule.policy->uid) {
+      state = std::make_shared<RuleState>();
+      state->life = ++lives_;
+      const auto old = checkpoint_.rules.find(rule.id);
+      if (has_had_rules_ && old != checkpoint_.rules.end() &&
+          (old->second.is_removed || old->second.policy_uid != rule.policy->uid))
+        state->predecessor = old->second;
+    }
     removed_.OnLoaded(rule.id);
     store_->Load(rule.id);
     state->id = rule.id;
@@ -150,6 +155,7 @@ void TriggerController::Update() {
     if (state->digest != rule.digest) lifecycle_.Hurry(rule.id);
     synchronizes = synchronizes || rule.synchronizes;
   }
+  has_had_rules_ = true;
   if (std::erase_if(rules_, [](const auto& item) { return item.second->rule == nullptr; }) != 0)
     queue_->OnRuleChanged({});
   grace_periods_.Retain([this](const Owner& owner) {
@@ -242,7 +248,8 @@ void TriggerController::ReconcileRule(const std::string& id,
               record.digest = is_known ? old.digest : 0;
               record.content_digest = is_known ? old.content_digest : 0;
               record.target_digest = is_known ? old.target_digest : 0;
-              record.version = at->version;
+              record.has_deleted = is_known && !record.deletes && (old.deletes || old.has_deleted);
+              record.version = at->version != 0 ? at->version : old.version;  // 0: it is gone
               if (record.digest == digest && state->digest == 0) record = old;
               // A policy that was created under this leader has no objects from before it.
               const bool is_created_now = !fresh.policy_uid.empty() &&
@@ -299,12 +306,17 @@ std::string TriggerController::ObstacleToDeletion(const std::string& id, bool is
       waits_for(other);
   }
   const Moment since = checkpoint_.rules.at(id).since;
-  queue_->ForEach([&](const ObjectRef&, const TriggerQueue::Item& item) {
+  std::set<std::string> triggers;  // by ObjectRef::Key
+  for (const std::string& uid : generated_.TriggersOf(id)) {
+    if (ObjectRef ref; triggers_.Find(uid, &ref) != nullptr) triggers.insert(ref.Key());
+  }
+  queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
     // What it is still generating would be left behind.
     if (item.rule->id == id) out = "the rule is still running";
     const bool is_broken = item.failures.has_failed && item.failures.outages == 0;
     // A rule that is older than the removed one is not its new name.
-    if ((item.causes & kInherits) != 0 && (!is_broken || item.rule->since > since))
+    if ((item.causes & kInherits) != 0 && triggers.contains(trigger.Key()) &&
+        (!is_broken || item.rule->since > since))
       waits_for(item.rule->id);
   });
   return out;
@@ -365,6 +377,15 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
 }
 
 void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downstream* former) {
+  if (former != nullptr && states_.Of(owner).marks.applied.contains(former->uid)) {
+    SyncMarks marks = states_.Of(owner).marks;
+    marks.applied.erase(former->uid);
+    store_->SetMarks(owner, std::move(marks));
+    // The rule may use the name again, but must not take the object for one that has lost its
+    // labels.
+    const Downstream name{former->ref, {}};
+    return OnGenerated(owner, kResync, &name);
+  }
   const auto found = rules_.find(owner.rule);
   if (found == rules_.end() || !found->second->rule->synchronizes || owner.trigger_uid.empty())
     return;
@@ -396,6 +417,9 @@ void TriggerController::OnRequest(const AcceptedRequest& request, std::function<
   if (found == rules_.end()) NoteDiscarded(env_, request.rule, request.trigger, request.uid);
   if (found == rules_.end() || (request.is_own && found->second->rule->skips_own_requests))
     return done();
+  const KeptTrigger twin{request.rule,   found->second->policy_uid, request.uid, {}, 0,
+                         request.request};
+  if (inherited_requests_.erase(twin.Key()) != 0) return done();
   const bool is_evidence = request.is_update && found->second->rule->TakesUpdatesAsEvidence();
   queue_->Add(request.uid, request.trigger,
               {.rule = found->second,
@@ -494,6 +518,7 @@ void TriggerController::Publish() {
   const auto is_comparing = [](const auto& item) { return !item.second->is_compared; };
   if (generated_.has_pairing_changed() || std::ranges::any_of(rules_, is_comparing))
     save_.StartWithin(0);
+  removed_.MarkApplied(*store_);
   Backlog backlog;
   queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
     // The journal shows a recorded request itself.
@@ -510,8 +535,9 @@ void TriggerController::Publish() {
     const TriggerRule& rule = *state->second->rule;
     const bool has_trigger = triggers_.Find(owner.trigger_uid) != nullptr;
     if (!rule.synchronizes) return !rule.generates && has_trigger;
-    // A trigger that is gone no longer wants the object of another.
-    return has_trigger ? generated_.Shows(owner, object) : is_own;
+    // The object of another trigger is held only while this one wants it.
+    return is_own || (has_trigger && generated_.Shows(owner, object) &&
+                      states_.Of(owner).contested.contains(object.ref.Key()));
   });
   held_.List(backlog);
   std::vector<const TriggerRule*> followed;
@@ -537,7 +563,8 @@ void TriggerController::Tidy() {
     const TriggerState& state = states_.Of(owner);
     if (!rules_.contains(owner.rule) && !removed_.IsUnderWay(owner.rule))
       return checkpoint_.rules.contains(owner.rule) && !state.objects.empty();
-    return may_exist(owner) || (state.marks.is_behind && !state.objects.empty());
+    const bool protects = state.marks.is_behind || !state.marks.applied.empty();
+    return may_exist(owner) || (protects && !state.objects.empty());
   });
   states_.DropEmpty();
   removed_.NoteVersions();

@@ -42,6 +42,9 @@ class TriggerController {
   void RetryFailed();
   // Starts no more work. True once the checkpoint says what has been done.
   bool Drain();
+  // Whether the deletion of a trigger would leave its objects held, because the leader has just
+  // started. That ends after half a minute at the latest.
+  bool WouldMissDeletions() const;
   std::size_t queued() const;
 
  private:
@@ -96,7 +99,11 @@ class TriggerController {
   Checkpoint saved_;
   bool is_saving_ = false;
   bool has_searched_ = false;
+  bool has_had_rules_ = false;                               // from now on, it sees each rule go
+  unsigned lives_ = 0;                                       // the last ActiveRule::life
   std::map<std::string, std::shared_ptr<RuleState>> rules_;  // by RuleId
+  // By KeptTrigger::Key. The last leader may have stopped before it took them out of the inbox.
+  std::set<std::string> inherited_requests_;
   const std::uint64_t began_;
   const std::int64_t began_seconds_ = NowSeconds();
   TriggerStates states_;

@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -37,6 +38,8 @@ struct ActiveRule {
   std::int64_t upgraded_at = 0;                  // as in Checkpoint
   bool saw_edit = false;                         // this leader has had an earlier version
   std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
+  unsigned life = 0;                             // a rule that comes back gets a new number
+  std::optional<RuleRecord> predecessor;         // of the same ID, if this leader has seen it go
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
   // One trigger of the current sweep has done what all others would do.
   mutable bool is_sweep_done = false;

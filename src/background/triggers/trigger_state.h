@@ -32,6 +32,9 @@ struct SyncMarks {
   // A clone has gone with its source. It returns with the source, even if the trigger is older than
   // the rule. It is also set if an object is deleted that the rule cannot make without its request.
   bool awaits_source = false;
+  // UIDs of the objects over which somebody has applied a manifest while the rule did not generate
+  // them. No rule updates or deletes them.
+  std::set<std::string> applied;
 
   // The rest are set only with --kyverno-compat.
 
@@ -86,7 +89,8 @@ struct TriggerState {
   // Whether this leader holds the object's deletion, or an earlier one may have.
   bool MayHoldDeletionOf(const Downstream& object) const {
     const auto hold = holds.find(object.ref.Key());
-    return (marks.is_behind && !object.is_confirmed) ||
+    const bool has_outlived_trigger = !object.is_paired && marks.doubtful.contains(object.uid);
+    return (marks.is_behind && (!object.is_confirmed || has_outlived_trigger)) ||
            (hold != holds.end() && hold->second.object.uid == object.uid &&
             hold->second.decision.action == Action::kHoldDeletion);
   }

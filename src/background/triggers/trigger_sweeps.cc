@@ -26,6 +26,7 @@ unsigned HandledChanges(const Checkpoint& checkpoint, const std::string& path,
 }  // namespace
 
 void TriggerController::SweepNew() {
+  removed_.MarkApplied(*store_);
   for (const auto& [id, state] : rules_) {
     if (state->digest != state->rule->digest || state->swept.size() == state->resources.size() ||
         (state->rule->synchronizes && !generated_.is_synced()))
@@ -160,6 +161,15 @@ void TriggerController::NoteRecentTriggers(const std::set<std::string>& paths) {
       --room;
     });
   }
+}
+
+bool TriggerController::WouldMissDeletions() const {
+  constexpr std::uint64_t kLongestStart = 30'000;
+  if (!prediction().NeedsEvidence() || uv_now(env_.loop()) - began_ > kLongestStart) return false;
+  return !queue_ || std::ranges::any_of(rules_, [](const auto& item) {
+    return item.second->rule->synchronizes &&
+           item.second->followed.size() != item.second->resources.size();
+  });
 }
 
 void TriggerController::Resync() {

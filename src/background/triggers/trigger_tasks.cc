@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "background/triggers/kyverno_prediction.h"
+#include "background/triggers/rule_life.h"
 #include "background/triggers/trigger_queue.h"
 
 namespace portcullis::background {
@@ -24,6 +25,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   if (item.failures.attempts != 0 || !item.kept_key.empty())
     task.overdue_since = item.order / 1'000'000;
   if (!prediction.FindsHoldsAgain()) parts_.held.RecallTargets(task);
+  task.applied = parts_.store.AppliedObjects();
   if (!active.rule->synchronizes) return task;
   task.state = parts_.states.Of(owner);
   // Each new hold makes the store collect them again, so a cut-over must not ask in every run.
@@ -34,7 +36,15 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
     if (former.ref.resource != nullptr && task.state.Find(former.uid) == nullptr)
       task.state.objects.push_back(std::move(former));
   }
-  for (Downstream& object : task.state.objects) object = parts_.generated.Completed(owner, object);
+  for (Downstream& object : task.state.objects) {
+    object = parts_.generated.Completed(owner, object);
+    if (!active.predecessor || object.generated_in == active.life) continue;
+    const Remnant remnant = Remnant::Of(object, task.state, *active.predecessor);
+    object.is_of_deleted_policy =
+        FateOfRemnant(active.id, *active.predecessor, remnant, *env_.view).action ==
+        Action::kDelete;
+  }
+  task.life = active.life;
   task.unlisted = parts_.generated.UnlistedOf(active.id);
   task.stores_marks = true;
   task.checked_source = active.checked_source;

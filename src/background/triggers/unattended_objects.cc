@@ -44,11 +44,15 @@ void UnattendedObjects::OnDeparted(const TriggerRule& rule, const Owner& owner,
 void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) const {
   for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) {
     for (const Downstream& object : state.objects) {
-      if (!object.left_because || parts_.triggers.Find(owner.trigger_uid) == nullptr ||
+      const bool is_applied = state.marks.applied.contains(object.uid);
+      if (!(is_applied || object.left_because) ||
+          parts_.triggers.Find(owner.trigger_uid) == nullptr ||
           parts_.held.Has(rule.id, object.ref))
         continue;
       out.Add(BacklogState::kUnclaimed, rule.id, object.ref,
-              "it is kept, but not updated: " + std::string(Explain(*object.left_because)),
+              is_applied
+                  ? std::string(kAppliedDetail)
+                  : "it is kept, but not updated: " + std::string(Explain(*object.left_because)),
               DeleteCommand(object.ref));
     }
   }

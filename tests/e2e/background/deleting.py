@@ -126,11 +126,16 @@ def test_an_applied_object_outlives_its_grace_period(site, ns):
         manifest.write_text(json.dumps(thing("ConfigMap", f"p-{name}", ns, data=V1)))
         site.kubectl("apply", flag, "--validate=false", "-f", manifest)
     stop(replica)
-    start(site)
+    replica = start(site)
     becomes("the next leader deletes the untouched one", lambda: data_of(site, "p-untouched", ns), None)
     becomes("and lists the others", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/p-{name}" for name in ways])
-    for name in ways:  # later tests would find them in the list
+    site.enact(generates("p", ns, {"v": "new"}, generateExisting=True))
+    becomes("the rule returns", lambda: data_of(site, "p-untouched", ns), {"v": "new"})
+    settle(replica)
+    check("and leaves them as they are", all(data_of(site, f"p-{name}", ns) == V1 for name in ways))
+    for name in ways:
         site.remove(thing("ConfigMap", f"p-{name}", ns))
+    becomes("until they are deleted", lambda: [data_of(site, f"p-{name}", ns) for name in ways], [{"v": "new"}] * 2)
 
 
 def test_a_namespace_label_waits(site, ns):
