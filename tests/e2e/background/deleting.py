@@ -136,6 +136,9 @@ def test_an_applied_object_outlives_its_grace_period(site, ns):
     for name in ways:
         site.remove(thing("ConfigMap", f"p-{name}", ns))
     becomes("until they are deleted", lambda: [data_of(site, f"p-{name}", ns) for name in ways], [{"v": "new"}] * 2)
+    for name in (*ways, "untouched"):  # later tests would find them in the list
+        site.remove(account(name, ns))
+    becomes("all go with their triggers", lambda: any(data_of(site, f"p-{name}", ns) for name in (*ways, "untouched")), False)
 
 
 def test_a_namespace_label_waits(site, ns):
