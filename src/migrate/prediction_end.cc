@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <set>
 #include <utility>
@@ -56,13 +57,15 @@ base::Result<void> AddChanges(background::ClusterClient& client, background::Pol
   std::optional<base::Error> outage;
   background::PlanSink sink;
   sink.recall = [&](const background::Owner& owner, background::RuleTask& task) {
-    constexpr auto kPart = background::JournalPart::kBehind;
-    if (const auto marks = stored.origins.find(JournalKeyOf(owner, kPart));
-        marks != stored.origins.end())
-      DecodeJournalPart(marks->second, kPart, task.state);
+    for (const auto part : {background::JournalPart::kBehind, background::JournalPart::kDoubtful}) {
+      if (const auto marks = stored.origins.find(JournalKeyOf(owner, part));
+          marks != stored.origins.end())
+        DecodeJournalPart(marks->second, part, task.state);
+    }
+    task.applied = std::make_shared<std::set<std::string>>(task.state.marks.applied);
     task.needs_comparison = task.needs_comparison || task.state.marks.needs_comparison;
     if (stored.checkpoint.rules.contains(owner.rule))
-      task.held_targets = stored.checkpoint.rules.at(owner.rule).held_targets;
+      task.RecallTargets(stored.checkpoint.rules.at(owner.rule));
   };
   sink.problem = [](const std::string&, const base::Error&) {};  // the second plan reports them
   sink.change = [&](const std::string& cause, const background::Change& change) {
@@ -139,7 +142,8 @@ base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterC
   PC_ASSIGN(const background::Backlog backlog,
             background::Backlog::Read(client, place.ns, place.name));
   AddBacklog(backlog, out);
-  PC_ASSIGN(const background::StoredState stored, ReadState(client, place));
+  PC_ASSIGN(background::StoredState stored, ReadState(client, place));
+  NoteUpgrade(view, stored.checkpoint);
   PC_TRY(AddChanges(client, view, enabled, stored, out));
   for (const auto& [id, record] : stored.checkpoint.rules) {
     if (record.api_version.empty() && !record.is_removed)

@@ -1,7 +1,10 @@
 // What teams do after a cut-over, and the end of their migration, in the simulated cluster.
 
+#include <functional>
 #include <string>
 
+#include "background/triggers/checkpoint.h"
+#include "background/triggers/journal.h"
 #include "example.h"
 
 namespace portcullis::simulation {
@@ -30,6 +33,25 @@ void AddMutation(Example& e, const std::string& operation) {
           R"("name":"r","mutate":{"mutateExistingOnPolicyUpdate":true,
     "targets":[{"apiVersion":"v1","kind":"ConfigMap","namespace":"shop","name":"data-web-3"}],
     "patchStrategicMerge":{"data":{"v":"mutated"}}})");
+}
+
+void ServeMutatingPolicies(Example& e) {
+  e.cluster().server().AddResource({.group = "policies.kyverno.io",
+                                    .version = "v1",
+                                    .plural = "mutatingpolicies",
+                                    .kind = "MutatingPolicy",
+                                    .has_status = true});
+  e.Restart();
+}
+
+void ExpectAnOldDeletionToSpareANewTarget(Example& e) {
+  e.cluster().Delete(kForeignKey);
+  e.Do(kDelete, 0);
+  e.cluster().Create(R"({"kind":"ConfigMap","metadata":{"namespace":"shop","name":"data-web-3"}})");
+  e.cluster().RunFor(kResyncPeriod);
+  Expect(e.ValueOf(kForeignKey).empty());
+  e.Do(kDelete, 1);
+  Expect(e.ValueOf(kForeignKey) == "mutated");
 }
 
 void HoldsOutlastThePredictionUntilTheirUserEndsThem(Example& e) {
@@ -63,9 +85,7 @@ void AHeldEditOutlastsASecondRenaming(Example& e) {
   Expect(e.Held() == Names{"password-web-0"});
 }
 
-void AHeldTargetOutlastsThePrediction(Example& e) {
-  e.Begin({});
-  AddMutation(e, "CREATE");
+void ExpectTheTargetToOutlastThePrediction(Example& e) {
   StopPredicting(e);
   Expect(e.Held() == Names{"data-web-3"});
   Expect(e.ValueOf(kForeignKey) == "foreign");
@@ -73,14 +93,15 @@ void AHeldTargetOutlastsThePrediction(Example& e) {
   Expect(e.ValueOf(kForeignKey) == "mutated");
 }
 
+void AHeldTargetOutlastsThePrediction(Example& e) {
+  e.Begin({});
+  AddMutation(e, "CREATE");
+  ExpectTheTargetToOutlastThePrediction(e);
+}
+
 void ARequestEndsNoHoldThatItKeptBeforeTheSwitch(Example& e) {
   e.Begin({});
-  e.cluster().server().AddResource({.group = "policies.kyverno.io",
-                                    .version = "v1",
-                                    .plural = "mutatingpolicies",
-                                    .kind = "MutatingPolicy",
-                                    .has_status = true});
-  e.Restart();
+  ServeMutatingPolicies(e);
   e.cluster().Create(R"({"apiVersion":"policies.kyverno.io/v1","kind":"MutatingPolicy",
     "metadata":{"name":"added"},"spec":{"evaluation":{"mutateExisting":{"enabled":true}},
     "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
@@ -123,7 +144,7 @@ void AnObjectUnderAnExceptionIsListed(Example& e) {
 }
 
 void TheNextLeaderRunsRulesForAnExpiredObject(Example& e) {
-  Setup setup{.once = true};
+  Setup setup{.budget = true};
   setup.settings.cleans_up = true;
   e.BeginAsGiven(setup);
   e.cluster().Create(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy",
@@ -132,12 +153,15 @@ void TheNextLeaderRunsRulesForAnExpiredObject(Example& e) {
     "generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"shop","name":"added-web-0",
     "data":{"data":{"v":"made"}}}}]}})");
   e.cluster().RunFor(kUntilListed);
-  e.cluster().Patch(ObjectKey("once", 0),
+  e.Do(kDelete, 1);  // the rule's own deletion triggers nothing
+  Expect(e.ValueOf("budget", 1) == "gone" && e.ValueOf("added", 0) == "gone");
+  e.cluster().Delete(kBudgetKey);  // or it would take the label off again
+  e.cluster().Patch(ObjectKey("budget", 0),
                     R"({"metadata":{"labels":{"cleanup.kyverno.io/ttl":"2020-01-01"},
     "annotations":{"cleanup.kyverno.io/propagation-policy":"Background"}}})");
   const std::uint64_t end = e.cluster().now() + 3 * kResyncPeriod;
-  while (e.ValueOf("once", 0) != "gone" && e.cluster().now() < end) e.cluster().RunFor(1);
-  Expect(e.ValueOf("once", 0) == "gone" && e.ValueOf("added", 0) == "gone");
+  while (e.ValueOf("budget", 0) != "gone" && e.cluster().now() < end) e.cluster().RunFor(1);
+  Expect(e.ValueOf("budget", 0) == "gone" && e.ValueOf("added", 0) == "gone");
   e.Do(kCrash);
   e.cluster().RunFor(2 * kResyncPeriod);
   Expect(e.ValueOf("added", 0) == "made");
@@ -146,13 +170,7 @@ void TheNextLeaderRunsRulesForAnExpiredObject(Example& e) {
 void ADeletionWithoutItsTargetIsFinished(Example& e) {
   e.BeginAsGiven({});
   AddMutation(e, "DELETE");
-  e.cluster().Delete(kForeignKey);
-  e.Do(kDelete, 0);
-  e.cluster().Create(R"({"kind":"ConfigMap","metadata":{"namespace":"shop","name":"data-web-3"}})");
-  e.cluster().RunFor(kResyncPeriod);
-  Expect(e.ValueOf(kForeignKey).empty());
-  e.Do(kDelete, 1);
-  Expect(e.ValueOf(kForeignKey) == "mutated");
+  ExpectAnOldDeletionToSpareANewTarget(e);
 }
 
 void AReturningSourceLeavesWhatATeamHasMadeItsOwn(Example& e) {
@@ -231,6 +249,109 @@ void AChangeOfASecretCostsWhatItTouches(Example& e) {
   }
 }
 
+void AMutatingPolicyWithoutItsTargetIsFinished(Example& e) {
+  e.BeginAsGiven({});
+  ServeMutatingPolicies(e);
+  e.cluster().Create(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"MutatingPolicy",
+    "metadata":{"name":"added"},"spec":{"evaluation":{"mutateExisting":{"enabled":true}},
+    "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
+      "operations":["DELETE"],"resources":["deployments"]}]},
+    "targetMatchConstraints":{"expression":"resource.Get('v1', 'configmaps', 'shop', 'data-web-3')"},
+    "mutations":[{"patchType":"JSONPatch","jsonPatch":{"expression":
+      "[JSONPatch{op: 'add', path: '/data', value: {'v': 'mutated'}}]"}}]}})x");
+  e.cluster().RunFor(kUntilListed);
+  ExpectAnOldDeletionToSpareANewTarget(e);
+}
+
+// Stops the replicas first.
+void EditCheckpoint(Example& e, const std::function<void(background::Checkpoint&)>& edit) {
+  const std::string key = "secrets/portcullis/portcullis-journal-0";
+  e.cluster().StopReplicas();
+  background::Checkpoint checkpoint = *background::Checkpoint::Parse(
+      Unpacked(doc::MapAt(e.cluster().server().Find(key), "data").StringAt("checkpoint")));
+  edit(checkpoint);
+  Expect(e.cluster()
+             .Patch(key, R"({"data":{"checkpoint":")" + background::PackEntry(checkpoint.ToJson()) +
+                             R"("}})")
+             .ok());
+}
+
+void DropWhatVersion02DoesNotKnow(background::Checkpoint& checkpoint) {
+  checkpoint.upgraded_at.reset();
+  for (auto& [id, record] : checkpoint.rules) record.held_targets.clear();
+}
+
+void AHeldTargetNeedsNoRoomInTheJournal(Example& e) {
+  e.Begin({.once = true});
+  EditCheckpoint(e, [](background::Checkpoint& checkpoint) {
+    for (int i = 0; i < 5000; ++i)
+      checkpoint.rules.at("ClusterPolicy//once/r")
+          .held_targets.insert("other-" + std::to_string(i));
+  });
+  e.Start();
+  AddMutation(e, "CREATE");
+  ExpectTheTargetToOutlastThePrediction(e);
+}
+
+void ATargetThatVersion02HeldOutlastsThePrediction(Example& e) {
+  e.Begin({});
+  AddMutation(e, "CREATE");
+  EditCheckpoint(e, DropWhatVersion02DoesNotKnow);
+  ExpectTheTargetToOutlastThePrediction(e);
+}
+
+void AnUpgradeHoldsWhatWasRestoredBeforeIt(Example& e) {
+  e.Begin({.clone = Form::kClassic});
+  // Version 0.2 handles the trigger's creation, and leaves the restored object unclaimed.
+  EditCheckpoint(e, DropWhatVersion02DoesNotKnow);
+  e.cluster().Delete(ObjectKey("clone", 0));
+  e.cluster().Create(R"({"kind":"Secret","stringData":{"v":"old"},"metadata":{"namespace":"shop",
+    "name":"clone-web-0","labels":{"generate.kyverno.io/policy-name":"clone",
+    "generate.kyverno.io/rule-name":"r","generate.kyverno.io/trigger-uid":"lost"}}})",
+                     kBackupUser);
+  e.Start();
+  Expect(e.ValueOf("clone", 0) == "old" && e.Held() == Names{"clone-web-0"});
+  e.Do(kRelease, 0, "clone");
+  e.cluster().RunFor(kResyncPeriod);
+  Expect(e.ValueOf("clone", 0) == "first");
+  e.Do(kRestoreNamespace, 0, "clone");
+  Expect(e.ValueOf("clone", 0) == e.ValueOf(kSourceKey) && e.Held().empty());
+}
+
+void AnAppliedObjectStaysWhenItsRuleReturns(Example& e) {
+  for (const bool predicts : {false, true}) {
+    for (const std::uint64_t absence : {std::uint64_t{0}, 2 * kGracePeriod}) {
+      e.BeginAsGiven(
+          {.settings = {.kyverno_compat = predicts}, .clone = Form::kClassic, .budget = true});
+      e.DoAtOnce({{kApplyOwn, 0, "clone"}, {kApplyOwn, 0, "data", absence}, {kRecreatePolicy, 3}});
+      e.Do(kRotate);
+      e.Restart();
+      e.Do(kUpdate, 0);
+      Expect(e.ValueOf("budget", 0) == "own" && e.ValueOf("clone", 0) == "first");
+      Expect(e.ValueOf("budget", 1) == "budget" && e.ValueOf("clone", 1) == e.ValueOf(kSourceKey));
+      Expect(ListedNames(e.cluster(), background::BacklogState::kUnclaimed) ==
+             Names{"budget-web-0", "clone-web-0"});
+      e.cluster().Patch(ObjectKey("budget", 0), R"({"metadata":{"labels":null}})");
+      e.Do(kDeleteObject, 0, "clone");
+      Expect(e.ValueOf("budget", 0) == "own" && e.ValueOf("clone", 0) == e.ValueOf(kSourceKey));
+    }
+  }
+}
+
+void AnotherRuleTakesOverAllButTheAppliedObject(Example& e) {
+  e.BeginAsGiven({.budget = true});
+  e.DoAtOnce({{kApplyOwn, 0, "data", 100}, {kEdit, 1, "budget"}});
+  AddRule(e, "", R"("name":"r","generate":{"apiVersion":"v1","kind":"ConfigMap","namespace":"shop",
+    "name":"budget-{{request.object.metadata.name}}","synchronize":true,"generateExisting":true,
+    "data":{"data":{"v":"made"}}})");
+  e.Restart();
+  e.cluster().RunFor(kResyncPeriod);
+  Expect(e.ValueOf("budget", 0) == "own" && e.ValueOf("budget", 1) == "made");
+  Expect(ListedNames(e.cluster(), background::BacklogState::kUnclaimed) == Names{"budget-web-0"});
+  e.Do(kDeleteObject, 0, "budget");
+  Expect(e.ValueOf("budget", 0) == "made");
+}
+
 }  // namespace
 
 void RunDayTwoExamples() {
@@ -240,7 +361,10 @@ void RunDayTwoExamples() {
         AnEditOfATerminatingObjectIsUndone, AStoredRuleWithoutANameDeletesItsObjects,
         ACloneLosesItsTrackingOnlyWithAChange, AChangeOfASecretCostsWhatItTouches,
         ARequestEndsNoHoldThatItKeptBeforeTheSwitch, AnObjectUnderAnExceptionIsListed,
-        TheNextLeaderRunsRulesForAnExpiredObject, AHeldEditOutlastsASecondRenaming}) {
+        TheNextLeaderRunsRulesForAnExpiredObject, AHeldEditOutlastsASecondRenaming,
+        AMutatingPolicyWithoutItsTargetIsFinished, AHeldTargetNeedsNoRoomInTheJournal,
+        ATargetThatVersion02HeldOutlastsThePrediction, AnUpgradeHoldsWhatWasRestoredBeforeIt,
+        AnAppliedObjectStaysWhenItsRuleReturns, AnotherRuleTakesOverAllButTheAppliedObject}) {
     Example example;
     run(example);
   }

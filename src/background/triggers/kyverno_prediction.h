@@ -37,7 +37,7 @@ struct RunEvidence {
   bool RelabelsInKyverno() const { return !task.rule->is_cel() && RunsInKyverno(); }
 };
 
-// While the prediction is off, each question has the answer false.
+// While the prediction is off, each question about the present has the answer false.
 class KyvernoPrediction {
  public:
   // `view` is borrowed.
@@ -48,10 +48,11 @@ class KyvernoPrediction {
   // Adds the evidence about an object that the rule generates.
   void DescribeWanted(const RunEvidence& run, const Downstream* known, Situation& out) const;
   // The same for one that it no longer generates. If Kyverno has deleted the object with an earlier
-  // policy, and the trigger has not changed since, nothing is left to predict.
+  // policy, nothing is left to predict, and no update of the trigger cuts the grace period short.
   void DescribeUnwanted(const Downstream& known, Situation& out) const {
-    out.kyverno_compat =
-        is_on_ && !(known.is_of_deleted_policy && out.event == Situation::Event::kNone);
+    if (!is_on_ || !known.is_of_deleted_policy) return;
+    out.kyverno_compat = false;
+    if (out.IsByTrigger()) out.event = Situation::Event::kNone;
   }
   // `created` is the creation of the target.
   TargetSituation DescribeTarget(const RuleTask& task, const Moment& created, bool may_be_ignored,
@@ -77,6 +78,16 @@ class KyvernoPrediction {
   // Whether it decides in each run about the holds of objects that belong to another trigger or
   // rule, and of targets. Otherwise only the journal can show them.
   bool FindsHoldsAgain() const { return is_on_; }
+  // Version 0.2 takes no restored object over, and an upgrade must not change those that it has
+  // left.
+  bool HoldsRestored(const RuleTask& task, const doc::Value& live) const {
+    return is_on_ && CreationOf(live).seconds <= task.upgraded_at;
+  }
+  // Whether a pass over existing triggers holds the rule's targets, or did until the switch.
+  bool MayHaveHeldTargetsOf(const TriggerRule& rule) const {
+    return view_.kyverno_compat && !rule.generates && rule.on_existing &&
+           (rule.is_unlisted || rule.names_operations || !rule.runs_in_background);
+  }
   // Whether the next leader must hold the deletions that it finds due for this trigger.
   bool FallsBehind(const RuleOutcome& outcome) const { return is_on_ && outcome.falls_behind; }
 

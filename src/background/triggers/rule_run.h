@@ -76,18 +76,22 @@ struct RuleTask {
   // unchanged. The other clones of that version need not ask again.
   std::int64_t checked_source = 0;
   bool stores_marks = false;  // false in a plan, which has no journal
+  std::shared_ptr<const std::set<std::string>> applied = {};  // SyncMarks::applied of all rules
 
-  // The next two are what the prediction has left, by UID. While it is on, only the first is set,
+  // The next three are what the prediction has left. While it is on, only the first is set,
   // and only for a trigger that has no objects yet.
   std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};  // of any rule
   std::set<std::string> held_targets = {};
+  std::int64_t holds_targets_until = 0;  // as in RuleRecord
 
   // The rest are evidence for the prediction.
 
   // An object that this leader has not compared with the rule may have differed for a long time.
   bool needs_comparison = false;
   std::int64_t followed_since = 0;  // seconds; later changes are for Portcullis to carry out
+  std::int64_t upgraded_at = 0;     // as in Checkpoint
   std::int64_t rule_version = 0;    // a resourceVersion of the policy since its last edit
+  unsigned life = 0;                // as in ActiveRule
   bool saw_rule_edit = false;       // this leader has had an earlier version of the rule
   std::string last_state = {};      // of a deleted trigger, as JSON; empty: no watch has shown it
 
@@ -96,6 +100,10 @@ struct RuleTask {
     return all_held_updates != nullptr && all_held_updates->contains(uid)
                ? &all_held_updates->at(uid)
                : nullptr;
+  }
+  void RecallTargets(const RuleRecord& record) {
+    held_targets = record.held_targets;
+    holds_targets_until = record.holds_targets_until;
   }
   bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
   // Whether it runs for a request about the trigger.
@@ -123,6 +131,7 @@ struct RuleOutcome {
   std::vector<Hold> held;
   std::map<std::string, UpdateHold> held_updates;  // by UID, for SyncMarks
   std::map<std::string, bool> doubtful;  // by UID, the objects that now are, or no longer are
+  std::set<std::string> applied;         // for SyncMarks
   // Downstreams whose deletion must wait, each with a literal that says why it is due.
   std::vector<std::pair<Downstream, std::string_view>> obsolete;
   std::map<std::string, Reason> left;  // by UID, for Downstream::left_because
