@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "convert/convert.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/inputs/inputs.h"
@@ -219,8 +220,8 @@ void ConvertInputs::Take(const std::vector<input::Document>& documents, bool is_
   const std::size_t before = policies_.size() + exceptions_.size();
   std::vector<input::Document> others;
   for (const input::Document& document : documents) {
-    // Chainsaw tests assert the status of a policy with a document that has no spec.
-    if (!is_named && document.root.Find("spec") == nullptr &&
+    // Chainsaw tests assert the status of a policy or CRD with a document whose spec is empty.
+    if (!is_named && doc::MapAt(document.root, "spec").size() == 0 &&
         document.root.Find("status") != nullptr)
       continue;
     if (convert::IsClassicPolicy(document)) {
