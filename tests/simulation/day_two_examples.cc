@@ -352,6 +352,17 @@ void AnotherRuleTakesOverAllButTheAppliedObject(Example& e) {
   Expect(e.ValueOf("budget", 0) == "made");
 }
 
+void AnUpdateBetweenTwoLeadersCutsNoGracePeriodShort(Example& e) {
+  e.BeginAsGiven({.budget = true});
+  e.Do(kRecreatePolicy, 0);
+  e.cluster().StopReplicas();
+  e.Do(kUpdate, 0);
+  e.Start();
+  Expect(e.ValueOf("budget", 0) == "budget");
+  e.cluster().RunFor(kGracePeriod);
+  Expect(e.ValueOf("budget", 0) == "gone");
+}
+
 }  // namespace
 
 void RunDayTwoExamples() {
@@ -364,7 +375,8 @@ void RunDayTwoExamples() {
         TheNextLeaderRunsRulesForAnExpiredObject, AHeldEditOutlastsASecondRenaming,
         AMutatingPolicyWithoutItsTargetIsFinished, AHeldTargetNeedsNoRoomInTheJournal,
         ATargetThatVersion02HeldOutlastsThePrediction, AnUpgradeHoldsWhatWasRestoredBeforeIt,
-        AnAppliedObjectStaysWhenItsRuleReturns, AnotherRuleTakesOverAllButTheAppliedObject}) {
+        AnAppliedObjectStaysWhenItsRuleReturns, AnotherRuleTakesOverAllButTheAppliedObject,
+        AnUpdateBetweenTwoLeadersCutsNoGracePeriodShort}) {
     Example example;
     run(example);
   }

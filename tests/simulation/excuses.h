@@ -23,9 +23,10 @@ class Excuses {
   bool MayRepeat(const Write& write, std::uint64_t now) const {
     constexpr std::uint64_t kUntilCheckpoint = 16'000;
     const std::uint64_t sent = write.request.sent_at;
+    const bool has_fault = IsCutOffAt(sent) ||
+                           Has({kFailedCall, kCrash}, sent, std::min(now, sent + kUntilCheckpoint));
     return observations_.unanswered.contains(write.version) ||
-           (Has({kFailedCall, kCrash}, sent, std::min(now, sent + kUntilCheckpoint)) &&
-            Has({kNewLeader}, sent, now));
+           (has_fault && Has({kNewLeader}, sent, now));
   }
 
   // Whether a later leader may know nothing of an object that a rule made or took over at `time`.

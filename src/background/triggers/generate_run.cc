@@ -509,7 +509,10 @@ class GenerateRun final : public RuleEvaluation {
         PC_ASSIGN(const bool may_be_missed, MayMissObject(known.ref, live));
         situation.saw_source = !may_be_missed;
       }
-      if (of_run.event != Situation::Event::kGone && HasNewerNamespace(live)) {
+      // The last leader may have begun a grace period for a change of the rule.
+      const bool has_newer_rule =
+          !known.is_confirmed && !is_dropped && task_.rule_version > CreationOf(live).version;
+      if (of_run.event != Situation::Event::kGone && (has_newer_rule || HasNewerNamespace(live))) {
         if (of_run.result == Result::kNoMatch) situation.result = Result::kNoMatchByNamespace;
         if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
       }
