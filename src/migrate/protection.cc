@@ -184,6 +184,18 @@ bool IsBeingDeleted(const Value& object) {
   return !MetadataField(object, "deletionTimestamp").empty();
 }
 
+bool IsOwnedInFlux(const Value& object, const std::string& group, const Value& owner) {
+  return LabelsOf(object).StringAt(group + "/name") == MetadataField(owner, "name") &&
+         LabelsOf(object).StringAt(group + "/namespace") == MetadataField(owner, "namespace");
+}
+
+bool IsReadyInFlux(const Value& owner) {
+  return std::ranges::any_of(
+      doc::Items(MapAt(owner, "status"), "conditions"), [](const Value& condition) {
+        return condition.StringAt("type") == "Ready" && condition.StringAt("status") == "True";
+      });
+}
+
 // Flux retries a refused deletion, and is not ready until it has succeeded. `config` is Kyverno's
 // ConfigMap, which has outlived it; it may be null.
 base::Result<void> CheckFlux(background::ClusterClient& client, const std::string& group,
@@ -192,25 +204,19 @@ base::Result<void> CheckFlux(background::ClusterClient& client, const std::strin
   const std::string config_id =
       std::string(MetadataField(config, "namespace")) + "_" + NameOf(config) + "__ConfigMap";
   return ListAll(client, group, plural, {}, [&](const Value& owner) {
-    const auto is_owned = [&](const Value& object) {
-      return LabelsOf(object).StringAt(group + "/name") == MetadataField(owner, "name") &&
-             LabelsOf(object).StringAt(group + "/namespace") == MetadataField(owner, "namespace");
-    };
+    const auto is_owned = [&](const Value& object) { return IsOwnedInFlux(object, group, owner); };
     const Value status = MapAt(owner, "status");
     const auto entries = doc::Items(MapAt(status, "inventory"), "entries");
     const auto is_config = [&](const Value& entry) { return entry.StringAt("id") == config_id; };
     if (is_owned(config) && (entries.empty() || std::ranges::any_of(entries, is_config)))
       out.push_back(Describe(owner).append(kStillInGit));
     if (std::ranges::none_of(policies, is_owned)) return;
-    const auto says_ready = [](const Value& condition) {
-      return condition.StringAt("type") == "Ready" && condition.StringAt("status") == "True";
-    };
     if (IsBeingDeleted(owner)) {
       // Helm does not upgrade a release that it has failed to uninstall.
       out.push_back(Describe(owner) + " is being deleted with its policies; suspend it, " +
                     (plural == "helmreleases" ? "delete Helm's Secrets for its release, " : "") +
                     "and restore it in Git");
-    } else if (std::ranges::none_of(doc::Items(status, "conditions"), says_ready)) {
+    } else if (!IsReadyInFlux(owner)) {
       out.push_back(
           Describe(owner) +
           " has policies and is not ready; if it fails to prune them, restore them in Git");
@@ -293,6 +299,31 @@ base::Result<std::vector<std::string>> FinishObstacles(background::ClusterClient
   PC_TRY(CheckFlux(client, "kustomize.toolkit.fluxcd.io", "kustomizations", policies, config, out));
   PC_TRY(CheckFlux(client, "helm.toolkit.fluxcd.io", "helmreleases", policies, config, out));
   PC_TRY(CheckArgo(client, config, out));
+  return out;
+}
+
+base::Result<std::vector<std::string>> UndeployedValues(background::ClusterClient& client,
+                                                        const Value& deployment) {
+  std::vector<std::string> out;
+  const auto add = [&out](const Value& owner) {
+    out.push_back(Describe(owner) +
+                  " has not deployed its latest values; make sure that Git has those of "
+                  "stage-4-without-kyverno.yaml");
+  };
+  const std::string flux = "helm.toolkit.fluxcd.io";
+  PC_TRY(ListAll(client, flux, "helmreleases", {}, [&](const Value& release) {
+    if (IsOwnedInFlux(deployment, flux, release) && !IsReadyInFlux(release)) add(release);
+  }));
+  // That ConfigMap has an annotation while the values only observe.
+  const auto differs = [&](const Value& one) {
+    return one.StringAt("kind") == "ConfigMap" && one.StringAt("name") == "portcullis-policies" &&
+           one.StringAt("namespace") == MetadataField(deployment, "namespace") &&
+           one.StringAt("status") == "OutOfSync";
+  };
+  PC_TRY(ListAll(client, "argoproj.io", "applications", {}, [&](const Value& application) {
+    if (std::ranges::any_of(doc::Items(MapAt(application, "status"), "resources"), differs))
+      add(application);
+  }));
   return out;
 }
 

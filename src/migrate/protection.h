@@ -24,6 +24,11 @@ base::Result<std::vector<std::string>> PrunableDefinitions(background::ClusterCl
 base::Result<std::vector<std::string>> FinishObstacles(background::ClusterClient& client,
                                                        const Value& kyverno);
 
+// Why the guard must stay: Flux or Argo CD has values for this Deployment of Portcullis that it has
+// not deployed. If the guard has refused them, the next attempt would end enforcement.
+base::Result<std::vector<std::string>> UndeployedValues(background::ClusterClient& client,
+                                                        const Value& deployment);
+
 }  // namespace portcullis::migrate
 
 #endif  // PORTCULLIS_MIGRATE_PROTECTION_H_

@@ -101,6 +101,11 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
     if (is_outdated)
       out.obstacles.emplace_back(
           "Kyverno's ConfigMap differs from settings.yaml of the plan; run migrate plan again");
+    if (const auto& webhook = out.found.portcullis.webhook) {
+      PC_ASSIGN(const std::vector<std::string> undeployed,
+                migrate::UndeployedValues(site.cluster().client(), webhook->object));
+      out.obstacles.insert(out.obstacles.end(), undeployed.begin(), undeployed.end());
+    }
   }
   if (out.step != migrate::Step::kRemoveFromGit && out.step != migrate::Step::kFinish) return out;
   PC_ASSIGN(const doc::Value plan,
