@@ -173,6 +173,7 @@ std::string SummaryText(const Summary& summary) {
 namespace fs = std::filesystem;
 
 std::string WorkingPath(const std::string& file) {
+  if (input::LocalPathOf(file) != file) return file;  // a Git URL, whose double slashes count
   const fs::path path = fs::path(file).lexically_normal();
   if (!path.is_absolute()) return path.string();
   std::error_code error;
