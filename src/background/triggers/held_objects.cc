@@ -54,8 +54,8 @@ void HeldObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   constexpr std::uint64_t kUntilRecorded = 1000;
   if (owners_.empty() && outcome.held.empty()) return;
   std::set<std::string> settled;
-  if (outcome.is_conclusive) {
-    for (const auto& item : states_.Of(owner).holds) settled.insert(item.first);
+  for (const auto& [key, hold] : states_.Of(owner).holds) {
+    if (outcome.is_conclusive || outcome.applied.contains(hold.object.uid)) settled.insert(key);
   }
   // Another trigger of the rule may have held it.
   if (outcome.has_written) {

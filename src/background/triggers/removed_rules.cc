@@ -46,7 +46,12 @@ void RemovedRules::OnUnloaded(const std::string& id) {
 }
 
 void RemovedRules::OnLoaded(const std::string& id) {
-  if (records_.contains(id) && records_.at(id).has_ended) records_.erase(id);
+  if (records_.contains(id) && records_.at(id).has_ended) {
+    // A new leader needs the layouts to find out what was applied while the rule was gone.
+    RuleRecord fresh;
+    fresh.paired = std::move(records_.at(id).paired);
+    records_.at(id) = std::move(fresh);
+  }
   End(id, /*is_gone=*/false);
 }
 
@@ -59,9 +64,11 @@ void RemovedRules::MarkApplied(SyncStateStore& store) const {
       if (!one.has_new_manifest || state.marks.held_updates.contains(one.uid)) return;
       RuleRecord deleting = record;
       deleting.deletes = true;
-      if (FateOfRemnant(owner.rule, deleting, Remnant::Of(one, state, record), *env_.view).action !=
-          Action::kDelete)
-        return;
+      const Action fate =
+          FateOfRemnant(owner.rule, deleting, Remnant::Of(one, state, record), *env_.view).action;
+      // The mark replaces a hold, but a deletion without a grace period spares only what is held.
+      const bool needs_hold = fate == Action::kHoldDeletion && record.deletes && env_.grace() == 0;
+      if (fate == Action::kLeave || needs_hold) return;
       SyncMarks marks = state.marks;
       marks.applied.insert(one.uid);
       store.SetMarks(owner, std::move(marks));

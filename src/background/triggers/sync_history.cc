@@ -101,9 +101,13 @@ bool IsTakenByUser(const RuleTask& task, const Value& live, const Value& source)
   const Downstream* known = task.state.Find(uid);
   if (known == nullptr || !known->synced.layout || task.state.marks.held_updates.contains(uid))
     return false;
-  // Without a grace period, a new rule or source shows that there was a time without one.
+  const auto hold = task.state.holds.find(known->ref.Key());
+  const bool awaits_deletion =
+      known->grace || (hold != task.state.holds.end() && hold->second.object.uid == uid &&
+                       hold->second.decision.action == Action::kHoldDeletion);
+  // A new rule or source shows that there was a time without one.
   const bool was_ungenerated =
-      known->grace || task.Has(kIntroduced) || known->is_of_deleted_policy ||
+      awaits_deletion || task.Has(kIntroduced) || known->is_of_deleted_policy ||
       (!source.is_null() && MetadataField(source, "uid") != GenerateLabel(live, "source-uid"));
   return was_ungenerated && HasManifestOfOthers(live) &&
          FieldLayout::Of(live) != known->synced.layout;
