@@ -238,6 +238,9 @@ class GenerateRun final : public RuleEvaluation {
     // A rule that was being renamed has just run for the same creation.
     const bool is_same_run = IsCreation() && owner.trigger_uid == owner_.trigger_uid;
     if (is_abandoned && is_same_run && !IsTerminating(live)) return Ownership::kAdoptable;
+    // The annotation ends this trigger's hold of the object, with or without the prediction.
+    if (is_abandoned && IsReleased(live) && task_.state.marks.is_behind)
+      return Ownership::kLostTrigger;
     return is_abandoned ? Ownership::kAbandoned : Ownership::kForeign;
   }
 
