@@ -234,7 +234,10 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
     known->synced = object.synced;
   }
   for (Downstream& known : state.objects) {
-    if (outcome.uncertain.contains(known.uid)) known.synced.ForgetValues();
+    if (outcome.uncertain.contains(known.uid)) {
+      known.synced.ForgetValues();
+      Pair(owner, {known});  // the run has seen both, even if the answer to its write was lost
+    }
     if (outcome.is_conclusive) known.left_because.reset();
     if (outcome.left.contains(known.uid)) known.left_because = outcome.left.at(known.uid);
   }
@@ -380,9 +383,10 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
   known->is_paired = known->is_paired || stored != nullptr;
   if (former != nullptr) {
     // Anybody can write the UID of a trigger into the labels, and that trigger may never have
-    // existed.
-    const bool stays_paired = is_heir || before->owner.trigger_uid == after.owner.trigger_uid ||
-                              env_.own_writes.Contains(ref.Key(), after.created.version) == true;
+    // existed. The watch may show our own write before its answer arrives.
+    const bool stays_paired =
+        is_heir || before->owner.trigger_uid == after.owner.trigger_uid ||
+        env_.own_writes.Contains(ref.Key(), after.created.version).value_or(after.is_by_controller);
     known->is_paired = known->is_paired || (former->is_paired && stays_paired);
     known->is_doubtful = former->is_doubtful;
     if (!known->synced.is_known()) known->synced = former->synced;
