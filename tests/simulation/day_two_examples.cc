@@ -6,6 +6,7 @@
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/journal.h"
 #include "example.h"
+#include "invariants.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -338,6 +339,51 @@ void AnAppliedObjectStaysWhenItsRuleReturns(Example& e) {
   }
 }
 
+void ApplyOwnBudget(Example& e) {
+  e.cluster().Patch(ObjectKey("budget", 0), R"({"data":{"v":"own"},"metadata":{"annotations":
+    {"kubectl.kubernetes.io/last-applied-configuration":"own"}}})",
+                    {}, kApplyingUser);
+  e.cluster().RunFor(kUntilListed);
+}
+
+void ExpectTheAppliedBudgetToStay(Example& e) {
+  e.cluster().RunFor(kResyncPeriod);
+  Expect(e.ValueOf("budget", 0) == "own" && e.Held().empty());
+  Expect(ListedNames(e.cluster(), background::BacklogState::kUnclaimed) == Names{"budget-web-0"});
+  e.Do(kDeleteObject, 0, "budget");
+  Expect(e.ValueOf("budget", 0) == "budget");
+}
+
+void AHeldObjectThatIsAppliedStaysWhenItsRuleReturns(Example& e) {
+  for (const bool has_leader : {true, false}) {
+    e.Begin({.budget = true});
+    e.cluster().StopReplicas();
+    e.Do(kDeletePolicy);
+    e.Start();
+    Expect(e.Held() == Names{"budget-web-0", "budget-web-1"});
+    if (has_leader) ApplyOwnBudget(e);
+    StopPredicting(e);
+    e.cluster().StopReplicas();
+    if (!has_leader) ApplyOwnBudget(e);
+    e.Do(kRecreatePolicy, 3);
+    e.Start();
+    ExpectTheAppliedBudgetToStay(e);
+  }
+}
+
+void AHeldObjectThatIsAppliedStaysWhenItsTriggerMatchesAgain(Example& e) {
+  for (const bool predicts : {true, false}) {
+    e.Begin({.budget = true});
+    e.Do(kScale, 0);
+    if (!predicts) StopPredicting(e);
+    Expect(e.Held() == Names{"budget-web-0"});
+    ApplyOwnBudget(e);
+    e.Restart();
+    e.Do(kScale, 0);
+    ExpectTheAppliedBudgetToStay(e);
+  }
+}
+
 void AnotherRuleTakesOverAllButTheAppliedObject(Example& e) {
   e.BeginAsGiven({.budget = true});
   e.DoAtOnce({{kApplyOwn, 0, "data", 100}, {kEdit, 1, "budget"}});
@@ -363,20 +409,43 @@ void AnUpdateBetweenTwoLeadersCutsNoGracePeriodShort(Example& e) {
   Expect(e.ValueOf("budget", 0) == "gone");
 }
 
+// These situations depend on the order of calls and events, which only a seed can choose.
+void RareRacesBreakNoInvariant() {
+  const auto problem_of = [](std::uint64_t seed) {
+    return Simulate(History::Draw(seed), seed, QuietLog()).problem;
+  };
+  Expect(problem_of(602102).empty());  // a removed rule's object is released after the switch
+  Expect(problem_of(602494).empty());  // a refused successor is replaced again
+  Expect(problem_of(602654).empty());  // the watch shows a handover before its answer arrives
+  Expect(problem_of(602696).empty());  // the answer to a takeover is lost, and the trigger goes
+  Expect(problem_of(604018).empty());  // the leader loses its Lease just after a mutation
+}
+
 }  // namespace
 
 void RunDayTwoExamples() {
-  for (const auto run :
-       {HoldsOutlastThePredictionUntilTheirUserEndsThem, AHeldTargetOutlastsThePrediction,
-        ADeletionWithoutItsTargetIsFinished, AReturningSourceLeavesWhatATeamHasMadeItsOwn,
-        AnEditOfATerminatingObjectIsUndone, AStoredRuleWithoutANameDeletesItsObjects,
-        ACloneLosesItsTrackingOnlyWithAChange, AChangeOfASecretCostsWhatItTouches,
-        ARequestEndsNoHoldThatItKeptBeforeTheSwitch, AnObjectUnderAnExceptionIsListed,
-        TheNextLeaderRunsRulesForAnExpiredObject, AHeldEditOutlastsASecondRenaming,
-        AMutatingPolicyWithoutItsTargetIsFinished, AHeldTargetNeedsNoRoomInTheJournal,
-        ATargetThatVersion02HeldOutlastsThePrediction, AnUpgradeHoldsWhatWasRestoredBeforeIt,
-        AnAppliedObjectStaysWhenItsRuleReturns, AnotherRuleTakesOverAllButTheAppliedObject,
-        AnUpdateBetweenTwoLeadersCutsNoGracePeriodShort}) {
+  RareRacesBreakNoInvariant();
+  for (const auto run : {HoldsOutlastThePredictionUntilTheirUserEndsThem,
+                         AHeldTargetOutlastsThePrediction,
+                         ADeletionWithoutItsTargetIsFinished,
+                         AReturningSourceLeavesWhatATeamHasMadeItsOwn,
+                         AnEditOfATerminatingObjectIsUndone,
+                         AStoredRuleWithoutANameDeletesItsObjects,
+                         ACloneLosesItsTrackingOnlyWithAChange,
+                         AChangeOfASecretCostsWhatItTouches,
+                         ARequestEndsNoHoldThatItKeptBeforeTheSwitch,
+                         AnObjectUnderAnExceptionIsListed,
+                         TheNextLeaderRunsRulesForAnExpiredObject,
+                         AHeldEditOutlastsASecondRenaming,
+                         AMutatingPolicyWithoutItsTargetIsFinished,
+                         AHeldTargetNeedsNoRoomInTheJournal,
+                         ATargetThatVersion02HeldOutlastsThePrediction,
+                         AnUpgradeHoldsWhatWasRestoredBeforeIt,
+                         AnAppliedObjectStaysWhenItsRuleReturns,
+                         AnotherRuleTakesOverAllButTheAppliedObject,
+                         AnUpdateBetweenTwoLeadersCutsNoGracePeriodShort,
+                         AHeldObjectThatIsAppliedStaysWhenItsRuleReturns,
+                         AHeldObjectThatIsAppliedStaysWhenItsTriggerMatchesAgain}) {
     Example example;
     run(example);
   }

@@ -25,7 +25,11 @@ class Excuses {
     const std::uint64_t sent = write.request.sent_at;
     const bool has_fault = IsCutOffAt(sent) ||
                            Has({kFailedCall, kCrash}, sent, std::min(now, sent + kUntilCheckpoint));
-    return observations_.unanswered.contains(write.version) ||
+    // Renewals that have failed before the write can end the leader's term just after it.
+    const bool has_lost_lease = Has({kFailedCall}, sent - kUntilRetried, sent) &&
+                                Has({kNewLeader}, sent, std::min(now, sent + kUntilCheckpoint)) &&
+                                !Has({kRestart}, sent - kUntilRetried, now);
+    return observations_.unanswered.contains(write.version) || has_lost_lease ||
            (has_fault && Has({kNewLeader}, sent, now));
   }
 

@@ -154,7 +154,10 @@ class Judge : private Model {
       if (life.AwaitsTakeover()) life.is_ours = false;
       // A successor that was never overwritten is as good as ours.
       if (life.is_ours) lost_[key] = life;
-      if (life.is_ours && !PolicyOf(object).empty()) lost_[key].predecessor = UidOf(object);
+      if (life.is_ours && !PolicyOf(object).empty()) {
+        lost_[key].predecessor = UidOf(object);
+        lost_[key].replaced = now_;
+      }
     } else if (write.request.user == kBackupUser) {
       lost_.erase(key);
       life = {.is_ours = true, .began = now_, .claimed = now_, .is_restored = true};
@@ -165,7 +168,6 @@ class Judge : private Model {
       life.is_ours = life.is_ours && RuleOf(object) != "password" &&
                      !IsCloneSource(key, object, life.predecessor);
       life.is_edited = true;
-      life.replaced = deletions_[key];
       life.is_taken_over = true;
       life.is_applied = life.is_users = false;
     } else {
