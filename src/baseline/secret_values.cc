@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t kShortestSecret = 4;
 
 bool IsInsideWord(std::string_view text, std::size_t at) {
-  const auto is_word = [](unsigned char c) { return std::isalnum(c) != 0; };
+  const auto is_word = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
   return at != 0 && at < text.size() && is_word(text[at - 1]) && is_word(text[at]);
 }
 
