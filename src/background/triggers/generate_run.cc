@@ -375,7 +375,7 @@ class GenerateRun final : public RuleEvaluation {
     Synchronized result{false, live};
     switch (decision.action) {
       case Action::kRelabel:
-        PC_TRY(MarkTakeover(live));
+        PC_TRY(MarkTakeover(live, situation.keeps_edits || rule_.is_volatile));
         // If its content differs, the watch of downstreams leads to another run.
         PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_),
                               {.reason = options.reason}, arena_));
@@ -461,20 +461,23 @@ class GenerateRun final : public RuleEvaluation {
     return Transient("it waits for a write to the journal");
   }
 
-  base::Result<void> MarkTakeover(const Value& live) {
+  // With its new labels the object looks unedited, so its hold must be in the journal first.
+  base::Result<void> MarkTakeover(const Value& live, bool keeps_edits) {
     const std::string uid(MetadataField(live, "uid"));
-    if (const UpdateHold* hold = task_.StoredHoldOf(uid);
-        hold != nullptr && !prediction_.FindsHoldsAgain()) {
-      out_.held_updates[uid] = *hold;
-      return AwaitMarks(task_.state.marks.held_updates.contains(uid));
-    }
-    if (!prediction_.HoldsUnfollowedObjects()) return {};
+    const SyncMarks& marks = task_.state.marks;
+    const UpdateHold* hold = task_.StoredHoldOf(uid);
+    if (hold != nullptr) out_.held_updates[uid] = *hold;
+    if (!prediction_.HoldsUnfollowedObjects())
+      return hold == nullptr ? base::Result<void>() : AwaitMarks(marks.held_updates.contains(uid));
+    // Only fields of other writers count, because this rule may make more fields than the last.
+    if (hold == nullptr && keeps_edits && CanBeEdited(live, /*wanted=*/live, ObjectPart::kBody))
+      out_.held_updates[uid] = {.is_edit = true};
     // Kyverno would have generated it anew, or would have run this rule for it.
     const bool is_doubtful = !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
     out_.doubtful[uid] = is_doubtful;
     out_.wants_takeover = true;
-    const SyncMarks& marks = task_.state.marks;
-    return AwaitMarks(marks.needs_comparison && (!is_doubtful || marks.doubtful.contains(uid)));
+    return AwaitMarks(marks.needs_comparison && (!is_doubtful || marks.doubtful.contains(uid)) &&
+                      (!out_.held_updates.contains(uid) || marks.held_updates.contains(uid)));
   }
 
   // Synchronization may just have been switched off, and the watch of policies may lag.
