@@ -409,6 +409,19 @@ void AnUpdateBetweenTwoLeadersCutsNoGracePeriodShort(Example& e) {
   Expect(e.ValueOf("budget", 0) == "gone");
 }
 
+void ATakeoverHoldsAnEditThatNoLeaderHasSeen(Example& e) {
+  e.Begin({.password = Form::kClassic});
+  e.cluster().StopReplicas();
+  e.Do(kRestoreNamespace, 0);
+  e.Do(kEdit, 0, "password");
+  e.Start();
+  Expect(e.Held() == Names{"password-web-0"});
+  e.Do(kUpdate, 0);
+  Expect(e.IsEdited("password", 0));
+  e.Do(kRelease, 0, "password");
+  Expect(!e.IsEdited("password", 0) && e.Held().empty());
+}
+
 // These situations depend on the order of calls and events, which only a seed can choose.
 void RareRacesBreakNoInvariant() {
   const auto problem_of = [](std::uint64_t seed) {
@@ -419,6 +432,10 @@ void RareRacesBreakNoInvariant() {
   Expect(problem_of(602654).empty());  // the watch shows a handover before its answer arrives
   Expect(problem_of(602696).empty());  // the answer to a takeover is lost, and the trigger goes
   Expect(problem_of(604018).empty());  // the leader loses its Lease just after a mutation
+  Expect(problem_of(701167).empty());  // the leader crashes just after it takes a held edit over
+  Expect(problem_of(701312).empty());  // a restored password is edited before its takeover
+  Expect(problem_of(701487).empty());  // a held object waits for its deletion during the switch
+  Expect(problem_of(703727).empty());  // an object is created just after its policy is deleted
 }
 
 }  // namespace
@@ -437,6 +454,7 @@ void RunDayTwoExamples() {
                          AnObjectUnderAnExceptionIsListed,
                          TheNextLeaderRunsRulesForAnExpiredObject,
                          AHeldEditOutlastsASecondRenaming,
+                         ATakeoverHoldsAnEditThatNoLeaderHasSeen,
                          AMutatingPolicyWithoutItsTargetIsFinished,
                          AHeldTargetNeedsNoRoomInTheJournal,
                          ATargetThatVersion02HeldOutlastsThePrediction,

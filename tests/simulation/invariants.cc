@@ -59,14 +59,16 @@ class Judge : private Model {
     causes_.See(write);
   }
 
-  void StopPredicting(const Listing& listing) {
+  void StopPredicting(const Listing& before, const Listing& listing) {
     predicts_ = false;
     for (const auto& [key, object] : objects_) {
       Life& life = lives_[UidOf(object)];
       life.may_keep_metadata = life.is_edited;
-      life.has_dormant_hold =
-          life.is_edited && IsListed(listing, BacklogState::kUnclaimed, RuleOf(object), object);
       const std::string rule = RuleOf(object);
+      life.has_dormant_hold =
+          (life.is_edited && IsListed(listing, BacklogState::kUnclaimed, rule, object)) ||
+          (IsListed(before, BacklogState::kHeld, rule, object) &&
+           IsListed(listing, BacklogState::kDeleting, rule, object));
       if (!IsListed(listing, BacklogState::kHeld, rule, object)) continue;
       held_at_switch_.insert(UidOf(object));
       // The hold of a deletion ends when the rule generates the object again. It keeps an edit only
@@ -240,6 +242,7 @@ class Judge : private Model {
     if (write.before.is_null()) {
       lives_[UidOf(write.after)] = {.is_ours = true, .began = now_, .claimed = now_};
       if (rule == "password") credits_[write.Key()].draws = {write};
+      if (!HasPolicy(PolicyOf(write.after))) late_objects_.insert(UidOf(write.after));
       lost_.erase(write.Key());
       const std::string name(MetadataField(write.after, "name"));
       if (rule == "tombstone" && !deleted_triggers_.contains(name.substr(rule.size() + 1)))
@@ -315,7 +318,8 @@ class Judge : private Model {
     if (Matches(rule, trigger) && !is_recent(unmatched_[{rule, uid}]))
       Break(2, write.Key() + " is deleted without a cause, or before the end of its grace period");
     const bool has_lost_policy =
-        rule == "budget" && deletions_[kBudgetKey] >= lives_[UidOf(write.before)].began;
+        rule == "budget" && (deletions_[kBudgetKey] >= lives_[UidOf(write.before)].began ||
+                             late_objects_.contains(UidOf(write.before)));
     if (predicts_ && !has_lost_policy && !ended_by_request_.contains({rule, uid}))
       Break(2, write.Key() + " is deleted for a write to a subresource");
   }
@@ -474,6 +478,7 @@ class Judge : private Model {
   bool predicts_;
   std::set<std::string> held_at_switch_;          // UIDs
   std::set<std::string> updates_held_at_switch_;  // some of those
+  std::set<std::string> late_objects_;            // UIDs: created just after their policy had gone
   std::uint64_t now_ = 0;
   std::map<std::string, Life> lives_;               // by UID
   std::map<std::string, Credit> credits_;           // by key
@@ -578,8 +583,9 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
   };
   play_until_rest(history.steps);
   if (!history.later_steps.empty()) {
+    const Listing predicted = cluster.Listed();
     restart("the switch", /*stops_predicting=*/true);
-    judge.StopPredicting(cluster.Listed());
+    judge.StopPredicting(predicted, cluster.Listed());
     play_until_rest(history.later_steps);
   }
   restart("a restart", /*stops_predicting=*/false);
