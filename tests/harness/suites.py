@@ -35,13 +35,14 @@ def run_suite(suite, binaries, executable, emulator):
         command += ["--suites", CORPUS / public]
     status, output = run(command)
     output = output.replace(f"{CORPUS}/", "").replace(f"{ROOT}/", "")
-    found = [json.loads(line) for line in re.findall(r"^DIFFERENCE (.*)$", output, re.M)]
+    lines = re.findall(r"^DIFFERENCE (.*)$", output, re.M)
     output = re.sub(r"(?m)^DIFFERENCE .*\n", "", output)
     closing = CLOSING.findall(output)
     failing = {line.split("  ")[0].strip() for line in re.findall(r"^FAIL (.*)$", output, re.M)}
     if not closing or status != int(bool(failing)):
         return Result(failed=1, output=f"{output}\nexit status {status}")
 
+    found = [json.loads(line) for line in lines]
     passed, known = int(closing[-1][0]), known_failures(kind)
     wrong = [f"not expected to fail: {name}" for name in sorted(failing - known)]
     wrong += [f"listed as a known failure, but passes: {name}" for name in sorted(known - failing)]
