@@ -7,6 +7,7 @@ import shutil
 import signal
 import ssl
 import subprocess
+import threading
 import time
 
 
@@ -155,20 +156,22 @@ def kill(work):
 
 
 class Api:
+    """Threads may share it: each has its own connection."""
+
     def __init__(self):
         self.ctx = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self.ctx.check_hostname = False
         self.ctx.verify_mode = ssl.CERT_NONE
-        self.conn = None
+        self.local = threading.local()
         self.kinds = {}
 
     def req(self, method, path, body=None, user=None, audit=None, capture=False, ctype="application/json", accept="application/json"):
         data = None if body is None else (body if isinstance(body, bytes) else json.dumps(body).encode())
         for attempt in (0, 1):
             try:
-                if self.conn is None:
-                    self.conn = http.client.HTTPSConnection("127.0.0.1", PORTS.api, context=self.ctx, timeout=60)
-                c = self.conn
+                if getattr(self.local, "conn", None) is None:
+                    self.local.conn = http.client.HTTPSConnection("127.0.0.1", PORTS.api, context=self.ctx, timeout=60)
+                c = self.local.conn
                 c.putrequest(method, path)
                 c.putheader("Authorization", "Bearer admintoken")
                 c.putheader("Accept", accept)
@@ -195,7 +198,7 @@ class Api:
                 raw = r.read()
                 break
             except (http.client.HTTPException, OSError):
-                self.conn = None
+                self.local.conn = None
                 if attempt:
                     raise
         try:
@@ -205,7 +208,7 @@ class Api:
         return r.status, r.headers, j
 
     def discover(self):
-        self.kinds = {}
+        kinds = {}
         lists = [("v1", "/api/v1")]
         for g in self.req("GET", "/apis")[2]["groups"]:
             for v in g["versions"]:
@@ -213,7 +216,8 @@ class Api:
         for gv, path in lists:
             for r in self.req("GET", path)[2].get("resources", []):
                 if "/" not in r["name"]:
-                    self.kinds[(gv, r["kind"])] = (r["name"], r["namespaced"])
+                    kinds[(gv, r["kind"])] = (r["name"], r["namespaced"])
+        self.kinds = kinds  # another thread must never see only a part
 
     def path(self, api_version, kind, ns=None, name=None, sub=None, resource=None):
         plural, namespaced = self.kinds[(api_version, kind)] if not resource else (resource["resource"], bool(ns))

@@ -70,7 +70,7 @@ class ControlPlane:
     def __init__(self, work: pathlib.Path) -> None:
         self.work, self.binaries = work, str(programs.api_server())
         self.audit_log = work / "audit.log"
-        self.clients = threading.local()
+        self.client = server.Api()
         self.trust = stage.probe_trust()
         # Nothing else is inherited: no proxy, no credentials, no other cluster.
         self.environment = {"PATH": f"{self.binaries}:{os.environ['PATH']}", "HOME": str(work), "KUBECONFIG": str(work / "suite.kubeconfig"),
@@ -114,10 +114,8 @@ class ControlPlane:
 
     def request(self, method: str, path: str, body: Object | None = None, user: Object | None = None) -> stage.Answer:
         """From any thread. A PATCH is a merge patch."""
-        if not hasattr(self.clients, "api"):
-            self.clients.api = server.Api()
         content_type = "application/merge-patch+json" if method == "PATCH" else "application/json"
-        return stage.Answer(*self.clients.api.req(method, path, body, user=user, ctype=content_type))
+        return stage.Answer(*self.client.req(method, path, body, user=user, ctype=content_type))
 
     def call(self, method: str, path: str, body: Object | None = None, user: Object | None = None) -> Object:
         """The response, or {} for an error status."""
