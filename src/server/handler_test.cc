@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <cctype>
-#include <map>
 #include <string>
 
 #include "input/document_stream.h"
@@ -102,16 +101,14 @@ TEST_F(Requests, StatusOfEachPath) {
 TEST_F(Requests, ThatAreTooManyGetNoAnswerAndAreCounted) {
   Publish();
   Handler impatient(state_, 0, std::chrono::nanoseconds(0), [] {});
-  std::map<std::string, std::uint64_t> answers;
-  for (const int requests : {100, 1000}) {
-    impatient.BeginTurn(std::chrono::nanoseconds(0));
-    for (int i = 0; i < requests; ++i) ++answers[SendTo(impatient, "POST", "/admit", kReview)];
-    if (requests == 100) {
-      EXPECT_EQ(answers["503"], 0);
-    }
-  }
-  EXPECT_GT(answers["503"], 500);
-  EXPECT_EQ(answers["503"], state_.loops[0]->refusal(telemetry::Refusal::kOverload).value());
+  const auto is_refused = [&] { return SendTo(impatient, "POST", "/admit", kReview) == "503"; };
+  impatient.BeginTurn(std::chrono::nanoseconds(0));
+  for (int i = 0; i < 100; ++i) ASSERT_FALSE(is_refused());
+  // Refusals begin when this turn is longer than the first, however slow cold code has made that.
+  impatient.BeginTurn(std::chrono::nanoseconds(0));
+  for (int i = 0; !is_refused(); ++i) ASSERT_LT(i, 1'000'000);
+  for (int i = 1; i < 500; ++i) ASSERT_TRUE(is_refused());
+  EXPECT_EQ(state_.loops[0]->refusal(telemetry::Refusal::kOverload).value(), 500);
 }
 
 // API servers learn a moment later which policies there are.
