@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "background/triggers/clone_sources.h"
+#include "background/triggers/name_ownership.h"
 #include "background/triggers/recorded_update.h"
 #include "background/triggers/rule_evaluation.h"
 #include "background/triggers/rule_life.h"
@@ -171,77 +172,8 @@ class GenerateRun final : public RuleEvaluation {
 
   Owner OwnerOf(const Value& object) const { return Owner::Of(object, *view_.catalog); }
 
-  bool HasLostTrigger(const Owner& owner) const {
-    return owner.trigger_uid.empty() ||
-           (task_.lost_triggers != nullptr && task_.lost_triggers->contains(owner.trigger_uid));
-  }
-
-  // Whether it comes from a backup, and follows this trigger from now on. IsAdoptable covers those
-  // with random values. One that may be held is not taken over.
-  bool IsRestored(const Value& live) const {
-    const Owner owner = OwnerOf(live);
-    return rule_.synchronizes && !rule_.is_volatile && !rule_.MatchesEvents() &&
-           owner.rule == rule_.id && owner != owner_ && !IsOriginal(live) &&
-           Known(live) == nullptr && (!only_adopts_ || HasLostTrigger(owner)) &&
-           !task_.needs_comparison && !task_.state.marks.is_behind &&
-           !prediction_.HoldsRestored(task_, live);
-  }
-
-  // Whether only the labels of an object must change to make it this rule's, for this trigger.
-  base::Result<bool> IsAdoptable(const ObjectRef& ref, const Value& live) const {
-    const Owner owner = OwnerOf(live);
-    if (IsTerminating(live)) return false;
-    if (task_.removed_rules != nullptr && task_.removed_rules->contains(owner.rule)) return true;
-    // The random values of a restored object, such as a password, must survive.
-    if (!rule_.synchronizes || !rule_.is_volatile || rule_.MatchesEvents() ||
-        owner.rule != rule_.id || owner == owner_)
-      return false;
-    if (!IsOriginal(live)) return true;  // its first trigger may still exist
-    PC_ASSIGN(const std::optional<ObjectRef> trigger,
-              LocateTrigger(writer_.client, {ref, {}}, owner.trigger_uid));
-    return trigger && trigger->name.empty();
-  }
-
-  // Whether somebody has deleted our object and created this one before the rule could restore it,
-  // as `kubectl replace --force` does.
-  base::Result<bool> ReplacesOurs(const ObjectRef& ref, const Value& live) const {
-    const auto former = std::ranges::find_if(downstreams(), [&](const Downstream& one) {
-      return one.ref.Key() == ref.Key() && one.is_confirmed &&
-             (writer_.own == nullptr || !writer_.own->HasDeleted(one.uid));
-    });
-    if (former == downstreams().end() || rule_.is_volatile || !OwnerOf(live).rule.empty() ||
-        HasController(live) || lookups_.HasReadByName(live))
-      return false;
-    PC_ASSIGN(const bool is_source,
-              IsCloneSource(writer_.client, *view_.catalog, rule_, ref, live, former->uid));
-    return !is_source;
-  }
-
-  // Of an object that has the name of one that the rule generates.
-  base::Result<Ownership> OwnershipOfWanted(const ObjectRef& ref, const Value& live,
-                                            const Value& produced) {
-    PC_ASSIGN(const bool is_adoptable, IsAdoptable(ref, live));
-    if (is_adoptable) return Ownership::kAdoptable;
-    if (IsOwnSource(*view_.catalog, rule_, lookups_, live, produced)) return Ownership::kSource;
-    const Owner owner = OwnerOf(live);
-    // An edit may have removed or changed its labels.
-    const bool is_relabelled =
-        Known(live) != nullptr && (owner.rule != rule_.id || Has(kObjectEdited));
-    if (owner == owner_ || is_relabelled || IsRestored(live)) return Ownership::kOwn;
-    PC_ASSIGN(const bool is_successor, ReplacesOurs(ref, live));
-    if (is_successor) return Ownership::kOwn;
-    if (owner.rule == rule_.id)
-      return HasLostTrigger(owner) ? Ownership::kLostTrigger : Ownership::kOtherTrigger;
-    const bool is_abandoned =
-        !only_adopts_ && !owner.rule.empty() &&
-        std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
-    // A rule that was being renamed has just run for the same creation.
-    const bool is_same_run = IsCreation() && owner.trigger_uid == owner_.trigger_uid;
-    if (is_abandoned && is_same_run && !IsTerminating(live)) return Ownership::kAdoptable;
-    // The annotation ends this trigger's hold of the object, with or without the prediction.
-    if (is_abandoned && IsReleased(live) && task_.state.marks.is_behind)
-      return Ownership::kLostTrigger;
-    return is_abandoned ? Ownership::kAbandoned : Ownership::kForeign;
+  NameOwnership Names() const {
+    return {writer_, view_, task_, lookups_, owner_, only_adopts_, IsCreation()};
   }
 
   Ownership OwnershipOfUnwanted(const Downstream& known, const Value& live) const {
@@ -298,11 +230,11 @@ class GenerateRun final : public RuleEvaluation {
 
     Situation situation = Described();
     situation.result = Result::kGenerates;
-    PC_ASSIGN(situation.owner, OwnershipOfWanted(ref, live, produced.object));
+    PC_ASSIGN(situation.owner, Names().Of(ref, live, produced.object));
     const bool is_own = situation.owner == Ownership::kOwn;
     const SyncHistory history =
         SyncHistory::Of({task_, prediction_, TriggerObject(), ref, live, wanted, source, is_own});
-    situation.history = IsRestored(live) ? History::kInSync : history.state;
+    situation.history = Names().IsRestored(live) ? History::kInSync : history.state;
     situation.keeps_edits = history.is_edit_held;
     if (rule_.is_volatile) {
       // A new trigger or rule has no values of its own yet.
@@ -362,7 +294,7 @@ class GenerateRun final : public RuleEvaluation {
                         .is_resync = situation.event == Situation::Event::kNone &&
                                      !Has(kSourceChanged | kRuleChanged | kObjectEdited),
                         .reason = Explain(decision.reason)};
-    if (is_own && IsRestored(live)) {
+    if (is_own && Names().IsRestored(live)) {
       out_.doubtful[object.uid] = prediction_.LosesRestored(rule_);
     } else if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
       if (decision.action == Action::kHoldUpdate) {  // after the next write, it looks unedited
