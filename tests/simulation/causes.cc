@@ -124,8 +124,7 @@ std::string_view Causes::OfHeldUpdate(std::string_view rule, const Value& trigge
                                       const Value& object, const Life& life) const {
   if (life.is_edited && (rule == "password" || model_.FormOf(rule) == Form::kOperations))
     return "an edit that the rule keeps";
-  if (rule == "password" && (model_.settings().excludes_user || life.is_taken_over))
-    return "Kyverno might keep the random values";
+  if (MayKeepValues(rule, life)) return "Kyverno might keep the random values";
   const bool has_new_policy =
       std::ranges::any_of(EndingsOf(rule, object, life), [&](const Ending& one) {
         return one.kind == Ending::Kind::kPolicy &&
@@ -146,6 +145,9 @@ std::string_view Causes::OfHeldDeletion(std::string_view rule, const Value& obje
     // The loss of its source does not end that hold.
     if (ending.kind == kSource && life.is_edited && model_.FormOf(rule) == Form::kOperations)
       return "an edit that the rule keeps";
+    if (ending.kind == kPolicy && life.is_edited && model_.HasPolicy(PolicyOf(object)) &&
+        endings.front().time + kGracePeriod <= ending.time)
+      return "it has outlived its policy";
   }
   if (life.is_taken_over) return "the rule has taken the object over";
   for (const Ending& ending : endings) {

@@ -34,6 +34,10 @@ class Causes {
   std::string_view OfUnclaimed(std::string_view rule, const Value& trigger, const Value& object,
                                const Life& life) const;
 
+  // Whether the journal may hold an update of an object that no rule generates at present.
+  bool MayHoldUpdate(std::string_view rule, const Life& life) const {
+    return life.is_edited || MayKeepValues(rule, life);
+  }
   // Whether the rule went on generating the object for long enough to find its edit.
   bool WasEditedWhileGenerated(std::string_view rule, const Value& object, const Life& life) const;
   // Whether no rule has covered the budget with this key for a whole grace period.
@@ -59,6 +63,9 @@ class Causes {
   };
 
   std::vector<Ending> EndingsOf(std::string_view rule, const Value& object, const Life& life) const;
+  bool MayKeepValues(std::string_view rule, const Life& life) const {
+    return rule == "password" && (model_.settings().excludes_user || life.is_taken_over);
+  }
   bool MayBeUnseen(const Ending& ending) const;
 
   const Model& model_;

@@ -373,14 +373,18 @@ void AHeldObjectThatIsAppliedStaysWhenItsRuleReturns(Example& e) {
 
 void AHeldObjectThatIsAppliedStaysWhenItsTriggerMatchesAgain(Example& e) {
   for (const bool predicts : {true, false}) {
-    e.Begin({.budget = true});
-    e.Do(kScale, 0);
-    if (!predicts) StopPredicting(e);
-    Expect(e.Held() == Names{"budget-web-0"});
-    ApplyOwnBudget(e);
-    e.Restart();
-    e.Do(kScale, 0);
-    ExpectTheAppliedBudgetToStay(e);
+    for (const bool has_leader : {true, false}) {
+      e.Begin({.budget = true});
+      e.Do(kScale, 0);
+      if (!predicts) StopPredicting(e);
+      Expect(e.Held() == Names{"budget-web-0"});
+      if (!has_leader) e.cluster().StopReplicas();
+      ApplyOwnBudget(e);
+      if (has_leader) e.Restart();
+      e.Do(kScale, 0);
+      e.Start();
+      ExpectTheAppliedBudgetToStay(e);
+    }
   }
 }
 
@@ -427,6 +431,7 @@ void RareRacesBreakNoInvariant() {
   const auto problem_of = [](std::uint64_t seed) {
     return Simulate(History::Draw(seed), seed, QuietLog()).problem;
   };
+  Expect(problem_of(600290).empty());  // a recorded update also names a policy that is just deleted
   Expect(problem_of(602102).empty());  // a removed rule's object is released after the switch
   Expect(problem_of(602494).empty());  // a refused successor is replaced again
   Expect(problem_of(602654).empty());  // the watch shows a handover before its answer arrives
@@ -435,7 +440,9 @@ void RareRacesBreakNoInvariant() {
   Expect(problem_of(701167).empty());  // the leader crashes just after it takes a held edit over
   Expect(problem_of(701312).empty());  // a restored password is edited before its takeover
   Expect(problem_of(701487).empty());  // a held object waits for its deletion during the switch
+  Expect(problem_of(701594).empty());  // the answer to a creation is lost, and the trigger goes
   Expect(problem_of(703727).empty());  // an object is created just after its policy is deleted
+  Expect(problem_of(803316).empty());  // the trigger matches again while a read is repeated
 }
 
 }  // namespace

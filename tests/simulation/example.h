@@ -103,6 +103,7 @@ class Example {
 };
 
 void RunDayTwoExamples();
+void RunLeaderChangeExamples();
 
 }  // namespace portcullis::simulation
 

@@ -365,6 +365,7 @@ int RunExamples() {
     run(example);
   }
   RunDayTwoExamples();
+  RunLeaderChangeExamples();
   AnUpgradeChangesNoObjectAndEndsNoHold();
   ARollbackFindsTheMarksThatItWrote();
   std::printf("%d passed, %d failed\n", Results().passed, Results().failed);

@@ -65,10 +65,10 @@ class Judge : private Model {
       Life& life = lives_[UidOf(object)];
       life.may_keep_metadata = life.is_edited;
       const std::string rule = RuleOf(object);
-      life.has_dormant_hold =
-          (life.is_edited && IsListed(listing, BacklogState::kUnclaimed, rule, object)) ||
-          (IsListed(before, BacklogState::kHeld, rule, object) &&
-           IsListed(listing, BacklogState::kDeleting, rule, object));
+      life.has_dormant_hold = (causes_.MayHoldUpdate(rule, life) &&
+                               IsListed(listing, BacklogState::kUnclaimed, rule, object)) ||
+                              (IsListed(before, BacklogState::kHeld, rule, object) &&
+                               IsListed(listing, BacklogState::kDeleting, rule, object));
       if (!IsListed(listing, BacklogState::kHeld, rule, object)) continue;
       held_at_switch_.insert(UidOf(object));
       // The hold of a deletion ends when the rule generates the object again. It keeps an edit only

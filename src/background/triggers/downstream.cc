@@ -116,11 +116,14 @@ bool IsOfRestore(const Value& entry) {
   });
 }
 
+bool IsOfEdit(const Value& entry, const Value& object) {
+  return !IsOfRestore(entry) || SecondsOf(entry.StringAt("time")) > CreationOf(object).seconds;
+}
+
 // Whether others have written fields of this part, other than by restoring the object.
 bool HasEditOfOthers(const Value& object, ObjectPart part) {
-  return std::ranges::any_of(EntriesOfOthers(object, part), [&](const Value& entry) {
-    return !IsOfRestore(entry) || SecondsOf(entry.StringAt("time")) > CreationOf(object).seconds;
-  });
+  return std::ranges::any_of(EntriesOfOthers(object, part),
+                             [&](const Value& entry) { return IsOfEdit(entry, object); });
 }
 
 // `field` is "labels" or "annotations".
@@ -247,6 +250,14 @@ bool HasBodyOfOthers(const Value& object) {
   const std::int64_t since = LastWriteOf(object).of_controllers;
   return std::ranges::any_of(EntriesOfOthers(object, ObjectPart::kBody), [&](const Value& entry) {
     return SecondsOf(entry.StringAt("time")) >= since;
+  });
+}
+
+bool HasValueOfOthers(const Value& object) {
+  base::Arena arena;
+  return std::ranges::any_of(EntriesOfOthers(object, ObjectPart::kBody), [&](const Value& entry) {
+    return IsOfEdit(entry, object) &&
+           OwnsMembers(doc::WithoutEntry(arena, MapAt(entry, "fieldsV1"), "f:metadata"));
   });
 }
 

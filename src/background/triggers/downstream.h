@@ -77,6 +77,7 @@ struct Downstream {
   std::optional<unsigned> expected_for = {};
   std::optional<GracePeriod> grace = {};
   std::string heir = {};          // the UID of another trigger for which the rule generates it too
+  bool heir_lacks_hold = false;   // its update is held, but the journal does not say so for `heir`
   bool is_applied = false;        // IsAppliedByOthers, as far as the watch shows
   bool has_new_manifest = false;  // HasManifestOfOthers, and its layout has changed since `synced`
   bool is_copy = false;           // it is neither confirmed nor IsOriginal
@@ -128,6 +129,9 @@ bool HasController(const doc::Value& object);
 bool IsWrittenByOthers(const doc::Value& object);
 // The same for the fields outside `metadata` and `status`.
 bool HasBodyOfOthers(const doc::Value& object);
+// Whether a value there is still one that somebody has edited in, even if the controllers have
+// written other fields since.
+bool HasValueOfOthers(const doc::Value& object);
 // Whether somebody has applied a manifest over the object or edited it, and no rule has undone
 // that. It is then not deleted after a grace period. It needs only the metadata.
 bool IsAppliedByOthers(const doc::Value& object);

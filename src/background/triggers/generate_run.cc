@@ -81,6 +81,12 @@ class GenerateRun final : public RuleEvaluation {
     return {};
   }
 
+  base::Result<void> OnTriggerRead(const ObjectRef& trigger, const Value& stored) override {
+    trigger_ = trigger;
+    stored_trigger_ = stored;
+    return {};
+  }
+
   base::Result<void> OnEvaluated() override {
     lookups_ =
         RuleLookups::Of(evaluator_.memo(), rule_, request_.ns, *writer_.client.resources(), arena_);
@@ -262,6 +268,7 @@ class GenerateRun final : public RuleEvaluation {
     if (!IsFresh() && IsLeaving(ref.ns)) return {};
     if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
     base::Result<Value> created = writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_);
+    if (!created.ok() && IsTransient(created.error())) out_.maybe_created.insert(ref.Key());
     if (!created.ok())
       return !IsTransient(created.error()) && IsLeaving(ref.ns) ? base::Result<void>()
                                                                 : created.TakeError();
@@ -419,6 +426,14 @@ class GenerateRun final : public RuleEvaluation {
     return {};
   }
 
+  // Calls that were repeated may have taken seconds, in which the trigger can match again.
+  base::Result<void> CheckTriggerIsCurrent() {
+    if (stored_trigger_.is_null()) return {};
+    PC_ASSIGN(const Value now, writer_.client.Get(trigger_.Path(), arena_));
+    if (now.is_null() || ContentHash(now) == ContentHash(stored_trigger_)) return {};
+    return Transient("the trigger has changed again");
+  }
+
   // Goes through the downstreams that the rule has not generated in this run.
   base::Result<void> SettleUnwanted(const Situation& of_run) {
     if (of_run.result == Result::kUnknown) return {};  // Decide would leave them all
@@ -496,9 +511,14 @@ class GenerateRun final : public RuleEvaluation {
     if (!task_.knows_heirs) return Transient("other triggers may need " + known.ref.Describe());
     if (out_.awaits_source) PC_TRY(AwaitMarks(task_.state.marks.awaits_source));
     PC_TRY(CheckPolicyIsCurrent());
+    if (decision.reason == Reason::kTriggerUnmatched) PC_TRY(CheckTriggerIsCurrent());
     if (decision.action == Action::kDelete) {
       PC_TRY(DeleteDownstream(writer_, known.ref, live, decision.reason));
     } else {
+      if (known.heir_lacks_hold) {
+        out_.passing_holds[known.uid] = known.heir;
+        PC_TRY(AwaitMarks(/*are_known=*/false));
+      }
       const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
                                           Value::String(known.heir));
       PC_TRY(writer_.Update(known.ref, live, WithMetadata(live, "labels", labels, arena_),
@@ -509,6 +529,8 @@ class GenerateRun final : public RuleEvaluation {
   }
 
   const Owner owner_;
+  ObjectRef trigger_;
+  Value stored_trigger_;  // null: it is gone, or the run has only a request
   RuleLookups lookups_;
   std::set<std::string> wanted_;  // ObjectRef::Key
   bool is_current_ = false;

@@ -143,7 +143,12 @@ Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) co
   const auto heir = std::ranges::find_if(found->second, [&](const Owner& other) {
     return other.rule == owner.rule && other != owner;
   });
-  if (heir != found->second.end()) object.heir = heir->trigger_uid;
+  if (heir == found->second.end()) return object;
+  object.heir = heir->trigger_uid;
+  const TriggerState& next = states_.Of(*heir);
+  object.heir_lacks_hold =
+      states_.Of(owner).marks.held_updates.contains(object.uid) &&
+      (!next.marks.held_updates.contains(object.uid) || !next.unsaved_marks.empty());
   return object;
 }
 
@@ -243,6 +248,8 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   }
   state.drawn_version = std::max(state.drawn_version, outcome.drawn_version);
   Pair(owner, outcome.objects);
+  state.maybe_created.insert(outcome.maybe_created.begin(), outcome.maybe_created.end());
+  PairCreated(state);
   if (is_repeated) return;
   const std::set<std::string> before = Withdraw(owner);
   for (const ObjectRef& object : outcome.contested) {
@@ -263,6 +270,16 @@ void GeneratedObjects::Doubt(const std::string& rule) {
 void GeneratedObjects::Pair(const Owner& owner, const std::vector<Downstream>& seen) {
   for (Downstream& known : states_.Edit(owner).objects) {
     if (!known.is_paired && std::ranges::count(seen, known.uid, &Downstream::uid) != 0)
+      known.is_paired = has_pairing_changed_ = true;
+  }
+}
+
+void GeneratedObjects::PairCreated(TriggerState& state) {
+  if (state.maybe_created.empty()) return;
+  for (Downstream& known : state.objects) {
+    const Seen* seen = Find(known.ref);
+    if (known.is_paired || known.is_spared || seen == nullptr || !seen->is_original) continue;
+    if (state.maybe_created.erase(known.ref.Key()) != 0)
       known.is_paired = has_pairing_changed_ = true;
   }
 }
@@ -377,6 +394,7 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
   Downstream* known = state.Find(after.uid);
   if (known == nullptr) known = &state.objects.emplace_back(Downstream{ref, after.uid});
   known->expected_for.reset();
+  state.passing_holds.erase(after.uid);
   known->is_applied = after.is_applied;
   known->created = after.created.seconds;
   const Pairing* stored = StoredPairingOf(ref, after);
@@ -393,6 +411,7 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
     callbacks_.moved(before->owner, after.owner, after.uid);
   }
   if (!known->synced.layout) known->synced.layout = after.layout.AsStored(stored);
+  PairCreated(state);
   // Its trigger may have changed while this was not known.
   callbacks_.notify(after.owner, kResync, nullptr);
 }

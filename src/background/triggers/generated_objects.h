@@ -127,6 +127,8 @@ class GeneratedObjects {
   void OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after);
   void OnWritten(const ObjectRef& ref, const Seen& after);
   void CheckUnanswered();
+  // Pairs the objects that the rule has created without getting an answer.
+  void PairCreated(TriggerState& state);
   // `former` is the same object under its last labels, or null.
   void OnAppeared(const ObjectRef& ref, const Seen& after, const Seen* before,
                   const Downstream* former);

@@ -69,8 +69,11 @@ class KyvernoPrediction {
   // For a GeneratingPolicy, Kyverno learns of edits from a watch, which no exemption limits.
   bool MayIgnoreEditsUnder(const TriggerRule& rule) const { return is_on_ && !rule.is_cel(); }
   // Whether an object with random values that no leader has seen in sync counts as edited. Without
-  // a hold, that would draw new values for an old edit.
-  bool HoldsOldEditOf(const doc::Value& live) const { return is_on_ && HasBodyOfOthers(live); }
+  // a hold, that would draw new values for an old edit. A takeover makes the controllers the last
+  // writer, which only the journal could tell.
+  bool HoldsOldEditOf(const RuleTask& task, const doc::Value& live) const {
+    return is_on_ && (HasBodyOfOthers(live) || (task.needs_comparison && HasValueOfOthers(live)));
+  }
 
   // Whether what differs from a rule is held if no leader has followed the object so far: at a
   // cut-over, after a takeover, or when marks are lost.

@@ -8,6 +8,7 @@
 #include "background/cluster/objects.h"
 #include "background/triggers/recorded_request.h"
 #include "background/triggers/recorded_update.h"
+#include "background/triggers/rule_life.h"
 #include "engine/review.h"
 #include "json/json.h"
 
@@ -93,10 +94,20 @@ base::Result<bool> IsOwnRequest(Environment& env, const match::AdmissionRequest&
   return FieldAt(self.object, {"status", "userInfo"}).StringAt("username") == user;
 }
 
+// A removed rule may have come back, so only the API server can tell that it is gone.
+bool IsLoadedOrGone(ClusterClient& client, const PolicyView& view, const RemovedRuleSet& removed,
+                    const std::string& id) {
+  return std::ranges::count(view.catalog->rules(), id, &TriggerRule::id) != 0 ||
+         (removed.contains(id) && IsGoneNow(client, id, removed.at(id)));
+}
+
 }  // namespace
 
-RequestInbox::RequestInbox(Environment& env, JournalGuard& guard, Handler handler)
+RequestInbox::RequestInbox(Environment& env, JournalGuard& guard,
+                           const std::shared_ptr<const RemovedRuleSet>& removed_rules,
+                           Handler handler)
     : env_(env),
+      removed_rules_(removed_rules),
       handler_(std::move(handler)),
       journal_(env),
       jobs_(env),
@@ -121,6 +132,7 @@ double RequestInbox::usage() const {
 }
 
 base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
+                                      const RemovedRuleSet& removed_rules,
                                       const std::string& object,
                                       const std::set<std::string>& done_before, Batch& batch) {
   PC_ASSIGN(const auto entries, ReadJournal(env.client, env, batch.shard, object));
@@ -154,9 +166,9 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     const std::int64_t time = IntegerAt(record->entry, {"time"});
     const auto rules = doc::Items(record->entry, "rules");
     // The replica that recorded it may have newer policies and CRDs.
-    const bool is_loaded = std::ranges::all_of(rules, [&](const Value& id) {
+    const bool knows_rules = std::ranges::all_of(rules, [&](const Value& id) {
       return id.is_string() &&
-             std::ranges::count(view.catalog->rules(), id.as_string(), &TriggerRule::id) != 0;
+             IsLoadedOrGone(env.client, view, removed_rules, std::string(id.as_string()));
     });
     const auto named = std::make_shared<ApiResource>(
         ApiResource{std::string(request.resource.group), std::string(request.resource.version),
@@ -166,7 +178,7 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     if (served == nullptr || served->namespaced) ref.ns = request.ns;
     const bool is_recent = MayBeUnderWay(time, NowSeconds());
     base::Result<Fate> fate = Fate::kUndecided;
-    if (served != nullptr && (is_loaded || !is_recent)) {
+    if (served != nullptr && (knows_rules || !is_recent)) {
       fate = fate_of(request, time, ref);
       if (!fate.ok() && IsTransient(fate.error())) return fate.error();
     } else if (!is_recent) {
@@ -242,10 +254,10 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
        ++at)
     done_before.insert(*at);
   jobs_.Run(
-      [key, object, done_before, view = env_.view](Environment& env) {
+      [key, object, done_before, view = env_.view, removed = removed_rules_](Environment& env) {
         auto batch = std::make_shared<Batch>();
         batch->shard = static_cast<std::size_t>(key.front() - '0');
-        if (const base::Result<void> read = Read(env, *view, object, done_before, *batch);
+        if (const base::Result<void> read = Read(env, *view, *removed, object, done_before, *batch);
             !read.ok()) {
           env.Fail(Controller::kGenerate, "a recorded request", read.error());
           *batch = {batch->shard, {}, {}, true};

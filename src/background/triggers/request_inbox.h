@@ -17,6 +17,7 @@
 #include "background/cluster/objects.h"
 #include "background/triggers/journal.h"
 #include "background/triggers/journal_guard.h"
+#include "background/triggers/rule_run.h"
 
 namespace portcullis::background {
 
@@ -35,8 +36,9 @@ class RequestInbox {
   // Calls `done` once the request needs no further attempt, or is kept elsewhere.
   using Handler = std::function<void(const AcceptedRequest& request, std::function<void()> done)>;
 
-  // `guard` must be destroyed together with the inbox.
-  RequestInbox(Environment& env, JournalGuard& guard, Handler handler);
+  // `guard` must be destroyed together with the inbox. `removed_rules` is borrowed.
+  RequestInbox(Environment& env, JournalGuard& guard,
+               const std::shared_ptr<const RemovedRuleSet>& removed_rules, Handler handler);
   std::size_t size() const { return queue_.size(); }
   // Hands no further requests over, apart from those of the objects that it has begun with.
   void Stop() { is_stopped_ = true; }
@@ -55,7 +57,7 @@ class RequestInbox {
   };
 
   static base::Result<void> Read(Environment& env, const PolicyView& view,
-                                 const std::string& object,
+                                 const RemovedRuleSet& removed_rules, const std::string& object,
                                  const std::set<std::string>& done_before, Batch& batch);
   void Remember(const std::string& entry);
   void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);
@@ -63,6 +65,7 @@ class RequestInbox {
   void Remove(const std::string& key, const controllers::WorkQueue::Done& done);
 
   Environment& env_;
+  const std::shared_ptr<const RemovedRuleSet>& removed_rules_;
   const Handler handler_;
   JournalWriter journal_;
   std::map<std::size_t, std::size_t> bytes_;            // by shard

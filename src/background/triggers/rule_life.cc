@@ -121,6 +121,15 @@ base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::stri
   return CreationOf(list).version;
 }
 
+bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record) {
+  if (record.api_version.empty()) return false;
+  const base::Result<ObjectRef> ref = PolicyOf(client, id, record);
+  if (!ref.ok()) return false;
+  base::Arena arena;
+  const base::Result<Value> policy = client.Get(ref->Path(), arena);
+  return policy.ok() && !ReadSettings(*policy, id, record);
+}
+
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
                                                      RuleRecord record, std::int64_t recent) {
   base::Arena arena;

@@ -24,6 +24,9 @@ base::Result<Moment> WrittenAt(ClusterClient& client, const std::string& id,
 base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::string& id,
                                           const RuleRecord& record);
 
+// Whether the API server says that no policy has the rule now. False for a policy from a file.
+bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record);
+
 // The record of a rule that is no longer loaded, with the settings of its last version. Nullopt:
 // the policy still has the rule. Fails if the API server no longer knows that version, or if the
 // policy went with its CRD. `recent` is a resourceVersion from which on to look if `record` is too

@@ -51,8 +51,11 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
     if (!prediction.NeedsEvidence()) out.doubtful.erase(object.uid);
   }
   if (outcome.is_conclusive) {
-    std::erase_if(out.held_updates,
-                  [&](const auto& item) { return state.Find(item.first) == nullptr; });
+    std::erase_if(out.held_updates, [&](const auto& item) {
+      const bool is_passing =
+          state.passing_holds.contains(item.first) && !outcome.contested.empty();
+      return state.Find(item.first) == nullptr && !is_passing;
+    });
   }
   for (const auto& [uid, hold] : outcome.held_updates) out.held_updates[uid] = hold;
 

@@ -132,6 +132,8 @@ struct RuleOutcome {
   std::map<std::string, UpdateHold> held_updates;  // by UID, for SyncMarks
   std::map<std::string, bool> doubtful;  // by UID, the objects that now are, or no longer are
   std::set<std::string> applied;         // for SyncMarks
+  // By UID: the trigger that must get the object's hold before it can get the object.
+  std::map<std::string, std::string> passing_holds;
   // Downstreams whose deletion must wait, each with a literal that says why it is due.
   std::vector<std::pair<Downstream, std::string_view>> obsolete;
   std::map<std::string, Reason> left;  // by UID, for Downstream::left_because
@@ -139,9 +141,10 @@ struct RuleOutcome {
   std::vector<Finding> findings;
   // That it generates or mutates. Those that agree with the rule now have a fingerprint.
   std::vector<Downstream> objects;
-  std::set<std::string> vanished;    // UIDs of the task's objects that are gone or unlabelled
-  std::set<std::string> uncertain;   // UIDs of unedited objects whose update may have been stored
-  std::vector<ObjectRef> contested;  // that it would generate, but another trigger or rule has
+  std::set<std::string> vanished;   // UIDs of the task's objects that are gone or unlabelled
+  std::set<std::string> uncertain;  // UIDs of unedited objects whose update may have been stored
+  std::set<std::string> maybe_created;  // for TriggerState
+  std::vector<ObjectRef> contested;     // that it would generate, but another trigger or rule has
   std::vector<Subject> written;
   std::vector<SourceRef> sources;
   std::int64_t checked_source = 0;  // as in RuleTask; 0: it has checked none

@@ -13,7 +13,7 @@ bool LooksEdited(const SyncHistory::Inputs& in) {
   // After a takeover, the controllers have written it last, and only its hold shows the edit.
   const UpdateHold* hold = in.task.StoredHoldOf(std::string(MetadataField(in.live, "uid")));
   if (!in.is_own && hold != nullptr && hold->is_edit) return true;
-  if (in.task.rule->is_volatile) return in.prediction.HoldsOldEditOf(in.live);
+  if (in.task.rule->is_volatile) return in.prediction.HoldsOldEditOf(in.task, in.live);
   if (IsWrittenByOthers(in.live)) return true;
   // If nothing that it is made from is newer, a difference comes from an edit that removed fields.
   constexpr unsigned kChanges =
@@ -101,10 +101,7 @@ bool IsTakenByUser(const RuleTask& task, const Value& live, const Value& source)
   const Downstream* known = task.state.Find(uid);
   if (known == nullptr || !known->synced.layout || task.state.marks.held_updates.contains(uid))
     return false;
-  const auto hold = task.state.holds.find(known->ref.Key());
-  const bool awaits_deletion =
-      known->grace || (hold != task.state.holds.end() && hold->second.object.uid == uid &&
-                       hold->second.decision.action == Action::kHoldDeletion);
+  const bool awaits_deletion = known->grace || task.state.MayHoldDeletionOf(*known);
   // A new rule or source shows that there was a time without one.
   const bool was_ungenerated =
       awaits_deletion || task.Has(kIntroduced) || known->is_of_deleted_policy ||

@@ -150,6 +150,15 @@ void SyncStateStore::SetMarks(const Owner& owner, SyncMarks marks) {
   }
 }
 
+void SyncStateStore::CopyHold(const Owner& from, const Owner& to, const std::string& uid) {
+  const auto& holds = states_.Of(from).marks.held_updates;
+  if (!holds.contains(uid)) return;
+  SyncMarks marks = states_.Of(to).marks;
+  marks.is_behind = true;
+  marks.held_updates.insert(*holds.find(uid));
+  SetMarks(to, std::move(marks));
+}
+
 std::shared_ptr<const std::map<std::string, UpdateHold>> SyncStateStore::HeldUpdates() {
   if (held_updates_ != nullptr) return held_updates_;
   auto all = std::make_shared<std::map<std::string, UpdateHold>>();

@@ -43,6 +43,8 @@ class SyncStateStore {
   void AcceptOffer(const Owner& owner);
   void WithdrawOffer(const Owner& owner);
   void SetMarks(const Owner& owner, SyncMarks marks);
+  // If `from` holds the update of the object with this UID, `to` does so too from now on.
+  void CopyHold(const Owner& from, const Owner& to, const std::string& uid);
 
   // Of all rules and triggers, by UID. After a change of them, it goes through all records.
   std::shared_ptr<const std::map<std::string, UpdateHold>> HeldUpdates();

@@ -105,7 +105,8 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
     queue_->Add(kept.uid, kept.trigger, std::move(item));
   }
   if (inbox_) return;
-  inbox_.emplace(env_, guard_, std::bind_front(&TriggerController::OnRequest, this));
+  inbox_.emplace(env_, guard_, removed_.confirmed(),
+                 std::bind_front(&TriggerController::OnRequest, this));
   if (env_.tuning.update_requests_from.empty()) return;
   const auto has_room = [this] {
     constexpr std::size_t kMaxQueued = 100;
@@ -404,12 +405,7 @@ void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downs
 
 // A hold belongs to the object, so neither a new trigger nor a new name of the rule ends it.
 void TriggerController::OnMoved(const Owner& from, const Owner& to, const std::string& uid) {
-  const auto& holds = states_.Of(from).marks.held_updates;
-  if (!holds.contains(uid) || !rules_.contains(to.rule)) return;
-  SyncMarks marks = states_.Of(to).marks;
-  marks.is_behind = true;
-  marks.held_updates.insert(*holds.find(uid));
-  store_->SetMarks(to, std::move(marks));
+  if (rules_.contains(to.rule)) store_->CopyHold(from, to, uid);
 }
 
 void TriggerController::OnRequest(const AcceptedRequest& request, std::function<void()> done) {

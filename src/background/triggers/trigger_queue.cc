@@ -388,6 +388,10 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   if (!rule.synchronizes) return;
   parts_.generated.Learn(owner, outcome);
   parts_.store.SetMarks(owner, MarksAfter(parts_.states.Of(owner), task, outcome, *run.view));
+  for (const auto& [uid, heir] : outcome.passing_holds) {
+    parts_.states.Edit({rule.id, heir}).passing_holds.insert(uid);
+    parts_.store.CopyHold(owner, {rule.id, heir}, uid);
+  }
   if (outcome.unpairs) {
     parts_.generated.Unpair(owner);
   } else if (outcome.has_trigger) {

@@ -73,6 +73,10 @@ struct TriggerState {
   std::vector<Downstream> objects;  // that have the labels of this rule and trigger
   // By ObjectRef::Key: the objects that the rule would generate, but another trigger or rule has.
   std::set<std::string> contested;
+  // UIDs of those that are about to pass to this trigger. Their holds are in `marks` already.
+  std::set<std::string> passing_holds;
+  // By ObjectRef::Key: the creations that got no answer, and that the watch has not shown yet.
+  std::set<std::string> maybe_created;
   std::map<std::string, Hold> holds;  // by ObjectRef::Key; also of targets and contested objects
   // The resourceVersion of the trigger for which this leader last drew random values.
   std::int64_t drawn_version = 0;

@@ -1,0 +1,66 @@
+// What must survive a crash, a time without a leader or a lost journal, in the simulated cluster.
+
+#include <cstdint>
+#include <string>
+
+#include "example.h"
+#include "model.h"
+
+namespace portcullis::simulation {
+namespace {
+
+void LoseJournal(Example& e) {
+  e.cluster().StopReplicas();
+  const auto objects = e.cluster().server().objects();
+  for (const auto& [key, object] : objects) {
+    if (key.starts_with("secrets/portcullis/portcullis-journal-")) e.cluster().Delete(key);
+  }
+}
+
+void AHoldOutlastsACrashJustAfterAHandover(Example& e) {
+  const std::string key = ObjectKey("shared", 0);
+  const auto owner = [&] { return TriggerUidOf(e.cluster().server().Find(key)); };
+  e.Begin({.shared = true});
+  LoseJournal(e);
+  e.Do(kEdit, 0, "shared");
+  e.Start();
+  Expect(e.Held() == Names{"shared"});
+  const std::string heir = UidOf(e.cluster().server().Find(TriggerKey(0)));
+  Expect(owner() != heir);
+  e.Do(kLag);  // so that the leader does not see its own write
+  e.cluster().Delete(TriggerKey(1));
+  const std::uint64_t end = e.cluster().now() + kUntilListed;
+  while (owner() != heir && e.cluster().now() < end) e.cluster().RunFor(1);
+  Expect(owner() == heir);
+  e.Do(kCrash);
+  e.Do(kHeal);
+  e.cluster().RunFor(kResyncPeriod);
+  Expect(e.IsEdited("shared", 0) && e.Held() == Names{"shared"});
+  e.Do(kRelease, 0, "shared");
+  Expect(e.ValueOf("shared", 0) == "shared" && e.Held().empty());
+}
+
+void AnEditedPasswordOutlastsATakeoverAndALostJournal(Example& e) {
+  e.Begin({.password = Form::kClassic});
+  e.Do(kEdit, 0, "password");
+  e.Do(kEdit, 1, "password");
+  e.Do(kRelease, 1, "password");
+  e.Do(kRenamePolicy);
+  LoseJournal(e);
+  e.Start();
+  Expect(e.Held() == Names{"password-web-0"});
+  e.Do(kUpdate, 0);
+  Expect(e.IsEdited("password", 0));
+}
+
+}  // namespace
+
+void RunLeaderChangeExamples() {
+  for (const auto run :
+       {AHoldOutlastsACrashJustAfterAHandover, AnEditedPasswordOutlastsATakeoverAndALostJournal}) {
+    Example example;
+    run(example);
+  }
+}
+
+}  // namespace portcullis::simulation
