@@ -37,9 +37,13 @@ void Causes::See(const Write& write) {
   if (!write.before.is_null() && Synchronizes(write.before) != Synchronizes(object))
     switches_.emplace_back(RuleOf(object), write.time);
   const std::string name(MetadataField(object, "name"));
-  if (write.before.is_null() &&
-      (excuses_.WasLoaded(UidOf(object)) || !policy_versions_.contains(name)))
-    policy_versions_[name] = write.version;
+  if (write.before.is_null()) {
+    Creation& creation = creations_[name];
+    creation.last = write.version;
+    if (creation.seen == 0 ||
+        (excuses_.WasLoaded(UidOf(object)) && !excuses_.MayMiss(write.time, write.time)))
+      creation.seen = write.version;
+  }
   if (write.after.is_null() || (write.before.is_null() && write.Key() == kBudgetKey))
     endings_.push_back({kPolicy, write.time, RuleOf(object), {}});
   for (int number = 0; number < kTriggers && write.Key() == kBudgetKey; ++number) {
@@ -84,7 +88,7 @@ bool Causes::HasLackedRule(const std::string& key, std::uint64_t now) const {
 }
 
 bool Causes::IsNewer(const std::string& policy, const std::string& other) const {
-  return policy_versions_.at(policy) > policy_versions_.at(other);
+  return creations_.at(policy).last > creations_.at(other).seen;
 }
 
 std::vector<Causes::Ending> Causes::EndingsOf(std::string_view rule, const Value& object,
@@ -99,15 +103,6 @@ std::vector<Causes::Ending> Causes::EndingsOf(std::string_view rule, const Value
            !(is_restored_late || excuses_.MayCreateOnOldState(one.time, life.began));
   });
   return out;
-}
-
-bool Causes::WasEditedWhileGenerated(std::string_view rule, const Value& object,
-                                     const Life& life) const {
-  constexpr std::uint64_t kUntilFound = 3000;
-  return life.has_edit &&
-         std::ranges::all_of(EndingsOf(rule, object, life), [&](const Ending& ending) {
-           return ending.time > AfterWorking(life.edited, kUntilFound);
-         });
 }
 
 bool Causes::MayBeUnseen(const Ending& ending) const {
@@ -151,7 +146,10 @@ std::string_view Causes::OfHeldDeletion(std::string_view rule, const Value& obje
   }
   if (life.is_taken_over) return "the rule has taken the object over";
   for (const Ending& ending : endings) {
-    if (MayBeUnseen(ending)) return "no leader saw the cause through";
+    // The grace period of an edited object never ends.
+    const bool has_lost_period =
+        life.is_edited && ending.trigger_uid.empty() && excuses_.HasNewLeaderSince(ending.time);
+    if (MayBeUnseen(ending) || has_lost_period) return "no leader saw the cause through";
     const auto is_near = [&](const auto& one) {
       constexpr std::uint64_t kLongestLag = 3000;
       return one.first == rule && ending.time <= one.second + kLongestLag &&

@@ -38,8 +38,6 @@ class Causes {
   bool MayHoldUpdate(std::string_view rule, const Life& life) const {
     return life.is_edited || MayKeepValues(rule, life);
   }
-  // Whether the rule went on generating the object for long enough to find its edit.
-  bool WasEditedWhileGenerated(std::string_view rule, const Value& object, const Life& life) const;
   // Whether no rule has covered the budget with this key for a whole grace period.
   bool HasLackedRule(const std::string& key, std::uint64_t now) const;
   bool IsNewer(const std::string& policy, const std::string& other) const;
@@ -56,6 +54,11 @@ class Causes {
     std::uint64_t time = 0;
     std::string rule;
     std::string trigger_uid;  // empty: it concerns all triggers
+  };
+  // The resourceVersions with which a policy was created.
+  struct Creation {
+    std::int64_t last = 0;
+    std::int64_t seen = 0;  // the last that a leader surely knows, or else the first
   };
   struct Span {
     std::uint64_t from = 0;
@@ -74,7 +77,7 @@ class Causes {
   std::vector<Span> pauses_;
   std::vector<std::pair<std::string, std::uint64_t>> switches_;  // of a rule's `synchronize`
   std::map<std::string, Span> without_rule_;                     // by the key of a budget
-  std::map<std::string, std::int64_t> policy_versions_;          // of their creation, by name
+  std::map<std::string, Creation> creations_;                    // by the name of a policy
   std::map<std::string, std::uint64_t> deleted_triggers_;        // by UID
 };
 

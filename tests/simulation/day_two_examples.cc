@@ -7,6 +7,7 @@
 #include "background/triggers/journal.h"
 #include "example.h"
 #include "invariants.h"
+#include "model.h"
 
 namespace portcullis::simulation {
 namespace {
@@ -75,6 +76,18 @@ void HoldsOutlastThePredictionUntilTheirUserEndsThem(Example& e) {
   e.Do(kEdit, 0, "data");
   Expect(!e.IsEdited("data", 0) && !e.IsEdited("password", 0));
   Expect(e.Held().empty());
+}
+
+void AnEditOutlastsTheHoldOfADeletion(Example& e) {
+  e.Begin({.clone = Form::kOperations});
+  e.Do(kCreate, 2);
+  e.cluster().StopReplicas();
+  e.DoAtOnce({{kEdit, 0, "clone"}, {kRemoveKey, 1, "clone"}, {kDeleteSource}});
+  e.Start();
+  StopPredicting(e);
+  e.Do(kRotate);
+  Expect(e.IsEdited("clone", 0) && e.Held() == Names{"clone-web-0", "clone-web-1"});
+  Expect(e.ValueOf("clone", 2) == e.ValueOf(kSourceKey));
 }
 
 void AHeldEditOutlastsASecondRenaming(Example& e) {
@@ -426,6 +439,22 @@ void ATakeoverHoldsAnEditThatNoLeaderHasSeen(Example& e) {
   Expect(!e.IsEdited("password", 0) && e.Held().empty());
 }
 
+// In some rounds, the watch has not even shown the restored object when the rule runs again.
+void AnEditJustAfterATakeoverIsUndone(Example& e) {
+  const auto is_taken_over = [&] {
+    return TriggerUidOf(e.cluster().server().Find(ObjectKey("password", 0))) ==
+           UidOf(e.cluster().server().Find(TriggerKey(0)));
+  };
+  e.BeginAsGiven({.password = Form::kClassic});
+  e.Do(kLag);
+  for (int round = 0; round < 100 && !e.IsEdited("password", 0); ++round) {
+    e.DoAtOnce({{kRestoreNamespace}});
+    for (std::uint64_t i = 0; i < kUntilListed && !is_taken_over(); ++i) e.cluster().RunFor(1);
+    e.DoAtOnce({{kEdit, 0, "password"}, {kScale, 0, "password", kUntilListed}});
+  }
+  Expect(is_taken_over() && !e.IsEdited("password", 0));
+}
+
 // These situations depend on the order of calls and events, which only a seed can choose.
 void RareRacesBreakNoInvariant() {
   const auto problem_of = [](std::uint64_t seed) {
@@ -443,6 +472,7 @@ void RareRacesBreakNoInvariant() {
   Expect(problem_of(701594).empty());  // the answer to a creation is lost, and the trigger goes
   Expect(problem_of(703727).empty());  // an object is created just after its policy is deleted
   Expect(problem_of(803316).empty());  // the trigger matches again while a read is repeated
+  Expect(problem_of(814906).empty());  // the leader stops just after the write of a mark has failed
 }
 
 }  // namespace
@@ -461,6 +491,8 @@ void RunDayTwoExamples() {
                          AnObjectUnderAnExceptionIsListed,
                          TheNextLeaderRunsRulesForAnExpiredObject,
                          AHeldEditOutlastsASecondRenaming,
+                         AnEditJustAfterATakeoverIsUndone,
+                         AnEditOutlastsTheHoldOfADeletion,
                          ATakeoverHoldsAnEditThatNoLeaderHasSeen,
                          AMutatingPolicyWithoutItsTargetIsFinished,
                          AHeldTargetNeedsNoRoomInTheJournal,

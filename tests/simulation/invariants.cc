@@ -71,11 +71,9 @@ class Judge : private Model {
                                IsListed(listing, BacklogState::kDeleting, rule, object));
       if (!IsListed(listing, BacklogState::kHeld, rule, object)) continue;
       held_at_switch_.insert(UidOf(object));
-      // The hold of a deletion ends when the rule generates the object again. It keeps an edit only
-      // if that was held first.
+      // The hold of a deletion ends when the rule generates the object again, but its edit stays.
       const Value trigger = Find("deployments/shop/" + key.substr(key.find('-') + 1));
-      if (IsWanted(rule, trigger) || causes_.WasEditedWhileGenerated(rule, object, life))
-        updates_held_at_switch_.insert(UidOf(object));
+      if (IsWanted(rule, trigger) || life.has_edit) updates_held_at_switch_.insert(UidOf(object));
     }
   }
 
@@ -338,7 +336,8 @@ class Judge : private Model {
     const std::optional<std::string> wanted = WantedValue(rule, trigger);
     const bool has_right_metadata = FieldAt(object, {"metadata", "annotations"}).is_null() &&
                                     LabelsOf(object).StringAt("tier") == (wanted ? "" : "gold");
-    if (!wanted && life.is_restored && !life.has_edit) return true;  // as it was in the backup
+    // A restored password may stay as its new trigger has found it.
+    if (!wanted && life.is_restored && (!life.has_edit || life.edited < life.claimed)) return true;
     // With the flag, an edit of a password's metadata stays, and is not listed.
     if (!wanted)
       return go::Base64Decode(data.StringAt("v")).value_or("").size() == 16 &&

@@ -319,6 +319,7 @@ class GenerateRun final : public RuleEvaluation {
         PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_),
                               {.reason = options.reason}, arena_));
         out_.has_taken_over = true;
+        object.synced.layout = FieldLayout::Of(live);  // an edit may come before the watch's event
         result = {true, {}};
         break;
       case Action::kRestoreMetadata:
@@ -504,7 +505,13 @@ class GenerateRun final : public RuleEvaluation {
     if (is_ahead_of_watch_ &&
         (decision.action == Action::kHoldDeletion || decision.action == Action::kDeleteAfterGrace))
       return Transient("the watch has not reported the last change of the trigger");
-    if (decision.action == Action::kHoldDeletion) out_.held.push_back({known, decision});
+    if (decision.action == Action::kHoldDeletion) {
+      out_.held.push_back({known, decision});
+      // The rule may generate it again after the prediction has ended.
+      if (prediction_.KeepsEditOfUnwanted(rule_, known, live) &&
+          !task_.state.marks.held_updates.contains(known.uid))
+        out_.held_updates[known.uid] = {.is_edit = true};
+    }
     if (decision.action == Action::kDeleteAfterGrace)
       out_.obsolete.emplace_back(known, Explain(decision.reason));
     if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};

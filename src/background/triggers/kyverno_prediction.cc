@@ -181,6 +181,15 @@ bool KyvernoPrediction::MayIgnoreChangeOf(const ApiResource& resource, const doc
   return is_on_ && (is_exempt || MayBeOfExcludedUser(view_, resource, trigger));
 }
 
+bool KyvernoPrediction::KeepsEditOfUnwanted(const TriggerRule& rule, const Downstream& known,
+                                            const doc::Value& live) const {
+  if (!is_on_ || !(rule.is_volatile || rule.names_operations)) return false;
+  const Fingerprint now = Fingerprint::Of(live);
+  if (known.synced.is_known()) return known.synced.body != now.body;
+  return HasValueOfOthers(live) ||
+         (known.synced.layout && known.synced.layout->body != now.layout->body);
+}
+
 bool KyvernoPrediction::LosesUnlabelled(const Situation& situation, Action action,
                                         bool may_be_ignored) const {
   return is_on_ && (may_be_ignored || situation.keeps_edits || action != Action::kOverwrite);

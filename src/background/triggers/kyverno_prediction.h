@@ -74,6 +74,9 @@ class KyvernoPrediction {
   bool HoldsOldEditOf(const RuleTask& task, const doc::Value& live) const {
     return is_on_ && (HasBodyOfOthers(live) || (task.needs_comparison && HasValueOfOthers(live)));
   }
+  // Whether an object that the rule no longer generates has an edit that would be held if it did.
+  bool KeepsEditOfUnwanted(const TriggerRule& rule, const Downstream& known,
+                           const doc::Value& live) const;
 
   // Whether what differs from a rule is held if no leader has followed the object so far: at a
   // cut-over, after a takeover, or when marks are lost.

@@ -95,9 +95,14 @@ void DecodeJournalPart(const std::string& text, JournalPart part, TriggerState& 
 
 SyncStateStore::SyncStateStore(Environment& env, TriggerStates& states,
                                std::map<std::string, std::string> stored)
-    : states_(states), journal_(env), unloaded_(std::move(stored)), resave_(env.loop(), [this] {
-        for (const Entry& entry : std::exchange(failed_, {})) Save(entry);
-      }) {}
+    : states_(states),
+      journal_(env),
+      unloaded_(std::move(stored)),
+      resave_(env.loop(), [this] { SaveFailed(); }) {}
+
+void SyncStateStore::SaveFailed() {
+  for (const Entry& entry : std::exchange(failed_, {})) Save(entry);
+}
 
 void SyncStateStore::Load(const std::string& rule) {
   held_updates_.reset();
@@ -187,8 +192,10 @@ bool SyncStateStore::IsSavingMarks(const Owner& owner) const {
   });
 }
 
-bool SyncStateStore::IsSaving() const {
-  return std::ranges::any_of(pending_, [](const auto& item) { return item.second.writes != 0; });
+bool SyncStateStore::Drain() {
+  constexpr unsigned kLastAttempts = 3;
+  if (!failed_.empty() && ++drain_attempts_ <= kLastAttempts) SaveFailed();
+  return std::ranges::none_of(pending_, [](const auto& item) { return item.second.writes != 0; });
 }
 
 // Removes the key from the journal if the state has no such entry.

@@ -51,9 +51,10 @@ class SyncStateStore {
   std::shared_ptr<const std::set<std::string>> AppliedObjects();
 
   bool HasUnsavedMarks(const std::string& rule) const;
-  // Whether a write is under way: of one of the owner's marks, or of anything.
+  // Whether a write of one of the owner's marks is under way.
   bool IsSavingMarks(const Owner& owner) const;
-  bool IsSaving() const;
+  // For a leader that stops: repeats failed writes at once, a few times. True: none is under way.
+  bool Drain();
 
   // Called about once a minute. Forgets the entries for which `is_needed` is false, and those of
   // rules that were never loaded.
@@ -68,6 +69,7 @@ class SyncStateStore {
   };
 
   void Save(const Entry& entry);
+  void SaveFailed();
   void OnSaved(const Entry& entry, bool is_stored);
 
   TriggerStates& states_;
@@ -79,6 +81,7 @@ class SyncStateStore {
   std::shared_ptr<const std::set<std::string>> applied_;                   // the same
   // What the last Tidy found unneeded. It must be so twice in a row, since the watch may lag.
   std::set<Owner> unneeded_;
+  unsigned drain_attempts_ = 0;
   bool has_tidied_ = false;
   net::Timer resave_;
 };

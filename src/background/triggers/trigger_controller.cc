@@ -574,7 +574,7 @@ bool TriggerController::Drain() {
   if (inbox_) inbox_->Stop();
   if (queue_->running() == 0) Save();
   // A request that has run must leave the journal, or the next leader would run it again.
-  return queue_->running() == 0 && !is_saving_ && !store_->IsSaving() && !kept_->IsSaving() &&
+  return queue_->running() == 0 && store_->Drain() && !is_saving_ && !kept_->IsSaving() &&
          !(inbox_ && inbox_->IsHandling());
 }
 
