@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/join.h"
 #include "controllers/permissions.h"
 #include "controllers/status/kyverno_webhooks.h"
 #include "doc/edit.h"
@@ -22,9 +23,8 @@ using doc::Value;
 
 // API servers learn of a webhook configuration through a watch, and do not say when.
 constexpr std::uint64_t kPropagation = 300;
-// Permissions change without an event.
+// A CRD can gain its status subresource without an event for its policies.
 constexpr std::uint64_t kResync = 30'000;
-constexpr std::uint64_t kResyncIfGranted = 300'000;
 constexpr std::uint64_t kKyvernoLookUpPeriod = 2000;
 constexpr std::size_t kConcurrentWrites = 4;
 
@@ -39,12 +39,14 @@ StatusController::StatusController(Manager& manager, telemetry::Log& log, Find f
       find_(std::move(find)),
       checks_permissions_(checks_permissions),
       account_(std::move(account)),
+      installed_(std::move(installed)),
       other_writers_(other_writers),
-      queue_(manager.AddQueue(
-          kConcurrentWrites,
-          [this](const std::string& path, const WorkQueue::Done& done) { Reconcile(path, done); })),
+      queue_(manager.AddQueue(kConcurrentWrites,
+                              [this](const std::string& path, const WorkQueue::Done& done) {
+                                Reconcile(path, done, std::make_shared<Round>());
+                              })),
       entry_queue_(manager.AddQueue(1, std::bind_front(&StatusController::WriteRefreshTime, this))),
-      requirements_(manager.client(), queue_, std::move(installed)),
+      permissions_(manager.client(), queue_),
       propagation_(manager.client().loop(), [this] { OnPropagated(); }),
       resync_(manager.client().loop(), [this] { Resync(); }),
       enforced_(std::make_shared<LoadedState>()) {}
@@ -62,8 +64,7 @@ void StatusController::OnPropagated() {
     if (known == enforced_->policies.end() || known->second != policy) queue_.Hurry(path);
   }
   enforced_ = propagating_;
-  permissions_.clear();
-  requirements_.ForgetReviews();
+  permissions_.Forget();
   OnRegistered(registered_);
 }
 
@@ -92,11 +93,11 @@ void StatusController::WriteRefreshTime(const std::string& path, const WorkQueue
 }
 
 void StatusController::Resync() {
-  permissions_.clear();
   for (const auto& [path, policy] : enforced_->policies) queue_.Add(path);
 }
 
-void StatusController::Reconcile(const std::string& path, const WorkQueue::Done& done) {
+void StatusController::Reconcile(const std::string& path, const WorkQueue::Done& done,
+                                 const std::shared_ptr<Round>& round) {
   // No webhook is registered then, and `webhooks remove` marks the policies as not ready.
   if (manager_.election().is_off()) return done({.retry = true});
   const StoredPolicy stored = find_(path);
@@ -115,15 +116,18 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   facts.unreachable = loaded->second.unreachable;
   facts.generated = loaded->second.native.is_enforced;
   facts.not_generated = loaded->second.native.problem;
-  if (checks_permissions_ && !AddMissingPermissions(policy, facts, path, done)) return;
-  if (loaded->second.error.empty()) {
-    auto unmet = requirements_.Unmet(path, policy, [this, path, done] { Reconcile(path, done); });
-    if (!unmet) return;
-    facts.unmet = *std::move(unmet);
+  const bool knows_readiness =
+      !checks_permissions_ || AddMissingPermissions(policy, facts, path, *round);
+  if (loaded->second.error.empty()) AddUnmetRequirements(policy, facts, path, *round);
+  const auto again = [this, path, done, round] { Reconcile(path, done, round); };
+  if (!round->pending.empty()) return permissions_.Send(round, again);
+  if (!knows_readiness) {
+    permissions_.ForgetFailures();
+    return done({true, round->retry_after});
   }
   const std::string wanted = policy::kyverno::WantedStatus(policy, facts);
   if (doc::DataEqual(*json::Parse(wanted, arena), status)) return done({});
-  if (!OwnsStatus(path, done)) return;
+  if (!OwnsStatus(done, again)) return;
   // The status has timestamps, so its inputs stand for its content.
   const std::string inputs = stored.object->text + facts.error + facts.unreachable +
                              facts.weakened + facts.unmet + loaded->second.native.problem +
@@ -147,12 +151,12 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
                          });
 }
 
-bool StatusController::OwnsStatus(const std::string& path, const WorkQueue::Done& done) {
+bool StatusController::OwnsStatus(const WorkQueue::Done& done, const std::function<void()>& again) {
   if (uv_now(manager_.client().loop()) < kyverno_known_until_) {
     if (has_kyverno_) done({true, kKyvernoLookUpPeriod});
     return !has_kyverno_;
   }
-  manager_.client().Send(KyvernoWebhooksRequest(), [this, path,
+  manager_.client().Send(KyvernoWebhooksRequest(), [this, again,
                                                     done](const kube::ApiAnswer& answer) {
     // The RBAC of an older release forbids the look-up.
     if (!answer.ok() && !answer.is_absent() && !answer.is_refused())
@@ -161,7 +165,7 @@ bool StatusController::OwnsStatus(const std::string& path, const WorkQueue::Done
       log_.Write(telemetry::Level::kInfo, "Kyverno has webhooks, so policy status is left to it");
     has_kyverno_ = answer.ok();
     kyverno_known_until_ = uv_now(manager_.client().loop()) + kKyvernoLookUpPeriod;
-    Reconcile(path, done);
+    again();
   });
   return false;
 }
@@ -181,34 +185,42 @@ std::uint64_t StatusController::PauseFor(const IntendedWrite& write) {
 
 bool StatusController::AddMissingPermissions(const Value& policy,
                                              policy::kyverno::StatusFacts& facts,
-                                             const std::string& path, const WorkQueue::Done& done) {
+                                             const std::string& path, Round& round) {
   constexpr std::size_t kMaxResources = 64;  // bounds the reviews that one policy causes
   auto resources = policy::kyverno::ReportedResources(policy);
   resources.resize(std::min(resources.size(), kMaxResources));
+  if (resources.empty()) return true;
+  bool is_known = true;
   for (const auto& resource : resources) {
-    resync_.StartWithin(kResyncIfGranted);
     for (const std::string_view verb : policy::kyverno::kReportingVerbs) {
       const PermissionReview review({resource, {}}, verb, account_);
-      if (const auto known = permissions_.find(review.body); known != permissions_.end()) {
-        if (known->second.allowed) continue;
-        facts.missing.push_back({std::string(verb), resource, known->second.reason});
-        resync_.StartWithin(kResync);
-        continue;
-      }
-      manager_.client().Send(
-          {.target = review.target, .method = "POST", .body = review.body},
-          [this, review, path, done](const kube::ApiAnswer& answer) {
-            const Value* allowed = doc::LookupKeys(answer.object, {"status", "allowed"});
-            if (!answer.ok() || allowed == nullptr || !allowed->is_bool())
-              return done({true, answer.retry_after});
-            permissions_[review.body] = {
-                allowed->as_bool(), std::string(answer.object.Find("status")->StringAt("reason"))};
-            Reconcile(path, done);
-          });
-      return false;
+      const PermissionWatch::Decision& decision = permissions_.Find(review, round);
+      is_known = is_known && decision.is_known;
+      if (decision.is_denied)
+        facts.missing.push_back({std::string(verb), resource, decision.reason});
     }
   }
-  return true;
+  permissions_.RecheckLater(path, facts.missing.empty());
+  return is_known;
+}
+
+void StatusController::AddUnmetRequirements(const Value& policy,
+                                            policy::kyverno::StatusFacts& facts,
+                                            const std::string& path, Round& round) {
+  const Installed installed = installed_();
+  PolicyRequirements needs = RequirementsOf(policy, *installed.types, /*with_reports=*/false);
+  std::erase_if(needs.all, [](const Requirement& one) { return !one.is_essential; });
+  if (needs.all.empty() && needs.global_entries.empty()) return;
+  Gaps gaps = FindGaps(needs, installed, "the controller", [&](const PermissionReview& review) {
+    const PermissionWatch::Decision& decision = permissions_.Find(review, round);
+    facts.may_lack_more = facts.may_lack_more || !decision.is_known;
+    return decision.is_denied;
+  });
+  const bool has_failed = facts.may_lack_more && round.pending.empty();
+  permissions_.RecheckLater(path, gaps.remedies.empty() && !has_failed);
+  if (gaps.remedies.empty()) return;
+  if (!gaps.refusal.empty()) gaps.problems.insert(gaps.refusal);
+  facts.unmet = base::Join(gaps.problems, "; ") + "; " + base::Join(gaps.remedies, "; ");
 }
 
 void StatusController::OnWritten(const std::string& kind, const kube::ApiAnswer& answer,

@@ -15,7 +15,8 @@
 #include "controllers/loaded_state.h"
 #include "controllers/manager.h"
 #include "controllers/other_writers.h"
-#include "controllers/status/requirement_watch.h"
+#include "controllers/requirements/gaps.h"
+#include "controllers/status/permission_watch.h"
 #include "policy/kyverno/status/status.h"
 
 namespace portcullis::controllers {
@@ -40,24 +41,27 @@ class StatusController {
   // The webhook configurations for `state` have been written.
   void OnRegistered(std::shared_ptr<const LoadedState> state);
   void OnPolicyChanged(const std::string& path);
-  void OnInstallationChanged() { requirements_.OnInstallationChanged(); }
+  void OnInstallationChanged() { permissions_.OnInstallationChanged(); }
   // The GlobalContextEntry has been polled.
   void OnEntryRefreshed(const std::string& path);
 
  private:
-  struct Decision {
-    bool allowed = false;
-    std::string reason;
-  };
+  using Round = PermissionWatch::Round;
 
   void OnPropagated();
   void Resync();
-  void Reconcile(const std::string& path, const WorkQueue::Done& done);
-  // False: a review was sent, after which Reconcile runs again.
+  // Runs again with the same `round` after each call to the API server that it has to wait for.
+  void Reconcile(const std::string& path, const WorkQueue::Done& done,
+                 const std::shared_ptr<Round>& round);
+  // For the condition RBACPermissionsGranted. False: a review has no answer.
   bool AddMissingPermissions(const doc::Value& policy, policy::kyverno::StatusFacts& facts,
-                             const std::string& path, const WorkQueue::Done& done);
-  // False: `done` is taken care of, because Kyverno has webhooks or that is being looked up.
-  bool OwnsStatus(const std::string& path, const WorkQueue::Done& done);
+                             const std::string& path, Round& round);
+  // For the condition RequirementsMet.
+  void AddUnmetRequirements(const doc::Value& policy, policy::kyverno::StatusFacts& facts,
+                            const std::string& path, Round& round);
+  // False: `done` is taken care of, because Kyverno has webhooks or that is being looked up. In the
+  // second case, `again` runs afterwards.
+  bool OwnsStatus(const WorkQueue::Done& done, const std::function<void()>& again);
   // The milliseconds to wait because another writer keeps undoing this write.
   std::uint64_t PauseFor(const IntendedWrite& write);
   void WriteRefreshTime(const std::string& path, const WorkQueue::Done& done);
@@ -69,18 +73,18 @@ class StatusController {
   const Find find_;
   const bool checks_permissions_;
   const std::string account_;
+  const std::function<Installed()> installed_;
   OtherWriters* const other_writers_;  // may be null
   WorkQueue& queue_;
   WorkQueue& entry_queue_;
-  RequirementWatch requirements_;
+  PermissionWatch permissions_;
   std::map<std::string, std::int64_t> refreshed_;  // seconds since 1970, by path
   net::Timer propagation_;
   net::Timer resync_;
   std::shared_ptr<const LoadedState> registered_;
   std::shared_ptr<const LoadedState> propagating_;
   std::shared_ptr<const LoadedState> enforced_;
-  std::map<std::string, Decision> permissions_;  // by the text of the review
-  std::set<std::string> warned_;                 // kinds
+  std::set<std::string> warned_;  // kinds
   bool has_kyverno_ = false;
   std::uint64_t kyverno_known_until_ = 0;  // by the clock of the loop
 };

@@ -146,14 +146,23 @@ class PolicyStatusBuilder : DocumentLiterals {
     return doc::WithEntry(arena(), condition, "observedGeneration", *generation);
   }
 
+  void AddRequirements(const Value& stored, doc::ListBuilder& conditions) {
+    constexpr std::string_view kType = "RequirementsMet";
+    for (const Value& old : doc::Items(stored, "conditions")) {
+      if (!facts_.may_lack_more || old.StringAt("type") != kType) continue;
+      conditions.Add(old);
+      return;
+    }
+    if (!facts_.unmet.empty()) conditions.Add(Condition(stored, kType, false, facts_.unmet));
+  }
+
   // Conditions that are there only while they are false.
   void AddProblems(const Value& stored, doc::ListBuilder& conditions) {
     if (!facts_.unreachable.empty())
       conditions.Add(Condition(stored, "Reachable", false, facts_.unreachable));
     if (!facts_.weakened.empty())
       conditions.Add(Condition(stored, "WebhookIntact", false, facts_.weakened));
-    if (!facts_.unmet.empty())
-      conditions.Add(Condition(stored, "RequirementsMet", false, facts_.unmet));
+    AddRequirements(stored, conditions);
     for (const Value& old : doc::Items(stored, "conditions")) {
       if (old.StringAt("type") == kTriggersCondition) conditions.Add(old);
     }

@@ -49,6 +49,8 @@ struct StatusFacts {
   std::string unreachable = {};                 // why no request reaches it; empty if one can
   std::string weakened = {};                    // how the API server has weakened its webhooks
   std::string unmet = {};                       // what the installation lacks for it
+  // An access review has no answer, so `unmet` may be incomplete. A stored RequirementsMet stays.
+  bool may_lack_more = false;
 };
 
 // Whether WantedStatus gives the document a status.

@@ -69,6 +69,18 @@ TEST_F(PolicyStatusTest, EachKindHasOnlyTheFieldsOfItsCrd) {
   }
 }
 
+TEST_F(PolicyStatusTest, UnmetRequirementsStayWhileAReviewHasNoAnswer) {
+  for (const doc::Value& policy : {Classic(), Cel("GeneratingPolicy")}) {
+    const doc::Value status = StatusOf(policy, {.unmet = "a lookup", .may_lack_more = true});
+    EXPECT_EQ(Conditions(status).back().StringAt("message"), "a lookup");
+    const doc::Value stored = doc::WithEntry(arena_, policy, "status", status);
+    for (const char* unmet : {"", "less"})
+      EXPECT_TRUE(
+          doc::DataEqual(StatusOf(stored, {.unmet = unmet, .may_lack_more = true}), status));
+    EXPECT_EQ(Conditions(StatusOf(stored)).size(), Conditions(status).size() - 1);
+  }
+}
+
 TEST_F(PolicyStatusTest, MissingPermissionsMatterOnlyForBackgroundScans) {
   const ReportedResource pods{"", "v1", "pods"};
   const StatusFacts facts{.missing = {{"watch", pods}, {"get", pods}}};
