@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kube/api_client.h"
+#include "lookup/look_up_access.h"
 #include "match/request.h"
 #include "policy/common/family.h"
 #include "world/policy_notes.h"
@@ -152,31 +153,30 @@ WantedObjects ChooseObjects(const world::PolicyReads& reads, const engine::Snaps
     }
     const schema::Kind* kind = types.FindResource(read.group, read.version, read.resource);
     const std::string name = LookUpName(read.group, read.resource);
-    const bool in_files = files.HasAll({read.group, read.version, read.resource, {}});
+    const provider::ResourceName resource{read.group, read.version, read.resource, {}};
     if (kind == nullptr) {
       // Aggregated APIs have no CRD.
       const auto names_it = [&name](const AllowedLookUp& item) {
         return LookUpName(item.group, item.resource) == name;
       };
-      if (in_files || (types.PreferredResource(read.group, read.resource) == nullptr &&
-                       std::ranges::any_of(allowed, names_it)))
+      if (files.HasAll(resource) ||
+          (types.PreferredResource(read.group, read.resource) == nullptr &&
+           std::ranges::any_of(allowed, names_it)))
         continue;
       AddUnreadable(name, "the cluster has no such resource in version " + read.version, readers,
                     out.refused);
       continue;
     }
-    std::vector<std::string> refused = readers;
-    for (const AllowedLookUp& item : allowed) {
-      if (item.group != read.group || item.resource != read.resource) continue;
-      const auto may_read = [&item](const std::string& reader) {
-        return !item.is_from_role || !IsTenant(reader);
-      };
-      std::vector<std::string> served;
-      std::ranges::copy_if(readers, std::back_inserter(served), may_read);
-      if (!served.empty()) AddLookUp(*kind, item.ns, served, out.look_ups);
-      std::erase_if(refused, may_read);
+    for (const bool is_tenant : {false, true}) {
+      std::vector<std::string> alike;
+      std::ranges::copy_if(readers, std::back_inserter(alike), [&](const std::string& reader) {
+        return IsTenant(reader) == is_tenant;
+      });
+      if (alike.empty()) continue;
+      const LookUpAccess access = AccessTo(resource, std::nullopt, is_tenant, allowed, files);
+      for (const std::string& ns : access.namespaces) AddLookUp(*kind, ns, alike, out.look_ups);
+      if (access.is_refused) AddUnreadable(name, kNotAllowed, alike, out.refused);
     }
-    if (!in_files) AddUnreadable(name, kNotAllowed, refused, out.refused);
   }
   for (WantedObjects::Item& item : out.look_ups) {
     item.resource.is_probe =

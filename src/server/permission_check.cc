@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <optional>
 #include <set>
 #include <string_view>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "controllers/native/translate.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "lookup/look_up_access.h"
 #include "policy/kyverno/common/ttl.h"
 #include "webhooks/post.h"
 
@@ -81,20 +83,16 @@ class PermissionChecker {
 std::string WhyUnreadable(const Generation& generation, const Requirement& look_up,
                           bool is_namespaced) {
   const controllers::KindResource& read = look_up.permission.resource;
-  const auto covers = [&](const auto& item) {
-    return item.group == read.group && item.resource == read.resource &&
-           (item.ns.empty() || item.ns == look_up.permission.ns || look_up.computes_namespace);
-  };
-  const auto allows = [&](const lookup::AllowedLookUp& item) {
-    return covers(item) && (!item.is_from_role || !is_namespaced);
-  };
-  if (std::ranges::none_of(*generation.cache->allowed, allows)) {
-    const bool is_in_files =
-        generation.files->HasAll({read.group, read.version, read.resource, {}});
-    return is_in_files ? "" : lookup::kNotAllowed;
-  }
+  std::optional<std::string_view> ns;
+  if (!look_up.computes_namespace) ns = look_up.permission.ns;
+  const lookup::LookUpAccess access =
+      lookup::AccessTo({read.group, read.version, read.resource, {}}, ns, is_namespaced,
+                       *generation.cache->allowed, *generation.files);
+  if (access.is_refused) return lookup::kNotAllowed;
   for (const auto& kind : generation.cache->look_ups) {
-    if (covers(*kind) && !kind->problem.empty()) return kind->problem;
+    if (kind->group == read.group && kind->resource == read.resource && !kind->problem.empty() &&
+        std::ranges::count(access.namespaces, kind->ns) != 0)
+      return kind->problem;
   }
   return {};
 }
