@@ -7,6 +7,7 @@
 
 #include "background/cluster/objects.h"
 #include "doc/accessors.h"
+#include "lookup/outages.h"
 #include "policy/kyverno/common/ttl.h"
 #include "server/policy_warnings.h"
 #include "webhooks/denied_fields.h"
@@ -99,23 +100,30 @@ void Attempt::Comment(const match::AdmissionRequest& request, const engine::Opti
   Stop();
   if (is_waiting() || meter_.overrun() != PolicyMeter::Overrun::kNone || in_.state.observation)
     return;
-  if (answer.allowed) {
-    CheckTtl(request, answer);
-  } else if (in_.review.tier != Tier::kHeavy) {  // which has no memory to spare
+  if (answer.allowed) return CheckTtl(request, answer);
+  // The heavy tier has no memory to spare.
+  if (in_.review.tier != Tier::kHeavy && !WillBeRepeated(request, answer))
     NameDeniedFields(request, options, answer);
-  }
 }
 
-// The second evaluation has a review and budgets of its own, so whatever happens to it cannot
-// change the verdict.
+bool Attempt::WillBeRepeated(const match::AdmissionRequest& request,
+                             const engine::Answer& denial) const {
+  return in_.HasUnmaskedSecrets(request) || (needs_conversion() && !denial.unconverted.empty()) ||
+         std::ranges::any_of(unanswered(), [&](const lookup::Unanswered& item) {
+           return lookup::MustBeLeftOut(item, denial);
+         });
+}
+
+// The second evaluation gets the CPU time that the first has left. It has a review and a meter of
+// its own, so whatever happens to it cannot change the verdict. For the same reason it never moves
+// to a worker, where the denial could time out in a queue.
 void Attempt::NameDeniedFields(const match::AdmissionRequest& request, engine::Options options,
                                engine::Answer& answer) {
   Review review = in_.review;
-  review.tier = Tier::kMedium;
   review.masks_secrets = true;
   input::SecretMask secrets;
-  const Inputs inputs{in_.state, in_.generation, in_.endpoint,    in_.hook,     review,
-                      in_.arena, secrets,        ThreadCpuTime(), std::nullopt, nullptr};
+  const Inputs inputs{in_.state, in_.generation, in_.endpoint,  in_.hook,     review,
+                      in_.arena, secrets,        in_.cpu_start, std::nullopt, nullptr};
   Attempt second(inputs);
   options.limits.timer = &second;
   if (!second.Prepare(request, options)) return;

@@ -37,6 +37,10 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
 
     // The request is only matched against the rules that it may trigger.
     bool records() const { return endpoint.route() && endpoint.route()->records(); }
+    // Messages may quote a Secret that `secrets` has not learnt.
+    bool HasUnmaskedSecrets(const match::AdmissionRequest& request) const {
+      return !review.masks_secrets && (request.kind.kind == "Secret" || generation.has_secrets);
+    }
   };
 
   explicit Attempt(const Inputs& inputs)
@@ -58,6 +62,8 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   void CheckPolicy(const doc::Value& policy, engine::Answer& answer) override;
   void Comment(const match::AdmissionRequest& request, const engine::Options& options,
                engine::Answer& answer) override;
+  // Whether the Reviewer will discard this denial and evaluate the request again.
+  bool WillBeRepeated(const match::AdmissionRequest& request, const engine::Answer& denial) const;
   void NameDeniedFields(const match::AdmissionRequest& request, engine::Options options,
                         engine::Answer& answer);
   void CheckTtl(const match::AdmissionRequest& request, engine::Answer& answer);

@@ -4,6 +4,8 @@
 #include <unistd.h>
 
 #include <cctype>
+#include <filesystem>
+#include <fstream>
 #include <string>
 
 #include "input/document_stream.h"
@@ -67,13 +69,20 @@ class Requests : public testing::Test {
   }
   static std::string SendTo(Handler& handler, std::string_view method, std::string_view target,
                             std::string_view body) {
+    const std::string response = ResponseOf(handler, method, target, body);
+    return response.empty() ? "waits" : response.substr(9, 3);
+  }
+  // Empty if the request is not answered at once.
+  static std::string ResponseOf(Handler& handler, std::string_view method, std::string_view target,
+                                std::string_view body) {
     transport::HttpRequest request;
     request.method = method;
     request.target = target;
     request.content_type = "application/json";
     request.body = body;
     std::string out;
-    return handler.Answer(request, true, out) == nullptr ? out.substr(9, 3) : "waits";
+    handler.Answer(request, true, out);
+    return out;
   }
 
   telemetry::Log log_;
@@ -124,6 +133,67 @@ TEST_F(Requests, OfWebhooksThatTheServerHasRegistered) {
   EXPECT_EQ(Send("GET", "/readyz"), "503");
   state_.registration.done = true;
   EXPECT_EQ(Send("GET", "/readyz"), "200");
+}
+
+// Counts the calls of `time.now()`. The first uses up the CPU time of an event loop, so the speed
+// of the machine does not matter. Only that call returns 0.
+class CostlyClock final : public provider::Clock {
+ public:
+  std::int64_t NowNanoseconds() const override {
+    const auto budget = Budgets(Budgets::kDefaultLimit, 1, 0).Of(Tier::kLoop).cpu;
+    const std::uint64_t start = ThreadCpuTime();
+    while (calls == 0 && std::chrono::nanoseconds(ThreadCpuTime() - start) < 2 * budget) {
+    }
+    return calls++ * 1'000'000'000;
+  }
+
+  mutable std::int64_t calls = 0;
+};
+
+class Denials : public Requests {
+ protected:
+  // Whether the denial names its field, under a policy whose first validation is `passes`.
+  bool NamesField(const std::string& passes, bool has_secrets = false) {
+    const std::string file = testing::TempDir() + "denials-" + std::to_string(getpid()) + ".json";
+    std::ofstream(file) << R"({"apiVersion":"policies.kyverno.io/v1","kind":"ValidatingPolicy",
+      "metadata":{"name":"p"},"spec":{"matchConstraints":{"resourceRules":[{"apiGroups":[""],
+      "apiVersions":["v1"],"operations":["CREATE"],"resources":["configmaps"]}]},
+      "validations":[{"expression":")"
+                        << passes << R"("},
+      {"expression":"object.metadata.name == 'a'","message":"wrong name"}]}})";
+    auto generation = std::make_shared<Generation>();
+    static_cast<ServedPolicies&>(*generation) = PolicyFolder({.paths = {file}}).Load();
+    std::filesystem::remove(file);
+    auto snapshot = std::make_shared<engine::Snapshot>(*generation->snapshot);
+    snapshot->providers.clock = &clock_;
+    generation->snapshot = snapshot;
+    generation->has_secrets = has_secrets;
+    state_.publisher.Publish(generation);
+    const std::string response = ResponseOf(handler_, "POST", "/admit/validate", kReview);
+    EXPECT_NE(response.find(R"("allowed":false)"), std::string::npos) << response;
+    EXPECT_NE(response.find("wrong name"), std::string::npos) << response;
+    return response.find("policy p failed at metadata.name") != std::string::npos;
+  }
+
+  CostlyClock clock_;
+};
+
+// The meter first looks at the time after some steps. Other tests of the warning rely on that.
+TEST_F(Denials, OfSmallPoliciesNameTheFieldOnAnyMachine) {
+  EXPECT_TRUE(NamesField("time.now() >= timestamp(0)"));
+  EXPECT_EQ(clock_.calls, 2);
+}
+
+TEST_F(Denials, LeaveOutTheFieldWhenTheLoopHasNoTimeLeft) {
+  EXPECT_FALSE(NamesField(
+      "time.now() == timestamp(0) || lists.range(5000).all(i, time.now() > timestamp(0))"));
+  EXPECT_GT(clock_.calls, 1);
+  EXPECT_LT(clock_.calls, 1000);
+}
+
+TEST_F(Denials, ThatAreRepeatedToMaskSecretsLookForTheFieldOnce) {
+  EXPECT_TRUE(NamesField("time.now() >= timestamp(0)", /*has_secrets=*/true));
+  EXPECT_EQ(clock_.calls, 3);
 }
 
 }  // namespace

@@ -230,8 +230,10 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
     const bool is_logged = !review.undecided.empty() ||
                            std::ranges::any_of(reply.answer.rows, Failed) ||
                            (state_.background != nullptr && !reply.answer.rows.empty());
-    const bool has_secrets = reply.request.kind.kind == "Secret" || inputs.generation.has_secrets;
-    if (is_logged && has_secrets && !std::exchange(review.masks_secrets, true)) continue;
+    if (is_logged && inputs.HasUnmaskedSecrets(reply.request)) {
+      review.masks_secrets = true;
+      continue;
+    }
     answer = Conclude(inputs, attempt, reply, request.traceparent);
     if (state_.observation && reply.http_status == 200) {
       state_.observation->Add(reply, answer.status == 200, review.undecided.empty(), state_.log);
