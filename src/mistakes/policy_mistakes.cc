@@ -18,6 +18,7 @@
 #include "json/json.h"
 #include "match/match_resources.h"
 #include "mistakes/debug_containers.h"
+#include "mistakes/look_up_arguments.h"
 #include "mistakes/matched_objects.h"
 #include "model/field_names.h"
 #include "pattern/anchor.h"
@@ -103,8 +104,11 @@ class MistakeFinder {
       Add({"spec", "matchConstraints", "resourceRules"}, gap->message, gap->hint);
     if (kind.family != policy::Family::kKyvernoCel) return;
     ClassicAnnotation(spec);
+    const KnownVariables variables = VariablesOf(part);
     for (const PolicyText& text : part.texts) {
-      if (kind.namespaced && text.is_cel()) ClusterLookUps(text);
+      if (!text.is_cel()) continue;
+      if (kind.namespaced) ClusterLookUps(text);
+      Add(text, MisplacedStrings(text.text, variables, kind.namespaced));
     }
   }
 
@@ -195,7 +199,7 @@ class MistakeFinder {
     return text.is_cel() && (text.IsBelow("matchConditions") || text.IsBelow("celPreconditions"));
   }
 
-  void Expressions(const CelPart& part) {
+  KnownVariables VariablesOf(const CelPart& part) const {
     KnownVariables variables = {{"object", part.object},
                                 {"oldObject", part.object},
                                 {"request.object", part.object},
@@ -206,6 +210,11 @@ class MistakeFinder {
       guide::UnknownMembersOfCel(text.text, variables, &value);
       variables["variables." + std::string(Beside(text, "name"))] = value;
     }
+    return variables;
+  }
+
+  void Expressions(const CelPart& part) {
+    const KnownVariables variables = VariablesOf(part);
     for (const PolicyText& text : part.texts) {
       if (text.name() == "message") Message(text);
       if (!text.is_cel()) continue;
