@@ -1,5 +1,6 @@
 // What teams do after a cut-over, and the end of their migration, in the simulated cluster.
 
+#include <algorithm>
 #include <functional>
 #include <string>
 
@@ -11,13 +12,6 @@
 
 namespace portcullis::simulation {
 namespace {
-
-void StopPredicting(Example& e) {
-  e.cluster().StopReplicas();
-  e.cluster().StopPredicting();
-  e.Start();
-  e.cluster().RunFor(3 * kResyncPeriod);
-}
 
 // `match` has further members of the resource filter, and `rest` those of the rule.
 void AddRule(Example& e, const std::string& match, const std::string& rest) {
@@ -61,7 +55,7 @@ void HoldsOutlastThePredictionUntilTheirUserEndsThem(Example& e) {
   e.Do(kEdit, 0, "data");
   e.Do(kEdit, 0, "password");
   e.Do(kScale, 0);
-  StopPredicting(e);
+  e.StopPredicting();
   e.Do(kRenamePolicy);
   e.Do(kUpdate, 0);
   e.Do(kEdit, 1, "data");
@@ -84,7 +78,7 @@ void AnEditOutlastsTheHoldOfADeletion(Example& e) {
   e.cluster().StopReplicas();
   e.DoAtOnce({{kEdit, 0, "clone"}, {kRemoveKey, 1, "clone"}, {kDeleteSource}});
   e.Start();
-  StopPredicting(e);
+  e.StopPredicting();
   e.Do(kRotate);
   Expect(e.IsEdited("clone", 0) && e.Held() == Names{"clone-web-0", "clone-web-1"});
   Expect(e.ValueOf("clone", 2) == e.ValueOf(kSourceKey));
@@ -100,7 +94,7 @@ void AHeldEditOutlastsASecondRenaming(Example& e) {
 }
 
 void ExpectTheTargetToOutlastThePrediction(Example& e) {
-  StopPredicting(e);
+  e.StopPredicting();
   Expect(e.Held() == Names{"data-web-3"});
   Expect(e.ValueOf(kForeignKey) == "foreign");
   e.Do(kCreate, 2);
@@ -125,7 +119,7 @@ void ARequestEndsNoHoldThatItKeptBeforeTheSwitch(Example& e) {
     "mutations":[{"patchType":"JSONPatch","jsonPatch":{"expression":
       "[JSONPatch{op: 'add', path: '/data/v', value: 'mutated'}]"}}]}})");
   e.cluster().RunFor(kUntilListed);
-  StopPredicting(e);
+  e.StopPredicting();
   e.Do(kUpdate, 0);
   Expect(e.Held() == Names{"data-web-3"});
   Expect(e.ValueOf(kForeignKey) == "foreign");
@@ -363,6 +357,10 @@ void ExpectTheAppliedBudgetToStay(Example& e) {
   e.cluster().RunFor(kResyncPeriod);
   Expect(e.ValueOf("budget", 0) == "own" && e.Held().empty());
   Expect(ListedNames(e.cluster(), background::BacklogState::kUnclaimed) == Names{"budget-web-0"});
+  Expect(std::ranges::count(
+             e.cluster().Listed(),
+             "kubectl -n shop label configmaps/budget-web-0 generate.kyverno.io/policy-name-",
+             &background::Backlog::Item::command) == 1);
   e.Do(kDeleteObject, 0, "budget");
   Expect(e.ValueOf("budget", 0) == "budget");
 }
@@ -375,7 +373,7 @@ void AHeldObjectThatIsAppliedStaysWhenItsRuleReturns(Example& e) {
     e.Start();
     Expect(e.Held() == Names{"budget-web-0", "budget-web-1"});
     if (has_leader) ApplyOwnBudget(e);
-    StopPredicting(e);
+    e.StopPredicting();
     e.cluster().StopReplicas();
     if (!has_leader) ApplyOwnBudget(e);
     e.Do(kRecreatePolicy, 3);
@@ -389,7 +387,7 @@ void AHeldObjectThatIsAppliedStaysWhenItsTriggerMatchesAgain(Example& e) {
     for (const bool has_leader : {true, false}) {
       e.Begin({.budget = true});
       e.Do(kScale, 0);
-      if (!predicts) StopPredicting(e);
+      if (!predicts) e.StopPredicting();
       Expect(e.Held() == Names{"budget-web-0"});
       if (!has_leader) e.cluster().StopReplicas();
       ApplyOwnBudget(e);

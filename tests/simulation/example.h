@@ -75,6 +75,12 @@ class Example {
     cluster_->StopReplicas();
     Start();
   }
+  void StopPredicting() {
+    cluster_->StopReplicas();
+    cluster_->StopPredicting();
+    Start();
+    cluster_->RunFor(3 * kResyncPeriod);
+  }
   void Do(Action action, int trigger = 0, std::string_view rule = "data") {
     actor_->Play({action, trigger, rule, 4000});
   }

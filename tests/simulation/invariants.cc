@@ -355,14 +355,6 @@ class Judge : private Model {
     return data.StringAt("v") == *wanted && has_right_metadata;
   }
 
-  static bool IsListed(const Listing& listing, BacklogState state, std::string_view rule,
-                       const Value& object) {
-    return std::ranges::any_of(listing, [&](const background::Backlog::Item& item) {
-      return item.state == state && item.object == Described(object) &&
-             item.rule.find("//" + std::string(rule)) != std::string::npos;
-    });
-  }
-
   bool MayHaveLostMarks(std::string_view rule) const {
     for (auto at = checkpoints_.begin(); at != checkpoints_.end(); ++at) {
       const auto next = std::next(at);
@@ -562,7 +554,11 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
   const auto restart = [&](const std::string& occasion, bool stops_predicting) {
     const Listing before = cluster.Listed();
     cluster.StopReplicas();
-    if (stops_predicting) cluster.StopPredicting();
+    if (stops_predicting) {
+      if (seed % 3 == 0) actor.Play({Action::kDeleteSource});  // a cause that no leader has seen
+      expect_no_write(0, {});
+      cluster.StopPredicting();
+    }
     cluster.StartReplicas();
     cluster.RunFor(kUntilLeading + kGracePeriod);
     expect_no_write(6, "after " + occasion);

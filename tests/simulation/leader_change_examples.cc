@@ -53,11 +53,28 @@ void AnEditedPasswordOutlastsATakeoverAndALostJournal(Example& e) {
   Expect(e.IsEdited("password", 0));
 }
 
+void TheSwitchHoldsEveryDeletionThatIsDue(Example& e) {
+  e.Begin({.data = Form::kClassic, .clone = Form::kClassic, .budget = true});
+  e.Do(kCreate, 2);
+  e.DoAtOnce({{kDeleteSource}, {kDeletePolicy, 0, "budget", 4000}});
+  e.cluster().StopReplicas();
+  e.DoAtOnce({{kDelete, 0}, {kToggleSelection, 1}});
+  e.StopPredicting();
+  const Names due = {"data-web-0",  "data-web-1",   "clone-web-0",  "clone-web-1",
+                     "clone-web-2", "budget-web-0", "budget-web-1", "budget-web-2"};
+  Expect(e.Held() == due);
+  e.cluster().StopReplicas();
+  e.Do(kDelete, 2);
+  e.Start();
+  Expect(e.ValueOf("data", 2) == "gone" && e.Held() == due);
+}
+
 }  // namespace
 
 void RunLeaderChangeExamples() {
   for (const auto run :
-       {AHoldOutlastsACrashJustAfterAHandover, AnEditedPasswordOutlastsATakeoverAndALostJournal}) {
+       {AHoldOutlastsACrashJustAfterAHandover, AnEditedPasswordOutlastsATakeoverAndALostJournal,
+        TheSwitchHoldsEveryDeletionThatIsDue}) {
     Example example;
     run(example);
   }

@@ -55,6 +55,14 @@ inline std::string Described(const Value& object) {
          std::string(MetadataField(object, "name"));
 }
 
+inline bool IsListed(const Listing& listing, BacklogState state, std::string_view rule,
+                     const Value& object) {
+  return std::ranges::any_of(listing, [&](const background::Backlog::Item& item) {
+    return item.state == state && item.object == Described(object) &&
+           item.rule.find("//" + std::string(rule)) != std::string::npos;
+  });
+}
+
 // What the log shows about one generated object, or one that has taken its name.
 struct Life {
   bool is_ours = false;
