@@ -51,6 +51,10 @@ class Kubectl:
     def __call__(self, *arguments, text=""):
         return run(["kubectl", *map(str, arguments)], text, env=self.environment)
 
+    def wait_for_crds(self):
+        """`kubectl wait` fails at once on a CRD that has no conditions yet."""
+        assert stage.wait_for(lambda: self("wait", "--for=condition=Established", "crd", "--all")[0] == 0, 90), "a CRD is not established"
+
     def documented(self, heading, page="deploy.md"):
         """Runs the commands that a page of docs/ has under a heading, where `copy_manifests` may have put deploy/."""
         block = code_block(page, heading, "sh")

@@ -25,7 +25,7 @@ def installed():
     with installation.installed() as site:
         for file in (stage.ROOT / "deploy/chart/report-crds").glob("*.yaml"):
             site.kubectl("apply", "--server-side", "--validate=false", "-f", file)
-        site.kubectl("wait", "--for=condition=Established", "crd", "--all")
+        site.kubectl.wait_for_crds()
         site.api.discover()
         groups = ["wgpolicyk8s.io", "openreports.io", "events.k8s.io", "coordination.k8s.io"]
         site.must_create(thing("ClusterRole", "controllers", version=RBAC + "/v1", rules=[

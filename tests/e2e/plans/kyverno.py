@@ -79,7 +79,7 @@ class Site:
     def __init__(self, cluster):
         self.cluster, self.kubectl = cluster, Kubectl(cluster)
         self.kubectl("create", "--validate=false", *(f"--filename={path}" for path in stage.ROOT.glob("deploy/chart/*-crds/crds.yaml")))
-        self.kubectl("wait", "--for=condition=Established", "crd", "--all")
+        self.kubectl.wait_for_crds()
         cluster.api.discover()
 
     def get(self, o):

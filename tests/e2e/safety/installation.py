@@ -65,7 +65,7 @@ class Site(stage.Stage):
         status, _, errors = self.kubectl("apply", "--server-side", "--validate=false", "-k", stage.ROOT / "deploy" / directory)
         if status != 0:
             sys.exit(errors)
-        self.kubectl("wait", "--for=condition=Established", "crd", "--all")
+        self.kubectl.wait_for_crds()
         self.api.discover()
 
     def replica(self, *options, asked=True, proxy=None, direct=False, memory="256MiB", binary=None):
