@@ -112,10 +112,10 @@ def test_a_restore_beside_the_original(site, ns):
 
 def test_an_applied_object_outlives_its_grace_period(site, ns):
     replica, policy = start(site, GRACE + "1h"), generates("p", ns, V1)
+    site.enact(policy)  # after that, the webhook that checks policies is registered too
     nameless = generates("nameless", ns, V1)
     nameless["spec"]["rules"][0]["name"] = ""
     check("a new generate rule needs a name", "spec.rules[0].name" in site.create(nameless).message)
-    site.enact(policy)
     ways = {"client": "--server-side=false", "server": "--server-side"}
     site.put(*(account(name, ns) for name in (*ways, "untouched")))
     settle(replica, timers=1)  # timestamps have whole seconds

@@ -27,7 +27,7 @@ def warns(site, o, text):
         answer = site.create(o)
         return answer.allowed and text in str(answer.warnings)
 
-    check(f"it is admitted with the warning '{text}'", eventually(found, 5), site.create(o).warnings)
+    check(f"it is admitted with the warning '{text}'", eventually(found), site.create(o).warnings)
 
 
 def test_permissions_of_controllers(site):
