@@ -50,7 +50,8 @@ class Runner:
         self.simulation.settle()
         check(f"{what} keeps the invariants", not self.simulation.violations, f"{self.simulation.violations}\n{errors}")
         self.simulation.violations.clear()
-        state, engines = self.site.migrate("status")[1], self.simulation.engines()
+        with self.simulation.in_round:
+            state, engines = self.site.migrate("status")[1], self.simulation.engines()
         check("status names the engines", [state["enforcing"], state["controllers"]] == engines, (state, engines))
         return state
 

@@ -33,6 +33,7 @@ class Simulation(threading.Thread):
         self.stuck = set()  # the names of Deployments that get no new Pods
         self.violations = set()
         self.stopped = threading.Event()
+        self.in_round = threading.Lock()  # another thread holds it to see a state that does not change
         self.rounds = 0
 
     def lease(self, name):
@@ -54,7 +55,8 @@ class Simulation(threading.Thread):
                 self.pods[wanted] = thing("Pod", wanted, metadata["namespace"], labels=spec["template"]["metadata"]["labels"],
                                           spec={"containers": [{key: value for key, value in one.items() if key in ("name", "image", "args", "env")}
                                                                for one in spec["template"]["spec"]["containers"]]})
-                self.cluster.must_create(self.pods[wanted])
+                answer = self.cluster.create(self.pods[wanted], dry=False)
+                assert answer.allowed, answer  # `must_create` would end this thread without a message
         elif deployment["status"].get("observedGeneration") != metadata["generation"]:
             # As in Kubernetes, the status does not count Pods that are stopping.
             counts = dict.fromkeys(("replicas", "updatedReplicas", "readyReplicas", "availableReplicas"), spec["replicas"])
@@ -97,16 +99,18 @@ class Simulation(threading.Thread):
     def run(self):
         has_started = False
         while not self.stopped.wait(0.25):
-            self.step()
-            enforcing, working = self.engines()
-            has_started = has_started or bool(enforcing)
-            if has_started and (not enforcing or len(working) > 1):
-                self.violations.add(f"enforcing: {enforcing}, controllers: {working}")
-            if not self.running("kyverno-admission") and any(map(self.site.get, KYVERNO_WEBHOOKS)):
-                self.violations.add("Kyverno's webhooks have no Pod")
+            with self.in_round:
+                self.step()
+                enforcing, working = self.engines()
+                has_started = has_started or bool(enforcing)
+                if has_started and (not enforcing or len(working) > 1):
+                    self.violations.add(f"enforcing: {enforcing}, controllers: {working}")
+                if not self.running("kyverno-admission") and any(map(self.site.get, KYVERNO_WEBHOOKS)):
+                    self.violations.add("Kyverno's webhooks have no Pod")
             self.rounds += 1
 
     def settle(self):
         """Returns when every rollout that can end has ended."""
         end = self.rounds + 5
-        stage.wait_for(lambda: self.rounds >= end or stage.time.sleep(0.05))
+        stage.wait_for(lambda: self.rounds >= end or not self.is_alive(), 120, pause=0.05)
+        assert self.rounds >= end, "the simulation has stopped"
