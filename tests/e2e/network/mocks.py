@@ -56,6 +56,14 @@ class Relay:
         """Open connections go silent if packets are dropped or answers stall. Otherwise they are reset."""
         run(self.change(fault))
 
+    def interrupt(self, client: asyncio.StreamWriter) -> None:
+        if client.is_closing() or self.fault is Fault.STALLED:
+            return
+        if self.fault is Fault.DROPPED:
+            drop_packets(client.get_extra_info("socket"))
+        else:
+            client.transport.abort()
+
     async def change(self, fault: Fault) -> None:
         self.fault = fault
         for server in self.servers:
@@ -63,12 +71,7 @@ class Relay:
             server.sockets[0].shutdown(socket.SHUT_RDWR)
             server.close()
         for client in self.clients:
-            if client.is_closing() or fault is Fault.STALLED:
-                continue
-            if fault is Fault.DROPPED:
-                drop_packets(client.get_extra_info("socket"))
-            else:
-                client.transport.abort()
+            self.interrupt(client)
         self.servers = []
         for address in [] if fault is Fault.REFUSED else self.addresses:
             server = await asyncio.start_server(
@@ -83,6 +86,8 @@ class Relay:
     ) -> None:
         self.clients[client] = asyncio.current_task()
         with contextlib.suppress(OSError, EOFError), contextlib.closing(client):
+            if self.fault in (Fault.REFUSED, Fault.DROPPED):
+                self.interrupt(client)  # it was in its handshake when the fault began
             if self.is_proxy:
                 await requests.readuntil(b"\r\n\r\n")
                 client.write(b"HTTP/1.1 200 OK\r\n\r\n")
