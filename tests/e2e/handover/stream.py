@@ -1,8 +1,10 @@
 """Users who go on working during a migration, and what happens to their objects."""
 
+import contextlib
 import json
 import threading
 import time
+from collections.abc import Iterator
 
 from safety.objects import thing
 from stage import check
@@ -123,6 +125,8 @@ class Stream(threading.Thread):
     def run(self) -> None:
         while self.running.wait():
             with self.in_round:
+                if not self.running.is_set():  # `halt` got the lock first
+                    continue
                 try:
                     self.play_round()
                 except NO_ANSWER as error:
@@ -134,6 +138,15 @@ class Stream(threading.Thread):
         self.running.clear()
         with self.in_round:
             pass
+
+    @contextlib.contextmanager
+    def at_rest(self, seconds: float) -> Iterator[None]:
+        """During the block, no generated object is about to be created, or to be deleted with its Namespace."""
+        self.halt()
+        self.check_generated(seconds)
+        self.cluster.require("the emptying of deleted Namespaces", lambda: not any(o["metadata"]["namespace"] in self.deleted for o in list(self.objects.values())))
+        yield
+        self.running.set()
 
     def wait(self, rounds: int) -> None:
         target = self.rounds + rounds
