@@ -36,8 +36,9 @@ void AddBacklog(const background::Backlog& backlog, std::vector<Effect>& out) {
     const std::string subject = item.object + " (" + RuleTitle(item.rule) + ")";
     if (item.state == BacklogState::kHeld) AddHeld(subject, item.detail, item.command, out);
     if (item.state == BacklogState::kDeleting)
-      out.push_back({"change", subject, item.detail,
-                     "Its grace period starts again. To keep it, restore its source or rule."});
+      out.push_back(
+          {"held", subject, item.detail,
+           "Its deletion will be held. To have it deleted, let its grace period end first."});
   }
   for (const BacklogState state : {BacklogState::kHeld, BacklogState::kDeleting}) {
     const auto index = static_cast<std::size_t>(state);
@@ -62,6 +63,7 @@ base::Result<void> AddChanges(background::ClusterClient& client, background::Pol
           marks != stored.origins.end())
         DecodeJournalPart(marks->second, part, task.state);
     }
+    task.holds_due_deletions = view.stops_predicting;
     task.applied = std::make_shared<std::set<std::string>>(task.state.marks.applied);
     task.needs_comparison = task.needs_comparison || task.state.marks.needs_comparison;
     if (stored.checkpoint.rules.contains(owner.rule))

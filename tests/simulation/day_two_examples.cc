@@ -107,6 +107,18 @@ void AHeldTargetOutlastsThePrediction(Example& e) {
   ExpectTheTargetToOutlastThePrediction(e);
 }
 
+void ARetryReleasesATargetUnderANewLeader(Example& e) {
+  e.Begin({});
+  AddMutation(e, "CREATE");
+  e.Restart();
+  e.cluster().Patch(kForeignKey, R"({"metadata":{"annotations":{"portcullis/overwrite":"true"}}})");
+  Expect(e.ValueOf(kForeignKey) == "foreign");
+  e.cluster().Patch("leases/portcullis/portcullis",
+                    R"({"metadata":{"annotations":{"portcullis/retry-triggers":"1"}}})");
+  e.cluster().RunFor(3000);  // the first resync comes later
+  Expect(e.ValueOf(kForeignKey) == "mutated");
+}
+
 void ARequestEndsNoHoldThatItKeptBeforeTheSwitch(Example& e) {
   e.Begin({});
   ServeMutatingPolicies(e);
@@ -471,6 +483,7 @@ void RareRacesBreakNoInvariant() {
   Expect(problem_of(703727).empty());  // an object is created just after its policy is deleted
   Expect(problem_of(803316).empty());  // the trigger matches again while a read is repeated
   Expect(problem_of(814906).empty());  // the leader stops just after the write of a mark has failed
+  Expect(problem_of(830226).empty());  // marks are lost, and the new leader's first list fails
 }
 
 }  // namespace
@@ -479,6 +492,7 @@ void RunDayTwoExamples() {
   RareRacesBreakNoInvariant();
   for (const auto run : {HoldsOutlastThePredictionUntilTheirUserEndsThem,
                          AHeldTargetOutlastsThePrediction,
+                         ARetryReleasesATargetUnderANewLeader,
                          ADeletionWithoutItsTargetIsFinished,
                          AReturningSourceLeavesWhatATeamHasMadeItsOwn,
                          AnEditOfATerminatingObjectIsUndone,

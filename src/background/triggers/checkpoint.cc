@@ -92,7 +92,8 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
                                               IntegerAt(rule, {"contentDigest"}),
                                               ReadUids(rule, "heldTargets"),
                                               IntegerAt(rule, {"holdsTargetsUntil"}),
-                                              BoolAt(rule, {"hasDeleted"})};
+                                              BoolAt(rule, {"hasDeleted"}),
+                                              BoolAt(rule, {"predicted"})};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
@@ -139,6 +140,7 @@ std::string Checkpoint::ToJson() const {
              {"holdsTargetsUntil",
               rule.holds_targets_until == 0 ? Value() : Value::Int(rule.holds_targets_until)},
              {"hasDeleted", rule.has_deleted ? Value::Bool(true) : Value()},
+             {"predicted", rule.was_predicted ? Value::Bool(true) : Value()},
              {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;

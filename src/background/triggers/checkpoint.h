@@ -48,6 +48,9 @@ struct RuleRecord {
   // Each target that was created up to this second may be held too. 0: that set is complete.
   std::int64_t holds_targets_until = 0;
   bool has_deleted = false;  // `deletes` was set in an earlier version of this policy
+  // A leader has predicted Kyverno for it. The first that does not holds the deletions that are
+  // due, and then clears this.
+  bool was_predicted = false;
 
   bool operator==(const RuleRecord&) const = default;
 };

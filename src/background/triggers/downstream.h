@@ -91,11 +91,6 @@ struct Downstream {
 inline constexpr std::string_view kUnclaimedMessage =
     "a generated object is kept, because its trigger is unknown";
 
-inline constexpr std::string_view kAppliedDetail =
-    "it is kept as it is, because somebody else has applied or edited it while no rule generated "
-    "it; "
-    "to make it yours, remove its label generate.kyverno.io/policy-name";
-
 // What the labels of a generated object say about its origin.
 struct Owner {
   std::string rule;  // RuleId; empty: it is not a generated object

@@ -471,6 +471,11 @@ class GenerateRun final : public RuleEvaluation {
         if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
       }
       Decision decision = Decide(situation);
+      if (task_.holds_due_deletions && !known.is_confirmed &&
+          IsAnyOf(decision.action, Action::kDelete, Action::kDeleteAfterGrace)) {
+        situation.history = History::kDeletionHeld;
+        decision = Decide(situation);
+      }
       if (decision.action == Action::kDeleteAfterGrace && !task_.has_grace_period) {
         situation.history = History::kGraceOver;
         decision = Decide(situation);

@@ -85,9 +85,7 @@ void GracePeriods::Check() {
 
 void GracePeriods::List(Backlog& out) const {
   ForEach([&](const Owner& owner, const Downstream& object) {
-    if (object.is_applied)
-      return out.Add(BacklogState::kUnclaimed, owner.rule, object.ref, kAppliedDetail,
-                     DeleteCommand(object.ref));
+    if (object.is_applied) return ListApplied(owner.rule, object.ref, out);
     out.Add(BacklogState::kDeleting, owner.rule, object.ref,
             std::string(object.grace->reason) + "; it is deleted after " + object.grace->end);
   });

@@ -36,6 +36,15 @@ std::string CommandFor(const Hold& hold) {
          "=true" + (hold.is_watched ? "" : " && portcullis triggers retry");
 }
 
+void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out) {
+  const std::string label(kPolicyNameLabel);
+  out.Add(BacklogState::kUnclaimed, rule, object,
+          "it is kept as it is, because somebody else has applied or edited it while no rule "
+          "generated it; to make it yours, remove its label " +
+              label,
+          KubectlFor("label", object) + " " + label + "-");
+}
+
 void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold) {
   log.Write(telemetry::Level::kWarning, "an object is held",
             {{"object", hold.object.ref.Describe()},

@@ -62,6 +62,8 @@ std::string DetailOf(const Hold& hold);
 // The command that deletes the object, or lets the controllers update it.
 std::string CommandFor(const Hold& hold);
 std::string DeleteCommand(const ObjectRef& object);
+// Lists an object that its user has applied, with the command that keeps it.
+void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out);
 void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold);
 
 }  // namespace portcullis::background

@@ -94,6 +94,16 @@ class KyvernoPrediction {
     return view_.kyverno_compat && !rule.generates && rule.on_existing &&
            (rule.is_unlisted || rule.names_operations || !rule.runs_in_background);
   }
+  // Whether an earlier release, which does not store that, has predicted Kyverno here.
+  bool WasOnBeforeUpgrade() const { return view_.kyverno_compat; }
+  // Whether the prediction has just ended for the rule. That must delete nothing.
+  bool HasJustEnded(const RuleRecord& record) const { return !is_on_ && record.was_predicted; }
+  void NoteUse(RuleRecord& record) const { record.was_predicted = record.was_predicted || is_on_; }
+  // Whether a new leader holds the deletion of the objects of a rule that is gone: no leader has
+  // seen the rule go, or its grace period began under the prediction.
+  bool HoldsObjectsOfMissing(const RuleRecord& record) const {
+    return is_on_ ? !record.is_removed : record.was_predicted && !record.has_ended;
+  }
   // Whether the next leader must hold the deletions that it finds due for this trigger.
   bool FallsBehind(const RuleOutcome& outcome) const { return is_on_ && outcome.falls_behind; }
 

@@ -302,12 +302,15 @@ void RemovedRules::List(Backlog& out) const {
     if (!record.lists_objects) continue;
     for (const Hold& kept : LeftoversOf(id, record)) {
       if (held_.Has(id, kept.object.ref)) continue;
-      const bool is_held = kept.decision.action == Action::kHoldDeletion;
-      out.Add(is_held ? BacklogState::kHeld : BacklogState::kUnclaimed, id, kept.object.ref,
-              is_held                  ? DetailOf(kept)
-              : kept.object.is_applied ? std::string(kAppliedDetail)
-                                       : "its rule was removed, and no rule has taken it over",
-              DeleteCommand(kept.object.ref));
+      if (kept.decision.action == Action::kHoldDeletion) {
+        out.Add(BacklogState::kHeld, id, kept.object.ref, DetailOf(kept), CommandFor(kept));
+      } else if (kept.object.is_applied) {
+        ListApplied(id, kept.object.ref, out);
+      } else {
+        out.Add(BacklogState::kUnclaimed, id, kept.object.ref,
+                "its rule was removed, and no rule has taken it over",
+                DeleteCommand(kept.object.ref));
+      }
     }
   }
   for (const auto& item : removals_) {
@@ -320,8 +323,7 @@ void RemovedRules::List(Backlog& out) const {
     for (const auto& [uid, one] : RemnantsOf(item.first)) {
       const Hold fate{one, FateOfRemnant(item.first, record->second, one, *env_.view)};
       if (fate.decision.action == Action::kDelete && one.is_applied)
-        out.Add(BacklogState::kUnclaimed, item.first, one.ref, kAppliedDetail,
-                DeleteCommand(one.ref));
+        ListApplied(item.first, one.ref, out);
       if (fate.decision.action == Action::kDelete && !one.is_applied)
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
       if (fate.decision.action == Action::kHoldDeletion && !held_.Has(item.first, one.ref))

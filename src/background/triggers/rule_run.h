@@ -83,6 +83,8 @@ struct RuleTask {
   std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};  // of any rule
   std::set<std::string> held_targets = {};
   std::int64_t holds_targets_until = 0;  // as in RuleRecord
+  // The prediction has just ended, so only what this leader has seen generated may be deleted.
+  bool holds_due_deletions = false;
 
   // The rest are evidence for the prediction.
 

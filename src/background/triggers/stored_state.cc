@@ -34,6 +34,8 @@ void NoteUpgrade(const PolicyView& view, Checkpoint& checkpoint) {
   if (checkpoint.upgraded_at) return;
   const std::int64_t now = NowSeconds();
   checkpoint.upgraded_at = checkpoint.start == 0 ? 0 : now;
+  for (auto& [id, record] : checkpoint.rules)
+    record.was_predicted = KyvernoPrediction(view).WasOnBeforeUpgrade();
   // Those versions do not store which targets they hold.
   for (const TriggerRule& rule : view.catalog->rules()) {
     if (checkpoint.rules.contains(rule.id) && KyvernoPrediction(view).MayHaveHeldTargetsOf(rule))

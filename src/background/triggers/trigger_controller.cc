@@ -65,8 +65,7 @@ void TriggerController::Load() {
     store_.emplace(env_, states_, std::move(state->origins));
     for (auto& [id, record] : checkpoint_.rules) {
       store_->Load(id);
-      // No leader has seen this rule go, so the deletion of its objects is held.
-      if (prediction().HoldsUnfollowedObjects() && !record.is_removed &&
+      if (prediction().HoldsObjectsOfMissing(record) &&
           std::ranges::count(env_.view->catalog->rules(), id, &TriggerRule::id) == 0)
         record.lacks_marks = true;
     }
@@ -136,6 +135,8 @@ void TriggerController::Update() {
       if (has_had_rules_ && old != checkpoint_.rules.end() &&
           (old->second.is_removed || old->second.policy_uid != rule.policy->uid))
         state->predecessor = old->second;
+      state->holds_due_deletions = !has_had_rules_ && old != checkpoint_.rules.end() &&
+                                   prediction().HasJustEnded(old->second);
     }
     removed_.OnLoaded(rule.id);
     store_->Load(rule.id);
@@ -252,6 +253,8 @@ void TriggerController::ReconcileRule(const std::string& id,
               record.has_deleted = is_known && !record.deletes && (old.deletes || old.has_deleted);
               record.version = at->version != 0 ? at->version : old.version;  // 0: it is gone
               if (record.digest == digest && state->digest == 0) record = old;
+              record.was_predicted = state->holds_due_deletions;
+              prediction().NoteUse(record);
               // A policy that was created under this leader has no objects from before it.
               const bool is_created_now = !fresh.policy_uid.empty() &&
                                           state->rule->policy->generation == 1 &&
@@ -329,21 +332,6 @@ void TriggerController::OnPauseToggled() {
   if (env_.paused) return;
   grace_periods_.Restart();
   removed_.Restart();
-  if (update_requests_) update_requests_->Reconsider();
-}
-
-void TriggerController::RetryFailed() {
-  if (!queue_) return;
-  queue_->RetryFailed();
-  removed_.RetryFailed();
-  // An object that is held may have been released.
-  for (const Owner& owner : held_.owners()) {
-    const auto state = rules_.find(owner.rule);
-    if (state != rules_.end() && triggers_.Find(owner.trigger_uid) != nullptr)
-      queue_->Add(owner.trigger_uid, {},
-                  {state->second,
-                   state->second->rule->synchronizes ? unsigned{kResync} : kResync | kExisting});
-  }
   if (update_requests_) update_requests_->Reconsider();
 }
 
@@ -512,6 +500,7 @@ void TriggerController::Save() {
 void TriggerController::Publish() {
   publish_.Start(kPublishPeriod);
   const auto is_comparing = [](const auto& item) { return !item.second->is_compared; };
+  NoteEndOfPrediction();
   if (generated_.has_pairing_changed() || std::ranges::any_of(rules_, is_comparing))
     save_.StartWithin(0);
   removed_.MarkApplied(*store_);

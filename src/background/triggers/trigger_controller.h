@@ -73,7 +73,7 @@ class TriggerController {
   std::string ObstacleToDeletion(const std::string& id, bool is_overdue) const;
   void SweepNew();
   void NoteRecording(RuleState& state);
-  void ReplaceLostMarks(const std::string& id);
+  void ReplaceLostMarks(RuleState& state);
   void NoteTarget(const TriggerRule& rule);
   void WarnOfUndoneEdits(const RuleState& state);
   void Sweep(const std::shared_ptr<RuleState>& state, const std::string& path, bool is_resync);
@@ -84,6 +84,9 @@ class TriggerController {
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
+  // Lets a rule delete again once it has held, and stored, each deletion that was due at the
+  // switch.
+  void NoteEndOfPrediction();
   // `paths` are those whose mark in the checkpoint has just been set.
   void NoteRecentTriggers(const std::set<std::string>& paths);
   Checkpoint StorableCheckpoint() const;

@@ -36,6 +36,7 @@ struct ActiveRule {
   std::int64_t followed_since = 0;               // as in RuleRecord
   bool is_compared = false;                      // the same
   std::int64_t upgraded_at = 0;                  // as in Checkpoint
+  bool holds_due_deletions = false;              // as in RuleTask
   bool saw_edit = false;                         // this leader has had an earlier version
   std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
   unsigned life = 0;                             // a rule that comes back gets a new number

@@ -1,5 +1,5 @@
 // The passes of TriggerController over all triggers of a rule: when the rule is new to this leader
-// or has been edited, and at each resync.
+// or has been edited, at each resync, and when a user asks for a retry.
 
 #include <algorithm>
 #include <cstddef>
@@ -28,10 +28,11 @@ unsigned HandledChanges(const Checkpoint& checkpoint, const std::string& path,
 void TriggerController::SweepNew() {
   removed_.MarkApplied(*store_);
   for (const auto& [id, state] : rules_) {
-    if (state->digest != state->rule->digest || state->swept.size() == state->resources.size() ||
+    if (state->digest != state->rule->digest ||
         (state->rule->synchronizes && !generated_.is_synced()))
       continue;
-    ReplaceLostMarks(id);
+    ReplaceLostMarks(*state);
+    if (state->swept.size() == state->resources.size()) continue;
     NoteTarget(*state->rule);
     for (const auto& [path, resource] : state->resources) {
       if (!triggers_.IsSynced(path) || !state->swept.insert(path).second) continue;
@@ -48,9 +49,17 @@ void TriggerController::SweepNew() {
 }
 
 // Any of the rule's triggers may be behind. A run that finds no difference removes the mark.
-void TriggerController::ReplaceLostMarks(const std::string& id) {
-  if (!std::exchange(checkpoint_.rules[id].lacks_marks, false)) return;
+void TriggerController::ReplaceLostMarks(RuleState& state) {
+  const std::string& id = state.id;
+  RuleRecord& record = checkpoint_.rules[id];
+  if (!record.lacks_marks) return;
+  // A resource that could not be listed may have more of its objects.
+  record.lacks_marks = state.rule->synchronizes && !generated_.is_complete();
+  if (record.lacks_marks) state.is_compared = false;
   for (const std::string& uid : generated_.TriggersOf(id)) {
+    if (!state.swept.empty() &&
+        std::ranges::all_of(states_.Of({id, uid}).objects, &Downstream::is_confirmed))
+      continue;
     SyncMarks marks = states_.Of({id, uid}).marks;
     marks.is_behind = marks.needs_comparison = true;
     store_->SetMarks({id, uid}, std::move(marks));
@@ -170,6 +179,48 @@ bool TriggerController::WouldMissDeletions() const {
     return item.second->rule->synchronizes &&
            item.second->followed.size() != item.second->resources.size();
   });
+}
+
+void TriggerController::NoteEndOfPrediction() {
+  if (std::ranges::none_of(rules_,
+                           [](const auto& item) { return item.second->holds_due_deletions; }))
+    return;
+  std::set<const ActiveRule*> unfinished;
+  queue_->ForEach([&](const ObjectRef&, const TriggerQueue::Item& item) {
+    if (item.failures.attempts == 0 || item.failures.outages != 0)
+      unfinished.insert(item.rule.get());
+  });
+  for (const auto& [id, state] : rules_) {
+    if (!state->holds_due_deletions || state->digest == 0 ||
+        state->swept.size() != state->resources.size() ||
+        (state->rule->synchronizes && !generated_.is_complete()) ||
+        unfinished.contains(state.get()) || store_->HasUnsavedMarks(id))
+      continue;
+    state->holds_due_deletions = checkpoint_.rules[id].was_predicted = false;
+    save_.StartWithin(0);
+  }
+}
+
+void TriggerController::RetryFailed() {
+  if (!queue_) return;
+  queue_->RetryFailed();
+  removed_.RetryFailed();
+  // An object that is held may have been released.
+  for (const Owner& owner : held_.owners()) {
+    const auto state = rules_.find(owner.rule);
+    if (state != rules_.end() && triggers_.Find(owner.trigger_uid) != nullptr)
+      queue_->Add(owner.trigger_uid, {},
+                  {state->second,
+                   state->second->rule->synchronizes ? unsigned{kResync} : kResync | kExisting});
+  }
+  // A new leader knows which targets are held, but not for which triggers.
+  for (const auto& [id, record] : checkpoint_.rules) {
+    if (!rules_.contains(id) || (record.held_targets.empty() && record.holds_targets_until == 0))
+      continue;
+    for (const std::string& path : rules_.at(id)->swept)
+      Sweep(rules_.at(id), path, /*is_resync=*/true);
+  }
+  if (update_requests_) update_requests_->Reconsider();
 }
 
 void TriggerController::Resync() {

@@ -44,6 +44,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
         FateOfRemnant(active.id, *active.predecessor, remnant, *env_.view).action ==
         Action::kDelete;
   }
+  task.holds_due_deletions = active.holds_due_deletions;
   task.life = active.life;
   task.unlisted = parts_.generated.UnlistedOf(active.id);
   task.stores_marks = true;

@@ -49,11 +49,13 @@ void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) co
           parts_.triggers.Find(owner.trigger_uid) == nullptr ||
           parts_.held.Has(rule.id, object.ref))
         continue;
-      out.Add(BacklogState::kUnclaimed, rule.id, object.ref,
-              is_applied
-                  ? std::string(kAppliedDetail)
-                  : "it is kept, but not updated: " + std::string(Explain(*object.left_because)),
-              DeleteCommand(object.ref));
+      if (is_applied) {
+        ListApplied(rule.id, object.ref, out);
+      } else {
+        out.Add(BacklogState::kUnclaimed, rule.id, object.ref,
+                "it is kept, but not updated: " + std::string(Explain(*object.left_because)),
+                DeleteCommand(object.ref));
+      }
     }
   }
 }
