@@ -484,6 +484,7 @@ void RareRacesBreakNoInvariant() {
   Expect(problem_of(803316).empty());  // the trigger matches again while a read is repeated
   Expect(problem_of(814906).empty());  // the leader stops just after the write of a mark has failed
   Expect(problem_of(830226).empty());  // marks are lost, and the new leader's first list fails
+  Expect(problem_of(850230).empty());  // a source is rotated during the last write of a leader
 }
 
 }  // namespace

@@ -161,6 +161,7 @@ class Judge : private Model {
     } else if (write.request.user == kBackupUser) {
       lost_.erase(key);
       life = {.is_ours = true, .began = now_, .claimed = now_, .is_restored = true};
+      life.saved = MapAt(object, "data");
       if (IsReleased(object)) AddCredit(key);
     } else if (write.before.is_null()) {
       const auto lost = lost_.extract(key);
@@ -243,6 +244,8 @@ class Judge : private Model {
       if (!HasPolicy(PolicyOf(write.after))) late_objects_.insert(UidOf(write.after));
       lost_.erase(write.Key());
       const std::string name(MetadataField(write.after, "name"));
+      if (rule == "budget" && HasPolicy(rule) && !HasBudgetFor(name.substr(rule.size() + 1)))
+        excluded_objects_.insert(UidOf(write.after));
       if (rule == "tombstone" && !deleted_triggers_.contains(name.substr(rule.size() + 1)))
         Break(4, "a rejected deletion has generated " + write.Key());
       return;
@@ -304,6 +307,7 @@ class Judge : private Model {
         !unmatched_.contains({rule, uid}))
       Break(2, write.Key() + " is deleted, although it was applied in its grace period");
     if (rule == "budget" && causes_.HasLackedRule(write.Key(), now_)) return;
+    if (excluded_objects_.contains(UidOf(write.before)) && !IsWanted(rule, trigger)) return;
     if (rule == "clone" && has_waited(SourceUidOf(write.before)) &&
         (Find(kSourceKey).is_null() || is_recent(source_missing_)))
       return;
@@ -337,7 +341,9 @@ class Judge : private Model {
     const bool has_right_metadata = FieldAt(object, {"metadata", "annotations"}).is_null() &&
                                     LabelsOf(object).StringAt("tier") == (wanted ? "" : "gold");
     // A restored password may stay as its new trigger has found it.
-    if (!wanted && life.is_restored && (!life.has_edit || life.edited < life.claimed)) return true;
+    if (!wanted && life.is_restored &&
+        (!life.has_edit || life.edited < life.claimed || doc::DataEqual(data, life.saved)))
+      return true;
     // With the flag, an edit of a password's metadata stays, and is not listed.
     if (!wanted)
       return go::Base64Decode(data.StringAt("v")).value_or("").size() == 16 &&
@@ -470,6 +476,7 @@ class Judge : private Model {
   std::set<std::string> held_at_switch_;          // UIDs
   std::set<std::string> updates_held_at_switch_;  // some of those
   std::set<std::string> late_objects_;            // UIDs: created just after their policy had gone
+  std::set<std::string> excluded_objects_;  // or just after it had come back without their trigger
   std::uint64_t now_ = 0;
   std::map<std::string, Life> lives_;               // by UID
   std::map<std::string, Credit> credits_;           // by key
@@ -486,14 +493,6 @@ class Judge : private Model {
   std::map<std::uint64_t, std::string_view> checkpoints_;  // packed, by time
   std::map<std::uint64_t, int> holders_;                   // of the Lease, by time
 };
-
-std::set<std::string> ListedAs(BacklogState state, const Listing& listing) {
-  std::set<std::string> out;
-  for (const background::Backlog::Item& item : listing) {
-    if (item.state == state) out.insert(item.object);
-  }
-  return out;
-}
 
 void Summarize(const std::vector<Write>& log, std::uint64_t start, Verdict& verdict) {
   for (const Write& write : log) {
@@ -554,8 +553,9 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
   const auto restart = [&](const std::string& occasion, bool stops_predicting) {
     const Listing before = cluster.Listed();
     cluster.StopReplicas();
+    const bool loses_source = stops_predicting && seed % 3 == 0;
     if (stops_predicting) {
-      if (seed % 3 == 0) actor.Play({Action::kDeleteSource});  // a cause that no leader has seen
+      if (loses_source) actor.Play({Action::kDeleteSource});  // a cause that no leader has seen
       expect_no_write(0, {});
       cluster.StopPredicting();
     }
@@ -569,7 +569,11 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
                           (object.starts_with("ConfigMap shop/budget") &&
                            cluster.server().Find(kBudgetKey).is_null() &&
                            ListedAs(BacklogState::kUnclaimed, before).contains(object));
-      if (!is_due && !ListedAs(BacklogState::kHeld, cluster.Listed()).contains(object))
+      // Without a source, no trigger asks for the clone that an earlier trigger has left.
+      const bool is_dormant = loses_source && object.starts_with("Secret shop/clone") &&
+                              ListedAs(BacklogState::kUnclaimed, cluster.Listed()).contains(object);
+      if (!is_due && !is_dormant &&
+          !ListedAs(BacklogState::kHeld, cluster.Listed()).contains(object))
         judge.Break(6, occasion + " ends the hold of " + object);
     }
     for (const background::Backlog::Item& item : before)

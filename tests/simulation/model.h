@@ -4,8 +4,10 @@
 // The judge's own model of the cluster: the objects after the writes so far, and what the policies
 // of history.cc ask for. Values belong to the API server.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -55,6 +57,14 @@ inline std::string Described(const Value& object) {
          std::string(MetadataField(object, "name"));
 }
 
+inline std::set<std::string> ListedAs(BacklogState state, const Listing& listing) {
+  std::set<std::string> out;
+  for (const background::Backlog::Item& item : listing) {
+    if (item.state == state) out.insert(item.object);
+  }
+  return out;
+}
+
 inline bool IsListed(const Listing& listing, BacklogState state, std::string_view rule,
                      const Value& object) {
   return std::ranges::any_of(listing, [&](const background::Backlog::Item& item) {
@@ -75,6 +85,7 @@ struct Life {
   std::string predecessor = {};    // the UID of ours, which a user has replaced with this one
   std::uint64_t replaced = 0;      // when the user deleted that one
   bool is_restored = false;        // from a backup
+  Value saved = {};                // its data there
   bool is_taken_over = false;      // from another trigger, policy or user
   bool is_applied = false;         // by a team, while its rule did not generate it
   bool is_users = false;           // because of that, so that no rule may take it back

@@ -15,6 +15,10 @@ bool LooksEdited(const SyncHistory::Inputs& in) {
   if (!in.is_own && hold != nullptr && hold->is_edit) return true;
   if (in.task.rule->is_volatile) return in.prediction.HoldsOldEditOf(in.task, in.live);
   if (IsWrittenByOthers(in.live)) return true;
+  // The last leader may have written it from a source that was changing at that moment.
+  if (IsOriginal(in.live) && !CanBeEdited(in.live, in.wanted, ObjectPart::kBody) &&
+      !CanBeEdited(in.live, in.wanted, ObjectPart::kMetadata))
+    return false;
   // If nothing that it is made from is newer, a difference comes from an edit that removed fields.
   constexpr unsigned kChanges =
       kCreated | kUpdated | kTriggerChanged | kUpdateRecorded | kSourceChanged | kRuleChanged;
