@@ -29,7 +29,7 @@ def take_over(site, secret, lease, controllers_lease):
     claims = json.loads(recorded["portcullis/authorities"])
     shift = int(time.time()) + 600 - max(claims.values())
     recorded["portcullis/authorities"] = json.dumps({authority: until + shift for authority, until in claims.items()})
-    for o in SECRET, LEASE:
+    for o in SECRET, LEASE, CONTROLLERS_LEASE:
         site.remove(o)
     site.must_create(secret)
     site.put(controllers_lease)
