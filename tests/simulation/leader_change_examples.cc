@@ -53,6 +53,16 @@ void AnEditedPasswordOutlastsATakeoverAndALostJournal(Example& e) {
   Expect(e.IsEdited("password", 0));
 }
 
+void ANewTriggerLeavesWhatWasAppliedWithoutALeader(Example& e) {
+  e.BeginAsGiven({.budget = true});
+  e.cluster().StopReplicas();
+  e.DoAtOnce({{kApplyOwn, 0}, {kDelete, 0}, {kCreate, 0}, {kRecreatePolicy, 3}});
+  e.Start();
+  e.Do(kUpdate, 0);
+  Expect(e.ValueOf("budget", 0) == "own");
+  Expect(ListedNames(e.cluster(), BacklogState::kUnclaimed) == Names{"budget-web-0"});
+}
+
 void TheSwitchHoldsEveryDeletionThatIsDue(Example& e) {
   e.Begin({.data = Form::kClassic, .clone = Form::kClassic, .budget = true});
   e.Do(kCreate, 2);
@@ -74,7 +84,7 @@ void TheSwitchHoldsEveryDeletionThatIsDue(Example& e) {
 void RunLeaderChangeExamples() {
   for (const auto run :
        {AHoldOutlastsACrashJustAfterAHandover, AnEditedPasswordOutlastsATakeoverAndALostJournal,
-        TheSwitchHoldsEveryDeletionThatIsDue}) {
+        TheSwitchHoldsEveryDeletionThatIsDue, ANewTriggerLeavesWhatWasAppliedWithoutALeader}) {
     Example example;
     run(example);
   }

@@ -229,7 +229,7 @@ class GenerateRun final : public RuleEvaluation {
         out_.vanished.insert(known.uid);
     }
     if (live.is_null()) return Create(ref, wanted, source);
-    if (LeaveToUser(live, source)) {
+    if (LeaveToUser(ref, live, source)) {
       if (Known(live) == nullptr && !only_adopts_) out_.contested.push_back(ref);
       return {};
     }
@@ -254,8 +254,8 @@ class GenerateRun final : public RuleEvaluation {
     return SettleWanted(situation, ref, live, wanted, source);
   }
 
-  bool LeaveToUser(const Value& live, const Value& source = {}) {
-    if (!IsTakenByUser(task_, live, source)) return false;
+  bool LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source = {}) {
+    if (!IsTakenByUser(task_, ref, live, source)) return false;
     if (OwnerOf(live) == owner_) out_.applied.emplace(MetadataField(live, "uid"));
     is_kept_for_user_ = true;
     return true;
@@ -443,9 +443,10 @@ class GenerateRun final : public RuleEvaluation {
       PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
       if (MetadataField(live, "uid") != known.uid || OwnerOf(live).rule.empty())
         out_.vanished.insert(known.uid);
-      if (live.is_null() || LeaveToUser(live)) continue;
+      if (live.is_null() || LeaveToUser(known.ref, live)) continue;
       if (known.grace && IsAppliedByOthers(live)) {
         // Its grace period never ends, and it outlives its trigger.
+        NoteIfEdited(known, live);
         is_kept_for_user_ = true;
         if (of_run.event != Situation::Event::kGone)
           out_.obsolete.emplace_back(known, known.grace->reason);
@@ -488,6 +489,13 @@ class GenerateRun final : public RuleEvaluation {
     return {};
   }
 
+  // The rule may generate the object again after the prediction has ended.
+  void NoteIfEdited(const Downstream& known, const Value& live) {
+    if (prediction_.KeepsEditOfUnwanted(rule_, known, live) &&
+        !task_.state.marks.held_updates.contains(known.uid))
+      out_.held_updates[known.uid] = {.is_edit = true};
+  }
+
   void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known) {
     // A random name differs in each run, and "if it does not exist yet" is meant to turn false.
     if (decision.action != Action::kLeave || (rule_.is_volatile && out_.matched) ||
@@ -510,13 +518,9 @@ class GenerateRun final : public RuleEvaluation {
     if (is_ahead_of_watch_ &&
         (decision.action == Action::kHoldDeletion || decision.action == Action::kDeleteAfterGrace))
       return Transient("the watch has not reported the last change of the trigger");
-    if (decision.action == Action::kHoldDeletion) {
-      out_.held.push_back({known, decision});
-      // The rule may generate it again after the prediction has ended.
-      if (prediction_.KeepsEditOfUnwanted(rule_, known, live) &&
-          !task_.state.marks.held_updates.contains(known.uid))
-        out_.held_updates[known.uid] = {.is_edit = true};
-    }
+    if (IsAnyOf(decision.action, Action::kHoldDeletion, Action::kDeleteAfterGrace))
+      NoteIfEdited(known, live);
+    if (decision.action == Action::kHoldDeletion) out_.held.push_back({known, decision});
     if (decision.action == Action::kDeleteAfterGrace)
       out_.obsolete.emplace_back(known, Explain(decision.reason));
     if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};

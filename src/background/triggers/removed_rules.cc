@@ -61,17 +61,14 @@ void RemovedRules::MarkApplied(SyncStateStore& store) const {
     if (!record.lists_objects && !(record.deletes && IsUnderWay(item.first))) continue;
     generated_.ForEach(item.first, [&](const Owner& owner, const Downstream& one) {
       const TriggerState& state = states_.Of(owner);
-      if (!one.has_new_manifest || state.marks.held_updates.contains(one.uid)) return;
+      if (!one.has_new_manifest) return;
       RuleRecord deleting = record;
       deleting.deletes = true;
       const Action fate =
           FateOfRemnant(owner.rule, deleting, Remnant::Of(one, state, record), *env_.view).action;
       // The mark replaces a hold, but a deletion without a grace period spares only what is held.
       const bool needs_hold = fate == Action::kHoldDeletion && record.deletes && env_.grace() == 0;
-      if (fate == Action::kLeave || needs_hold) return;
-      SyncMarks marks = state.marks;
-      marks.applied.insert(one.uid);
-      store.SetMarks(owner, std::move(marks));
+      if (fate != Action::kLeave && !needs_hold) store.MarkApplied(owner, one.uid);
     });
   }
 }

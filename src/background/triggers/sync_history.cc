@@ -1,6 +1,7 @@
 #include "background/triggers/sync_history.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 
 namespace portcullis::background {
@@ -28,12 +29,13 @@ bool LooksEdited(const SyncHistory::Inputs& in) {
                        in.task.rule_version});
 }
 
-Fingerprint LastFingerprint(const SyncHistory::Inputs& in, const std::string& uid) {
-  if (const Downstream* known = in.task.state.Find(uid)) return known->synced;
-  const auto stored = in.task.unlisted.find(in.ref.resource->name());
-  if (stored == in.task.unlisted.end() || !stored->second.Covers(uid, CreationOf(in.live).seconds))
+Fingerprint LastFingerprint(const RuleTask& task, const ObjectRef& ref, const Value& live) {
+  const std::string uid(MetadataField(live, "uid"));
+  if (const Downstream* known = task.state.Find(uid)) return known->synced;
+  const auto stored = task.unlisted.find(ref.resource->name());
+  if (stored == task.unlisted.end() || !stored->second.Covers(uid, CreationOf(live).seconds))
     return {};
-  return {.layout = FieldLayout::Of(in.live).AsStored(&stored->second)};
+  return {.layout = FieldLayout::Of(live).AsStored(&stored->second)};
 }
 
 Situation::History EditOf(const SyncHistory::Inputs& in, const Fingerprint& synced) {
@@ -71,7 +73,7 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   using enum Situation::History;
   if (IsReleased(in.live)) return {kReleased};
   const std::string uid(MetadataField(in.live, "uid"));
-  const Fingerprint synced = in.is_own ? LastFingerprint(in, uid) : Fingerprint();
+  const Fingerprint synced = in.is_own ? LastFingerprint(in.task, in.ref, in.live) : Fingerprint();
   const Situation::History edit = EditOf(in, synced);
   // The journal says only that this trigger has held something.
   if (!in.is_own && !in.prediction.FindsHoldsAgain() &&
@@ -99,19 +101,21 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   return {in.task.Has(kSourceChanged) ? kSourceEdited : kInSync};
 }
 
-bool IsTakenByUser(const RuleTask& task, const Value& live, const Value& source) {
+bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const Value& live,
+                   const Value& source) {
   const std::string uid(MetadataField(live, "uid"));
   if (task.applied != nullptr && task.applied->contains(uid)) return true;
+  const std::optional<FieldLayout> layout = LastFingerprint(task, ref, live).layout;
+  if (!layout || task.state.marks.held_updates.contains(uid)) return false;
+  const Downstream unlisted{ref, uid};
   const Downstream* known = task.state.Find(uid);
-  if (known == nullptr || !known->synced.layout || task.state.marks.held_updates.contains(uid))
-    return false;
+  if (known == nullptr) known = &unlisted;
   const bool awaits_deletion = known->grace || task.state.MayHoldDeletionOf(*known);
   // A new rule or source shows that there was a time without one.
   const bool was_ungenerated =
       awaits_deletion || task.Has(kIntroduced) || known->is_of_deleted_policy ||
       (!source.is_null() && MetadataField(source, "uid") != GenerateLabel(live, "source-uid"));
-  return was_ungenerated && HasManifestOfOthers(live) &&
-         FieldLayout::Of(live) != known->synced.layout;
+  return was_ungenerated && HasManifestOfOthers(live) && FieldLayout::Of(live) != layout;
 }
 
 UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const Value& live,

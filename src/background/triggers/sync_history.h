@@ -29,7 +29,8 @@ struct SyncHistory {
 };
 
 // Whether the object belongs in SyncMarks::applied. `source` is what the rule clones now, or null.
-bool IsTakenByUser(const RuleTask& task, const doc::Value& live, const doc::Value& source);
+bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const doc::Value& live,
+                   const doc::Value& source);
 
 // What to store when the update of `live` is held.
 UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const doc::Value& live,

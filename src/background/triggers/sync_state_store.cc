@@ -155,6 +155,12 @@ void SyncStateStore::SetMarks(const Owner& owner, SyncMarks marks) {
   }
 }
 
+void SyncStateStore::MarkApplied(const Owner& owner, const std::string& uid) {
+  SyncMarks marks = states_.Of(owner).marks;
+  if (!marks.held_updates.contains(uid)) marks.applied.insert(uid);
+  SetMarks(owner, std::move(marks));
+}
+
 void SyncStateStore::CopyHold(const Owner& from, const Owner& to, const std::string& uid) {
   const auto& holds = states_.Of(from).marks.held_updates;
   if (!holds.contains(uid)) return;

@@ -43,6 +43,8 @@ class SyncStateStore {
   void AcceptOffer(const Owner& owner);
   void WithdrawOffer(const Owner& owner);
   void SetMarks(const Owner& owner, SyncMarks marks);
+  // Adds the object to SyncMarks::applied, unless its update is held.
+  void MarkApplied(const Owner& owner, const std::string& uid);
   // If `from` holds the update of the object with this UID, `to` does so too from now on.
   void CopyHold(const Owner& from, const Owner& to, const std::string& uid);
 

@@ -74,6 +74,7 @@ class TriggerController {
   void SweepNew();
   void NoteRecording(RuleState& state);
   void ReplaceLostMarks(RuleState& state);
+  void MarkAppliedInAbsence(const std::string& id);
   void NoteTarget(const TriggerRule& rule);
   void WarnOfUndoneEdits(const RuleState& state);
   void Sweep(const std::shared_ptr<RuleState>& state, const std::string& path, bool is_resync);

@@ -34,6 +34,9 @@ void TriggerController::SweepNew() {
     ReplaceLostMarks(*state);
     if (state->swept.size() == state->resources.size()) continue;
     NoteTarget(*state->rule);
+    if (state->rule->synchronizes && state->is_new && !state->is_redefined &&
+        state->followed.empty())
+      MarkAppliedInAbsence(id);
     for (const auto& [path, resource] : state->resources) {
       if (!triggers_.IsSynced(path) || !state->swept.insert(path).second) continue;
       if (state->followed.empty()) {
@@ -64,6 +67,14 @@ void TriggerController::ReplaceLostMarks(RuleState& state) {
     marks.is_behind = marks.needs_comparison = true;
     store_->SetMarks({id, uid}, std::move(marks));
   }
+}
+
+// The rule may have gone and come back without a leader. A new trigger must not take over what
+// somebody has applied in that time.
+void TriggerController::MarkAppliedInAbsence(const std::string& id) {
+  generated_.ForEach(id, [this](const Owner& owner, const Downstream& object) {
+    if (object.has_new_manifest) store_->MarkApplied(owner, object.uid);
+  });
 }
 
 void TriggerController::NoteTarget(const TriggerRule& rule) {
