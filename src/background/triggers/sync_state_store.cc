@@ -161,6 +161,15 @@ void SyncStateStore::MarkApplied(const Owner& owner, const std::string& uid) {
   SetMarks(owner, std::move(marks));
 }
 
+void SyncStateStore::EndHold(const std::string& uid) {
+  for (const auto& [owner, state] : states_.all()) {
+    if (!state.marks.held_updates.contains(uid)) continue;
+    SyncMarks marks = state.marks;
+    marks.held_updates.erase(uid);
+    SetMarks(owner, std::move(marks));
+  }
+}
+
 void SyncStateStore::CopyHold(const Owner& from, const Owner& to, const std::string& uid) {
   const auto& holds = states_.Of(from).marks.held_updates;
   if (!holds.contains(uid)) return;

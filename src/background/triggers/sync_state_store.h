@@ -45,6 +45,8 @@ class SyncStateStore {
   void SetMarks(const Owner& owner, SyncMarks marks);
   // Adds the object to SyncMarks::applied, unless its update is held.
   void MarkApplied(const Owner& owner, const std::string& uid);
+  // Ends the hold of an update under every rule and trigger that has had the object.
+  void EndHold(const std::string& uid);
   // If `from` holds the update of the object with this UID, `to` does so too from now on.
   void CopyHold(const Owner& from, const Owner& to, const std::string& uid);
 

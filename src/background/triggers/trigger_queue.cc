@@ -388,6 +388,10 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   if (!rule.synchronizes) return;
   parts_.generated.Learn(owner, outcome);
   parts_.store.SetMarks(owner, MarksAfter(parts_.states.Of(owner), task, outcome, *run.view));
+  for (const Downstream& object : outcome.objects) {
+    if (object.synced.is_known() && task.state.marks.held_updates.contains(object.uid))
+      parts_.store.EndHold(object.uid);
+  }
   for (const auto& [uid, heir] : outcome.passing_holds) {
     parts_.states.Edit({rule.id, heir}).passing_holds.insert(uid);
     parts_.store.CopyHold(owner, {rule.id, heir}, uid);
