@@ -486,8 +486,8 @@ void RareRacesBreakNoInvariant() {
   Expect(problem_of(830226).empty());  // marks are lost, and the new leader's first list fails
   Expect(problem_of(850230).empty());  // a source is rotated during the last write of a leader
   Expect(problem_of(862076).empty());  // an edited clone is in its grace period at the switch
-  Expect(
-      problem_of(865581).empty());  // a new leader cannot list the object that a team has applied
+  Expect(problem_of(865581).empty());  // a new leader cannot list an applied object
+  Expect(problem_of(871558).empty());  // a hold is ended between two renamings
 }
 
 }  // namespace

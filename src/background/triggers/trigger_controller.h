@@ -85,8 +85,7 @@ class TriggerController {
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
-  // Lets a rule delete again once it has held, and stored, each deletion that was due at the
-  // switch.
+  // Lets a rule delete again once the journal holds each deletion that was due at the switch.
   void NoteEndOfPrediction();
   // `paths` are those whose mark in the checkpoint has just been set.
   void NoteRecentTriggers(const std::set<std::string>& paths);
