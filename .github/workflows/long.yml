@@ -33,6 +33,8 @@ jobs:
           - {name: clang and libc++, cache: libcxx, command: apt-get install -y libc++-19-dev libc++abi-19-dev make python3-six unicode-data && tools/check_libcxx}
           - {name: ASan and UBSan, cache: sanitized, command: ./dev sanitized}
           - {name: arm64 under emulation, cache: arm64, command: ./dev package arm64 --test}
+          - {name: each file compiled alone, cache: plain, command: cmake --preset plain && cmake --build build/plain --target portcullis}
+          - {name: pip with a Git URL, cache: pip, command: "apt-get install -y python3-venv && python3 -m venv build/pip && build/pip/bin/pip install git+file://$PWD && build/pip/bin/portcullis version"}
           - {name: the site, cache: site, command: ./dev docs --test}
           - {name: ThreadSanitizer, cache: threads, command: ./dev tsan}
           - {name: controllers under ASan, cache: sanitized, command: ./dev e2e asan}

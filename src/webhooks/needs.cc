@@ -8,6 +8,7 @@
 
 #include "analysis/analysis.h"
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "model/policy.h"

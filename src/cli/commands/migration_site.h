@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 
+#include "cli/args/args.h"
 #include "migrate/survey.h"
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/inputs/inputs.h"

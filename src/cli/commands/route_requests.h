@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/arena.h"
+#include "cli/args/args.h"
 #include "engine/snapshot.h"
 #include "input/document_stream.h"
 #include "match/request.h"

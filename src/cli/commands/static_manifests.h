@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 
+#include "cli/args/args.h"
 #include "pipeline/inputs/diagnostics.h"
 #include "pipeline/inputs/inputs.h"
 

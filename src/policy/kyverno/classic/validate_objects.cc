@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "doc/accessors.h"
 #include "doc/value.h"
 #include "go/time.h"
 #include "jmespath/jmespath.h"
