@@ -154,9 +154,9 @@ class Value {
   // it points at. For code that treats several tags alike, such as hashing.
   std::uint64_t bits() const { return bits_; }
 
-  // Accessors. Each requires the tag that its name says: ask tag() or is_...() first. Builds with
-  // assertions (the presets dev, asan and fuzz) abort on a wrong tag; release builds do not check,
-  // and would read a number as an address.
+  // Accessors. Each requires the tag that its name says: ask tag() or is_...() first. Under another
+  // tag, builds with assertions abort. Release builds return an empty value and count the mistake,
+  // so that the evaluation in which it happened fails (doc/wrong_tag.h).
   bool as_bool() const { return Bits(Tag::kBool) != 0; }
   std::int64_t as_int() const { return static_cast<std::int64_t>(Bits(Tag::kInt)); }
   std::uint64_t as_uint() const { return Bits(Tag::kUint); }
@@ -168,48 +168,37 @@ class Value {
   }
   // The bytes of a kString or kBytes.
   std::string_view as_string() const {
-    PC_DCHECK(tag_ == Tag::kString || tag_ == Tag::kBytes);
+    if (!Expect(tag_ == Tag::kString || tag_ == Tag::kBytes)) return "";
     return {Pointer<char>(), n_};
   }
   std::span<const Value> as_list() const {
-    PC_DCHECK(tag_ == Tag::kList);
+    if (!Expect(tag_ == Tag::kList)) return {};
     return {Pointer<Value>(), n_};
   }
   std::span<const MapEntry> as_map() const;
-  const MapRep* map_rep() const {
-    PC_DCHECK(tag_ == Tag::kMap);
-    return Pointer<MapRep>();
+  // The hash of each key of a map, in the order of as_map().
+  std::span<const std::uint32_t> key_hashes() const {
+    if (!Expect(tag_ == Tag::kMap)) return {};
+    return {Pointer<MapRep>()->hashes(), n_};
   }
+  const MapRep* map_rep() const { return Payload<MapRep>(Tag::kMap); }
   std::int64_t duration_ns() const { return static_cast<std::int64_t>(Bits(Tag::kDuration)); }
   std::int64_t timestamp_seconds() const {
     return static_cast<std::int64_t>(Bits(Tag::kTimestamp));
   }
-  std::uint32_t timestamp_nanos() const {
-    PC_DCHECK(tag_ == Tag::kTimestamp);
-    return n_;
-  }
+  std::uint32_t timestamp_nanos() const { return Expect(tag_ == Tag::kTimestamp) ? n_ : 0; }
   std::int16_t timestamp_offset_minutes() const {
-    PC_DCHECK(tag_ == Tag::kTimestamp);
-    return static_cast<std::int16_t>(aux_);
+    return static_cast<std::int16_t>(Expect(tag_ == Tag::kTimestamp) ? aux_ : 0);
   }
-  const void* type_ptr() const {
-    PC_DCHECK(tag_ == Tag::kType);
-    return Pointer<void>();
-  }
+  const void* type_ptr() const { return Payload<void>(Tag::kType); }
   // Whether a kOptional holds a value; held() is that value, and requires one.
   bool has_value() const { return Bits(Tag::kOptional) != 0; }
   const Value& held() const {
-    PC_DCHECK(has_value());
-    return *Pointer<Value>();
+    if (Expect(tag_ == Tag::kOptional && bits_ != 0)) return *Pointer<Value>();
+    return *static_cast<const Value*>(EmptyPayload(Tag::kOptional));
   }
-  const HostRep* host() const {
-    PC_DCHECK(tag_ == Tag::kHost);
-    return Pointer<HostRep>();
-  }
-  const ErrorRep* error() const {
-    PC_DCHECK(tag_ == Tag::kError);
-    return Pointer<ErrorRep>();
-  }
+  const HostRep* host() const { return Payload<HostRep>(Tag::kHost); }
+  const ErrorRep* error() const { return Payload<ErrorRep>(Tag::kError); }
 
   // Where the members of a list or map stand in the text that it was read from, as offsets: first
   // that of the container itself, then one for each item of a list, two (key and value) for each
@@ -224,9 +213,9 @@ class Value {
 
   // The bytes of a string, the items of a list, the entries of a map.
   std::uint32_t size() const {
-    PC_DCHECK(tag_ == Tag::kString || tag_ == Tag::kBytes || tag_ == Tag::kList ||
-              tag_ == Tag::kMap);
-    return n_;
+    const bool has_size =
+        tag_ == Tag::kString || tag_ == Tag::kBytes || tag_ == Tag::kList || tag_ == Tag::kMap;
+    return Expect(has_size) ? n_ : 0;
   }
 
   // Map lookups; null if absent or if this is no map. Find(key) hashes, FindHashed reuses a hash.
@@ -241,9 +230,18 @@ class Value {
  private:
   const Value* FindIndexed(std::string_view key, std::uint32_t hash) const;
 
-  std::uint64_t Bits([[maybe_unused]] Tag wanted) const {
-    PC_DCHECK(tag_ == wanted);
-    return bits_;
+  // Both are defined in wrong_tag.cc.
+  [[gnu::cold]] static void CountWrongTag() noexcept;
+  [[gnu::cold, gnu::returns_nonnull]] static const void* EmptyPayload(Tag tag) noexcept;
+
+  [[gnu::always_inline]] static bool Expect(bool has_right_tag) {
+    if (!has_right_tag) CountWrongTag();
+    return has_right_tag;
+  }
+  std::uint64_t Bits(Tag wanted) const { return Expect(tag_ == wanted) ? bits_ : 0; }
+  template <typename T>
+  const T* Payload(Tag wanted) const {
+    return Expect(tag_ == wanted) ? Pointer<T>() : static_cast<const T*>(EmptyPayload(wanted));
   }
   template <typename T>
   const T* Pointer() const {
@@ -281,7 +279,10 @@ inline MapEntry* MapRep::entries(std::uint32_t n) {
   return reinterpret_cast<MapEntry*>(reinterpret_cast<char*>(this + 1) +
                                      ((static_cast<std::size_t>(n) * 4 + 15) & ~std::size_t{15}));
 }
-inline std::span<const MapEntry> Value::as_map() const { return {map_rep()->entries(n_), n_}; }
+inline std::span<const MapEntry> Value::as_map() const {
+  if (!Expect(tag_ == Tag::kMap)) return {};
+  return {Pointer<MapRep>()->entries(n_), n_};
+}
 inline const std::uint32_t* Value::places() const {
   if (aux_ == 0 || (tag_ != Tag::kList && tag_ != Tag::kMap)) return nullptr;
   const void* behind = tag_ == Tag::kList ? static_cast<const void*>(Pointer<Value>() + n_)

@@ -1,0 +1,54 @@
+#include "doc/wrong_tag.h"
+
+#include <array>
+#include <cstddef>
+
+#include "base/error.h"
+#include "doc/value.h"
+
+namespace portcullis::doc {
+namespace {
+
+thread_local std::uint64_t wrong_tag_reads = 0;
+
+// Types and host objects are defined in higher layers. Zero bytes are an empty one of each.
+using ZeroBytes = std::array<std::byte, 512>;
+
+struct EmptyHostType : HostType {
+  ZeroBytes members{};
+};
+
+struct EmptyHost : HostRep {
+  ZeroBytes members{};
+};
+
+}  // namespace
+
+std::uint64_t WrongTagReads() noexcept { return wrong_tag_reads; }
+
+void Value::CountWrongTag() noexcept {
+  ++wrong_tag_reads;
+  PC_DCHECK(wrong_tag_reads == 0);
+}
+
+const void* Value::EmptyPayload(Tag tag) noexcept {
+  static constexpr Value kNull;
+  static constexpr ErrorRep kError{.message = "a value has an unexpected type"};
+  static constexpr EmptyHostType kHostType{};
+  static constexpr EmptyHost kHost{{&kHostType}};
+  alignas(std::max_align_t) static constexpr ZeroBytes kType{};
+  switch (tag) {
+    case Tag::kMap:
+      return EmptyMap().map_rep();
+    case Tag::kOptional:
+      return &kNull;
+    case Tag::kError:
+      return &kError;
+    case Tag::kHost:
+      return &kHost;
+    default:
+      return &kType;
+  }
+}
+
+}  // namespace portcullis::doc

@@ -1,0 +1,16 @@
+#ifndef PORTCULLIS_DOC_WRONG_TAG_H_
+#define PORTCULLIS_DOC_WRONG_TAG_H_
+
+// Tells whether this thread has read a Value as a type that it does not have. In a release build
+// such a read gives an empty value, and no verdict may rest on that.
+
+#include <cstdint>
+
+namespace portcullis::doc {
+
+// How many such reads this thread has made. Compare the counts before and after a piece of work.
+std::uint64_t WrongTagReads() noexcept;
+
+}  // namespace portcullis::doc
+
+#endif  // PORTCULLIS_DOC_WRONG_TAG_H_
