@@ -9,6 +9,7 @@ import tempfile
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
 from checks import check, check_equal, counts, finish, skip
+from finding import find_tests, run_test
 from tally import BINARY, ROOT
 
 __all__ = ["BINARY", "ROOT", "Result", "check", "check_equal", "check_result", "counts", "expect", "finish", "run_tests", "skip", "work", "write"]
@@ -60,10 +61,6 @@ def expect(name, done, status, *texts, absent=()):
 
 def run_tests(functions):
     """Runs those whose names start with `test_`, or those that the command line names, and ends the script."""
-    for name, test in sorted(functions.items()):
-        if name.startswith("test_") and name in (sys.argv[1:] or functions):
-            try:
-                test()
-            except (Exception, SystemExit) as problem:
-                check(name, False, repr(problem))
+    for name, test in find_tests(functions):
+        run_test(name, test)
     finish()

@@ -99,6 +99,7 @@ def prepare(site):
     write(site, "namespaces.yaml", sets.namespaces())
     for namespace in sets.namespaces():
         site.must_create(namespace)
+    site.keep()
 
 
 def admissible(policy):

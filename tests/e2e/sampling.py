@@ -2,10 +2,7 @@
 
 A test always runs unless it is listed here. Do not list one that is about what Portcullis deletes, overwrites or admits.
 """
-import functools
 import os
-import pathlib
-import subprocess
 import zlib
 
 ROTATING = {
@@ -30,14 +27,9 @@ ROTATING = {
 UNSAMPLED = {"test_slow_request_blocks_nobody", "controller_chaos"}
 
 
-@functools.cache
 def turn():
-    """PORTCULLIS_E2E_TURN, or a number drawn from the last commit that changed code. So a change of the docs cannot fail on other tests."""
-    if given := os.environ.get("PORTCULLIS_E2E_TURN"):
-        return int(given)
-    commit = subprocess.run(["git", "log", "-1", "--format=%H", "--", "src", "tests", "deploy"], cwd=pathlib.Path(__file__).resolve().parents[2],
-                            capture_output=True, check=False).stdout
-    return zlib.crc32(commit) % 1000
+    """Which sample runs. It is always the same one, unless PORTCULLIS_E2E_TURN names another."""
+    return int(os.environ.get("PORTCULLIS_E2E_TURN") or 0)
 
 
 def is_due(name, parts):

@@ -22,7 +22,7 @@ class Service:
     def lead_to(self, replica):
         """From now on only that one answers."""
         self.replicas = [replica]
-        stage.wait_for(lambda: self.endpoints == [replica])
+        stage.require("the new endpoint", lambda: self.endpoints == [replica])
         while self.sockets:
             with contextlib.suppress(OSError):
                 self.sockets.pop().shutdown(socket.SHUT_RDWR)

@@ -27,9 +27,10 @@ import programs  # noqa: E402
 import server  # noqa: E402
 from checks import check, counts, finish, skip  # noqa: E402, F401
 from cluster import ADM, FAMILIES, Cluster  # noqa: E402
+from finding import find_tests, run_test  # noqa: E402, F401
 from serving import PORTS, Server, free_port, probe_trust  # noqa: E402, F401
 from tally import BINARY, SLOWDOWN, use_installed_programs  # noqa: E402, F401
-from waiting import PATIENCE, wait_for  # noqa: E402, F401
+from waiting import NO_ANSWER, PATIENCE, eventually, require, wait_for  # noqa: E402, F401
 
 use_installed_programs()
 CACHE = programs.CACHE
@@ -100,6 +101,10 @@ class Answer:
         self.warnings = [text[7:-1] for text in headers.get_all("Warning") or []]  # 299 - "TEXT"
         self.allowed = status < 300
 
+    def is_denied_by(self, policy):
+        """`policy` is its name or its message. A webhook that could not be called has denied nothing."""
+        return any(policy in self.message.partition(words)[2] for words in ("denied the request", "denied request"))
+
     def __str__(self):
         return f"{self.status} {self.message or json.dumps(self.document)}"
 
@@ -146,7 +151,7 @@ class Stage(Cluster):
             self.api.discover()
             return wanted <= set(self.api.kinds)
 
-        wait_for(known)
+        require("the new kinds", known)
 
     def service(self, name):
         """A Service that leads to this machine, whatever the port: nothing here gives others addresses."""

@@ -1,4 +1,9 @@
-"""Counts the results of one test program, and ends it with the line that tally.py reads. A skip is never a pass."""
+"""Counts the results of one test program, and ends it with the line that tally.py reads. A skip is never a pass, and a dead thread is a failure."""
+import socketserver
+import sys
+import threading
+import traceback
+
 import closing
 
 LONGEST_DETAIL = 4000  # characters
@@ -28,3 +33,19 @@ def skip(reason):
 
 def finish():
     closing.finish(**counts)
+
+
+def fail_thread(name):
+    """Counts the exception that is being handled. Daemon threads may still die after the closing line."""
+    if not closing.statuses:
+        check(f"{name} ends without an exception", False, traceback.format_exc())
+
+
+def fail_handler(mock, *_):
+    """A client that goes away is no fault of a mock server."""
+    if not isinstance(sys.exc_info()[1], OSError):
+        fail_thread(f"a request to {type(mock).__name__}")
+
+
+threading.excepthook = lambda death: fail_thread(f"the thread {death.thread.name}")
+socketserver.BaseServer.handle_error = fail_handler

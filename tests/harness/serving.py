@@ -58,8 +58,8 @@ class Server:
         """Returns when the probe succeeds. If it does not, the test ends with the server's log."""
         with open(self.log_file, "a") as log:
             self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=log)
-        waiting.wait_for(lambda: self.process.poll() is not None or self.answers(probe), self.patience)
-        if not self.answers(probe):
+        is_over = waiting.wait_for(lambda: self.process.poll() is not None or self.answers(probe), self.patience)
+        if not is_over or self.process.poll() is not None:
             self.kill()
             sys.exit(f"{self.folder.name} does not start: {self.log()}")
 

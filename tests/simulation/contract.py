@@ -5,9 +5,14 @@ This runs the checks against the API server in memory. tests/e2e/api_contract ru
 """
 import base64
 import json
+import pathlib
 import subprocess
 import sys
 import time
+
+sys.dont_write_bytecode = True
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
+from finding import find_tests  # noqa: E402
 
 NS = "contract"
 MAPS, SECRETS = (f"/api/v1/namespaces/{NS}/{name}" for name in ("configmaps", "secrets"))
@@ -185,7 +190,7 @@ def test_a_secret_holds_one_mebibyte(api):
 def results(api):
     """Yields the name of each check, and what is wrong; an empty text if nothing is."""
     api.create("/api/v1/namespaces", NS)
-    for name, test in [item for item in globals().items() if item[0].startswith("test_")]:
+    for name, test in find_tests(globals(), parts=[]):
         try:
             test(api)
             yield name, ""

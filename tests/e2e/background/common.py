@@ -3,8 +3,6 @@
 import contextlib
 import json
 import subprocess
-import sys
-import traceback
 
 import sampling
 import stage
@@ -34,34 +32,21 @@ def installed():
             {"apiGroups": groups, "resources": ["*"], "verbs": ["*"]},
             {"apiGroups": [""], "resources": ["configmaps", "secrets", "pods", "services", "persistentvolumeclaims"], "verbs": ["*"]}]))
         site.must_create(binding("controllers", "controllers", {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"}))
+        site.keep()
         yield site
 
 
 def run_tests(*modules):
     """Each test gets a namespace of its own. Arguments select tests by a part of their names."""
-    tests = [(name, test) for module in modules for name, test in vars(module).items()
-             if name.startswith("test_") and any(part in name for part in sys.argv[1:] or [""])]
+    tests = stage.find_tests(*map(vars, modules))
     with installed() as site:
         for name, test in sampling.choose(tests, stage.SAMPLE):
             print(name, flush=True)
             namespace = name.removeprefix("test_").replace("_", "-")
             site.namespace(namespace)
-            try:
-                test(site, namespace)
-            except (Exception, SystemExit):
-                stage.check(name, False, traceback.format_exc()[-1500:] + site.webhooks[-1].log()[-1500:])
-            reset(site)
-            # No garbage collector runs, and each resync of a later test would look at these reports again.
-            site.api.req("DELETE", f"/apis/wgpolicyk8s.io/v1alpha2/namespaces/{namespace}/policyreports")
+            stage.run_test(name, test, site, namespace, log=lambda: "".join(replica.log()[-1500:] for replica in site.webhooks[-1:]))
+            site.reset()
     stage.finish()
-
-
-def reset(site):
-    """As `site.reset`, and the next replica finds neither a leader nor a journal."""
-    site.reset()
-    site.api.req("DELETE", LEASE)
-    for shard in range(10):
-        site.remove(journal(shard))
 
 
 def settle(replica, timers=0, patience=180):

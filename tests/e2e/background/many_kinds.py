@@ -26,8 +26,7 @@ def test_kinds_beyond_the_watch_limit(site, ns):
     check("polling is shown", eventually(lambda: replica.metric(POLLED) > 0 and "some are polled" in replica.log()))
 
     site.put(*grant("gadgets", "late.example.com", "gadgets", "delete"))
-    site.define(crd := definition("late.example.com", "Gadget", "gadgets", "Namespaced"))
-    site.created.append(crd)
+    site.define(definition("late.example.com", "Gadget", "gadgets", "Namespaced"))
     assert eventually(lambda: len(calls("labelSelector")) >= 2), calls("")
     check("the new kind is listed again and again, and not watched", not calls("watch=1"), calls(""))
     site.put(gadget("bad"), expired := gadget("expired", **{TTL: "2020-01-01"}))

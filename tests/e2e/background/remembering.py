@@ -144,7 +144,7 @@ def test_a_requester_outlives_denied_writes(site, ns):
     policy = thing("ValidatingAdmissionPolicy", ns, version=version, spec={
         "matchConstraints": rules("secrets", operations=("CREATE", "UPDATE")), "validations": [{"expression": f"!(object.metadata.name in {names})"}]})
     site.put(policy, binding)
-    assert eventually(lambda: not site.create(journal(1)).allowed)
+    assert eventually(lambda: site.create(journal(1)).is_denied_by("failed expression"))
     generate(site, ns, "a")
     time.sleep(2 * SLOWDOWN)  # for what it does in spite of the denied writes
     stop(worker)

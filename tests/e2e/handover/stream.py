@@ -89,7 +89,7 @@ class Stream(threading.Thread):
         answer = self.cluster.request(method, path, body)
         if is_forbidden and answer.allowed:
             self.fault("admitted", path)
-        if not is_forbidden and not answer.allowed:
+        if not answer.allowed and not (is_forbidden and answer.is_denied_by("says no")):
             self.fault("rejected", f"{method} {path}: {answer}")
         return answer.document if answer.allowed else {}
 

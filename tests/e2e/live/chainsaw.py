@@ -35,7 +35,7 @@ def restored(cluster: ControlPlane) -> Iterator[None]:
         cluster.call("DELETE", path)
     cluster.call("PUT", CONFIG, config | {"metadata": config["metadata"] | {"resourceVersion": ""}})
     cluster.write_kubeconfig("suite")
-    eventually(lambda: not any(cluster.call("GET", path) for path in left), 15)
+    _ = eventually(lambda: not any(cluster.call("GET", path) for path in left), 15)  # some suites leave a finalizer that nobody removes
 
 
 def first_error(log: str) -> str:

@@ -44,8 +44,8 @@ class Refusals:
 
     def expect(self, what: str, condition: Callable[[], object], unless: tuple[str, str, str]) -> None:
         """Waits for the condition, and ends the step if it does not come. `unless`: the user, resource and message of a refusal that prevents it."""
-        eventually(lambda: self.find(*unless) or condition(), self.cluster.patience)
-        if (refusal := self.find(*unless)) or not condition():
+        is_over = eventually(lambda: self.find(*unless) or condition(), self.cluster.patience)
+        if (refusal := self.find(*unless)) or not is_over:
             raise SystemExit(f"expected that {what}, but {'a webhook refused ' + refusal if refusal else 'the wait timed out'}")
         check(what, True)
 
@@ -62,14 +62,10 @@ def verdict(release: Release, send: Callable[[], stage.Answer]) -> stage.Answer:
     return answers[-1]
 
 
-def is_denied_by(policy: str, answer: stage.Answer) -> bool:
-    return DENIED in answer.message and policy in answer.message
-
-
 def check_enforcement(release: Release, when: str) -> None:
     release.cluster.require("Portcullis", release.is_ready)
     answer = verdict(release, lambda: release.try_pod(FORBIDDEN_POD))
-    check(f"a forbidden Pod is denied {when}", is_denied_by("disallow-host-namespaces", answer), answer)
+    check(f"a forbidden Pod is denied {when}", answer.is_denied_by("disallow-host-namespaces"), answer)
     answer = verdict(release, lambda: release.try_pod(pods.pod("compliant")))
     check(f"a compliant Pod is admitted {when}", answer.allowed, answer)
 
@@ -100,11 +96,11 @@ def node_requests(release: Release) -> None:
     check("the node creates a compliant mirror Pod", answer.allowed, answer)
     mirror["spec"]["hostPID"] = True
     answer = verdict(release, lambda: release.try_pod(mirror, KUBELET))
-    check("the node cannot create a forbidden mirror Pod", is_denied_by("disallow-host-namespaces", answer), answer)
+    check("the node cannot create a forbidden mirror Pod", answer.is_denied_by("disallow-host-namespaces"), answer)
     # This webhook fails open for nodes, so one admitted request may only mean that a call has failed.
     relabel = {"metadata": {"labels": {"foo": "bar"}}}
     check("the node cannot change its labels against a policy", eventually(
-        lambda: is_denied_by("restrict-node-label-creation", cluster.request("PATCH", f"{NODE}?dryRun=All", relabel, KUBELET)), stage.PATIENCE))
+        lambda: cluster.request("PATCH", f"{NODE}?dryRun=All", relabel, KUBELET).is_denied_by("restrict-node-label-creation"), stage.PATIENCE))
 
 
 def drain(release: Release) -> None:
@@ -119,9 +115,9 @@ def drain(release: Release) -> None:
     start(release, JOBS, pods.controller(job, backoffLimit=0))
     pods.wait_until_ready(cluster, NAMESPACE, "old", "old-job")
     release.enforce()
-    cluster.require("allowed-annotations", lambda: is_denied_by("allowed-annotations", release.try_pod(old)))
+    cluster.require("allowed-annotations", lambda: release.try_pod(old).is_denied_by("allowed-annotations"))
     cluster.require("the creation of frozen", lambda: cluster.request("POST", CLUSTER_POLICIES, FROZEN).status in (201, 409))
-    cluster.require("frozen", lambda: is_denied_by("frozen", cluster.request("PATCH", f"{PODS}/old/status?dryRun=All", {"status": {"reason": "a"}})))
+    cluster.require("frozen", lambda: cluster.request("PATCH", f"{PODS}/old/status?dryRun=All", {"status": {"reason": "a"}}).is_denied_by("frozen"))
 
     refusals = Refusals(cluster)
     verdict(release, lambda: cluster.request("PATCH", NODE, {"spec": {"unschedulable": True}}, ADMINISTRATOR))
@@ -185,7 +181,7 @@ def upgrade(release: Release) -> None:
     with stage.Load(1, send) as load:
         release.deploy(release.current)
     answers = [answer for _, _, answer in load.answers if isinstance(answer, stage.Answer)]
-    denied = sum(is_denied_by("disallow-host-namespaces", answer) for answer in answers)
+    denied = sum(answer.is_denied_by("disallow-host-namespaces") for answer in answers)
     print(f"{denied} of {len(load.answers)} forbidden Pods were denied by their policy during the upgrade", flush=True)
     check("no forbidden Pod is admitted during the upgrade", denied and not any(answer.allowed for answer in answers))
     images = {pod["spec"]["containers"][0]["image"] for pod in release.replicas()}

@@ -112,5 +112,5 @@ class Simulation(threading.Thread):
     def settle(self):
         """Returns when every rollout that can end has ended."""
         end = self.rounds + 5
-        stage.wait_for(lambda: self.rounds >= end or not self.is_alive(), 120, pause=0.05)
+        stage.require("five rounds", lambda: self.rounds >= end or not self.is_alive(), 120)
         assert self.rounds >= end, "the simulation has stopped"

@@ -6,7 +6,7 @@ import os
 import server
 from safety.installation import eventually
 from safety.objects import NOT_BAD, classic, deny, entries, quadratic, rules, slow, thing, validating
-from stage import check, config_map, definition
+from stage import check, config_map, definition, require
 
 IGNORE = {"failurePolicy": "Ignore"}
 
@@ -57,7 +57,7 @@ def test_slow_request_blocks_nobody(site):
     before = replica.metric("process_cpu_seconds_total")
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
         running = [pool.submit(site.create, config_map("slow"), api=server.Api()) for _ in range(4)]
-        eventually(lambda: replica.metric("process_cpu_seconds_total") > before + 0.05)
+        require("the slow requests to begin", lambda: replica.metric("process_cpu_seconds_total") > before + 0.05)
         check("probes are answered", replica.ready())
         site.expect("quick requests are answered", config_map("c", labels={"bad": "1"}), "quick says no")
         check("... before the slow ones, although those outnumber the threads", not any(request.done() for request in running))

@@ -9,17 +9,14 @@ import sys
 import stage  # finds the modules of tests/record
 
 from operators import Account, Kubectl
+from safety import storage
 from safety.fault_proxy import FaultProxy
 from safety.objects import RBAC, binding, thing
+from stage import eventually
 
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/%swebhookconfigurations/portcullis"
 LEASE = "/apis/coordination.k8s.io/v1/namespaces/portcullis/leases/portcullis"
 PROBE_TRUST = stage.probe_trust()
-
-
-def eventually(condition, seconds=None):
-    """As stage.wait_for, with pauses that leave the API server some CPU."""
-    return stage.wait_for(condition, seconds, pause=0.05)
 
 
 class Replica(stage.Webhook):
@@ -51,7 +48,7 @@ class Replica(stage.Webhook):
 class Site(stage.Stage):
     def __init__(self, shared):
         super().__init__(shared)
-        self.kubectl, self.port, self.created = Kubectl(self), stage.free_port(), []
+        self.kubectl, self.port = Kubectl(self), stage.free_port()
         for directory in ("crds", "cluster"):
             self.install(directory)
         self.api.req("DELETE", "/api/v1/namespaces/portcullis/services/portcullis")
@@ -60,6 +57,7 @@ class Site(stage.Stage):
         read = {"apiGroups": [""], "resources": ["configmaps", "secrets", "services"], "verbs": ["get", "list", "watch"]}
         self.must_create(thing("ClusterRole", "reads", version=RBAC + "/v1", rules=[read]))
         self.must_create(binding("reads", "reads", {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"}))
+        self.keep()
 
     def install(self, directory):
         status, _, errors = self.kubectl("apply", "--server-side", "--validate=false", "-k", stage.ROOT / "deploy" / directory)
@@ -76,7 +74,6 @@ class Site(stage.Stage):
     def put(self, *objects):
         for o in objects:
             self.must_create(o)
-            self.created.append(o)
 
     def get(self, o):
         return self.api.req("GET", self.api.obj_path(o))[2]
@@ -106,8 +103,12 @@ class Site(stage.Stage):
         answer = self.create(o, **options)
         return stage.check(what, answer.allowed if text is None else text in answer.message, answer)
 
+    def keep(self):
+        """Makes the objects that exist now part of the installation, which `reset` leaves alone."""
+        self.kept = storage.keys()
+
     def reset(self):
-        """Back to the state after installation, but without the Lease: replicas create it."""
+        """Stops the replicas, and removes every object that was added since `keep`, whoever made it. The Lease goes too: replicas create it."""
         for replica in self.webhooks:
             if replica.process.poll() is None:
                 replica.proxy.heal()
@@ -115,11 +116,9 @@ class Site(stage.Stage):
                 stage.check("the replica stops cleanly", replica.process.wait(stage.PATIENCE) == 0, replica.log()[-3000:])
             elif replica.process.returncode not in (0, -stage.signal.SIGKILL):
                 stage.check("the replica has not crashed", False, replica.log()[-3000:])
+        storage.remove(storage.keys() - self.kept)
         for path in (CONFIGURATIONS % "validating", CONFIGURATIONS % "mutating", LEASE):
             self.api.req("DELETE", path)
-        while self.created:
-            o = self.created.pop()
-            eventually(lambda o=o: self.remove(o).status in (200, 202, 404))
 
 
 @contextlib.contextmanager

@@ -60,7 +60,7 @@ def test_tenant_stays_in_its_namespace(site):
     for state in ("up", "down"):
         site.expect(f"server {state}: cluster-scoped objects pass", thing("ClusterRole", "r", version=RBAC + "/v1"))
         site.expect(f"server {state}: other namespaces pass", thing("Secret", "s", "default"))
-        check(f"server {state}: its own does not", not site.create(thing("Secret", "s", "tenant")).allowed)
+        site.expect(f"server {state}: its own does not", thing("Secret", "s", "tenant"), "no such key" if state == "up" else "failed calling webhook")
         replica.kill()
 
 

@@ -68,8 +68,7 @@ def test_wildcards(site):
 
 
 def test_filters_and_kyverno_config(site):
-    site.namespace("kyverno")
-    site.namespace("skipped", skip="yes")
+    namespaces = thing("Namespace", "kyverno"), thing("Namespace", "skipped", labels={"skip": "yes"})
     selector = {"namespaceSelector": {"matchExpressions": [{"key": "skip", "operator": "DoesNotExist"}]}}
     config = config_map("kyverno", "kyverno", resourceFilters="[ConfigMap,*,free-*]", excludeGroups="ops", excludeUsernames="!intern", matchConditions="[",
                         webhooks=json.dumps(selector), defaultRegistry="mirror.example.com", webhookLabels='{"team": "platform"}')
@@ -78,7 +77,7 @@ def test_filters_and_kyverno_config(site):
     def member(name):
         return {"username": name, "groups": ["ops", "system:masters"]}
 
-    site.put(config)
+    site.put(*namespaces, config)
     site.replica("--resource-filters=[ConfigMap,default,flagged]", "--exclude-usernames=robot-*")
     site.enact(validating("never"))
     site.expect("the ConfigMap needs --kyverno-compat", config_map("free-1"), "never says no")
@@ -86,7 +85,7 @@ def test_filters_and_kyverno_config(site):
     site.expect("--exclude-usernames", config_map("c"), user=member("robot-1"))
     site.reset()
 
-    site.put(config)
+    site.put(*namespaces, config)
     replica = site.replica("--kyverno-compat")
     site.enact(validating("never"), image)
     site.expect("Kyverno's webhook name", config_map("c"), '"vpol.validate.kyverno.svc-fail" denied')
@@ -100,7 +99,7 @@ def test_filters_and_kyverno_config(site):
     idle = "[ConfigMap] [ConfigMap,default] [ConfigMap, *, *] [ConfigMap,*,*,*] [[ConfigMap,*,kept]"
     site.patch(config, {"data": {"resourceFilters": idle, "defaultRegistry": "mirror.example.com:5000"}})
     check("a change needs no restart, and a filter that matches nothing in Kyverno exempts nothing",
-          eventually(lambda: not site.create(config_map("free-1")).allowed))
+          eventually(lambda: site.create(config_map("free-1")).is_denied_by("never")))
     site.expect("the filter beside those", config_map("kept"))
     site.expect("a defaultRegistry that Kyverno ignores", thing("Secret", "s", "default"), "docker.io/web:latest")
     check("... is reported", "data.defaultRegistry" in replica.log(), replica.log()[-1000:])

@@ -26,12 +26,11 @@ def native(name, kind="ValidatingAdmissionPolicy"):
     return thing(kind, name, version=ADM)
 
 
-def remove_later(site, *policies):
-    """This cluster has no garbage collector."""
+def native_objects(*policies):
     for policy in policies:
         name = f"{policy['kind'][0].lower()}pol-{policy['metadata']['name']}"
         kind = "MutatingAdmissionPolicy" if policy["kind"] == "MutatingPolicy" else "ValidatingAdmissionPolicy"
-        site.created += [native(name, kind), native(name + "-binding", kind + "Binding")]
+        yield from (native(name, kind), native(name + "-binding", kind + "Binding"))
 
 
 def outcome(site, policy):
@@ -65,7 +64,6 @@ def test_hand_over_has_no_gap(site):
     marked = config_map("c", labels={"mark": ""}, marks="")
     site.enact(policy, marker)
     moving = [policy, marker] if stage.has_kubernetes("1.36", "the hand-over of a mutation") else [policy]
-    remove_later(site, *moving)
     replica.proxy.lag = 0.4
 
     def send(api):
@@ -88,7 +86,7 @@ def test_hand_over_has_no_gap(site):
         site.patch(marker, {"spec": autogen(False, "mutating")})
         check("it stays while the webhook cannot be registered", not eventually(lambda: "spec" not in site.get(native("vpol-moved")), 4))
         replica.proxy.heal()
-        check("then the native objects go", eventually(lambda: all("spec" not in site.get(o) for o in site.created[-2 * len(moving):])), replica.log())
+        check("then the native objects go", eventually(lambda: all("spec" not in site.get(o) for o in native_objects(*moving))), replica.log())
         check("the webhook takes over", eventually(lambda: "admission webhook" in site.create(BAD).message))
         check("the status says why", "undeclared reference" in outcome(site, policy), outcome(site, policy))
         load.wait(20)
@@ -136,7 +134,6 @@ def test_translations_decide_as_the_webhook(site):
     foreign = thing("ValidatingAdmissionPolicy", "vpol-taken", version=ADM, labels={"app.kubernetes.io/managed-by": "kyverno"},
                     spec={"matchConstraints": rules(), "validations": [{"expression": "false"}]})
     site.put(*itertools.chain(*pairs), *refused.values(), foreign, thing("PolicyException", "expiring", "default", CEL, spec=expiring))
-    remove_later(site, *policies)
 
     def verdicts():
         return {(i, kind, name, namespace, tier): site.create(thing(kind, name, namespace, labels={"policy": f"p{i}", "tier": tier})).allowed

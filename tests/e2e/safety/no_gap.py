@@ -5,7 +5,7 @@ import time
 from safety.fault_proxy import FaultProxy
 from safety.installation import eventually
 from safety.objects import binding, classic, rules, thing, validating
-from stage import check, config_map
+from stage import check, config_map, require
 
 
 def test_frozen_replica_catches_up(site):
@@ -18,7 +18,7 @@ def test_frozen_replica_catches_up(site):
     for change in ({"failurePolicy": "Fail"}, {"matchConditions": [{"name": "all", "expression": "true"}]}, {"failurePolicy": "Ignore"}):
         site.patch(policy, {"spec": change})
         answers = []
-        eventually(lambda answers=answers: answers.append(site.create(config_map("c"))) or site.is_ready(policy))
+        require("the changed policy", lambda answers=answers: answers.append(site.create(config_map("c"))) or site.is_ready(policy))
         check(f"nothing is admitted during {change}", all("moving says no" in a.message for a in answers), list(map(str, answers)))
     site.patch(policy, {"spec": validating("edited", failurePolicy="Fail")["spec"]})
     site.wait_ready(policy)
@@ -42,7 +42,7 @@ def test_stale_configuration(site):
     site.remove(old)
     answers = []
     check("the successor is enforced", eventually(lambda: answers.append(site.create(config_map("c"))) or "new says no" in answers[-1].message))
-    check("... without a gap", not any(answer.allowed for answer in answers))
+    check("... without a gap", all(answer.is_denied_by("says no") for answer in answers), list(map(str, answers)))
 
 
 def test_new_leader_does_not_undo(site):

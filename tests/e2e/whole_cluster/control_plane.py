@@ -17,9 +17,9 @@ from typing import Any
 import stage  # adds tests/record to the module path
 import programs
 import server
+from stage import NO_ANSWER, eventually
 
 Object = dict[str, Any]
-NO_ANSWER = (OSError, ValueError, http.client.HTTPException)
 NODE = "kind-control-plane"
 # Name and groups. The token of a user is its key followed by `token`; server.Api is `admin`.
 USERS = {
@@ -48,11 +48,6 @@ def flags(options: Object) -> list[str]:
 def kubelet_of(node: str) -> Object:
     """The user to impersonate. The Node authorizer and NodeRestriction confine it to that Node and its Pods."""
     return {"username": f"system:node:{node}", "groups": ["system:nodes"]}
-
-
-def eventually(condition: Callable[[], object], seconds: float) -> bool:
-    """As stage.wait_for. A server that does not answer yet is no error."""
-    return bool(stage.wait_for(condition, seconds, pause=0.1, ignore=NO_ANSWER))
 
 
 def path_of(collection: str, item: Object) -> str:

@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Callable
 
 import stage
-from whole_cluster.control_plane import ControlPlane, Object, eventually
+from whole_cluster.control_plane import ControlPlane, Object
 
 from workloads import manifests
 from workloads.manifests import KINDS, Variant, collection
@@ -155,7 +155,7 @@ class Batch:
         self.each(self.create_namespace)
         self.install(self.trials)
         for trial in self.trials:
-            eventually(lambda trial=trial: self.cluster.call("GET", f"/api/v1/namespaces/{trial.namespace}/serviceaccounts/default"), 120)
+            stage.require("the default account", lambda trial=trial: self.cluster.call("GET", f"/api/v1/namespaces/{trial.namespace}/serviceaccounts/default"), 120)
         self.each(Trial.forge_owner)
         self.finish()
 

@@ -5,7 +5,7 @@ import threading
 from collections.abc import Callable
 
 import stage
-from whole_cluster.control_plane import ControlPlane, Object, eventually
+from whole_cluster.control_plane import ControlPlane, Object
 
 from workloads import manifests
 from workloads.manifests import KINDS, OLDER, REPAIRED, VIOLATING, Variant, collection, template_of
@@ -125,7 +125,7 @@ class Trial:
 
     # ---- steps
     def create(self) -> None:
-        eventually(lambda: self.cluster.call("GET", f"/api/v1/namespaces/{self.namespace}/serviceaccounts/default"), 120)
+        stage.require("the default account", lambda: self.cluster.call("GET", f"/api/v1/namespaces/{self.namespace}/serviceaccounts/default"), 120)
         for variant in filter(None, (self.violating, self.compliant)):
             if account := variant.pod["spec"].get("serviceAccountName"):
                 self.cluster.call("POST", f"/api/v1/namespaces/{self.namespace}/serviceaccounts", {"metadata": {"name": account}})
