@@ -19,11 +19,6 @@ using provider::AuthorizationRequest;
 using provider::Lookup;
 using State = AccessAnswer::State;
 
-constexpr std::chrono::seconds kAllowedFor(300);
-constexpr std::chrono::seconds kRefusedFor(30);
-constexpr std::chrono::seconds kForbiddenFor(60);
-constexpr std::size_t kMaxKeptBytes = std::size_t{4} << 20;
-
 std::string SelectorOf(const Value& resource, std::string_view name) {
   const Value* selector = resource.Find(name);
   return selector == nullptr || !selector->is_map()
@@ -141,34 +136,15 @@ Lookup AnswerAccessReview(const Value& review, const provider::Authorizer& autho
   return Lookup::Found(doc::WithEntry(arena, review, "status", status.Build(arena)));
 }
 
-AccessAnswer AccessReviews::Find(const std::string& question) const {
-  const std::lock_guard lock(mutex_);
-  const auto known = answers_.find(question);
-  if (known == answers_.end() || known->second.ends < Clock::now()) return {};
-  return known->second.answer;
-}
-
-void AccessReviews::Keep(const std::string& question, const AccessAnswer& answer) {
+void AccessReviews::Count(const AccessAnswer& answer) {
   counts_[static_cast<std::size_t>(answer.state)].fetch_add(1, std::memory_order_relaxed);
   if (answer.state == State::kFailed) return;
-  const bool allowed = answer.decision.answer == AuthorizationDecision::Answer::kAllow;
-  const std::chrono::seconds time = answer.state == State::kForbidden ? kForbiddenFor
-                                    : allowed                         ? kAllowedFor
-                                                                      : kRefusedFor;
-  const Clock::time_point now = Clock::now();
-  const std::lock_guard lock(mutex_);
   const bool is_forbidden = answer.state == State::kForbidden;
-  if (!std::exchange(told_forbidden_, is_forbidden) && is_forbidden) {
+  if (!told_forbidden_.exchange(is_forbidden) && is_forbidden) {
     log_.Write(telemetry::Level::kWarning,
                "the service account may not create subjectaccessreviews: `authorizer` is answered "
                "from RBAC objects");
   }
-  if (bytes_ > kMaxKeptBytes) {
-    answers_.clear();
-    bytes_ = 0;
-  }
-  if (!answers_.contains(question)) bytes_ += question.size() + sizeof(Kept);
-  answers_[question] = {answer, now + time};
 }
 
 }  // namespace portcullis::lookup

@@ -4,21 +4,15 @@
 // "May this user do this?", answered by the API server (SubjectAccessReview), for policies that use
 // `authorizer`.
 //
-
-// Answers are kept as API servers keep those of their webhooks: 5 minutes when something is
-// allowed, 30 seconds when it is not. An account that may not ask gets answers from the roles that
-// are watched.
+// No answer outlives its request, so a revoked permission counts at once. An account that may not
+// ask gets answers from the roles that are watched.
 
 #include <array>
 #include <atomic>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <mutex>
-
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "provider/providers.h"
@@ -38,7 +32,7 @@ provider::Lookup AnswerAccessReview(const doc::Value& review,
 
 struct AccessAnswer {
   enum class State : std::uint8_t {
-    kUnknown,    // nobody has asked yet, or the answer is too old
+    kUnknown,    // nobody has asked yet
     kDecided,    // see `decision`
     kForbidden,  // we may not ask
     kFailed,     // the API server has a problem
@@ -47,16 +41,13 @@ struct AccessAnswer {
   provider::AuthorizationDecision decision = {};
 };
 
-// The cache. Thread-safe.
+// Counts the answers. Thread-safe.
 class AccessReviews {
  public:
-  using Clock = std::chrono::steady_clock;
-
   explicit AccessReviews(telemetry::Log& log) : log_(log) {}
 
-  AccessAnswer Find(const std::string& question) const;
-  // Counts the answer, and keeps it unless it is a failure.
-  void Keep(const std::string& question, const AccessAnswer& answer);
+  // Also warns when the API server begins to refuse the reviews.
+  void Count(const AccessAnswer& answer);
   // How many answers there were so far.
   std::uint64_t count(AccessAnswer::State state) const {
     return counts_[static_cast<std::size_t>(state)].load(std::memory_order_relaxed);
@@ -66,18 +57,9 @@ class AccessReviews {
   static AccessAnswer ReadAnswer(int status, std::string_view body);
 
  private:
-  struct Kept {
-    AccessAnswer answer;
-    Clock::time_point ends;
-  };
-
   telemetry::Log& log_;
   std::array<std::atomic<std::uint64_t>, 4> counts_{};  // by AccessAnswer::State
-
-  mutable std::mutex mutex_;  // for all below
-  std::unordered_map<std::string, Kept> answers_;
-  std::size_t bytes_ = 0;
-  bool told_forbidden_ = false;
+  std::atomic<bool> told_forbidden_ = false;
 };
 
 }  // namespace portcullis::lookup

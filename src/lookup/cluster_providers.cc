@@ -100,18 +100,17 @@ provider::AuthorizationDecision ClusterProviders::Authorize(
     const provider::AuthorizationRequest& request) const {
   using State = AccessAnswer::State;
   const std::string question = AccessReviewText(request);
-  AccessReviews& reviews = session_.access().reviews;
   std::map<std::string, AccessAnswer>& decisions = session_.memo().decisions;
   AccessAnswer answer = !sends_reviews_                ? AccessAnswer{State::kForbidden, {}}
                         : decisions.contains(question) ? decisions[question]
-                                                       : reviews.Find(question);
+                                                       : AccessAnswer();
   if (answer.state == State::kUnknown) {
     const std::string path(kAccessReviewPath);
     const net::HttpResponse* response = session_.Call(path, question);
     if (response == nullptr) return {};
     answer =
         AccessReviews::ReadAnswer(response->error.empty() ? response->status : 0, response->body);
-    reviews.Keep(question, answer);
+    session_.access().reviews.Count(answer);
     if (session_.memo().fetches.contains({path, question})) decisions[question] = answer;
   }
   if (answer.state == State::kDecided) return answer.decision;

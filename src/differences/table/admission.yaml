@@ -451,12 +451,12 @@
 - id: api-posts
   about: A policy sends a POST to the API server
   peer: Kyverno sends any POST that its permissions allow
-  what: In Portcullis, a policy's POST to the API server fails, unless it is an access review
+  what: In Portcullis, a policy's POST to the API server fails, unless it is a SubjectAccessReview
   reason: A lookup must not change the cluster
-  advice: Create objects with a generate rule instead
+  advice: Create objects with a generate rule instead. Replace a LocalSubjectAccessReview with a SubjectAccessReview that names the namespace
   directions: [denies-more]
   level: attention
-  policy: rule.posts.exists(p, !p.contains('accessreviews'))
+  policy: rule.posts.exists(p, !(p in ['subjectaccessreviews', '/apis/authorization.k8s.io/v1/subjectaccessreviews']))
 - id: native-not-in-kyverno
   about: A generated native policy that Kyverno's flags switch off
   peer: Kyverno has not generated it, because its flags switch that kind of native policy off
