@@ -70,6 +70,16 @@ TEST(SharedCertificates, AuthoritiesLeaveWhenTheyHaveEnded) {
   EXPECT_EQ(now.shown, younger->pair);
 }
 
+TEST(SharedCertificates, OneThatHasNotBegunIsNeverShown) {
+  const std::int64_t begin = std::time(nullptr);
+  const SharedCertificates future =
+      Next(Next({}, begin, false), begin + kLife.count() * 7 / 10, true);
+  const SharedCertificates replaced = Next(future, begin - kLife.count(), true);
+  EXPECT_NE(replaced.shown, future.shown);
+  EXPECT_NE(replaced.shown, future.next);
+  EXPECT_TRUE(replaced.next.certificate.empty());
+}
+
 TEST(SharedCertificates, WithoutAGoodOneTheNextIsShownAtOnce) {
   const std::int64_t begin = std::time(nullptr);
   const SharedCertificates first = Next({}, begin, false);

@@ -32,6 +32,11 @@ CertificateFacts FactsOf(const functions::KeyPair& pair) {
   return all.empty() || pair.key.empty() ? CertificateFacts() : all.front();
 }
 
+// A leader whose clock was ahead leaves a certificate that has not begun yet.
+bool IsValidAt(const CertificateFacts& facts, std::int64_t now) {
+  return facts.not_before <= now && now < facts.not_after;
+}
+
 // `authorities` without those that have ended.
 std::string Lasting(std::string_view authorities, std::int64_t now) {
   std::string out;
@@ -80,9 +85,9 @@ base::Result<SharedCertificates> NextCertificates(const SharedCertificates& foun
                                                   const CertificateNeed& need) {
   SharedCertificates out = found;
   out.authorities = Lasting(found.authorities, need.now);
-  if (FactsOf(out.next).not_after <= need.now) out.next = {};
+  if (!IsValidAt(FactsOf(out.next), need.now)) out.next = {};
   const CertificateFacts shown = FactsOf(out.shown);
-  const bool is_usable = shown.not_after > need.now;
+  const bool is_usable = IsValidAt(shown, need.now);
   if (!out.next.certificate.empty()) {
     if (need.trusted || !is_usable) out.shown = std::exchange(out.next, {});
     return out;
