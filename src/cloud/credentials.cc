@@ -11,7 +11,9 @@ namespace {
 
 MaybeLogin GoogleLogin(std::string_view host, Exchange& exchange) {
   static const auto kHosts =
-      go::Regex::Compile(R"(([a-z0-9-]+\.)?gcr\.io|[a-z0-9-]+-docker\.pkg\.dev)").value();
+      go::Regex::Compile(
+          R"(([a-z0-9-]+\.)?gcr\.io|[a-z0-9-]+-docker\.pkg\.dev|docker\.[a-z0-9-]+\.rep\.pkg\.dev)")
+          .value();
   if (!kHosts->FullMatch(host)) return std::optional<Login>();
   const std::string url = "http://" +
                           exchange.Variable("GCE_METADATA_HOST", "metadata.google.internal") +

@@ -34,6 +34,9 @@ struct Login {
 base::Result<std::optional<Login>> RegistryLogin(std::string_view provider, std::string_view host,
                                                  const Environment& environment);
 
+// Whether the body of an error response says "too many requests", which AWS sends with status 400.
+bool IsThrottled(std::string_view body);
+
 }  // namespace portcullis::cloud
 
 #endif  // PORTCULLIS_CLOUD_CREDENTIALS_H_

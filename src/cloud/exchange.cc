@@ -11,15 +11,29 @@ namespace {
 // Only the error code is shown, because a description may quote the request.
 std::string ErrorCodeOf(const doc::Value& response) {
   for (const char* path : {"error", "Error.Code", "__type"}) {
-    const std::string_view code = signature::TextAt(response, path);
+    std::string_view code = signature::TextAt(response, path);
+    code.remove_prefix(code.find('#') + 1);  // AWS may put the service's namespace before it
     const bool is_word = std::ranges::all_of(
         code, [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; });
-    if (!code.empty() && code.size() < 40 && is_word) return " (" + std::string(code) + ")";
+    if (!code.empty() && code.size() < 40 && is_word) return std::string(code);
   }
   return {};
 }
 
 }  // namespace
+
+bool IsThrottled(std::string_view body) {
+  constexpr std::string_view kCodes[] = {"Throttling",
+                                         "ThrottlingException",
+                                         "ThrottledException",
+                                         "RequestThrottled",
+                                         "RequestThrottledException",
+                                         "RequestLimitExceeded",
+                                         "TooManyRequestsException"};
+  base::Arena arena;
+  const std::string code = ErrorCodeOf(signature::ParseObject(body, "", arena).value_or({}));
+  return std::ranges::count(kCodes, code) != 0;
+}
 
 signature::FetchRequest FormPost(
     std::string url, std::initializer_list<std::pair<std::string_view, std::string_view>> fields) {
@@ -74,8 +88,9 @@ base::Result<doc::Value> Exchange::Call(const std::string& service,
   const doc::Value body =
       signature::ParseObject(arena_.CopyString(response.body), service, arena_).value_or({});
   if (response.status != 200) {
+    const std::string code = ErrorCodeOf(body);
     return signature::Unavailable(service + ": status " + std::to_string(response.status) +
-                                  ErrorCodeOf(body));
+                                  (code.empty() ? "" : " (" + code + ")"));
   }
   if (body.is_null()) {
     return signature::Unavailable(service + ": the response is not a JSON object");

@@ -113,11 +113,14 @@ base::Result<HttpResponse> GuardedClient::Send(HttpRequest request, const Guard&
 }
 
 base::Result<HttpResponse> GuardedClient::SendWithRetries(HttpRequest request, const Guard& guard,
-                                                          TaskBudget& budget) {
+                                                          TaskBudget& budget,
+                                                          IsThrottled is_throttled) {
   constexpr unsigned kRetries = 2;
   for (unsigned failures = 0;; ++failures) {
     const std::size_t charged = budget.bytes;
     base::Result<HttpResponse> response = Send(request, guard, budget);
+    if (response.ok() && response->status == 400 && is_throttled && is_throttled(response->body))
+      response->status = 429;
     // A download that broke off late, or was too large, is not repeated.
     const bool is_transient = response.ok() ? IsWorthRepeating(response->status)
                                             : response.error().code == base::ErrorCode::kIo &&

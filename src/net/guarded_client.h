@@ -9,6 +9,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "net/destinations.h"
@@ -23,6 +24,9 @@ class ConnectionPool;
 // Whether an HTTP status says that the server was busy or broken. Proxies send 499 for a timeout.
 inline bool IsWorthRepeating(int status) { return status == 408 || status == 429 || status >= 499; }
 
+// Recognises a service's own way of saying "too many requests" in the body of a status 400.
+using IsThrottled = bool (*)(std::string_view body);
+
 class GuardedClient {
  public:
   // Without a `resolver`, the system's is used.
@@ -34,9 +38,11 @@ class GuardedClient {
   // header except Accept, and its login challenges are dropped. Without a host list in `guard`, the
   // error is kNotFound if the host does not exist.
   base::Result<HttpResponse> Send(HttpRequest request, const Guard& guard, TaskBudget& budget);
-  // The same, with retries after 429, 5xx and connection failures.
+  // The same, with retries after 429, 5xx and connection failures. A throttled call counts as a
+  // 429.
   base::Result<HttpResponse> SendWithRetries(HttpRequest request, const Guard& guard,
-                                             TaskBudget& budget);
+                                             TaskBudget& budget,
+                                             IsThrottled is_throttled = nullptr);
 
  private:
   base::Result<HttpResponse> SendTo(const Endpoint& endpoint, HttpRequest request,

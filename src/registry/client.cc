@@ -46,7 +46,7 @@ base::Result<LoginIssuer::Issued> AskProvider(Client& client, const std::string&
   // as the metadata server of another cloud.
   bool is_down = false;
   const auto fetch = [&](const signature::FetchRequest& request) {
-    auto response = client.Fetcher({}, budget)(request);
+    auto response = client.Fetcher({}, budget, cloud::IsThrottled)(request);
     is_down = response.ok() ? net::IsWorthRepeating(response->status)
                             : response.error().code == base::ErrorCode::kIo;
     return response;
@@ -109,8 +109,9 @@ std::string Credentials::Fingerprint() const {
   return out;
 }
 
-signature::Fetch Client::Fetcher(net::Guard guard, net::TaskBudget& budget) {
-  return [this, rules = std::move(guard), &budget](
+signature::Fetch Client::Fetcher(net::Guard guard, net::TaskBudget& budget,
+                                 net::IsThrottled is_throttled) {
+  return [this, rules = std::move(guard), &budget, is_throttled](
              const signature::FetchRequest& wanted) -> base::Result<signature::FetchResponse> {
     net::HttpRequest request;
     request.url = wanted.url;
@@ -118,7 +119,8 @@ signature::Fetch Client::Fetcher(net::Guard guard, net::TaskBudget& budget) {
     request.body = wanted.body;
     request.max_buffered = wanted.max_bytes;
     for (const auto& [name, value] : wanted.headers) request.headers.push_back(name + ": " + value);
-    PC_ASSIGN(net::HttpResponse response, http.SendWithRetries(std::move(request), rules, budget));
+    PC_ASSIGN(net::HttpResponse response,
+              http.SendWithRetries(std::move(request), rules, budget, is_throttled));
     return signature::FetchResponse{response.status, std::move(response.body)};
   };
 }

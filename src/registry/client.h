@@ -62,7 +62,8 @@ struct Client {
     return {&hosts, "--registry-hosts", std::move(origin)};
   }
   // HTTP for the libraries that do no I/O themselves. Borrows `budget`.
-  signature::Fetch Fetcher(net::Guard guard, net::TaskBudget& budget);
+  signature::Fetch Fetcher(net::Guard guard, net::TaskBudget& budget,
+                           net::IsThrottled is_throttled = nullptr);
   // Appends the logins of the Docker configuration. Those of its helper and of the cloud providers
   // are still blank: the result has their issuers, by position.
   std::map<std::size_t, LoginIssuer> AddAmbientLogins(const ImageName& image,
