@@ -63,6 +63,13 @@ def set_scene(site):
     assert "deletionTimestamp" in site.get(TERMINATING)["metadata"]
 
 
+def test_a_warning_with_control_characters_arrives(site):
+    site.replica()
+    site.enact(validating("tabs", validationActions=["Warn"], validations=[{"expression": "false", "messageExpression": "object.data.text"}]))
+    warnings = site.create(config_map("c", text="a\tb\x7fc\x85d")).warnings
+    check("they become spaces", any("a b c d" in warning for warning in warnings), warnings)
+
+
 def test_each_entry_has_its_effect(site):
     set_scene(site)
     replica = site.replica()
