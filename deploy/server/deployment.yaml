@@ -23,15 +23,23 @@ spec: # how many replicas there are says scaling.yaml
         runAsGroup: 65532
         fsGroup: 65532 # may read what is mounted
         seccompProfile: {type: RuntimeDefault}
+      affinity: # a spread constraint for zones would cancel the one for hosts on nodes without a zone label
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector: {matchLabels: {app.kubernetes.io/name: portcullis}}
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector: {matchLabels: {app.kubernetes.io/name: portcullis}}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector: {matchLabels: {app.kubernetes.io/name: portcullis}}
-        - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector: {matchLabels: {app.kubernetes.io/name: portcullis}}
+          matchLabelKeys: [pod-template-hash] # in a rollout, the Pods that are about to go do not count
       containers:
         - name: portcullis
           image: portcullis:0.3.0 # replace with the reference that ./dev image prints

@@ -34,23 +34,7 @@ spec:
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       {{- end }}
-      {{- /* Pod affinity rules are written for the webhook's replicas. */}}
-      {{- with empty $worker | ternary .Values.affinity (pick (.Values.affinity | default dict) "nodeAffinity") }}
-      affinity: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      topologySpreadConstraints:
-        {{- with and (not $worker) .Values.topologySpreadConstraints }}
-        {{- toYaml . | nindent 8 }}
-        {{- else }}
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
-        - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
-        {{- end }}
+      {{- include "portcullis.spreading" (list . $name) | trim | nindent 6 }}
       containers:
         - name: portcullis
           {{- include "portcullis.container" . | nindent 10 }}
