@@ -578,7 +578,7 @@
   when: {policies.**.patchStrategicMerge: '*:{}*'}
   answer: '"emptyDir":{}'
 - id: golden-conditions-write-nothing
-  what: A conditional anchor whose value is a map or list, in a patch
+  what: A condition in a patch compares a map or a list, and does not write it into the object
   why: A condition should not change the object
   permissive: true
   kind: kyverno-golden

@@ -189,7 +189,7 @@
     !w.path.matches('/(emptyDir|resources|limits|requests|securityContext|labels|annotations|nodeSelector|data)$'))
   request: matched
 - id: conditions-write-nothing
-  about: A conditional anchor whose value is a map or list, in a patch
+  about: A condition in a patch compares a map or a list, and does not write it into the object
   peer: Kyverno also writes such a map or list into the object
   what: In a patch, a key in parentheses, such as `(labels)`, is a condition. Portcullis only tests it, even if its value is a map or a list
   reason: A condition should not change the object
