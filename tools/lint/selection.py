@@ -1,4 +1,5 @@
 """Decides which files the linters check: all that were added after the baseline commit."""
+import os
 import pathlib
 import subprocess
 import sys
@@ -37,6 +38,12 @@ def exempt(baseline: str) -> set[str]:
             paths.remove(before)
             paths.update(after)
     return paths
+
+
+def changed() -> set[str]:
+    """The files that differ from the commit in PORTCULLIS_BASE, or else from the parent of the last commit."""
+    base = os.environ.get("PORTCULLIS_BASE") or git("rev-list", "--first-parent", "--max-count=2", "HEAD")[-1]
+    return {*git("diff", "--name-only", base), *git("ls-files", "--others", "--exclude-standard")}
 
 
 def language(name: str) -> str | None:
