@@ -40,8 +40,8 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      # The live suites create network namespaces, the real node needs a tap device, and the sanitizers use ptrace and turn off address randomization.
-      options: --init --cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined --shm-size 1g --device /dev/net/tun
+      # The live suites create network namespaces, `neighbours` mounts a file, the real node needs a tap device, and the sanitizers use ptrace and turn off address randomization.
+      options: --init --cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined --shm-size 1g --device /dev/net/tun
     timeout-minutes: ${{ inputs.minutes || 90 }}
     env:
       CCACHE_COMPILERCHECK: content

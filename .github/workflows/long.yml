@@ -1,4 +1,4 @@
-# The suites that take too long for every pull request. They run each week and before a release.
+# The suites that take too long for every pull request. They run each week and before a release, with fixed seeds; explore.yml draws new ones.
 name: long
 on:
   schedule:
@@ -20,13 +20,13 @@ jobs:
           - {name: all scenarios, cache: cluster, command: ./dev e2e}
           - {name: cases that play alone, cache: cluster, command: ./dev e2e differential && tests/e2e/differential tests/data/differential/long}
           - {name: lifecycle of the library, cache: cluster, command: ./dev e2e lifecycle && tests/e2e/lifecycle --policies 0}
-          - {name: chart values for the library, cache: cluster, command: ./dev e2e "requirements:--library=$(date +%s)"}
+          - {name: chart values for the library, cache: cluster, command: ./dev e2e "requirements:--library=1"}
           - {name: tests of the whole library, cache: cluster, command: tools/fetch_suites --whole-library build && ./dev build && build/release/bin/portcullis test build/whole-library}
           - {name: extreme values of a megabyte, cache: test, command: PORTCULLIS_EXTREME_BYTES=1048576 ./dev test unit/pc_extremes_test}
           - {name: the chain and recorded requests, cache: cluster, command: ./dev test other/ctest && tests/chain/run build/release/bin/chain_simulator 2000 && tests/chain/run build/release/bin/chain_simulator library}
           - {name: long failures of neighbours, cache: cluster, command: "./dev e2e neighbours:--seconds=90"}
           - {name: a tenth of the largest cluster, cache: cluster, command: ./dev build && export PORTCULLIS_KUBERNETES=1.34 && bench/large_cluster.py --check rbac tenants lookups && bench/large_cluster.py --check --mock clones together}
-          - {name: new seeds of the controllers' simulation, cache: cluster, command: ./dev test other/ctest && build/release/bin/controller_simulator 5000 "$(date +%s)"}
+          - {name: 5000 seeds of the controllers' simulation, cache: cluster, command: ./dev test other/ctest && build/release/bin/controller_simulator 5000 1000000}
           - {name: a real node, cache: cluster, command: ./dev e2e node && ./dev e2e installers:--from-release}
           - {name: Kubernetes 1.30, cache: cluster, command: PORTCULLIS_KUBERNETES=1.30 ./dev e2e}
           - {name: Kubernetes 1.34, cache: cluster, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}
@@ -39,7 +39,6 @@ jobs:
           - {name: ThreadSanitizer, cache: threads, command: ./dev tsan}
           - {name: controllers under ASan, cache: sanitized, command: ./dev e2e asan}
           - {name: controllers under ThreadSanitizer, cache: threads, command: ./dev e2e tsan}
-          - {name: fuzzers, cache: fuzz, command: ./dev fuzz all 300}
     uses: ./.github/workflows/ci.yml
     with:
       command: ./dev setup && ./dev suites && ${{ matrix.command }}
