@@ -4,7 +4,7 @@ import stage
 from safety import native_policies
 from safety.installation import eventually
 from safety.objects import classic, mutating, rules, thing, validating
-from stage import check
+from stage import check, config_map
 
 
 def user(name, *groups):
