@@ -50,7 +50,7 @@ function(pc_precompile target kind)
     return()
   endif()
   # The flags must match those of the header. Where they do not, g++ parses it again.
-  target_compile_options(${target} PRIVATE -fPIC -pthread -Wno-error=invalid-pch)
+  target_compile_options(${target} PRIVATE -fPIC -pthread -Wno-error=invalid-pch $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
   target_precompile_headers(${target} REUSE_FROM pch_${kind})
 endfunction()
 
@@ -61,6 +61,15 @@ function(pc_precompiled_header kind)
   target_link_libraries(pch_${kind} PRIVATE pc_warnings)  # -Wpedantic changes a predefined macro
   target_compile_options(pch_${kind} PRIVATE -pthread ${ARGN})
   target_precompile_headers(pch_${kind} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/standard_headers.h)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # g++ never writes the same precompiled header twice, so ccache identifies it by its preprocessed text.
+    set(header ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/pch_${kind}.dir/cmake_pch.hxx)
+    set(includes $<TARGET_PROPERTY:pch_${kind},INCLUDE_DIRECTORIES>)
+    add_custom_command(OUTPUT ${header}.gch.sum DEPFILE ${header}.sum.d COMMAND_EXPAND_LISTS VERBATIM
+      COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -w -E -P -dD "$<$<BOOL:${includes}>:-I$<JOIN:${includes},;-I>>"
+              -MD -MF ${header}.sum.d -MT ${header}.gch.sum -o ${header}.gch.sum ${header})
+    target_sources(pch_${kind} PRIVATE ${header}.gch.sum)
+  endif()
 endfunction()
 
 if(PORTCULLIS_PCH)
