@@ -27,6 +27,7 @@ jobs:
           - {name: long failures of neighbours, cache: cluster, command: "./dev e2e neighbours:--seconds=90"}
           - {name: a tenth of the largest cluster, cache: cluster, command: ./dev build && export PORTCULLIS_KUBERNETES=1.34 && bench/large_cluster.py --check rbac tenants lookups && bench/large_cluster.py --check --mock clones together}
           - {name: 5000 seeds of the controllers' simulation, cache: cluster, command: ./dev test other/ctest && build/release/bin/controller_simulator 5000 1000000}
+          - {name: a migration from Kyverno 1.20, cache: cluster, command: "./dev e2e migration:--from-1.20"}
           - {name: a real node, cache: cluster, command: ./dev e2e node && ./dev e2e installers:--from-release}
           - {name: Kubernetes 1.30, cache: cluster, command: PORTCULLIS_KUBERNETES=1.30 ./dev e2e}
           - {name: Kubernetes 1.34, cache: cluster, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}

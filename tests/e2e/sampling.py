@@ -9,7 +9,7 @@ ROTATING = {
     # Whole scenarios about reading a cluster, monitoring and packaging
     "migration_plan", "cluster_kinds", "versions", "monitoring", "idle", "chart_values", "deploy",
     # Plans of earlier releases whose scripts differ little from today's. The oldest plan always runs.
-    "test_released_plan-44ec7724", "test_released_plan-db249e9d", "test_released_plan-51595222",
+    "test_released_plan-44ec7724", "test_released_plan-db249e9d", "test_released_plan-51595222", "test_released_plan-8c449c8c",
     # Reports
     "test_results_of_admission_go_with_their_scope", "test_reports_are_written_once", "test_scan_writes_current_results_from_pages",
     "test_admission_results_of_any_replica", "test_shutdown_writes_admission_results", "test_report_keeps_a_mutation",

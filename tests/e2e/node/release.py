@@ -17,7 +17,7 @@ from whole_cluster.local_pods import NAMESPACE
 from node import pods
 from node.real_cluster import RealCluster
 
-EARLIER_COMMIT = "51595222"
+EARLIER_COMMIT = "8c449c8c"
 LIBRARY = pathlib.Path(os.environ.get("PORTCULLIS_CORPUS") or stage.CACHE / "corpus") / "kyverno-policies"
 # By name, with their folders. The first has a `deny` rule without `operations`, and the second a plain pattern.
 POLICIES = {"allowed-annotations": "other", "disallow-host-namespaces": "pod-security/baseline",

@@ -1,0 +1,2 @@
+kyvernoCompat: true
+predictKyverno: false
