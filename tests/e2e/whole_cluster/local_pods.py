@@ -46,7 +46,9 @@ class LocalPod(threading.Thread):
     def get(self, path: str) -> tuple[int, str]:
         """Status and body of a GET from its port; 0 if it does not answer."""
         port = self.container["ports"][0]["containerPort"]
-        with contextlib.suppress(*NO_ANSWER), contextlib.closing(http.client.HTTPSConnection(self.address, port, timeout=30, context=self.cluster.trust)) as to:
+        # A test's firewall tells the kubelet from the API server by this address.
+        to = http.client.HTTPSConnection(self.address, port, timeout=30, context=self.cluster.trust, source_address=("127.0.0.1", 0))
+        with contextlib.suppress(*NO_ANSWER), contextlib.closing(to):
             to.request("GET", path)
             response = to.getresponse()
             return response.status, response.read().decode()
