@@ -73,7 +73,7 @@ ConditionsResult PolicyActivation::EvaluateConditions(std::span<const NamedExpre
     }
     if (result.state == Evaluated::State::kError) {
       errors.push_back(result.error);
-    } else if (!result.value.is_bool() || !result.value.as_bool()) {
+    } else if (result.value.is_bool() && !result.value.as_bool()) {
       if (out.state == State::kTrue) out.decided = i;
       out.state = State::kFalse;
       if (!has_budget()) return out;

@@ -5,6 +5,8 @@
 #include <span>
 
 #include "cel/check/type.h"
+#include "cel/eval/value_json.h"
+#include "cel/lib/format.h"
 #include "guide/error_help.h"
 
 namespace portcullis::policy {
@@ -57,7 +59,42 @@ bool Fits(const cel::Type& got, ResultType wanted) {
                      [&](const cel::Type* type) { return cel::TypesEqual(*type, got); });
 }
 
+// What the value should have been, or nothing if it fits.
+std::string_view UnmetResultType(const doc::Value& value, ResultType wanted) {
+  const auto unless = [](bool fits, std::string_view name) {
+    return fits ? std::string_view() : name;
+  };
+  switch (wanted) {
+    case ResultType::kBool:
+      return unless(value.is_bool(), "bool");
+    case ResultType::kString:
+      return unless(value.is_string(), "string");
+    case ResultType::kStringOrNull:
+      return unless(value.is_string() || value.is_null(), "string or null");
+    case ResultType::kStringList:
+    case ResultType::kJsonPatchList:
+      return unless(value.is_list(), "list");
+    case ResultType::kMap:
+      // resource.Get gives null for an object that does not exist.
+      return unless(value.is_map() || value.is_null(), "map");
+    case ResultType::kObject:
+      return unless(cel::IsStruct(value) && cel::AsStruct(value).type_name == kObjectType.name,
+                    "Object");
+    case ResultType::kAny:
+      break;
+  }
+  return {};
+}
+
 }  // namespace
+
+doc::Value CheckedResult(const Expression& expression, const doc::Value& value,
+                         base::Arena& arena) {
+  const std::string_view unmet = UnmetResultType(value, expression.wanted);
+  if (unmet.empty() || value.is_error()) return value;
+  return doc::Value::Error(arena.New<doc::ErrorRep>(arena.Join(
+      {"the expression must return ", unmet, ", but returned ", cel::RuntimeTypeName(value)})));
+}
 
 std::vector<std::string> ResultNames(ResultType wanted) {
   std::vector<std::string> names;
@@ -70,6 +107,7 @@ Expression CompileExpression(const std::shared_ptr<const cel::Env>& environment,
   using Kind = ExpressionProblem::Kind;
   Expression out;
   out.source = source;
+  out.wanted = wanted;
   cel::CompileFailure failure;
   auto program = cel::Compile(environment, source, failure);
   if (program == nullptr && failure.stage == cel::CompileFailure::Stage::kCompile) {

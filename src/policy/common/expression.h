@@ -58,12 +58,18 @@ struct Expression {
   std::string help;                             // what was probably meant, for people; often empty
   // The problem is of the kind kProgram, which the API server reports as an error of its own.
   bool internal_error = false;
+  ResultType wanted = ResultType::kAny;
 
   explicit operator bool() const { return program != nullptr; }
 };
 
 Expression CompileExpression(const std::shared_ptr<const cel::Env>& environment,
                              std::string_view source, ResultType wanted, ProblemWording wording);
+
+// `value`, or an error if it does not have the type that the expression's field needs. The compiled
+// type promises nothing: `([true] + dyn([1]))[1]` compiles as a bool, and gives a number. Whoever
+// reads a list checks its items.
+doc::Value CheckedResult(const Expression& expression, const doc::Value& value, base::Arena& arena);
 
 // The names of the types that `wanted` allows: {"string", "null_type"}. Empty for kAny, and for
 // the types that no list of names describes.

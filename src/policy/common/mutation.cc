@@ -265,7 +265,7 @@ bool ToOperations(base::Arena& arena, const Value& list, std::vector<patch::Oper
                   std::string& error, const UnwritableValues* unwritable) {
   operations.reserve(list.size());
   for (const Value& item : list.as_list()) {
-    if (!cel::IsStruct(item)) {
+    if (!cel::IsStruct(item) || cel::AsStruct(item).type_name != "JSONPatch") {
       error = "type mismatch: JSONPatchType.expression should evaluate to array of JSONPatch";
       return false;
     }

@@ -57,7 +57,8 @@ doc::Value Activation::ValueOf(const Expression& expression) {
   options.host = &context_;
   options.interrupt = context_.interrupt;
   options.cost_limit = policy_.cost_limit;
-  return cel::Evaluate(*expression.program, *this, context_.arena, options).value;
+  const doc::Value value = cel::Evaluate(*expression.program, *this, context_.arena, options).value;
+  return CheckedResult(expression, value, context_.arena);
 }
 
 Evaluated Activation::Evaluate(const Expression& expression) {

@@ -142,6 +142,7 @@ Expression CompileAt(ExceptionPart place, std::string_view source, ResultType wa
       out = std::move(any);
   }
   out.source = source;
+  out.wanted = wanted;
   if (!ReadsVariable(out, "exceptions")) return out;
   out.program = nullptr;
   out.error = "undeclared reference to 'exceptions' (in container '')";

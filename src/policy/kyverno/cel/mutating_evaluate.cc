@@ -110,7 +110,10 @@ class MutatingEvaluateRun {
     std::vector<patch::Operation> operations;
     if (!ToOperations(context_.arena, value, operations, out.error)) return out;
     if (policy_.move_patch_paths && policy_.group) MovePaths(operations);
-    return ApplyOperations(context_.arena, operations, request.object, context_.interrupt);
+    out = ApplyOperations(context_.arena, operations, request.object, context_.interrupt);
+    if (out.error.empty() && !out.object.is_map())
+      out.error = "JSON Patch: the result is not an object";
+    return out;
   }
 
   // Paths into a Pod become paths into the workload.

@@ -59,6 +59,7 @@ Changed ApplyOperations(RuleRun& run, const Value& object,
   const patch::JsonPatchResult result =
       patch::ApplyJsonPatch(run.arena(), object, operations, limits);
   if (!result.ok()) return {{}, run.Join({"failed to patch resource: ", result.error})};
+  if (!result.value.is_map()) return {{}, "failed to patch resource: the result is not an object"};
   return {result.value, {}};
 }
 

@@ -34,6 +34,7 @@ Evaluator::Evaluator(const PolicyCore& policy, const Invocation& invocation,
       invocation_(invocation),
       view_(view),
       bindings_(bindings),
+      fails_closed_(policy.fail),
       budget_(budget) {}
 
 // As the API server joins errors: equal ones are said once.
@@ -112,11 +113,17 @@ Evaluated Evaluator::Evaluate(const Expression& expression) {
   const std::uint64_t cost = result.cost + variable_cost_;
   if (cost > budget_) return {State::kOutOfBudget, {}, kBudgetMessage};
   budget_ -= cost;
-  if (!result.value.is_error()) return {State::kValue, result.value, {}};
+  // For the API server, a match condition of another type matches, and such a validation or audit
+  // annotation denies. An error in their place would admit the request under failurePolicy Ignore.
+  const bool caller_checks_type = expression.wanted == ResultType::kStringOrNull ||
+                                  (expression.wanted == ResultType::kBool && !fails_closed_);
+  const doc::Value value =
+      caller_checks_type ? result.value : CheckedResult(expression, result.value, context_.arena);
+  if (!value.is_error()) return {State::kValue, value, {}};
   return {State::kError,
           {},
           context_.arena.Join({"expression '", expression.source,
-                               "' resulted in error: ", cel::ErrorMessage(result.value)})};
+                               "' resulted in error: ", cel::ErrorMessage(value)})};
 }
 
 ConditionsResult EvaluateMatchConditions(const PolicyCore& policy, const Invocation& invocation,

@@ -128,6 +128,7 @@ class Evaluator final : public PolicyActivation {
   const Invocation& invocation_;
   const MatchedView& view_;
   Bindings bindings_;
+  bool fails_closed_;
   std::uint64_t budget_;
   std::uint64_t variable_cost_ = 0;  // of the expression being evaluated
 };
