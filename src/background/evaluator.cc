@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "doc/wrong_tag.h"
 #include "lookup/cluster_providers.h"
 #include "match/match_resources.h"
 #include "world/secret_watch.h"
@@ -138,12 +139,16 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
     PolicyScope scope(session, request);
     options.providers = &watch.providers();
     options.limits.timer = &scope;
+    const std::uint64_t wrong_tag_reads = doc::WrongTagReads();
     const engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
     if (session.is_waiting() || client_.interrupted()) continue;
     if (base::Result<void> checked = CheckLookups(session); !checked.ok()) {
       memo_since_ = 0;
       return checked.TakeError();
     }
+    // Such an answer produces nothing, which must not be taken as a reason to delete.
+    if (use_ == Use::kWrite && doc::WrongTagReads() != wrong_tag_reads)
+      return base::Error(base::ErrorCode::kInvalid, std::string(answer.status.message));
     if (observer == nullptr && silences == nullptr) return answer;
     options.observer = std::exchange(observer, nullptr);
     options.silences = std::exchange(silences, nullptr);

@@ -89,8 +89,8 @@ base::Result<Value> Edit(base::Arena& arena, const Value& root, PathView path, A
 MapBuilder::MapBuilder(const Value& map) {
   const std::span<const MapEntry> entries = map.as_map();
   entries_.assign(entries.begin(), entries.end());
-  const std::uint32_t* hashes = map.map_rep()->hashes();
-  hashes_.assign(hashes, hashes + entries.size());
+  const auto hashes = map.key_hashes();
+  hashes_.assign(hashes.begin(), hashes.end());
   if (entries_.size() > MapRep::kLinearMax) Rehash();
 }
 
@@ -184,7 +184,7 @@ Value WithEntry(base::Arena& arena, const Value& map, std::string_view key, cons
 Value WithoutEntry(base::Arena& arena, const Value& map, std::string_view key) {
   if (map.Find(key) == nullptr) return map;
   MapBuilder builder;
-  const std::uint32_t* hashes = map.map_rep()->hashes();
+  auto hashes = map.key_hashes().begin();
   for (const MapEntry& entry : map.as_map()) {
     const std::uint32_t hash = *hashes++;
     if (!(entry.key.is_string() && entry.key.as_string() == key)) {
@@ -257,8 +257,7 @@ Value DeepCopy(base::Arena& arena, const Value& value) {
       }
       case Tag::kMap: {
         const std::span<const MapEntry> entries = from.as_map();
-        const Value copy =
-            MakeMapHashed(arena, entries, {from.map_rep()->hashes(), entries.size()});
+        const Value copy = MakeMapHashed(arena, entries, from.key_hashes());
         // The map was made just now and nobody else sees it yet.
         auto* rep = const_cast<MapRep*>(copy.map_rep());
         for (std::uint32_t i = 0; i < copy.size(); ++i) {
@@ -296,8 +295,7 @@ Value WithDoubles(base::Arena& arena, const Value& value) {
         const MapEntry& entry = value.as_map()[i];
         entries[i] = {entry.key, WithDoubles(arena, entry.value)};
       }
-      const std::span<const std::uint32_t> hashes(value.map_rep()->hashes(), value.size());
-      return MakeMapHashed(arena, {entries, value.size()}, hashes);
+      return MakeMapHashed(arena, {entries, value.size()}, value.key_hashes());
     }
     default:
       return value;

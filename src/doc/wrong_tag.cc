@@ -11,8 +11,9 @@ namespace {
 
 thread_local std::uint64_t wrong_tag_reads = 0;
 
-// Types and host objects are defined in higher layers. Zero bytes are an empty one of each.
-using ZeroBytes = std::array<std::byte, 512>;
+// Types and host objects are defined in higher layers. In zero bytes, their texts and lists are
+// empty and their pointers are null.
+using ZeroBytes = std::array<std::byte, kEmptyPayloadBytes>;
 
 struct EmptyHostType : HostType {
   ZeroBytes members{};

@@ -18,6 +18,7 @@
 #include "engine/validate_object.h"
 #include "engine/versions.h"
 #include "patch/undeclared_fields.h"
+#include "policy/common/evaluation_watch.h"
 #include "policy/common/status.h"
 
 namespace portcullis::engine {
@@ -54,6 +55,7 @@ class Run {
         options_(options),
         original_(request.object),
         request_(request),
+        watch_(request, arena),
         providers_(options.providers != nullptr ? *options.providers : snapshot.providers),
         before_(providers_.kyverno, request_),
         context_(request_, providers_, types_, arena),
@@ -185,6 +187,8 @@ class Run {
 
   Answer Finish() {
     verdict_.Finish();
+    watch_.SetPolicy(nullptr);
+    for (const policy::PolicyInfo* info : watch_.misread_by()) FailForMisread(info);
     Answer answer;
     answer.allowed = !verdict_.refusal.has_value();
     LimitTexts();
@@ -206,6 +210,32 @@ class Run {
     std::unique_ptr<policy::MutationState> of_family;
     doc::Value settled;  // a second run would not change this object; null: none is known
   };
+
+  // The policy went on with an empty value in place of one of another type, so neither its verdict
+  // nor anything that was changed can be trusted. `info` is null for the work between policies.
+  void FailForMisread(const policy::PolicyInfo* info) {
+    std::string_view text = "a value was read as the wrong type, which is a bug in Portcullis";
+    if (info == nullptr) {
+      for (policy::ResultRow& row : verdict_.rows) {
+        row.outcome = policy::Outcome::kError;
+        row.message = text;
+      }
+    } else {
+      std::erase_if(verdict_.rows,
+                    [&](const policy::ResultRow& row) { return row.policy == info; });
+      if (verdict_.want_rows) {
+        policy::ResultRow& row = verdict_.rows.emplace_back();
+        row.policy = info;
+        row.outcome = policy::Outcome::kError;
+        row.message = text;
+      }
+      text = context_.arena.Join(
+          {info->kind, " ", info->ns, info->ns.empty() ? "" : "/", info->name, ": ", text});
+    }
+    verdict_.refusal = policy::InternalErrorStatus(text, context_.arena);
+    verdict_.produced.clear();
+    mutated_ = original_;
+  }
 
   // As the API server does after each webhook. It does not count that as a change by a later one.
   void AddDefaults(std::span<TurnState> states) {
@@ -356,6 +386,7 @@ class Run {
 
   void EndTurn(std::size_t family) {
     StopTimer();
+    watch_.SetPolicy(nullptr);
     if (options_.hear_all && verdict_.EndTurn()) refused_ |= std::uint64_t{1} << family;
   }
   bool HasRefused(std::size_t family) const { return ((refused_ >> family) & 1U) != 0; }
@@ -433,6 +464,7 @@ class Run {
   const Options& options_;
   const doc::Value original_;
   match::AdmissionRequest request_;  // its object changes from step to step
+  policy::EvaluationWatch watch_;
   provider::Providers providers_;
   ClusterBefore before_;
   policy::RequestContext context_;

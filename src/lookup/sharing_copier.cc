@@ -59,8 +59,7 @@ doc::Value SharingCopier::CopyMap(const doc::Value& map, int depth) {
   const auto known = maps_.find(BytesOfHandles(entries));
   const bool is_new = known == maps_.end();
   const doc::Value copy =
-      is_new ? doc::MakeMapHashed(arena_, entries, {map.map_rep()->hashes(), entries.size()})
-             : known->second;
+      is_new ? doc::MakeMapHashed(arena_, entries, map.key_hashes()) : known->second;
   entries_.resize(first);
   return is_new ? Remember(maps_, BytesOfHandles(copy.as_map()), copy) : copy;
 }

@@ -127,8 +127,7 @@ class Renderer {
       if (child.value != kNoNode && !Render(child.value, entry.value)) return false;
     }
     if (!node.has_key_holes) {
-      const std::uint32_t* hashes = node.document.map_rep()->hashes();
-      out = doc::MakeMapHashed(arena_, entries, {hashes, entries.size()});
+      out = doc::MakeMapHashed(arena_, entries, node.document.key_hashes());
       return true;
     }
     // Of keys that came to be the same the last one wins, in the order of what is written.

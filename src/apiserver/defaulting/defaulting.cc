@@ -108,7 +108,7 @@ doc::Value WalkObject(Workspace& workspace, const doc::Value& value, const schem
                       bool embedded, bool preserves) {
   Fields fields(workspace);
   const std::span<const doc::MapEntry> entries = value.as_map();
-  const std::uint32_t* hashes = value.size() == 0 ? nullptr : value.map_rep()->hashes();
+  const auto hashes = value.key_hashes();
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const std::string_view name = entries[i].key.as_string();
     doc::Value child = entries[i].value;

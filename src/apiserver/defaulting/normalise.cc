@@ -95,7 +95,7 @@ doc::Value NormaliseObject(Workspace& workspace, const doc::Value& value,
       workspace.rules ? RuleTable::Get().ForType(schema.type_id).kept : std::string_view();
   if (value.size() != 0) {
     const std::span<const doc::MapEntry> entries = value.as_map();
-    const std::uint32_t* hashes = value.map_rep()->hashes();
+    const auto hashes = value.key_hashes();
     for (std::size_t i = 0; i < entries.size(); ++i) {
       const std::string_view name = entries[i].key.as_string();
       const schema::Field* field = schema.FindField(name);
@@ -145,7 +145,7 @@ doc::Value NormaliseMap(Workspace& workspace, const doc::Value& value,
   }
   Fields fields(workspace);
   const std::span<const doc::MapEntry> entries = value.as_map();
-  const std::uint32_t* hashes = value.map_rep()->hashes();
+  const auto hashes = value.key_hashes();
   for (std::size_t i = 0; i < entries.size(); ++i) {
     doc::Value child = entries[i].value;
     if (child.is_null()) {

@@ -30,9 +30,9 @@ Fields::Fields(Workspace& workspace, const doc::Value& map)
     : workspace_(workspace), base_(workspace.entries.size()) {
   if (!map.is_map()) return;
   const std::span<const doc::MapEntry> from = map.as_map();
-  const std::uint32_t* hashes = map.size() == 0 ? nullptr : map.map_rep()->hashes();
+  const auto hashes = map.key_hashes();
   workspace_.entries.insert(workspace_.entries.end(), from.begin(), from.end());
-  workspace_.hashes.insert(workspace_.hashes.end(), hashes, hashes + from.size());
+  workspace_.hashes.insert(workspace_.hashes.end(), hashes.begin(), hashes.end());
 }
 
 std::size_t Fields::Find(std::string_view name) const {

@@ -20,6 +20,7 @@
 #include "cel/eval/value_ops.h"
 #include "cel/lib/call_support.h"
 #include "doc/value.h"
+#include "doc/wrong_tag.h"
 
 namespace portcullis::cel {
 
@@ -72,6 +73,7 @@ doc::Value NewHost(base::Arena& arena, const CelHostType& type, Fields&&... fiel
 // Requires that `value` is a host object of the kind that Rep belongs to.
 template <typename Rep>
 const Rep& RepOf(const doc::Value& value) {
+  static_assert(sizeof(Rep) <= doc::kEmptyPayloadBytes);
   return *static_cast<const Rep*>(value.host());
 }
 

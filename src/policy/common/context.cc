@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "doc/accessors.h"
+#include "policy/common/evaluation_watch.h"
 #include "policy/common/family.h"
 #include "policy/common/verdict.h"
 
@@ -118,6 +119,7 @@ const doc::Value& RequestContext::RequestValue(const match::GroupVersionKind& ki
 
 void RequestContext::StartPolicy(const PolicyInfo& policy) {
   if (timer != nullptr) timer->Stop();
+  if (EvaluationWatch* watch = EvaluationWatch::OfThisThread()) watch->SetPolicy(&policy);
   steps_left = policy_steps;
   over_budget_ = false;
   if (arena_limit != 0) arena.set_limit(std::max(arena_limit, arena.bytes_used() + arena_reserve));
