@@ -72,6 +72,8 @@ if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
   add_subdirectory(simulation)
 endif()
 
+add_subdirectory(crash)
+
 # The naive CEL walker as the oracle of the fast evaluator.
 add_executable(pc_oracle_test oracle/oracle_test.cc oracle/naive_walker.cc)
 target_include_directories(pc_oracle_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/oracle)

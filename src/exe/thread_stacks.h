@@ -3,6 +3,7 @@
 
 // The limits on the depth of documents and expressions assume 8 MiB of stack. What a thread gets
 // otherwise depends on the C library and on `ulimit -s`, and std::thread cannot ask for a size.
+// Each thread also gets an alternate stack, on which a signal handler can report a stack overflow.
 // This is part of the executable only: a program that embeds the library sizes its own threads.
 
 #include <functional>

@@ -1,0 +1,20 @@
+#ifndef PORTCULLIS_EXE_LOADED_IMAGE_H_
+#define PORTCULLIS_EXE_LOADED_IMAGE_H_
+
+// What is needed to find an address of the running executable in its symbol file.
+
+#include <array>
+#include <cstdint>
+
+namespace portcullis::exe {
+
+struct LoadedImage {
+  std::uintptr_t load_address = 0;
+  std::array<char, 65> build_id = {"unknown"};  // hexadecimal digits, and a null byte
+};
+
+LoadedImage FindLoadedImage();
+
+}  // namespace portcullis::exe
+
+#endif  // PORTCULLIS_EXE_LOADED_IMAGE_H_
