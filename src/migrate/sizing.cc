@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "background/cluster/api_resources.h"
 
@@ -25,6 +26,27 @@ base::Result<std::size_t> CountObjects(background::ClusterClient& client,
     return true;
   }));
   return count;
+}
+
+// The triggers of the rules that will run, and the sources whose kind is known before they do.
+std::vector<background::ResourcePtr> WatchedByRules(const Survey& survey,
+                                                    const background::ApiResources& resources) {
+  std::vector<background::ResourcePtr> out;
+  std::set<std::string> names;
+  const auto add = [&](const background::ResourcePtr& resource) {
+    if (names.insert(resource->name()).second) out.push_back(resource);
+  };
+  for (const background::TriggerRule& rule : survey.catalog().rules()) {
+    if (!rule.IsEnabled(survey.controllers)) continue;
+    for (const background::ResourcePtr& resource : resources.Matching(rule.resources))
+      add(resource);
+    for (const background::SourcePattern& source : rule.source_patterns) {
+      for (const background::ResourcePtr& resource : resources.all()) {
+        if (resource->kind == source.kind) add(resource);
+      }
+    }
+  }
+  return out;
 }
 
 ClusterSize MeasureCluster(const Survey& survey, Findings& findings) {
@@ -57,6 +79,9 @@ ClusterSize MeasureCluster(const Survey& survey, Findings& findings) {
     if (rule.IsEnabled({.generate = survey.controllers.generate}))
       size.generated_objects += rule.policy->info->ns.empty() ? size.namespaces : 1;
   }
+  for (const background::ResourcePtr& resource : WatchedByRules(survey, *resources))
+    size.watched_objects += count(resource);
+  size.crds = count(resources->Find("apiextensions.k8s.io", {}, "customresourcedefinitions"));
   return size;
 }
 
@@ -68,7 +93,8 @@ std::size_t MemoryLimitInMiB(const ClusterSize& size) {
   constexpr std::size_t kStepInMiB = 256;
   const std::size_t kept = 30 * kMiB + size.namespaces * 2 * kKiB + size.rbac_objects * 700 +
                            size.policies * 60 * kKiB + size.reported_objects * 700 +
-                           size.generated_objects * 4 * kKiB;
+                           size.generated_objects * 4 * kKiB + size.watched_objects * 700 +
+                           size.crds * 30 * kKiB;
   // As much again is for requests, lookups and growth.
   const std::size_t steps = (2 * kept / kMiB + kStepInMiB - 1) / kStepInMiB;
   return std::max(steps * kStepInMiB, kChartLimitInMiB);

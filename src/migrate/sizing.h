@@ -17,6 +17,8 @@ struct ClusterSize {
   std::size_t policies = 0;  // and exceptions
   std::size_t reported_objects = 0;
   std::size_t generated_objects = 0;
+  std::size_t watched_objects = 0;  // of the kinds that trigger a rule or are cloned
+  std::size_t crds = 0;
 };
 
 // Never less than the chart's default.

@@ -20,6 +20,8 @@ TEST(MemoryLimit, GrowsWithEachCount) {
   EXPECT_EQ(MemoryLimitInMiB({.policies = 10'000}), 1280U);
   EXPECT_EQ(MemoryLimitInMiB({.reported_objects = 1'000'000}), 1536U);
   EXPECT_EQ(MemoryLimitInMiB({.generated_objects = 100'000}), 1024U);
+  EXPECT_EQ(MemoryLimitInMiB({.watched_objects = 1'000'000}), 1536U);
+  EXPECT_EQ(MemoryLimitInMiB({.crds = 10'000}), 768U);
 }
 
 }  // namespace
