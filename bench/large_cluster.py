@@ -35,6 +35,7 @@ SCENES = {
     for scene in (
         Scene(admission_scenes.rbac, []),
         Scene(admission_scenes.tenants, [], 3500),
+        Scene(admission_scenes.cel_tenants, [], 3000),
         Scene(admission_scenes.edits, [], 3500),
         Scene(admission_scenes.exceptions, [EXCEPTIONS], 3000),
         Scene(admission_scenes.lookups, ["lookUp={networking.k8s.io/ingresses}"], 7000),
@@ -54,7 +55,15 @@ SCENES = {
     )
 }
 # They send requests to the API server, which does not know the namespaces of mock storage.
-NEED_REAL_STORAGE = {"rbac", "tenants", "edits", "exceptions", "lookups", "journal"}
+NEED_REAL_STORAGE = {
+    "rbac",
+    "tenants",
+    "cel_tenants",
+    "edits",
+    "exceptions",
+    "lookups",
+    "journal",
+}
 
 
 def parse_options() -> argparse.Namespace:

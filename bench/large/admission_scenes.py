@@ -100,6 +100,22 @@ def tenants(site: Site, teams: int) -> None:
             edit_message(site, numbered(policies.tenant_policy(), team))
 
 
+def cel_tenants(site: Site, teams: int) -> None:
+    """Another NamespacedValidatingPolicy in each namespace. Each judges a Pod and a Deployment."""
+    fill_policies(site, policies.tenant_validation(), teams)
+    site.restart()
+    await_denial(site, numbered(objects.pod("new"), teams - 1), "Use the images of")
+    with site.measure("each judges a Pod and a Deployment"):
+        for team in range(teams):
+            for prototype in (objects.pod("new"), objects.workload("Deployment")):
+                sent = numbered(prototype, team)
+                refusal = site.refusal(sent)
+                require(
+                    f"Use the images of {sent['metadata']['namespace']}." in refusal,
+                    f"a {sent['kind']} of team {team} got the answer {refusal!r}",
+                )
+
+
 def edits(site: Site, teams: int) -> None:
     """A follower admits one tenant's Pods while other tenants edit their Policies."""
 

@@ -12,6 +12,12 @@ from .objects import APP, NAMESPACE, TEAM, Json, thing
 CORPUS = pathlib.Path(
     os.environ.get("PORTCULLIS_CORPUS", "~/.cache/portcullis/corpus")
 ).expanduser()
+NEW_PODS = {
+    "apiGroups": [""],
+    "apiVersions": ["v1"],
+    "resources": ["pods"],
+    "operations": ["CREATE"],
+}
 
 
 def rule(name: str, *kinds: str, **body: Any) -> Json:
@@ -81,13 +87,26 @@ def tenant_policy() -> Json:
     )
 
 
+def tenant_validation() -> Json:
+    """Both expressions name the tenant, so no two policies could share a compiled one."""
+    user = f"object.spec.?securityContext.?runAsUser.orValue(1{TEAM}) == 1{TEAM}"
+    images = f"object.spec.containers.all(c, c.image.startsWith('registry.example.com/{NAMESPACE}/'))"
+    return thing(
+        "policies.kyverno.io/v1",
+        "NamespacedValidatingPolicy",
+        "pod-identity",
+        spec={
+            "matchConstraints": {"resourceRules": [NEW_PODS]},
+            "validationActions": ["Deny"],
+            "validations": [
+                {"expression": user, "message": f"Run as the user of {NAMESPACE}."},
+                {"expression": images, "message": f"Use the images of {NAMESPACE}."},
+            ],
+        },
+    )
+
+
 def tenant_mutation() -> Json:
-    pods = {
-        "apiGroups": [""],
-        "apiVersions": ["v1"],
-        "resources": ["pods"],
-        "operations": ["CREATE"],
-    }
     label = {
         "expression": "Object{metadata: Object.metadata{labels: {'team': '"
         + NAMESPACE
@@ -98,7 +117,7 @@ def tenant_mutation() -> Json:
         "NamespacedMutatingPolicy",
         "team",
         spec={
-            "matchConstraints": {"resourceRules": [pods]},
+            "matchConstraints": {"resourceRules": [NEW_PODS]},
             "mutations": [
                 {"patchType": "ApplyConfiguration", "applyConfiguration": label}
             ],

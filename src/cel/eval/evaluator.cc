@@ -6,6 +6,7 @@
 
 #include <cmath>
 #include <limits>
+#include <mutex>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,11 +28,45 @@ struct ProgramBuilder {
   }
 };
 
+namespace {
+
+std::unique_ptr<const CheckedAst> RestoreTree(const Plan& plan) {
+  Issues issues;
+  const auto parse = [&] {
+    Ast ast;
+    Parse(plan.checked.ast.source, plan.env->options.parser, ast, issues);
+    return ast;
+  };
+  auto tree = std::make_unique<CheckedAst>();
+  // The check fails if a policy has since declared a variable again, with another type.
+  if (!Check(*plan.env, parse(), *tree, issues)) ResolveUnchecked(*plan.env, parse(), *tree);
+  tree->result_type = plan.checked.result_type;
+  return tree;
+}
+
+}  // namespace
+
+void Program::ReleaseTree() const {
+  Plan& plan = *plan_;
+  CheckedAst kept;
+  kept.ast.source = std::move(plan.checked.ast.source);
+  kept.ast.arena() = std::move(plan.checked.ast.arena());
+  kept.pool = std::move(plan.checked.pool);
+  kept.result_type = plan.checked.result_type;
+  plan.checked = std::move(kept);
+  plan.is_tree_released = true;
+}
+
 Program::Program() = default;
 Program::~Program() = default;
 
 std::string_view Program::source() const { return plan_->checked.ast.source; }
-const CheckedAst& Program::checked() const { return plan_->checked; }
+const CheckedAst& Program::checked() const {
+  if (!plan_->is_tree_released) return plan_->checked;
+  std::call_once(plan_->restore_tree, [this] { plan_->restored_tree = RestoreTree(*plan_); });
+  return *plan_->restored_tree;
+}
+const Type& Program::result_type() const { return *plan_->checked.result_type; }
 std::span<const std::string> Program::variables() const { return plan_->variables; }
 
 std::shared_ptr<const Program> Compile(std::shared_ptr<const Env> env, std::string_view source,

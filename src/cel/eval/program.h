@@ -119,7 +119,11 @@ class Program {
 
   std::string_view source() const;
   const CheckedAst& checked() const;
-  const Type& result_type() const { return *checked().result_type; }
+  // Frees the checked tree, which takes most of a program's memory and which evaluation does not
+  // read. The next call of checked() builds it again from the source, with the same node numbers.
+  // Call this before another thread can see the program.
+  void ReleaseTree() const;
+  const Type& result_type() const;
   // Names of the variables it reads; index = slot. Dotted names stay whole.
   std::span<const std::string> variables() const;
 

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -137,7 +138,11 @@ struct Fold {
 struct Plan {
   std::shared_ptr<const Env> env;
   CheckedAst checked;
-  base::Arena arena;  // constants
+  // After ReleaseTree, `checked` keeps only the source, and the names and types that the plan uses.
+  bool is_tree_released = false;
+  std::once_flag restore_tree;
+  std::unique_ptr<const CheckedAst> restored_tree;
+  base::Arena arena{128};  // constants, of which most expressions have few
 
   std::vector<Node> nodes;
   std::vector<NodeId> children;

@@ -1,3 +1,4 @@
+#include <type_traits>
 #include <utility>
 
 #include "base/hash.h"
@@ -89,6 +90,10 @@ NodeId Planner::Extend(ExprId id, NodeId operand, const Qualifier& qualifier, Op
     attribute = plan_.attributes[plan_.nodes[operand].a];
     qualifiers.assign(plan_.qualifiers.begin() + attribute.first,
                       plan_.qualifiers.begin() + attribute.first + attribute.count);
+    // If they are the last ones, the longer chain takes their place, and both attributes share
+    // them.
+    if (attribute.first + attribute.count == plan_.qualifiers.size())
+      plan_.qualifiers.resize(attribute.first);
   } else {
     attribute.base = Attribute::Base::kNode;
     attribute.node = operand;
@@ -341,7 +346,13 @@ bool Planner::Run(std::string& failure) {
 
 bool BuildPlan(Plan& plan, std::string& failure) {
   Planner planner(plan);
-  return planner.Run(failure);
+  if (!planner.Run(failure)) return false;
+  // Not shrink_to_fit, which libstdc++ ignores in a build without exceptions.
+  const auto trim = [](auto&... lists) {
+    ((lists = std::remove_reference_t<decltype(lists)>(lists)), ...);
+  };
+  trim(plan.nodes, plan.children, plan.constants, plan.attributes, plan.qualifiers);
+  return true;
 }
 
 }  // namespace portcullis::cel

@@ -120,6 +120,8 @@ bool Parse(std::string_view source, const ParserOptions& options, Ast& ast, Issu
       return false;
     }
   }
+  // Beside the source, the arena gets only a few names.
+  ast.arena() = base::Arena(std::min(ast.source.size() + 64, base::Arena::kFirstBlock));
   // Names and constants are views of this copy: Ast::source moves with the tree.
   const std::string_view text = ast.arena().CopyString(ast.source);
   Issues found;

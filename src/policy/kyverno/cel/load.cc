@@ -1,6 +1,8 @@
 #include "policy/kyverno/cel/load.h"
 
 #include <algorithm>
+#include <map>
+#include <mutex>
 
 #include "cel/syntax/ast.h"
 #include "cel/syntax/parser.h"
@@ -57,20 +59,36 @@ void LoadEvaluation(const doc::Value& spec, PolicyCommon& policy) {
   if (policy.mode_name == "Envoy") policy.mode = Mode::kEnvoy;
 }
 
+std::shared_ptr<cel::VariableTypes> NewVariableTypes() {
+  return std::make_shared<cel::VariableTypes>(cel::kKyvernoVariables,
+                                              cel::VariableTypes::Precision::kExact);
+}
+
+std::shared_ptr<const cel::Env> WithVariableTypes(
+    std::shared_ptr<const cel::Env> parent, const std::shared_ptr<cel::VariableTypes>& variables) {
+  auto env = std::make_shared<cel::Env>(std::move(parent));
+  env->AddProvider(variables);
+  env->AddVariable("variables", variables->type());
+  return env;
+}
+
+// An environment takes 2 KiB, so the policies of a kind share one until they declare a variable.
+std::shared_ptr<const cel::Env> SharedWithoutVariables(std::shared_ptr<const cel::Env> of_kind) {
+  static std::mutex mutex;
+  static std::map<const cel::Env*, std::shared_ptr<const cel::Env>> shared;
+  const std::lock_guard lock(mutex);
+  std::shared_ptr<const cel::Env>& env = shared[of_kind.get()];
+  if (env == nullptr) env = WithVariableTypes(std::move(of_kind), NewVariableTypes());
+  return env;
+}
+
 }  // namespace
 
 Scope::Scope(cel::KyvernoPolicyKind kind, PolicyCommon& policy)
     : Scope(cel::KyvernoEnvironment(kind, !policy.info.ns.empty()), policy) {}
 
 Scope::Scope(std::shared_ptr<const cel::Env> environment, PolicyCommon& policy)
-    : variables_(std::make_shared<cel::VariableTypes>(cel::kKyvernoVariables,
-                                                      cel::VariableTypes::Precision::kExact)),
-      policy_(policy) {
-  auto env = std::make_shared<cel::Env>(std::move(environment));
-  env->AddProvider(variables_);
-  env->AddVariable("variables", variables_->type());
-  env_ = std::move(env);
-}
+    : env_(SharedWithoutVariables(std::move(environment))), policy_(policy) {}
 
 Expression Scope::Compile(std::string_view source, ResultType wanted, std::string path,
                           FieldErrors& errors) const {
@@ -81,10 +99,15 @@ Expression Scope::Compile(std::string_view source, ResultType wanted, std::strin
   if (!out) AddProblem(out, std::move(path), errors);
   policy_.looks_up_objects = policy_.looks_up_objects || LooksUpObjects(out);
   policy_.info.reads |= ReadsOf(out);
+  if (out) out.program->ReleaseTree();
   return out;
 }
 
 void Scope::Declare(std::string_view name, const Expression& expression) {
+  if (variables_ == nullptr) {
+    variables_ = NewVariableTypes();
+    env_ = WithVariableTypes(env_, variables_);
+  }
   variables_->Declare(name, expression ? &expression.program->result_type() : &cel::types::kDyn);
 }
 

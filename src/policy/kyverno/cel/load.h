@@ -46,7 +46,7 @@ class Scope {
   const std::shared_ptr<const cel::Env>& environment() const { return env_; }
 
  private:
-  std::shared_ptr<cel::VariableTypes> variables_;
+  std::shared_ptr<cel::VariableTypes> variables_;  // null until one is declared
   std::shared_ptr<const cel::Env> env_;
   PolicyCommon& policy_;
 };
