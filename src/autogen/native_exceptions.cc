@@ -7,6 +7,7 @@
 #include "autogen/native.h"
 #include "autogen/native_fields.h"
 #include "cel/check/schema_types.h"
+#include "doc/accessors.h"
 #include "doc/path.h"
 
 namespace portcullis::autogen {
@@ -53,7 +54,7 @@ bool RefersTo(const doc::Value& exception, const doc::Value& policy, std::string
 }
 
 bool IgnoresFailures(const doc::Value& policy) {
-  return policy.Find("spec")->StringAt("failurePolicy") == "Ignore";
+  return doc::FieldAt(policy, "spec").StringAt("failurePolicy") == "Ignore";
 }
 
 // All conditions of an exception as one.
@@ -82,7 +83,7 @@ Conjunction ConditionsOf(const doc::Value& spec) {
 
 // What a native policy cannot do for an exception; empty if there is nothing.
 std::string WhyNotNative(const doc::Value& exception, const doc::Value& policy) {
-  const doc::Value& spec = *exception.Find("spec");
+  const doc::Value spec = doc::FieldAt(exception, "spec");
   if (RefersTo(exception, policy, kContainersPrefix))
     return " is for single containers, which a native policy cannot leave out";
   if (spec.Find("expiresAt") != nullptr ||

@@ -11,6 +11,7 @@
 
 #include "base/join.h"
 #include "baseline/digests.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "project/findings/rule_terms.h"
 #include "project/system/paths.h"
@@ -83,7 +84,7 @@ template <typename Change>
 Value WithImages(Value object, std::span<const doc::Path> images, base::Arena& arena,
                  const Change& change) {
   for (const doc::Path& path : images) {
-    const Value image = doc::MakeString(arena, change(doc::Lookup(object, path)->as_string()));
+    const Value image = doc::MakeString(arena, change(doc::ValueAt(object, path).as_string()));
     object = doc::SetAt(arena, object, path, image).value_or(object);
   }
   return object;
@@ -290,13 +291,13 @@ class RepairSearch {
       if (wrong != nullptr && repair.path.back() == leaf.back() && fails_with(*wrong)) return true;
     }
     // An item of which nothing is read has no value that could be wrong.
-    if (leaf.back().is_index() && doc::Lookup(check_.object, leaf)->is_map()) return true;
+    if (leaf.back().is_index() && doc::ValueAt(check_.object, leaf).is_map()) return true;
     return std::ranges::any_of(ReplacementsFor(doc::Lookup(check_.object, leaf)), fails_with);
   }
 
   // Looks for a repair of the image that keeps its tag and digest, or at least one of them.
   void BlameParts(const Edit& repair, Violation& violation) {
-    const ImageParts old(doc::Lookup(check_.object, repair.path)->as_string());
+    const ImageParts old(doc::ValueAt(check_.object, repair.path).as_string());
     const std::string some_digest = "@sha256:" + std::string(64, 'a');
     const auto passes = [&](std::string_view repository, bool new_tag, bool new_digest) {
       const std::string_view image = arena_.Join(

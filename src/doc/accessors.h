@@ -33,6 +33,10 @@ inline Value FieldAt(const Value& object, KeyChain keys) {
   const Value* found = LookupKeys(object, keys);
   return found == nullptr ? Value() : *found;
 }
+inline Value ValueAt(const Value& root, PathView path) {
+  const Value* found = Lookup(root, path);
+  return found == nullptr ? Value() : *found;
+}
 
 // An empty map if it is absent.
 inline Value MapAt(const Value& object, std::string_view name) {

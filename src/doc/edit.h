@@ -3,7 +3,7 @@
 
 // Building and changing documents.
 //
-//   doc::MapBuilder labels(*object.Find("labels"));
+//   doc::MapBuilder labels(doc::MapAt(metadata, "labels"));
 //   labels.Set("app", doc::Value::String("shop"));
 //   doc::Value changed = labels.Build(arena);
 //

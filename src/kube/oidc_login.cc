@@ -202,7 +202,7 @@ class OidcLogin final : public CredentialSource {
         arena, user, "auth-provider",
         doc::WithEntry(arena, doc::MapAt(user, "auth-provider"), "config", config.Build(arena)));
     const auto index = static_cast<std::size_t>(entry - doc::Items(file, "users").data());
-    const doc::Value users = doc::WithItem(arena, *file.Find("users"), index,
+    const doc::Value users = doc::WithItem(arena, doc::FieldAt(file, "users"), index,
                                            doc::WithEntry(arena, *entry, "user", user));
     return base::WriteWhole(path_, yaml::ToString(doc::WithEntry(arena, file, "users", users)));
   }

@@ -98,7 +98,9 @@ void Survey::SetPolicies(world::Builder& built, const background::PolicyView& lo
 }
 
 Value Survey::DocumentOf(const background::PolicyEntry& policy) const {
-  return builder->policies().Find(policy.info->span)->document.root;
+  const auto* source = builder->policies().Find(policy.info->span);
+  PC_CHECK(source != nullptr);  // the catalog was made from these documents
+  return source->document.root;
 }
 
 bool Survey::OwnValuesList(std::string_view list, std::string_view item) const {

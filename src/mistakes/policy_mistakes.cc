@@ -11,6 +11,7 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "cel/syntax/parser.h"
+#include "doc/accessors.h"
 #include "go/text.h"
 #include "guide/cel_mistakes.h"
 #include "guide/cel_trees.h"
@@ -183,7 +184,7 @@ class MistakeFinder {
   // Another member of the object that holds a text.
   std::string_view Beside(const PolicyText& text, std::string_view name) const {
     const doc::PathView parent(text.path.data(), text.path.size() - 1);
-    return doc::Lookup(document_.root, parent)->StringAt(name);
+    return doc::ValueAt(document_.root, parent).StringAt(name);
   }
 
   variables::Template Compiled(std::string_view text) {

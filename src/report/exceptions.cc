@@ -14,6 +14,7 @@
 #include "autogen/native.h"
 #include "base/count_text.h"
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "functions/crypto.h"
 #include "go/text.h"
@@ -75,7 +76,7 @@ std::string ContainerAt(std::string_view field, const Value& object) {
     if (list != "containers" && list != "initContainers" && list != "ephemeralContainers") continue;
     const Value* container = doc::Lookup(object, {path.data(), i + 1});
     if (container == nullptr ||
-        (list == "containers" && doc::Lookup(object, {path.data(), i})->size() == 1))
+        (list == "containers" && doc::ValueAt(object, {path.data(), i}).size() == 1))
       break;
     const std::string image = policy::kyverno::FullImageOf(container->StringAt("image"));
     return image.empty() ? image : std::string(container->StringAt("name")) + "=" + image;

@@ -7,6 +7,7 @@
 #include "apiserver/decode.h"
 #include "apiserver/plugins.h"
 #include "apiserver/stored.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "json/json.h"
@@ -270,7 +271,7 @@ std::vector<Change> Trial::Confirm(const Case& one, Counterexample* out) {
 
 void Trial::ShrinkAt(Case& one, bool in_old, doc::Path& path,
                      const std::function<bool(const Case&)>& keeps) {
-  const Value at = *doc::Lookup(in_old ? one.old_object : one.parts, path);
+  const Value at = doc::ValueAt(in_old ? one.old_object : one.parts, path);
   if (!at.is_map() && !at.is_list()) return;
   for (std::size_t i = at.size(); i-- > 0;) {
     path.push_back(at.is_map() ? doc::PathStep(std::string(at.as_map()[i].key.as_string()))

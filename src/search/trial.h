@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "search/cluster.h"
 #include "search/search.h"
 
@@ -18,7 +19,7 @@ struct Case {
   doc::Value parts;       // see Generator; `cluster` lists the objects that policies can look up
   doc::Value old_object;  // of an UPDATE; null: the same as the object
 
-  doc::Value object() const { return *parts.Find("object"); }
+  doc::Value object() const { return doc::FieldAt(parts, "object"); }
 };
 
 class Trial final : private provider::Namespaces {

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "engine/policy_set.h"
@@ -34,7 +35,7 @@ bool DefinesPolicies(const Value& crd) {
   const Value* names = doc::LookupKeys(crd, {"spec", "names"});
   const Value* status = doc::Member(crd, "status");
   if (names == nullptr || status == nullptr) return false;
-  const Value& spec = *crd.Find("spec");
+  const Value spec = doc::FieldAt(crd, "spec");
   const engine::PolicySetBuilder families;
   const auto is_established = [](const Value& condition) {
     return condition.StringAt("type") == "Established" && condition.StringAt("status") == "True";

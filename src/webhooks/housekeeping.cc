@@ -59,7 +59,7 @@ HousekeepingEntry ReadEntry(const Value& written) {
   entry.change = written.StringAt("change");
   entry.blocked = written.StringAt("blocked");
   if (written.StringAt("effect") == "never-denied") entry.effect = HousekeepingEffect::kNeverDenied;
-  entry.example = *engine::ReadRequest(*written.Find("example"));
+  entry.example = *engine::ReadRequest(doc::FieldAt(written, "example"));
   const match::AdmissionRequest& example = entry.example;
   entry.rule = {{std::string(example.resource.group)},
                 {std::string(example.resource.version)},

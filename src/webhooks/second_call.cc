@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 
@@ -17,7 +18,7 @@ bool HasFirstCallMark(const doc::Value& object) {
 doc::Value WithoutFirstCallMark(const doc::Value& object, base::Arena& arena) {
   if (!HasFirstCallMark(object)) return object;
   doc::Path path{"metadata", "annotations", std::string(kFirstCallMark)};
-  if (doc::LookupKeys(object, {"metadata", "annotations"})->size() == 1) path.pop_back();
+  if (doc::MapAt(object, {"metadata", "annotations"}).size() == 1) path.pop_back();
   return doc::RemoveAt(arena, object, path).value_or(object);
 }
 

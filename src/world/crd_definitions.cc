@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/hash.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "world/environments.h"
@@ -57,16 +58,16 @@ bool CrdDefinitions::Add(const input::Document& crd, schema::TypeTable& types) {
     unusable_.try_emplace({name, std::string(crd.file)}, std::move(errors));
     return false;
   }
-  const doc::Value spec = *crd.root.Find("spec");
+  const doc::Value spec = doc::FieldAt(crd.root, "spec");
   Variant added;
-  added.hash = SchemaHash(*spec.Find("versions")) + spec.StringAt("scope").size();
+  added.hash = SchemaHash(doc::FieldAt(spec, "versions")) + spec.StringAt("scope").size();
   std::vector<Variant>& variants = variants_[name];
   auto same = std::ranges::find(variants, added.hash, &Variant::hash);
   if (same == variants.end()) {
     if (!is_first) added.crd = doc::DeepCopy(arena_, crd.root);
     has_variants_ = has_variants_ || !is_first;
     names_[std::string(spec.StringAt("group")) + "/" +
-           std::string(spec.Find("names")->StringAt("kind"))] = name;
+           std::string(doc::FieldAt(spec, "names").StringAt("kind"))] = name;
     same = variants.insert(variants.end(), std::move(added));
   }
   same->places.push_back(crd.Locate({}));

@@ -171,7 +171,9 @@ base::Result<void> ScanObject(Evaluator& evaluator, const controllers::Tuning& t
   };
   PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
   for (const policy::ResultRow& row : answer.rows) {
-    const PolicyEntry& policy = *catalog.Find(*row.policy);
+    const PolicyEntry* entry = catalog.Find(*row.policy);
+    PC_CHECK(entry != nullptr);  // the answer comes from the snapshot of this catalog
+    const PolicyEntry& policy = *entry;
     // As in Kyverno, a ValidatingPolicy has no result where its match conditions do not hold.
     const policy::PolicyKind& kind = *policy.info->type;
     if (kind.family == policy::Family::kKyvernoCel && kind.verb == policy::Verb::kValidate &&

@@ -40,7 +40,9 @@ class ResultRecorder {
   base::Result<Value> Run(const Value& scaffold) {
     doc::MapBuilder builder(scaffold);
     for (const std::string_view field : {"policies", "resources"}) {
-      doc::ListBuilder paths(*builder.Find(field));
+      const doc::Value* given = builder.Find(field);
+      if (given == nullptr) continue;
+      doc::ListBuilder paths(*given);
       for (Value& path : paths.items()) path = Text(FromTest(path.as_string()));
       builder.Set(field, paths.Build(arena_));
     }

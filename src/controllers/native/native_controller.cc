@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "controllers/native/translate.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "go/text.h"
 #include "go/url.h"
@@ -29,8 +30,8 @@ std::vector<std::string> WithoutWebhooks(const std::vector<std::string>& configu
     const Value configuration = *json::Parse(text, arena);
     doc::ListBuilder kept;
     for (const Value& hook : doc::Items(configuration, "webhooks")) {
-      const auto endpoint = webhooks::Endpoint::Parse(
-          doc::LookupKeys(hook, {"clientConfig", "service", "path"})->as_string());
+      const auto endpoint =
+          webhooks::Endpoint::Parse(doc::MapAt(hook, {"clientConfig", "service"}).StringAt("path"));
       if (!endpoint || !endpoint->route() || !revisions.contains(endpoint->route()->revision))
         kept.Add(hook);
     }
@@ -48,8 +49,9 @@ std::string NativePatch(const std::string& wanted, const std::string& version) {
   return R"([{"op":"replace","path":"/metadata/resourceVersion","value":)" +
          go::GoJsonString(version) +
          R"(},{"op":"add","path":"/metadata/ownerReferences","value":)" +
-         json::ToString(*doc::LookupKeys(object, {"metadata", "ownerReferences"})) +
-         R"(},{"op":"add","path":"/spec","value":)" + json::ToString(*object.Find("spec")) + "}]";
+         json::ToString(doc::FieldAt(object, {"metadata", "ownerReferences"})) +
+         R"(},{"op":"add","path":"/spec","value":)" + json::ToString(doc::FieldAt(object, "spec")) +
+         "}]";
 }
 
 }  // namespace

@@ -39,7 +39,7 @@ bool HasContent(const Value& object, std::string_view field) {
 
 void CopyFields(const Value& from, FieldNames fields, doc::MapBuilder& to) {
   for (const std::string_view field : fields) {
-    if (HasContent(from, field)) to.Set(field, *from.Find(field));
+    if (HasContent(from, field)) to.Set(field, doc::FieldAt(from, field));
   }
 }
 
@@ -253,7 +253,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
     doc::ListBuilder all(Value::List(doc::Items(selector, "matchExpressions")));
     all.Add(Object({{"key", Text("kubernetes.io/metadata.name")},
                     {"operator", Text("In")},
-                    {"values", *resources.Find("namespaces")}}));
+                    {"values", doc::FieldAt(resources, "namespaces")}}));
     return doc::WithEntry(arena(), selector, "matchExpressions", all.Build(arena()));
   }
 
@@ -266,7 +266,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
         continue;
       }
       RefuseFields(resources, {"kinds", "name", "names"}, "excluded namespaces");
-      const Value& namespaces = *resources.Find("namespaces");
+      const Value namespaces = doc::FieldAt(resources, "namespaces");
       const Value operations = Operations(resources);
       // The rule is for the Namespaces themselves, the condition for what they contain.
       RuleFor("", "v1", operations, namespaces, excluded_).resources.insert("namespaces");
@@ -300,11 +300,12 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
 
   Value Operations(const Value& resources) const {
     constexpr std::string_view kAll[] = {"CREATE", "UPDATE", "CONNECT", "DELETE"};
-    return HasContent(resources, "operations") ? *resources.Find("operations") : Texts(kAll);
+    return HasContent(resources, "operations") ? doc::FieldAt(resources, "operations")
+                                               : Texts(kAll);
   }
 
   void AddRules(const Value& resources, ResourceRules& rules) {
-    const Value names = HasContent(resources, "name") ? List({*resources.Find("name")})
+    const Value names = HasContent(resources, "name") ? List({doc::FieldAt(resources, "name")})
                                                       : Value::List(doc::Items(resources, "names"));
     for (const Value& item : doc::Items(resources, "kinds")) {
       const std::string_view text = item.is_string() ? item.as_string() : "";

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "controllers/registration/webhook_edits.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "json/json.h"
@@ -220,7 +221,7 @@ Value PartialPlanner::Webhooks(bool mutating, const Names& left_out, const Names
   for (const Value& configuration :
        webhooks::GenerateConfigurations(plans, target_, types(), arena)) {
     if (mutating == (configuration.StringAt("kind") == "MutatingWebhookConfiguration"))
-      return doc::DeepCopy(arena, *configuration.Find("webhooks"));
+      return doc::DeepCopy(arena, doc::FieldAt(configuration, "webhooks"));
   }
   return doc::ListBuilder().Build(arena);
 }

@@ -340,8 +340,8 @@ class MergeTranslator {
     Exprs tests;
     for (const std::string_view key : keys) {
       if (item.Find(key) == nullptr) continue;
-      const Expr wanted = ValueOf(scope_.Fill(*item.Find(key)));
-      tests.push_back(Not(IsNull(*item.Find(key))));
+      const Expr wanted = ValueOf(scope_.Fill(doc::FieldAt(item, key)));
+      tests.push_back(Not(IsNull(doc::FieldAt(item, key))));
       tests.push_back(Where(OrNull(Member({other}, key)), [&](const Case& one) {
         return one.state == State::kValue ? Equal(one.value, wanted) : Bool(key != keys[0]);
       }));
@@ -411,7 +411,7 @@ class MergeTranslator {
       const Expr other = NewLocal("e");
       const Expr names = Loop("map", list.value, other, Select(other, "name"));
       const Expr first =
-          Method(names, "indexOf", {ValueOf(scope_.Fill(*item.Find("name")))}, Type::kInt);
+          Method(names, "indexOf", {ValueOf(scope_.Fill(doc::FieldAt(item, "name")))}, Type::kInt);
       is_changed = And({Not(HasNullKey(item, site.place)), Equal(each.index, first), one.applies});
     }
     if (!is_ordered && (!one.steps.empty() || is_named))

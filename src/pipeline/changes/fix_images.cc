@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/fields.h"
 #include "doc/path.h"
@@ -53,7 +54,7 @@ doc::Value WithoutVerificationNotes(const doc::Value& written, const doc::Value&
   if (!has_notes) return mutated;
   const bool is_empty = annotations.size() == 0;
   if (is_empty && before != nullptr && !before->is_map()) annotations = *before;
-  const doc::Value& metadata = *mutated.Find("metadata");
+  const doc::Value metadata = doc::MapAt(mutated, "metadata");
   return doc::WithEntry(arena, mutated, "metadata",
                         is_empty && before == nullptr
                             ? doc::WithoutEntry(arena, metadata, "annotations")

@@ -8,6 +8,7 @@
 #include "base/join.h"
 #include "baseline/digests.h"
 #include "baseline/violation_list.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "pipeline/gate/finding_filter.h"
@@ -203,7 +204,7 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
     std::vector<std::string> constants = reads.constants;
     for (const Value& lookup : lookups) {
       for (const doc::Path& leaf : reads.lookups.PlacesIn(lookup).leaves)
-        constants.push_back(TextIn(*doc::Lookup(lookup, leaf)));
+        constants.push_back(TextIn(doc::ValueAt(lookup, leaf)));
     }
     own_candidates = baseline::CandidatesFor(constants, arena_);
   }

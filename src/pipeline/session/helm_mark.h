@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/arena.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "doc/value.h"
@@ -17,8 +18,8 @@ inline constexpr std::string_view kHelmMark = "postrenderer.helm.sh/postrender-f
 
 inline doc::Value WithoutHelmMark(const doc::Value& object, base::Arena& arena) {
   if (doc::LookupKeys(object, {"metadata", "annotations", kHelmMark}) == nullptr) return object;
-  const doc::Value metadata = *object.Find("metadata");
-  const doc::Value rest = doc::WithoutEntry(arena, *metadata.Find("annotations"), kHelmMark);
+  const doc::Value metadata = doc::MapAt(object, "metadata");
+  const doc::Value rest = doc::WithoutEntry(arena, doc::MapAt(metadata, "annotations"), kHelmMark);
   return doc::WithEntry(arena, object, "metadata",
                         rest.size() == 0 ? doc::WithoutEntry(arena, metadata, "annotations")
                                          : doc::WithEntry(arena, metadata, "annotations", rest));
@@ -31,7 +32,7 @@ inline doc::Value WithHelmMark(const doc::Value& object, const doc::Value& writt
   const doc::Value* annotations = doc::LookupKeys(object, {"metadata", "annotations"});
   if (mark == nullptr || annotations == nullptr || !annotations->is_map()) return object;
   return doc::WithEntry(arena, object, "metadata",
-                        doc::WithEntry(arena, *object.Find("metadata"), "annotations",
+                        doc::WithEntry(arena, doc::MapAt(object, "metadata"), "annotations",
                                        doc::WithEntry(arena, *annotations, kHelmMark, *mark)));
 }
 

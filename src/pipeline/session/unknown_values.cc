@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "pipeline/session/validation_results.h"
 #include "policy/common/kinds.h"
@@ -64,7 +65,7 @@ class UnknownValues {
       const bool names_path = MentionsPath(terms, field.path);
       // An unknown map or list cannot be probed, and `${VAR}` makes most parsers fail.
       const bool is_blind = terms.is_opaque() ||
-                            doc::Lookup(document_.root, field.path)->is_null() ||
+                            doc::ValueAt(document_.root, field.path).is_null() ||
                             row.outcome == policy::Outcome::kError;
       const bool is_about_field = !is_finding || row.path.empty() ||
                                   row.path.starts_with(doc::RenderPath(field.path)) ||
@@ -104,7 +105,7 @@ class UnknownValues {
       return Value::String(values_.Join({field.prefix, text, field.suffix}));
     }
     const bool is_custom = schema::TypeTable::Builtin().FindKindOf(document_.root) == nullptr;
-    if (!is_custom && candidate.tag() != doc::Lookup(document_.root, field.path)->tag())
+    if (!is_custom && candidate.tag() != doc::ValueAt(document_.root, field.path).tag())
       return std::nullopt;
     if (!field.is_string && candidate.is_string() &&
         !schema::Quantity::Parse(candidate.as_string()).ok())

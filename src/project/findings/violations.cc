@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "functions/crypto.h"
 #include "json/json.h"
@@ -220,7 +221,7 @@ Value ViolationSearch::Subset(const Value& node, const std::vector<bool>& keep) 
 
 void ViolationSearch::NarrowScalar(const Value& object, const doc::Path& at,
                                    const doc::Path& shown) {
-  const Value node = *doc::Lookup(object, at);
+  const Value node = doc::ValueAt(object, at);
   const auto cures = [&](const base::Result<Value>& changed) {
     const CheckResult result = Evaluate(changed.value_or(object));
     // Trading the failure for another one at this field is no cure.
@@ -237,7 +238,7 @@ void ViolationSearch::NarrowScalar(const Value& object, const doc::Path& at,
 }
 
 void ViolationSearch::Narrow(const Value& object, const doc::Path& at, const doc::Path& shown) {
-  const Value node = *doc::Lookup(object, at);
+  const Value node = doc::ValueAt(object, at);
   if (!IsContainer(node)) {
     NarrowScalar(object, at, shown);
     return;

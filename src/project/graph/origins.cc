@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
 #include "project/graph/build.h"
@@ -248,7 +249,7 @@ std::optional<base::SourceSpan> Origins::Locate(const input::Document& object, d
     const Value* given = doc::Lookup(holder, at);
     return is_absent
                ? given == nullptr || given->is_null()
-               : given != nullptr && doc::DataEqual(*given, *doc::Lookup(object.written, path));
+               : given != nullptr && doc::DataEqual(*given, doc::ValueAt(object.written, path));
   };
   const doc::Path own = SamePathIn(source->document.written, object.written, path);
   if (path.empty() ||
@@ -263,7 +264,7 @@ std::optional<base::SourceSpan> Origins::Locate(const input::Document& object, d
           FindNode(
               holder.written,
               [&](const doc::Path& node, const Value& given) {
-                return IsSetter(node, given, path.back().key, *doc::Lookup(object.written, path));
+                return IsSetter(node, given, path.back().key, doc::ValueAt(object.written, path));
               },
               at))
         return Locate(holder, at).value_or(shown(holder.Locate(at)));

@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "base/output_file.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "input/document_stream.h"
 #include "input/files.h"
@@ -84,7 +85,7 @@ Value MergeImage(const Value& old, const Value& image, base::Arena& arena) {
     out.Remove("digest");
   }
   for (const std::string_view field : {"newName", "newTag", "digest"}) {
-    if (!image.StringAt(field).empty()) out.Set(field, *image.Find(field));
+    if (!image.StringAt(field).empty()) out.Set(field, doc::FieldAt(image, field));
   }
   return out.Build(arena);
 }

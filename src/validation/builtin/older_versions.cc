@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "validation/builtin/rules.h"
 
@@ -84,7 +85,7 @@ doc::Value WithoutNewerFields(const Node& object, const schema::Schema& schema) 
     if (row.type != "io.k8s.api.core.v1.Volume") return;
     // The server drops the whole volume and its mounts, so the lack of a source is no error.
     path.pop_back();
-    if (doc::Lookup(out, path)->size() > 1) return;
+    if (doc::ValueAt(out, path).size() > 1) return;
     path.emplace_back("emptyDir");
     out = doc::SetAt(arena, out, path, doc::Value::EmptyMap()).value_or(out);
   });

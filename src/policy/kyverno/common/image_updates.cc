@@ -5,6 +5,7 @@
 #include <string>
 
 #include "autogen/skips.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "functions/image_reference.h"
 #include "policy/kyverno/common/images.h"
@@ -125,9 +126,8 @@ bool StartsNothing(const RequestContext& context) {
   // Other kinds may name images anywhere, also in their status.
   const auto rest = [&](const doc::Value& object) {
     const doc::Value content = doc::WithoutEntry(arena, object, "metadata");
-    return doc::Member(content, "spec") == nullptr || !content.Find("spec")->is_map()
-               ? content
-               : doc::WithoutEntry(arena, content, "spec");
+    return !doc::FieldAt(content, "spec").is_map() ? content
+                                                   : doc::WithoutEntry(arena, content, "spec");
   };
   return doc::DataEqual(rest(request.object), rest(request.old_object));
 }

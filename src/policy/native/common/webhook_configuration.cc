@@ -7,6 +7,7 @@
 
 #include "apiserver/webhook_client.h"
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "policy/native/common/decode.h"
 #include "policy/native/common/scope.h"
 #include "policy/native/common/validate.h"
@@ -82,7 +83,7 @@ std::vector<NamedExpression> ValidateHook(const doc::Value& hook, const std::str
   if (doc::Items(hook, kVersions).empty()) {
     errors.Required(Child(path, kVersions), "must specify one of v1, v1beta1");
   } else {
-    AddBelow(Child(path, kVersions), apiserver::CheckReviewVersions(*doc::Member(hook, kVersions)),
+    AddBelow(Child(path, kVersions), apiserver::CheckReviewVersions(doc::FieldAt(hook, kVersions)),
              errors);
   }
   return compiled;
