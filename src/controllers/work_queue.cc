@@ -37,6 +37,15 @@ void WorkQueue::Prefer(const std::string& key) {
   item->second.due = due_.emplace(0, &item->first);
 }
 
+bool WorkQueue::Remove(const std::string& key) {
+  const auto item = items_.find(key);
+  if (item == items_.end()) return true;
+  if (item->second.is_running) return false;
+  due_.erase(item->second.due);
+  items_.erase(item);
+  return true;
+}
+
 void WorkQueue::Schedule(const std::string& key, std::uint64_t delay) {
   const auto item = items_.find(key);
   item->second.due = due_.emplace(uv_now(loop_) + delay, &item->first);

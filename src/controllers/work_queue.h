@@ -35,6 +35,8 @@ class WorkQueue {
   void Hurry(const std::string& key, std::uint64_t delay = 0);
   // The same, and the key goes ahead of all that were queued otherwise.
   void Prefer(const std::string& key);
+  // Forgets the key, unless it is being reconciled. Returns whether the queue is without it now.
+  bool Remove(const std::string& key);
   // `may_run` may have changed.
   void Resume() { timer_.StartWithin(0); }
   std::size_t size() const { return items_.size(); }
