@@ -7,6 +7,27 @@
 
 namespace portcullis::controllers {
 
+Permission CleanupPermission(const KindResource& resource, const std::string& ns) {
+  return {.resource = resource,
+          .verbs = {"delete", "list"},
+          .ns = ns,
+          .kind = resource.resource,
+          .is_for_cleanup = true};
+}
+
+Permission TtlPermission(const KindResource& resource) {
+  Permission out = CleanupPermission(resource);
+  out.verbs.emplace_back("watch");
+  return out;
+}
+
+bool CleanupAccountNeeds(const Permission& permission, std::string_view verb, bool kyverno_compat) {
+  // Kyverno's cleanup controller may always read Namespaces, so its users grant only `delete`.
+  const bool reads_anyway = kyverno_compat && permission.resource.group.empty() &&
+                            permission.resource.resource == "namespaces";
+  return permission.is_for_cleanup && (verb == "delete" || !reads_anyway);
+}
+
 std::string MissingPermissionText(const Permission& permission, std::string_view account,
                                   const std::vector<std::string_view>& verbs) {
   std::string out;

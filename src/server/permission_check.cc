@@ -9,6 +9,7 @@
 
 #include "base/join.h"
 #include "controllers/native/translate.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "lookup/look_up_access.h"
@@ -69,9 +70,8 @@ class PermissionChecker {
 
   std::string_view CleanupAccount() {
     if (!settings_.tuning.cleanup_account.empty()) return settings_.tuning.cleanup_account;
-    if (settings_.kyverno_compat &&
-        Call("/api/v1/namespaces/kyverno/serviceaccounts/kyverno-cleanup-controller", {}).ok())
-      return "system:serviceaccount:kyverno:kyverno-cleanup-controller";
+    if (settings_.kyverno_compat && Call(controllers::kKyvernoCleanupAccountPath, {}).ok())
+      return controllers::kKyvernoCleanupAccount;
     return settings_.tuning.controllers_account;
   }
 
@@ -122,7 +122,8 @@ controllers::Installed InstalledOf(const PermissionSettings& settings,
           std::bind_front(WhyUnreadable, std::cref(generation)),
           std::bind_front(NeedsOfEntry, std::cref(generation)),
           settings.tuning.controllers_account,
-          settings.tuning.cleanup_account};
+          settings.tuning.cleanup_account,
+          settings.kyverno_compat};
 }
 
 void CheckPermissions(const doc::Value& policy, const PermissionSettings& settings,
@@ -130,6 +131,9 @@ void CheckPermissions(const doc::Value& policy, const PermissionSettings& settin
                       const std::vector<std::string>& others, engine::Answer& answer) {
   auto needs =
       controllers::RequirementsOf(policy, *generation.snapshot->types, settings.enabled.reports);
+  if (policy.StringAt("kind") == "PolicyException" &&
+      !settings.exceptions.Trusts(doc::MapAt(policy, "metadata").StringAt("namespace")))
+    MarkAsUntrustedException(needs);
   controllers::Gaps gaps = PermissionChecker(settings, session).Check(needs, generation);
   std::set<std::string>& warnings = gaps.problems;
   warnings.merge(needs.warnings);
@@ -150,11 +154,16 @@ std::string TtlWarning(const controllers::KindResource& resource,
                        lookup::Session& session) {
   const controllers::Gaps gaps = PermissionChecker(settings, session)
                                      .Check(controllers::RequirementsOfTtl(resource), generation);
-  if (gaps.remedies.empty()) return {};
-  return "the label " + std::string(policy::kyverno::kTtlLabel) +
-         " has no effect, because the ttl controller " +
-         (settings.enabled.ttl ? "lacks permissions; " : "is not enabled; ") +
-         gaps.remedies.front();
+  const std::string label = "the label " + std::string(policy::kyverno::kTtlLabel);
+  if (!gaps.remedies.empty())
+    return label + " has no effect, because the ttl controller " +
+           (settings.enabled.ttl ? "lacks permissions" : "is not enabled") + "; to delete all " +
+           resource.resource + " whose label has run out, " + gaps.remedies.front();
+  if (CleanupAccountNeeds(controllers::TtlPermission(resource), "watch", settings.kyverno_compat))
+    return {};
+  return label +
+         " will delete this Namespace and everything in it: as in Kyverno, a permission to clean "
+         "up Namespaces also holds for the label";
 }
 
 }  // namespace portcullis::server

@@ -34,7 +34,8 @@ void CheckPermissions(const doc::Value& policy, const PermissionSettings& settin
                       const Generation& generation, lookup::Session& session,
                       const std::vector<std::string>& others, engine::Answer& answer);
 
-// Why a TTL label deletes no object of the resource; empty if it does. Void if the session waits.
+// Why a TTL label deletes no object of the resource, or that it does so without a permission of its
+// own. Otherwise empty. Void if the session waits.
 std::string TtlWarning(const controllers::KindResource& resource,
                        const PermissionSettings& settings, const Generation& generation,
                        lookup::Session& session);

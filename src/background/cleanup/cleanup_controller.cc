@@ -114,6 +114,9 @@ void CleanupController::Update() {
                 std::make_shared<bool>()};
     queue_.Hurry(policy.Describe());
   }
+  for (const auto& [key, schedule] : old) {
+    if (!schedules_.contains(key)) queue_.Remove(key);
+  }
 }
 
 void CleanupController::Reconcile(const std::string& key,

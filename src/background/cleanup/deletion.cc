@@ -1,14 +1,63 @@
 #include "background/cleanup/deletion.h"
 
+#include <algorithm>
+#include <vector>
+
 #include "background/cluster/objects.h"
 #include "background/cluster/permissions.h"
+#include "base/text.h"
 #include "policy/kyverno/classic/cleanup.h"
+#include "policy/kyverno/classic/existing.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/ttl.h"
 
 namespace portcullis::background {
+namespace {
 
 using doc::Value;
+
+// The resources that the policy means. A kind without a group stands for one of them only.
+std::vector<ResourcePtr> ResourcesToClean(const PolicyEntry& policy, const ApiResources& served,
+                                          const schema::TypeTable& types,
+                                          const Deleter::Callbacks& callbacks) {
+  using policy::kyverno::classic::KindPattern;
+  std::vector<ResourcePtr> out = served.Matching(policy.resources, /*lists_only=*/true);
+  if (policy.info->type->family != policy::Family::kKyvernoClassic) return out;
+  const auto names = [](const KindPattern& kind, const ResourcePtr& resource) {
+    return base::WildcardMatch(kind.group, resource->group) &&
+           base::WildcardMatch(kind.kind, resource->kind);
+  };
+  std::vector<KindPattern> meant;
+  for (const policy::IndexEntry::KindUse& use : policy.versions->kinds()) {
+    const KindPattern written{use.group, use.version, use.pattern, use.subresource};
+    const base::Result<KindPattern> kind = ResolveGroup(written, types);
+    if (!kind.ok()) {
+      callbacks.failed(kind.error());
+      continue;
+    }
+    // Discovery can know a kind before the policies have been loaded with it.
+    if (kind->group == "*" && std::ranges::count(out, kind->kind, &ApiResource::kind) > 1) {
+      callbacks.failed(
+          Transient("several API groups have the kind " + kind->kind + "; name its group"));
+      continue;
+    }
+    meant.push_back(*kind);
+    const auto namesake = std::ranges::find_if(out, std::bind_front(names, written));
+    if (namesake != out.end() && std::ranges::none_of(out, std::bind_front(names, *kind)))
+      callbacks.failed({base::ErrorCode::kNotFound,
+                        "the kind " + kind->kind +
+                            " means Kubernetes' own resource, which the cluster does not serve; to "
+                            "delete another, name its group, as in " +
+                            (*namesake)->api_version() + "/" + kind->kind});
+  }
+  std::erase_if(out, [&](const ResourcePtr& resource) {
+    return std::ranges::none_of(meant,
+                                [&](const KindPattern& kind) { return names(kind, resource); });
+  });
+  return out;
+}
+
+}  // namespace
 
 std::optional<std::int64_t> ExpiryOf(const Value& object) {
   const auto ttl = policy::kyverno::ReadTimeToLive(object, NowSeconds());
@@ -23,26 +72,32 @@ std::optional<std::int64_t> NextRun(const PolicyEntry& policy, std::int64_t last
   return extended.ok() ? extended->Next(last) : std::nullopt;
 }
 
-base::Result<void> Deleter::Delete(const ObjectRef& ref, const Value& object,
-                                   const DeleteOptions& options) {
+base::Result<void> Deleter::Authorize(const ObjectRef& ref, const controllers::Permission& needed) {
   // Taking over must not delete more than Kyverno's cleanup controller could.
   if (!knows_account_ && account_.empty() && view_.kyverno_compat && !writer_.plan) {
     base::Arena arena;
     PC_ASSIGN(const Value found,
-              writer_.client.Get(
-                  "/api/v1/namespaces/kyverno/serviceaccounts/kyverno-cleanup-controller", arena));
-    if (!found.is_null()) account_ = "system:serviceaccount:kyverno:kyverno-cleanup-controller";
+              writer_.client.Get(controllers::kKyvernoCleanupAccountPath, arena));
+    if (!found.is_null()) account_ = controllers::kKyvernoCleanupAccount;
   }
   knows_account_ = true;
-  const std::string collection = ref.resource->Path(ref.ns);
-  if (!account_.empty() && !allowed_.contains(collection)) {
-    const ObjectRef all{ref.resource, ref.ns, {}};
-    PC_ASSIGN(const bool is_allowed, IsAllowed(writer_.client, account_, "delete", all));
-    allowed_[collection] = is_allowed;
+  if (account_.empty()) return {};
+  for (const std::string_view verb : needed.verbs) {
+    if (!CleanupAccountNeeds(needed, verb, view_.kyverno_compat)) continue;
+    const std::pair key(ref.resource->Path(needed.ns), verb);
+    if (!allowed_.contains(key)) {
+      const ObjectRef all{ref.resource, needed.ns, {}};
+      PC_ASSIGN(const bool is_allowed, IsAllowed(writer_.client, account_, verb, all));
+      allowed_[key] = is_allowed;
+    }
+    if (!allowed_[key])
+      return base::Error(base::ErrorCode::kForbidden,
+                         account_ + " may not delete " + ref.Describe() +
+                             ": it lacks the permission to " + std::string(verb) + " " +
+                             ref.resource->name() +
+                             (needed.ns.empty() ? " in the whole cluster" : " in that namespace"));
   }
-  if (!account_.empty() && !allowed_[collection])
-    return base::Error(base::ErrorCode::kForbidden, account_ + " may not delete " + ref.Describe());
-  return writer_.Delete(ref, object, options);
+  return {};
 }
 
 base::Result<void> Deleter::Expire(const ResourcePtr& resource, const Value& object) {
@@ -52,8 +107,10 @@ base::Result<void> Deleter::Expire(const ResourcePtr& resource, const Value& obj
   // The API server rejects an unknown value, so a misspelt Orphan deletes no dependents.
   const std::string_view propagation = FieldAt(object, {"metadata", "annotations"})
                                            .StringAt("cleanup.kyverno.io/propagation-policy");
-  return Delete(
-      ObjectRef::Of(resource, object), object,
+  const ObjectRef ref = ObjectRef::Of(resource, object);
+  PC_TRY(Authorize(ref, controllers::TtlPermission({resource->group, {}, resource->plural})));
+  return writer_.Delete(
+      ref, object,
       {.propagation = propagation, .ttl = LabelsOf(object).StringAt(policy::kyverno::kTtlLabel)});
 }
 
@@ -79,15 +136,17 @@ base::Result<bool> Deleter::Consider(Evaluator& evaluator, const PolicyEntry& po
     ++exempted_;
     return false;
   }
-  PC_TRY(Delete(ref, object, {policy.propagation, policy.Describe()}));
+  PC_TRY(Authorize(
+      ref, controllers::CleanupPermission({resource->group, {}, resource->plural}, ref.ns)));
+  PC_TRY(writer_.Delete(ref, object, {policy.propagation, policy.Describe()}));
   return true;
 }
 
 void Deleter::RunPolicy(const PolicyEntry& policy, const Callbacks& callbacks) {
   writer_.tenant = policy.info->ns;
   std::optional<Evaluator> evaluator;
-  for (const ResourcePtr& resource :
-       writer_.client.resources()->Matching(policy.resources, /*lists_only=*/true)) {
+  for (const ResourcePtr& resource : ResourcesToClean(
+           policy, *writer_.client.resources(), *view_.catalog->snapshot().types, callbacks)) {
     const base::Result<void> listed =
         writer_.client.List(*resource, {.ns = policy.info->ns}, [&](const Value& object) {
           if (callbacks.includes && !callbacks.includes(object)) return true;

@@ -13,6 +13,7 @@
 
 #include "background/cluster/writer.h"
 #include "background/evaluator.h"
+#include "controllers/permissions.h"
 
 namespace portcullis::background {
 
@@ -41,15 +42,15 @@ class Deleter {
  private:
   base::Result<bool> Consider(Evaluator& evaluator, const PolicyEntry& policy,
                               const ResourcePtr& resource, const doc::Value& object);
-  base::Result<void> Delete(const ObjectRef& ref, const doc::Value& object,
-                            const DeleteOptions& options);
+  // Fails unless the cleanup account has the permission that the deletion of `ref` needs.
+  base::Result<void> Authorize(const ObjectRef& ref, const controllers::Permission& needed);
 
   Writer writer_;
   const PolicyView& view_;
   std::string account_;
   bool knows_account_ = false;
   std::size_t exempted_ = 0;
-  std::map<std::string, bool> allowed_;  // by collection path
+  std::map<std::pair<std::string, std::string_view>, bool> allowed_;  // by collection path and verb
 };
 
 // When the object's TTL ends; nullopt if it has none, or an invalid one.

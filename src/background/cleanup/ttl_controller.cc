@@ -50,13 +50,16 @@ void TtlController::Watch(const ResourcePtr& resource) {
       [](const doc::Value& object, const Expiry*) { return ExpiryOf(object); }, [] {});
   watched.expiries->Observe(
       [this, resource](const auto& key, const Expiry* before, const Expiry* after) {
-        if (after != nullptr && *after &&
-            (before == nullptr || *before != *after || **after <= NowSeconds()))
-          Schedule(ObjectRef{resource, key.first, key.second}.Key(), **after);
+        const std::string queued = ObjectRef{resource, key.first, key.second}.Key();
+        if (after == nullptr || !*after) {
+          queue_.Remove(queued);
+        } else if (before == nullptr || *before != *after || **after <= NowSeconds()) {
+          Schedule(queued, **after);
+        }
       });
 }
 
-// Long waits are taken in parts, so that deleted objects leave the queue.
+// The wall clock can jump, so long waits are taken in parts.
 void TtlController::Schedule(const std::string& key, std::int64_t expiry) {
   queue_.Hurry(
       key,

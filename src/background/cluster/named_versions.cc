@@ -8,7 +8,7 @@
 
 namespace portcullis::background {
 
-NamedVersions::NamedVersions(const policy::IndexEntry& index) {
+NamedVersions::NamedVersions(const policy::IndexEntry& index) : kinds_(index.kinds) {
   constexpr std::size_t kMaxNames = 512;  // a tenant's policy could have millions of combinations
   for (const match::Rule& rule : index.rules) {
     if (all_.size() + rule.groups.size() * rule.versions.size() * rule.resources.size() > kMaxNames)

@@ -20,6 +20,8 @@ class NamedVersions {
   // Follows the name of the policy: "cannot read widgets.acme.io: ...". Empty if each of its
   // resources is served in a version that it names, or is not served at all.
   std::string Problem(const ApiResources& served) const;
+  // Those of a classic policy, as it has written them.
+  const std::vector<policy::IndexEntry::KindUse>& kinds() const { return kinds_; }
 
  private:
   struct Named {
@@ -27,6 +29,7 @@ class NamedVersions {
     std::string name;            // a kind, or the plural name of a resource
   };
   std::vector<Named> all_;
+  std::vector<policy::IndexEntry::KindUse> kinds_;
 };
 
 }  // namespace portcullis::background

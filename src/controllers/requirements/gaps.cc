@@ -60,7 +60,8 @@ class GapFinder {
     const std::string& limit = installed_.cleanup_account;
     for (const std::string_view verb : permission.verbs) {
       if (is_denied_({permission, verb, account}) ||
-          (permission.is_for_cleanup && !limit.empty() && is_denied_({permission, verb, limit})))
+          (!limit.empty() && CleanupAccountNeeds(permission, verb, installed_.kyverno_compat) &&
+           is_denied_({permission, verb, limit})))
         out.push_back(verb);
     }
     return out;

@@ -27,6 +27,7 @@ struct Installed {
   // The users whose permissions count. Empty: this process.
   std::string controllers_account;
   std::string cleanup_account;
+  bool kyverno_compat = false;
 };
 
 struct Gaps {

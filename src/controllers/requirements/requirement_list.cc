@@ -5,7 +5,7 @@
 #include "doc/accessors.h"
 #include "engine/manifest.h"
 #include "lookup/look_ups.h"
-#include "policy/kyverno/classic/match.h"
+#include "policy/kyverno/classic/existing.h"
 #include "schema/names.h"
 
 namespace portcullis::controllers {
@@ -16,6 +16,9 @@ constexpr std::string_view kWildcardRisk =
     "resources instead, if you can.";
 constexpr std::string_view kTenantRisk =
     "The policy is namespaced, but this grant holds for the policies of every namespace.";
+constexpr std::string_view kNamesakeRisk =
+    "Several API groups have a kind of this name, and the policy does not say which it means. Name "
+    "the group in the policy instead.";
 constexpr std::string_view kBindRisk =
     "With bind, whoever can write a policy can give anybody the role. The controller does not need "
     "it if it has all permissions of that role itself.";
@@ -65,6 +68,16 @@ std::vector<Permission> RequirementList::OfKind(const std::string& kind, bool is
   const auto pattern = policy::kyverno::classic::KindPattern::Parse(kind);
   const std::string subresource = pattern.subresource.empty() ? "" : "/" + pattern.subresource;
   std::vector<KindResource> found = ResourcesOfKind(kind, types_);
+  if (const auto meant = ResolveGroup(pattern, types_); !meant.ok()) {
+    out_.unknown.insert("it is ambiguous, because " + meant.error().message);
+    // The loader warns about a cleanup policy. No permission to write is advised on a guess.
+    if (is_written && kind_ != nullptr && kind_->has_rules)
+      out_.warnings.insert(meant.error().message);
+    if (is_written) return {};
+    ambiguous_.insert(found.begin(), found.end());
+  } else if (!IsPattern(meant->group)) {
+    std::erase_if(found, [&](const KindResource& one) { return one.group != meant->group; });
+  }
   if (IsPattern(pattern.kind + subresource)) {
     found = {{IsPattern(pattern.group) ? "*" : pattern.group, "*", "*" + subresource}};
   } else if (found.empty() && !IsPattern(pattern.group) && !pattern.kind.empty()) {
@@ -78,8 +91,10 @@ std::vector<Permission> RequirementList::OfKind(const std::string& kind, bool is
       out_.warnings.insert("permissions are not checked for the unknown kind " + kind);
     return {};
   }
-  // Of several groups, the core group sorts first.
-  return {{.resource = std::ranges::min(found), .verbs = {}, .kind = kind}};
+  std::vector<Permission> out;
+  out.reserve(found.size());
+  for (const KindResource& one : found) out.push_back({.resource = one, .verbs = {}, .kind = kind});
+  return out;
 }
 
 std::vector<Permission> RequirementList::OfResource(const std::string& api_version,
@@ -90,6 +105,10 @@ std::vector<Permission> RequirementList::OfResource(const std::string& api_versi
     out_.unknown.insert(kComputedKind);
     return {};
   }
+  if (types_.PreferredResource(version.group, resource) == nullptr &&
+      CanBeLookedUp({std::string(version.group), {}, resource}))
+    out_.warnings.insert("the policy cannot read " + lookup::LookUpName(version.group, resource) +
+                         ": the cluster has no such resource");
   return {{.resource = {std::string(version.group), OneNameOrAll(std::string(version.version)),
                         resource},
            .verbs = {},
@@ -109,12 +128,15 @@ void RequirementList::AddRule(const ControllerName& controller, Permission permi
   permission.verbs = std::move(verbs);
   permission.name = OneNameOrAll(permission.name);
   permission.ns = out_.is_namespaced ? ns_ : OneNameOrAll(permission.ns);
+  // All policies share one watch of a resource, which covers the whole cluster.
+  if (std::ranges::count(permission.verbs, "watch") != 0) permission.ns.clear();
   Requirement rule{
       .type = Requirement::Type::kRule,
       .controller = &controller,
       .permission = std::move(permission),
       .is_essential = &controller != &kTtlController && &controller != &kReportsController};
   rule.risk = rule.has_wildcard() ? kWildcardRisk : TenantRisk();
+  if (ambiguous_.contains(rule.permission.resource)) rule.risk = kNamesakeRisk;
   out_.all.push_back(std::move(rule));
 }
 
@@ -145,10 +167,8 @@ void RequirementList::AddEscalation(const ControllerName& controller, const Perm
 void RequirementList::AddTtl(const KindResource& resource) {
   if (resource.resource.find('/') != std::string::npos) return;
   AddController(kTtlController);
-  AddRule(kTtlController,
-          {.resource = resource, .verbs = {}, .kind = resource.resource, .is_for_cleanup = true},
-          {"delete", "list", "watch"});
-  out_.all.back().permission.ns.clear();
+  const Permission needed = TtlPermission(resource);
+  AddRule(kTtlController, needed, needed.verbs);
 }
 
 void RequirementList::AddLookUp(Permission permission) {

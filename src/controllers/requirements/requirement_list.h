@@ -48,6 +48,7 @@ class RequirementList {
   const schema::TypeTable& types_;
   const policy::PolicyKind* const kind_;  // null if the document is no policy
   std::string ns_;                        // of the document; empty if it names none
+  std::set<KindResource> ambiguous_;      // each may be what a kind without a group means
   PolicyRequirements out_;
 };
 

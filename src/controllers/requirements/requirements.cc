@@ -257,6 +257,9 @@ class RuleRequirements {
       if (names.empty() || names.size() > kMaxNames) names = {std::string()};
       for (const std::string& kind : doc::StringsAt(resources, "kinds")) {
         for (Permission& one : out_.OfKind(kind, /*is_written=*/true)) {
+          // Kyverno admits the policy with a permission for these names only. The controller asks
+          // about the whole resource, so the lack of that gets a warning.
+          if (!names.front().empty()) deleted.push_back(one);
           one.field = "spec.match";
           for (const std::string& name : names) deleted.emplace_back(one).name = name;
         }
@@ -265,7 +268,7 @@ class RuleRequirements {
     for (Permission& one : deleted) {
       one.is_for_cleanup = true;
       if (one.resource.resource.find('/') == std::string::npos)
-        out_.AddRule(kCleanupController, one, {"delete", "list"});
+        out_.AddRule(kCleanupController, one, CleanupPermission(one.resource).verbs);
     }
     AddLookUps(kCleanupController);
   }
@@ -295,6 +298,15 @@ PolicyRequirements RequirementsOf(const Value& document, const schema::TypeTable
   }
   if (AsksForNativePolicy(document)) out.AddController(kNativeController);
   return std::move(out).Take();
+}
+
+void MarkAsUntrustedException(PolicyRequirements& needs) {
+  for (Requirement& one : needs.all) {
+    if (one.risk.empty())
+      one.risk =
+          "The exception's namespace is not in exceptionNamespaces, but this grant holds for all "
+          "policies.";
+  }
 }
 
 PolicyRequirements RequirementsOfTtl(const KindResource& resource) {

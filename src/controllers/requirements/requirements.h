@@ -74,6 +74,9 @@ struct PolicyRequirements {
 PolicyRequirements RequirementsOf(const doc::Value& document, const schema::TypeTable& types,
                                   bool with_reports);
 
+// Makes a risk of all that an exception needs, because a tenant may have written it.
+void MarkAsUntrustedException(PolicyRequirements& needs);
+
 // What it takes for TTL labels to work on a resource.
 PolicyRequirements RequirementsOfTtl(const KindResource& resource);
 

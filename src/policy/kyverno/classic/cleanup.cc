@@ -6,6 +6,7 @@
 #include "go/time.h"
 #include "policy/common/report_annotations.h"
 #include "policy/kyverno/classic/context.h"
+#include "policy/kyverno/classic/existing.h"
 #include "policy/kyverno/classic/run.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -84,6 +85,20 @@ std::unique_ptr<CleanupPolicy> LoadCleanup(const Value& document, base::Arena& a
     policy->conditions = Conditions::Compile(*conditions, "spec.conditions", arena);
   }
   return policy;
+}
+
+void ResolveCleanupKinds(CleanupPolicy& policy, const schema::TypeTable* types,
+                         std::vector<std::string>& warnings) {
+  for (Filter& filter : policy.match.mutable_filters()) {
+    for (KindPattern& kind : filter.kinds) {
+      const base::Result<KindPattern> resolved =
+          ResolveGroup(kind, types == nullptr ? schema::TypeTable::Builtin() : *types);
+      if (!resolved.ok())
+        warnings.push_back("spec.match: the policy deletes no " + kind.kind + ", because " +
+                           resolved.error().message);
+      kind = resolved.value_or({});
+    }
+  }
 }
 
 namespace {

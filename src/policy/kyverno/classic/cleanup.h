@@ -9,6 +9,7 @@
 
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "functions/cron.h"
@@ -52,6 +53,11 @@ struct CleanupPolicy {
 // compiled is added to `errors`.
 std::unique_ptr<CleanupPolicy> LoadCleanup(const doc::Value& document, base::Arena& arena,
                                            FieldErrors& errors);
+
+// Limits each kind in `match` to the one API group that it means (see ResolveGroup). A kind that
+// stays ambiguous matches nothing, and adds a warning. `exclude` goes on protecting every group.
+void ResolveCleanupKinds(CleanupPolicy& policy, const schema::TypeTable* types,
+                         std::vector<std::string>& warnings);
 
 class CleanupSet final : public FamilySet {
  public:

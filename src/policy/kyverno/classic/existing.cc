@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
+#include "base/join.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "policy/kyverno/common/objects.h"
@@ -97,6 +99,25 @@ std::vector<const schema::Kind*> KindsMatching(const KindPattern& pattern,
     if (preferred != versions.end() && *preferred == kind) out.push_back(kind);
   }
   return out;
+}
+
+base::Result<KindPattern> ResolveGroup(KindPattern pattern, const schema::TypeTable& types) {
+  if (pattern.group != "*" || pattern.kind.find_first_of("*?") != std::string::npos) return pattern;
+  std::vector<const schema::Kind*> found = KindsMatching(pattern, types);
+  if (found.empty()) return pattern;
+  // Of the two groups that serve Events, the core group comes first.
+  std::ranges::sort(found, {},
+                    [](const schema::Kind* one) { return std::pair(one->custom, one->group); });
+  if (found.size() > 1 && found.front()->custom) {
+    const auto full_name = [&](const schema::Kind* one) {
+      return match::ApiVersionString(one->group, one->version) + "/" + pattern.kind;
+    };
+    return base::Error(base::ErrorCode::kInvalid, "several API groups have the kind " +
+                                                      pattern.kind + "; name its group, as in " +
+                                                      base::Join(found, " or ", full_name));
+  }
+  pattern.group = found.front()->group;
+  return pattern;
 }
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/error.h"
 #include "doc/value.h"
 #include "policy/common/context.h"
 #include "policy/kyverno/classic/match.h"
@@ -39,6 +40,12 @@ Objects ListObjects(const ObjectName& name, const doc::Value* selector, RequestC
 // version that matches.
 std::vector<const schema::Kind*> KindsMatching(const KindPattern& pattern,
                                                const schema::TypeTable& types);
+
+// Gives a kind without an API group the group that it means where objects are deleted or
+// permissions are granted: that of the built-in resource, or else that of the only custom one.
+// Other patterns and unknown kinds stay as they are. If several groups remain, the error asks for
+// one.
+base::Result<KindPattern> ResolveGroup(KindPattern pattern, const schema::TypeTable& types);
 
 }  // namespace portcullis::policy::kyverno::classic
 

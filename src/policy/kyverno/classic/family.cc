@@ -113,7 +113,9 @@ class ClassicLoader final : public FamilyLoader {
       out->exception = LoadException(object, arena, errors, document.exception_use);
     } else if (cleanup) {
       ValidateCleanup(object, surroundings, errors);
-      out->cleanup = LoadCleanup(object, arena, errors);
+      const std::shared_ptr<CleanupPolicy> policy = LoadCleanup(object, arena, errors);
+      ResolveCleanupKinds(*policy, document.types, report.warnings);
+      out->cleanup = policy;
       report.looks_up_objects = out->cleanup->looks_up_objects;
     } else if (entry) {
       ValidateGlobalEntry(object, errors);

@@ -120,6 +120,8 @@ class Block {
   bool NamesRequest(const Subject& subject) const;
 
   std::span<const Filter> filters() const { return filters_; }
+  // Only while the policy is loaded.
+  std::span<Filter> mutable_filters() { return filters_; }
   Form form() const { return form_; }
 
  private:
