@@ -21,6 +21,15 @@ constexpr std::size_t kMaxSeries = 2 * kMaxQueuedEvents;
 constexpr std::uint64_t kSeriesUpdate = 10'000;  // milliseconds between two writes of a count
 constexpr std::uint64_t kSeriesLife = 600'000;
 
+// Whether an Event was refused because its namespace is gone, or is being deleted.
+bool IsForDeletedNamespace(const kube::ApiAnswer& answer) {
+  const doc::Value details = MapAt(answer.object, "details");
+  return (answer.is_absent() && details.StringAt("kind") == "namespaces") ||
+         std::ranges::any_of(doc::Items(details, "causes"), [](const doc::Value& cause) {
+           return cause.StringAt("reason") == "NamespaceTerminating";
+         });
+}
+
 }  // namespace
 
 EventRecorder::EventRecorder(Environment& env)
@@ -108,7 +117,7 @@ void EventRecorder::Send(const std::string& key, const controllers::WorkQueue::D
                           count = series.count](const kube::ApiAnswer& answer) {
     Series& sent = series_.at(key);
     Counters& counters = env_.counters(Controller::kEvents);
-    // Not that of a namespace that is being deleted.
+    const bool is_needless = IsForDeletedNamespace(answer);
     const bool is_forbidden =
         answer.status == 403 && doc::Items(MapAt(answer.object, "details"), "causes").empty();
     if (answer.ok() || is_forbidden)
@@ -116,8 +125,9 @@ void EventRecorder::Send(const std::string& key, const controllers::WorkQueue::D
           "events",
           is_forbidden ? "RBAC does not allow creating and patching events.events.k8s.io" : "");
     if (answer.ok() || answer.is_absent()) sent.name = answer.ok() ? name : "";
-    if (!answer.ok() && ++sent.failures < 3) return done({true, answer.retry_after});
-    ++(answer.ok() ? counters.writes : counters.dropped);
+    if (!answer.ok() && !is_needless && ++sent.failures < 3)
+      return done({true, answer.retry_after});
+    if (!is_needless) ++(answer.ok() ? counters.writes : counters.dropped);
     sent.failures = 0;
     if (sent.count == count) sent.unsent.reset();
     done({sent.unsent != nullptr, kSeriesUpdate});

@@ -6,6 +6,18 @@
 #include "background/reports/events.h"
 
 namespace portcullis::background {
+namespace {
+
+// Whether a report was refused because its object is about to go with its namespace.
+bool IsGoingWithNamespace(ClusterClient& client, const ObjectRef& object,
+                          const base::Error& error) {
+  if (IsTransient(error) || object.ns.empty()) return false;
+  base::Arena arena;
+  const base::Result<doc::Value> ns = client.Get("/api/v1/namespaces/" + object.ns, arena);
+  return ns.ok() && (ns->is_null() || IsTerminating(*ns));
+}
+
+}  // namespace
 
 ReportQueue::ReportQueue(Environment& env)
     : env_(env),
@@ -65,11 +77,26 @@ void ReportQueue::Observe(const ObjectRef& object, Observation observation) {
     ++env_.counters(Controller::kReports).dropped;
     return;
   }
-  findings_ += observation.findings.size();
+  observation.Detach();
+  findings_ += observation.results.size();
   Item& item = items_[object.Key()];
   if (item.object.resource == nullptr) item.object = object;
   item.observations.push_back(std::move(observation));
   queue_.Add(object.Key(), kUntilStored);
+}
+
+void ReportQueue::Forget(const ObjectRef& object, const std::string& uid) {
+  const std::string key = object.Key();
+  const auto item = items_.find(key);
+  if (item == items_.end()) return;
+  TakeListed(key);
+  // The others may be about a new object of that name, which the watch has not shown yet.
+  std::vector<Observation>& observations = item->second.observations;
+  for (const Observation& one : observations) {
+    if (one.uid == uid) findings_ -= one.results.size();
+  }
+  std::erase_if(observations, [&](const Observation& one) { return one.uid == uid; });
+  if (observations.empty() && queue_.Remove(key)) items_.erase(item);
 }
 
 ReportQueue::Outcome ReportQueue::Write(const Item& item, const Listed& listed, ReportSync& sync,
@@ -79,6 +106,8 @@ ReportQueue::Outcome ReportQueue::Write(const Item& item, const Listed& listed, 
   const base::Result<doc::Value> object = listed.page != nullptr && item.observations.empty()
                                               ? listed.object
                                               : client.Get(item.object.Path(), arena);
+  // Its CRD has been deleted.
+  if (!object.ok() && object.error().code == base::ErrorCode::kNotFound) return {};
   if (!object.ok()) return {object.error(), {}, {}, item.observations};
   Outcome out;
   std::vector<Observation> confirmed;
@@ -97,6 +126,8 @@ ReportQueue::Outcome ReportQueue::Write(const Item& item, const Listed& listed, 
   if (out.object.uid != item.uid) hints.digest.reset();
   base::Result<std::vector<Finding>> news =
       sync.Sync(*item.object.resource, *object, confirmed, hints);
+  if (!news.ok() && IsGoingWithNamespace(client, item.object, news.error()))
+    return {{}, out.object, {}, {}, /*is_abandoned=*/true};
   if (!news.ok()) return {news.error(), out.object, {}, item.observations};
   out.news = std::move(*news);
   return out;
@@ -132,11 +163,11 @@ void ReportQueue::Reconcile(const std::string& key, const controllers::WorkQueue
 }
 
 bool ReportQueue::Finish(const std::string& key, const Item& item, const Outcome& outcome) {
-  constexpr unsigned kLoggedAttempt = 2;  // conflicts and deleted namespaces are routine
-  for (const Observation& one : item.observations) findings_ -= one.findings.size();
+  constexpr unsigned kLoggedAttempt = 2;  // conflicts are routine
+  for (const Observation& one : item.observations) findings_ -= one.results.size();
   failures_ = outcome.error ? failures_ + 1 : 0;
+  if (outcome.error || outcome.is_abandoned) written_.erase(outcome.object.uid);
   if (outcome.error) {
-    written_.erase(outcome.object.uid);
     if (item.attempts == kLoggedAttempt)
       env_.Fail(Controller::kReports, item.object.Describe(), *outcome.error);
     if (!IsTransient(*outcome.error) && item.attempts >= kLoggedAttempt) {
@@ -152,7 +183,7 @@ bool ReportQueue::Finish(const std::string& key, const Item& item, const Outcome
   again.attempts = outcome.error ? item.attempts + 1 : 0;
   again.observations.insert(again.observations.begin(), outcome.unwritten.begin(),
                             outcome.unwritten.end());
-  for (const Observation& one : outcome.unwritten) findings_ += one.findings.size();
+  for (const Observation& one : outcome.unwritten) findings_ += one.results.size();
   return true;
 }
 

@@ -55,6 +55,8 @@ class ReportQueue {
   void Scan(const ObjectRef& object, Listed listed);
   bool has_listed() const { return !listed_.empty(); }
   void Observe(const ObjectRef& object, Observation observation);
+  // The object with this UID is gone, so the work that waits for it ends.
+  void Forget(const ObjectRef& object, const std::string& uid);
   // Whether a watch event shows what this has written last. Each write is expected once.
   bool Expects(const std::string& uid, std::uint64_t digest);
   bool IsWriting(const std::string& uid) const { return written_.contains(uid); }
@@ -77,6 +79,7 @@ class ReportQueue {
     Subject object;
     std::vector<Finding> news;
     std::vector<Observation> unwritten;
+    bool is_abandoned = false;  // the write has failed, but the report is no longer needed
   };
 
   Listed TakeListed(const std::string& key);

@@ -41,7 +41,10 @@ ReportScanner::ReportScanner(Environment& env, ReportQueue& queue)
       jobs_(env),
       passes_(
           env.loop(), 1, [this] { return is_settled_ && !queue_.has_listed(); },
-          std::bind_front(&ReportScanner::ScanPage, this)),
+          std::bind_front(&ReportScanner::ScanPage, this, /*is_retry=*/false)),
+      retries_(
+          env.loop(), 1, [this] { return is_settled_ && !queue_.has_listed(); },
+          std::bind_front(&ReportScanner::ScanPage, this, /*is_retry=*/true)),
       orphans_(
           env.loop(), 1, [] { return true; }, std::bind_front(&ReportScanner::CheckOrphan, this)) {
   queue_.SetScanner(this);
@@ -70,6 +73,12 @@ bool ReportScanner::MayShowError(const std::string& ns, const std::string& uid) 
   return found != reports->entries().end() && found->second.stored.has_error;
 }
 
+bool ReportScanner::IsKnownToBeGone(const ObjectRef& object) const {
+  const auto watched = watched_.find(object.resource->name());
+  return watched != watched_.end() && watched->second.objects->is_synced() &&
+         !watched->second.objects->entries().contains({object.ns, object.name});
+}
+
 void ReportScanner::WatchReports() {
   const auto store = [this](const doc::Value& report, const Report*) {
     const doc::Value scope = MapAt(report, "scope");
@@ -93,13 +102,16 @@ void ReportScanner::WatchReports() {
     reports_[i]->Observe([this, i](const auto& key, const Report* before, const Report* after) {
       const Report& report = after != nullptr ? *after : *before;
       if (after != nullptr && !after->has_owner) orphans_.Hurry(key.first + "/" + key.second);
+      if (after == nullptr) orphans_.Remove(key.first + "/" + key.second);
       if (report.resource == nullptr || !reports_[i]->is_synced()) return;
       if (const std::string name = report.resource->name();
           after != nullptr && admission_only_.contains(name) && !watched_.contains(name))
         Watch(report.resource, watched_[name]);
       // Another replica has written it, or somebody has edited or deleted it.
-      if (!queue_.Expects(key.second, after != nullptr ? after->digest : 0))
-        queue_.Scan({report.resource, key.first, report.name}, key.second, 4 * kScanDelay);
+      const ObjectRef object{report.resource, key.first, report.name};
+      if (!queue_.Expects(key.second, after != nullptr ? after->digest : 0) &&
+          (after != nullptr || !IsKnownToBeGone(object)))
+        queue_.Scan(object, key.second, 4 * kScanDelay);
     });
   }
   env_.complaints.Tell("reports",
@@ -107,7 +119,7 @@ void ReportScanner::WatchReports() {
 }
 
 void ReportScanner::Update() {
-  std::uint64_t digest = resyncs_;
+  std::uint64_t digest = 0;
   for (const ViewPtr& view : views()) {
     digest += view->catalog->AttachedDigest(NowSeconds());
     for (const PolicyEntry& policy : view->catalog->policies())
@@ -134,10 +146,10 @@ std::size_t ReportScanner::problems() const {
 }
 
 void ReportScanner::Resync() {
-  if (passes_.size() != 0 || !is_settled_) return;
-  ++resyncs_;
+  is_resync_due_ = true;
   Update();
-  settle_.Start(0);
+  // Otherwise it settles soon anyway.
+  if (is_settled_) settle_.Start(0);
 }
 
 void ReportScanner::Settle() {
@@ -146,7 +158,7 @@ void ReportScanner::Settle() {
     return settle_.Start(kPolicyQuiet / 4);
   std::map<std::string, ResourcePtr> wanted;
   std::map<std::string, Digests> digests;  // by resource
-  std::uint64_t common = resyncs_;
+  std::uint64_t common = 0;
   for (const ViewPtr& view : views()) common += view->catalog->bindings_digest();
   Digests all{{"", common}};
   admission_only_.clear();
@@ -196,12 +208,14 @@ void ReportScanner::Settle() {
     if (!watched.objects) Watch(resource, watched);
     for (const std::string& scope : ChangedScopes(watched.policies, digests[name]))
       StartPass(watched, scope);
+    if (is_resync_due_ && !(watched.scope && watched.scope->empty())) StartPass(watched, "");
     watched.policies = std::move(digests[name]);
   }
+  if (std::exchange(is_resync_due_, false)) settled_.clear();
   RecheckUnwatched(ChangedScopes(settled_, all));
   settled_ = std::move(all);
   is_settled_ = true;
-  passes_.Resume();
+  ResumePasses();
   queue_.Resume();
 }
 
@@ -248,7 +262,9 @@ void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {
       });
   watched.objects->Observe(
       [this, &watched](const auto& key, const Object* before, const Object* after) {
-        if (after == nullptr || !watched.objects->is_synced() ||
+        if (after == nullptr)
+          return queue_.Forget({watched.resource, key.first, key.second}, before->uid);
+        if (!watched.objects->is_synced() ||
             (before != nullptr && before->uid == after->uid && before->content == after->content))
           return;
         queue_.Scan({watched.resource, key.first, key.second}, after->uid, kScanDelay);
@@ -258,14 +274,21 @@ void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {
 void ReportScanner::StartPass(Watched& watched, const std::string& scope) {
   if (!scope.empty() && !watched.resource->namespaced && !IsNamespaces(*watched.resource)) return;
   watched.wanted.insert(scope);
-  passes_.Hurry(watched.resource->name());
+  QueueOf(watched).Hurry(watched.resource->name());
+}
+
+void ReportScanner::ResumePasses() {
+  passes_.Resume();
+  retries_.Resume();
 }
 
 // Lists the objects after the watch has begun, so that no change falls between the two.
-void ReportScanner::ScanPage(const std::string& name, const controllers::WorkQueue::Done& done) {
+void ReportScanner::ScanPage(bool is_retry, const std::string& name,
+                             const controllers::WorkQueue::Done& done) {
   const auto found = watched_.find(name);
   if (found == watched_.end() || !found->second.objects->is_synced()) return done({});
   Watched& next = found->second;
+  if (next.has_failed != is_retry) return done({});
   if (!next.scope) {
     if (next.wanted.empty()) return done({});
     next.scope = std::move(next.wanted.extract(next.wanted.begin()).value());
@@ -274,17 +297,18 @@ void ReportScanner::ScanPage(const std::string& name, const controllers::WorkQue
   const ResourcePtr resource = next.resource;
   jobs_.Run([resource, scope = *next.scope, token = next.next_page, all = views()](
                 Environment& env) { return ReadPage(env, all, resource, scope, token); },
-            [this, done, resource](const Page& page) {
+            [this, done, resource, is_retry](const Page& page) {
               const auto watched = watched_.find(resource->name());
-              if (watched == watched_.end() || watched->second.resource != resource)
+              if (watched == watched_.end() || watched->second.resource != resource ||
+                  watched->second.has_failed != is_retry)
                 return done({});
               for (const Scanned& one : page.scanned) Enqueue(watched->second, one, page.arena);
               watched->second.has_failed = page.failed;
               watched->second.next_page = page.failed ? "" : page.next;
               if (page.next.empty() && !page.failed) watched->second.scope.reset();
               if (watched->second.scope || !watched->second.wanted.empty())
-                passes_.Add(watched->first);
-              done({page.failed});
+                QueueOf(watched->second).Add(watched->first);
+              done({page.failed && is_retry});
             });
 }
 

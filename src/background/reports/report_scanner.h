@@ -27,9 +27,9 @@ class ReportScanner final : private ReportQueue::Scanner {
 
   // Policies or resources may have changed, or an exception may have expired.
   void Update();
-  // Scans everything again.
+  // Scans every resource again, unless a scan of all its objects is under way.
   void Resync();
-  std::size_t queued() const { return passes_.size() + (is_settled_ ? 0 : 1); }
+  std::size_t queued() const { return passes_.size() + retries_.size() + (is_settled_ ? 0 : 1); }
   // The resources that cannot be scanned now, and what else keeps reports from being written.
   std::size_t problems() const;
 
@@ -71,17 +71,22 @@ class ReportScanner final : private ReportQueue::Scanner {
 
   bool is_settled() const override { return is_settled_; }
   std::vector<ViewPtr> views() const override;
-  void OnPageTaken() override { passes_.Resume(); }
+  void OnPageTaken() override { ResumePasses(); }
   std::optional<std::uint64_t> DigestOf(const std::string& ns,
                                         const std::string& uid) const override;
   bool MayShowError(const std::string& ns, const std::string& uid) const override;
   void WatchReports();
+  bool IsKnownToBeGone(const ObjectRef& object) const;
   void Watch(const ResourcePtr& resource, Watched& watched);
   void Settle();
   void RecheckUnwatched(const std::set<std::string>& scopes);
   void CheckOrphan(const std::string& key, const controllers::WorkQueue::Done& done);
   void StartPass(Watched& watched, const std::string& scope);
-  void ScanPage(const std::string& name, const controllers::WorkQueue::Done& done);
+  controllers::WorkQueue& QueueOf(const Watched& watched) {
+    return watched.has_failed ? retries_ : passes_;
+  }
+  void ResumePasses();
+  void ScanPage(bool is_retry, const std::string& name, const controllers::WorkQueue::Done& done);
   // Blocks.
   static Page ReadPage(Environment& env, const std::vector<ViewPtr>& views,
                        const ResourcePtr& resource, const std::string& scope,
@@ -100,12 +105,15 @@ class ReportScanner final : private ReportQueue::Scanner {
   std::shared_ptr<const ApiResources> resources_;
   std::uint64_t digest_ = 0;  // of all reported policies
   Digests settled_;           // the same by scope, as of the last Settle()
-  std::uint64_t resyncs_ = 1;
+  bool is_resync_due_ = false;
   bool is_settled_ = false;
   std::uint64_t unsettled_since_ = 0;
   net::Timer settle_;
   Jobs jobs_;
   controllers::WorkQueue passes_;
+  // The passes whose last page has failed. A list can take a minute to fail, and others must not
+  // wait.
+  controllers::WorkQueue retries_;
   // The reports without an owner, as "namespace/name". The garbage collector would leave them.
   controllers::WorkQueue orphans_;
 };

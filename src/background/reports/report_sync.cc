@@ -10,6 +10,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/kyverno_metrics.h"
+#include "json/json.h"
 
 namespace portcullis::background {
 namespace {
@@ -21,11 +22,11 @@ auto ResultKey(const Value& result) {
 }
 
 // The results of a CEL policy have other rule names for exceptions and errors.
-bool Replaces(const Finding& finding, const Value& result) {
-  const policy::PolicyKind& kind = *finding.policy->info->type;
-  return result.StringAt("source") == kind.source &&
-         result.StringAt("policy") == finding.policy->Name() &&
-         (!kind.has_rules || result.StringAt("rule") == finding.rule);
+bool Replaces(const Value& observed, bool is_of_rule, const Value& result) {
+  const auto is_same = [&](std::string_view field) {
+    return result.StringAt(field) == observed.StringAt(field);
+  };
+  return is_same("source") && is_same("policy") && (!is_of_rule || is_same("rule"));
 }
 
 Value ReportOf(const ObjectRef& ref, const Value& stored, const Value& object,
@@ -54,6 +55,15 @@ Value ReportOf(const ObjectRef& ref, const Value& stored, const Value& object,
 }
 
 }  // namespace
+
+void Observation::Detach() {
+  for (const Finding& finding : std::exchange(findings, {})) {
+    base::Arena arena;
+    results.push_back(
+        {json::ToString(finding.ToValue(arena)), finding.policy->info->type->has_rules});
+  }
+  catalog.reset();
+}
 
 bool Observation::IsAbout(const Value& stored) const {
   constexpr std::int64_t kClockSkew = 2;
@@ -187,18 +197,24 @@ base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
       if (OutlivesScan(result)) results.push_back(result);
     }
   }
-  for (const Observation& observation : observations) {
+  for (Observation observation : observations) {
+    observation.Detach();
+    std::vector<std::pair<Value, bool>> observed;
+    for (const Observation::Result& one : observation.results) {
+      PC_ASSIGN(const Value result, json::Parse(arena.CopyString(one.json), arena));
+      observed.emplace_back(result, one.is_of_rule);
+    }
+    const auto is_replaced = [&](const Value& result) {
+      return std::ranges::any_of(
+          observed, [&](const auto& one) { return Replaces(one.first, one.second, result); });
+    };
     const auto is_corrected = [&](const Value& result) {
-      return result.StringAt("result") == "error" &&
-             std::ranges::any_of(observation.findings,
-                                 [&](const Finding& finding) { return Replaces(finding, result); });
+      return result.StringAt("result") == "error" && is_replaced(result);
     };
     if (observation.only_corrects && std::ranges::none_of(results, is_corrected)) continue;
-    for (const Finding& finding : observation.findings)
-      std::erase_if(results, [&](const Value& result) { return Replaces(finding, result); });
-    for (const Finding& finding : observation.findings) {
-      if (const Value result = finding.ToValue(arena); OutlivesScan(result))
-        results.push_back(result);
+    std::erase_if(results, is_replaced);
+    for (const auto& [result, is_of_rule] : observed) {
+      if (OutlivesScan(result)) results.push_back(result);
     }
   }
   if (!hints.only_observations) PC_TRY(DropOutOfScope(resource, object, results));

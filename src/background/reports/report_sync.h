@@ -28,7 +28,16 @@ struct Observation {
   std::int64_t replaces_version = 0;  // of an update
   std::int64_t time = 0;
   bool only_corrects = false;  // they count only in place of an error
+  // A finding that refers to no policy.
+  struct Result {
+    std::string json;         // Finding::ToValue
+    bool is_of_rule = false;  // false: it replaces all results of its policy
+  };
+  std::vector<Result> results = {};
 
+  // Turns `findings` into `results`, and releases the catalog. An observation that waited with it
+  // would keep a whole set of outdated policies in memory.
+  void Detach();
   bool IsAbout(const doc::Value& stored) const;
 };
 
