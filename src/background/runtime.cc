@@ -18,6 +18,7 @@
 #include "background/triggers/trigger_controller.h"
 #include "base/join.h"
 #include "base/platform.h"
+#include "lookup/rbac_index.h"
 
 namespace portcullis::background {
 namespace {
@@ -89,6 +90,7 @@ struct Runtime::Parts {
         reports(runtime.env_),
         recorder(runtime.env_),
         jobs(runtime.env_),
+        grants(runtime.env_.ns),
         tick(runtime.env_.loop(), [&runtime] { runtime.Tick(); }),
         discovery(runtime.env_.loop(), [&runtime] { runtime.Discover(); }),
         switches(
@@ -110,6 +112,7 @@ struct Runtime::Parts {
   ReportQueue reports;
   RequestRecorder recorder;
   Jobs jobs;
+  lookup::OwnGrants grants;
   net::Timer tick;
   net::Timer discovery;
   Switches switches;
@@ -174,6 +177,7 @@ void Runtime::Refresh() {
   const ViewPtr old = std::exchange(env_.view, view);
   const bool has_new_resources = std::exchange(parts_->resources, resources) != resources;
   const bool has_new_policies = old == nullptr || old->catalog != view->catalog;
+  const bool has_new_grants = view->cache != nullptr && parts_->grants.HaveChanged(*view->cache);
   wants_successes_ = env_.enabled.events && view->success_events;
   if (has_new_policies) env_.policy_metrics.Follow(*view->catalog);
   if (parts_->manager && (has_new_policies || has_new_resources))
@@ -184,8 +188,7 @@ void Runtime::Refresh() {
   if (has_new_policies) parts_->discovery.StartWithin(500);
   Parts::Leader* leader = parts_->leader.get();
   if (leader == nullptr) return;
-  if (leader->ttl && (has_new_resources || old->cache->roles != view->cache->roles))
-    leader->ttl->Update();
+  if (leader->ttl && (has_new_resources || has_new_grants)) leader->ttl->Update();
   if (!has_new_policies && !has_new_resources) return;
   if (leader->scanner) leader->scanner->Update();
   if (leader->triggers) leader->triggers->Update();

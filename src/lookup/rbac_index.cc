@@ -1,6 +1,7 @@
 #include "lookup/rbac_index.h"
 
 #include <algorithm>
+#include <functional>
 #include <mutex>
 
 #include "doc/accessors.h"
@@ -56,6 +57,40 @@ void RbacIndex::Apply(std::span<const Change> changes) {
     for (const Item& item : ItemsOf(change.before)) items_.erase(item);
     for (Item& item : ItemsOf(change.after)) items_.insert(std::move(item));
   }
+}
+
+std::size_t RbacIndex::DigestOfGrantsTo(const std::string& ns) const {
+  const std::shared_lock lock(mutex_);
+  std::size_t out = 0;
+  const auto add = [&](std::string_view kind, std::string_view subject_ns, std::string_view name,
+                       bool is_prefix) {
+    for (auto item = items_.lower_bound(Key(kind, subject_ns, name, "")); item != items_.end();
+         ++item) {
+      const auto [its_kind, its_ns, its_name, scope] = item->key();
+      if (its_kind != kind || its_ns != subject_ns ||
+          !(is_prefix ? its_name.starts_with(name) : its_name == name))
+        return;
+      const auto& binding = std::get<RbacBinding>(*item->entry);
+      if (!binding.cluster) continue;
+      if (const auto role = items_.find(Key("", "", binding.role_name, "")); role != items_.end())
+        out += std::hash<std::string>()(std::string(its_name) +
+                                        std::get<StoredRole>(*role->entry).rules);
+    }
+  };
+  add("ServiceAccount", ns, "", /*is_prefix=*/true);
+  add("User", "", "system:serviceaccount:" + ns + ":", /*is_prefix=*/true);
+  add("Group", "", "system:serviceaccounts:" + ns, /*is_prefix=*/false);
+  add("Group", "", "system:serviceaccounts", /*is_prefix=*/false);
+  add("Group", "", "system:authenticated", /*is_prefix=*/false);
+  return out;
+}
+
+bool OwnGrants::HaveChanged(const Cache& cache) {
+  const auto kind =
+      std::ranges::find_if(cache.look_ups, [](const auto& one) { return one->rbac != nullptr; });
+  const std::size_t digest =
+      kind == cache.look_ups.end() ? 0 : (*kind)->rbac->DigestOfGrantsTo(ns_);
+  return std::exchange(digest_, digest) != digest;
 }
 
 class RbacIndex::Reader final : public provider::Authorizer {

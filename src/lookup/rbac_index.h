@@ -4,6 +4,7 @@
 // What is kept of a cluster's RBAC objects (docs/spec/cli-and-server.md 3.3). There can be tens of
 // thousands, so the index is changed in place instead of being copied. Thread-safe.
 
+#include <cstddef>
 #include <memory>
 #include <set>
 #include <shared_mutex>
@@ -17,6 +18,7 @@
 
 #include "apiserver/rbac.h"
 #include "doc/value.h"
+#include "lookup/cache.h"
 #include "provider/providers.h"
 
 namespace portcullis::lookup {
@@ -48,6 +50,9 @@ class RbacIndex {
   static std::shared_ptr<const provider::Authorizer> AuthorizerOf(
       std::shared_ptr<const RbacIndex> index);
 
+  // Changes with the rules that ClusterRoleBindings give to the service accounts of a namespace.
+  std::size_t DigestOfGrantsTo(const std::string& ns) const;
+
  private:
   class Reader;
 
@@ -70,6 +75,19 @@ class RbacIndex {
 
   mutable std::shared_mutex mutex_;
   std::set<Item, ByKey> items_;
+};
+
+// Tells a controller when to ask about its permissions again. One thread.
+class OwnGrants {
+ public:
+  // `ns` is the namespace of the installation's service accounts.
+  explicit OwnGrants(std::string ns) : ns_(std::move(ns)) {}
+  // Whether their cluster-wide roles differ from those at the last call.
+  bool HaveChanged(const Cache& cache);
+
+ private:
+  const std::string ns_;
+  std::size_t digest_ = 0;
 };
 
 }  // namespace portcullis::lookup

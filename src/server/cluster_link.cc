@@ -28,7 +28,8 @@ ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOp
       complaints_(state.log, state.registration.troubles, "the webhooks cannot be registered",
                   "a problem with registering the webhooks is resolved"),
       publisher_(state.publisher),
-      entries_(loop, state, std::bind_front(&ClusterLink::OnEntryRefreshed, this)) {
+      entries_(loop, state, std::bind_front(&ClusterLink::OnEntryRefreshed, this)),
+      grants_(options.service ? options.service->service_namespace : std::string()) {
   state.cluster->submit = std::bind_front(&lookup::Fetcher::Submit, &fetcher_);
   state.catch_up = [this] { return watch_.CatchUp(); };
   if (options.service && options.controllers.role != controllers::Role::kWorker)
@@ -108,10 +109,10 @@ std::shared_ptr<const controllers::LoadedState> ClusterLink::Loaded() const {
 
 const Generation* ClusterLink::Follow() {
   const auto before = std::exchange(followed_, publisher_.current());
-  if (before != nullptr && before != followed_ &&
-      (before->cache->roles != followed_->cache->roles ||
-       before->cache->allowed != followed_->cache->allowed ||
-       before->unreadable != followed_->unreadable))
+  if (before == followed_) return followed_.get();
+  const bool has_new_grants = grants_.HaveChanged(*followed_->cache);
+  if (before != nullptr && (has_new_grants || before->cache->allowed != followed_->cache->allowed ||
+                            before->unreadable != followed_->unreadable))
     status_->OnInstallationChanged();
   return followed_.get();
 }

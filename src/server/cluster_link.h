@@ -11,6 +11,7 @@
 #include "controllers/native/native_controller.h"
 #include "controllers/registration/registration.h"
 #include "lookup/fetcher.h"
+#include "lookup/rbac_index.h"
 #include "server/cluster.h"
 #include "server/entry_poller.h"
 #include "server/server.h"
@@ -51,6 +52,7 @@ class ClusterLink {
   EntryPoller entries_;
   // With --register.
   std::shared_ptr<const Generation> followed_;
+  lookup::OwnGrants grants_;
   std::optional<controllers::Manager> manager_;
   std::optional<controllers::StatusController> status_;
   std::optional<controllers::NativeController> native_;
