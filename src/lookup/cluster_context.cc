@@ -41,8 +41,9 @@ bool MayExist(const ResourceName& resource) {
              nullptr;
 }
 
-Lookup MustExist(Lookup answer) {
-  return answer.state == Lookup::State::kNotFound ? Lookup::Failed(kNoSuchPath) : std::move(answer);
+Lookup MustExist(Lookup answer, const std::string& detail = {}) {
+  return answer.state == Lookup::State::kNotFound ? Lookup::Failed(kNoSuchPath + detail)
+                                                  : std::move(answer);
 }
 
 }  // namespace
@@ -79,7 +80,7 @@ Lookup ClusterContext::ListResources(const ResourceName& resource, std::string_v
   const std::optional<std::string> query = SelectorQuery(labels);
   if (!query) return Lookup::Failed("invalid label in the selector");
   const CachedKind* kind = Cached(resource, ns);
-  if (kind == nullptr) return MustExist(session_.Get(*target + *query));
+  if (kind == nullptr) return MustExist(session_.Get(*target + *query), " (get " + *target + ")");
   base::ArenaVector<Value> items{base::ArenaAllocator<Value>(arena)};
   for (const auto& object : kind->objects) {
     if ((ns.empty() || object->ns == ns) && world::HasLabels(object->value, labels))

@@ -120,9 +120,9 @@ class ExceptionWriter final : public FileWriter {
       metadata.Add("name", NameFor(result, results.resource, key));
       if (!ns_.empty()) metadata.Add("namespace", std::string_view(ns_));
       if (ttl_ns_ > 0) {
-        // Kyverno's CLI writes a duration, which never ends for an exception that is only a file.
-        const std::string ttl = for_containers_ ? policy::kyverno::TtlLabelAfter(now_ns_, ttl_ns_)
-                                                : go::GoDuration(ttl_ns_);
+        // Kyverno's CLI writes a duration. That never ends for an exception that is only a file,
+        // and applying it again does not renew it.
+        const std::string ttl = policy::kyverno::TtlLabelAfter(now_ns_, ttl_ns_);
         metadata.Add("labels", Map(policy::kyverno::kTtlLabel, doc::MakeString(arena_, ttl)));
       }
       if (for_containers_) {
@@ -144,6 +144,12 @@ class ExceptionWriter final : public FileWriter {
   }
 
   void Finish(const Summary& summary) override {
+    if (ns_.empty() && !written_.empty()) {
+      std::fputs(
+          "warning: the exceptions have no namespace, and a cluster reads them only in one that it "
+          "trusts; name that with --exception-namespace\n",
+          stderr);
+    }
     if (unsupported_ != 0) {
       std::fprintf(
           stderr,

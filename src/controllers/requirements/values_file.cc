@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
 #include "base/join.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
@@ -15,13 +19,14 @@ namespace {
 
 using doc::Value;
 
+constexpr std::size_t kCommentWidth = 110;
+
 // Comment lines. No character of `text` can end them early.
 std::string CommentLines(std::string text, std::size_t indent = 0) {
-  constexpr std::size_t kWidth = 110;
   std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
   std::string out;
   for (std::string_view rest = text; !rest.empty();) {
-    const std::size_t end = std::min(rest.size(), rest.find(' ', kWidth));
+    const std::size_t end = std::min(rest.size(), rest.find(' ', kCommentWidth));
     out.append(indent, ' ').append("# ").append(rest.substr(0, end)).append("\n");
     rest.remove_prefix(std::min(end + 1, rest.size()));
   }
@@ -54,9 +59,17 @@ std::vector<std::string> CautionsOf(const Requirement& one) {
   if (one.type == kRule &&
       (resource.group == "admissionregistration.k8s.io" || resource.group.ends_with("kyverno.io")))
     out.emplace_back("REVIEW: this gives policies access to objects that decide what is enforced.");
+  if (one.controller == &kCleanupController && one.permission.is_for_cleanup &&
+      !CleanupAccountNeeds(one.permission, "watch", /*kyverno_compat=*/true))
+    out.emplace_back(
+        "REVIEW: with kyvernoCompat and the ttl controller, this also lets a TTL label delete a "
+        "Namespace.");
   if (one.type == kCloudProvider)
     out.emplace_back("REVIEW: all policies then log in to registries with this cloud identity.");
-  if (is_limited) out.emplace_back("The namespace must exist before you install the chart.");
+  if (is_limited)
+    out.emplace_back(
+        "Helm fails while that namespace does not exist, also in a rollback. Remove this entry "
+        "before you delete the namespace.");
   if (one.type == kHost)
     out.emplace_back(
         "If that is a Service with another targetPort, allow that port in "
@@ -90,9 +103,73 @@ std::string WithGrantsForMarks(std::string text, const std::vector<ChartGrant>& 
   return text;
 }
 
+// The policies that need each grant on one line of the file, by NameOfGrant.
+using UsersOfGrants = std::map<std::string, std::set<std::string>>;
+
+// Whether a list of policies, each written as "Kind name", goes on in the next line.
+bool ListContinuesAfter(std::string_view line) {
+  return line.size() >= kCommentWidth &&
+         (line.ends_with(',') ||
+          absl::ascii_isupper(static_cast<unsigned char>(line[line.rfind(' ') + 1])));
+}
+
+// Adds policies to the comments "NAME: for ..." that stand directly above `lines[end]`. It removes
+// none, because the command may have been given only some of the policies.
+void AddUsersToComments(std::vector<std::string>& lines, std::size_t end,
+                        const UsersOfGrants& users) {
+  constexpr std::string_view kFor = ": for ";
+  const auto trimmed = [&](std::size_t at) {
+    return std::string(absl::StripAsciiWhitespace(lines[at]));
+  };
+  for (std::size_t at = end; at-- > 0 && trimmed(at).starts_with('#');) {
+    std::string comment = trimmed(at);
+    const std::size_t colon = comment.find(kFor);
+    if (!comment.starts_with("# ") || colon == std::string::npos) continue;
+    const auto found = users.find(comment.substr(2, colon - 2));
+    if (found == users.end()) continue;
+    std::size_t last = at;
+    while (last + 1 < end && ListContinuesAfter(trimmed(last)))
+      comment += trimmed(++last).substr(1);
+    end = at;
+    std::set<std::string> names = absl::StrSplit(comment.substr(colon + kFor.size()), ", ");
+    if (std::ranges::includes(names, found->second)) continue;
+    names.insert(found->second.begin(), found->second.end());
+    lines[at] =
+        CommentLines(found->first + std::string(kFor) + base::Join(names), lines[at].find('#'));
+    lines[at].pop_back();
+    lines.erase(lines.begin() + static_cast<std::ptrdiff_t>(at + 1),
+                lines.begin() + static_cast<std::ptrdiff_t>(last + 1));
+  }
+}
+
+// Whether this one switch or entry of a list gives something of what is needed.
+bool ContributesTo(const Requirement& needed, const Value& entry) {
+  base::Arena arena;
+  const Value alone = ChartGrant{needed, {}}.AddTo({}, entry, arena).value_or({});
+  if (needed.type != Requirement::Type::kRule) return IsMetByValues(needed, alone);
+  return std::ranges::any_of(needed.permission.verbs, [&](std::string_view verb) {
+    Requirement part = needed;
+    part.permission.verbs = {verb};
+    return IsMetByValues(part, alone) && !IsMetByValues(part, {});
+  });
+}
+
+// Of a file without values, which may spell that as `{}` or `null`.
+std::string CommentsOfEmptyFile(const std::string& text) {
+  std::string out;
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string_view line = rest.substr(0, rest.find('\n') + 1);
+    rest.remove_prefix(line.size());
+    const std::size_t comment = std::min(line.find('#'), line.size());
+    out += line.substr(line.find_first_not_of(" \t\r\n-") < comment ? comment : 0);
+  }
+  return out;
+}
+
 // Empty if the text cannot be changed in place, for example because of an alias.
 std::string EditedText(const std::string& text, const Value& written, const Value& wanted) {
-  if (written.is_null()) return text + yaml::ToString(wanted);
+  if (written.is_null() || written.size() == 0)
+    return CommentsOfEmptyFile(text) + yaml::ToString(wanted);
   const base::Result<yaml::TextEditor> editor = yaml::TextEditor::Read(text);
   std::vector<yaml::TextEdit> edits;
   if (!editor.ok() || !editor->Change(written, wanted, &edits).ok()) return {};
@@ -132,9 +209,15 @@ void ValuesFile::Add(const Value& document, const schema::TypeTable& types) {
   if (const std::string_view ns = metadata.StringAt("namespace"); !ns.empty())
     name.append(ns).append("/");
   name.append(metadata.StringAt("name"));
-  const PolicyRequirements needs =
+  PolicyRequirements needs =
       RequirementsOf(document, types, doc::BoolAt(values_, {"controllers", "reports", "enabled"}));
+  if (document.StringAt("kind") == "PolicyException") {
+    const Requirement trust{.type = Requirement::Type::kExceptionNamespace,
+                            .entry = std::string(metadata.StringAt("namespace", "default"))};
+    if (!IsMetByValues(trust, values_)) MarkAsUntrustedException(needs);
+  }
   for (const Requirement& one : needs.all) {
+    needs_.emplace_back(name, one);
     if (!IsMetByValues(one, values_)) grants_.Add(one, name);
   }
   for (const std::string& entry : needs.global_entries) entry_readers_[entry].insert(name);
@@ -150,6 +233,15 @@ base::Result<Value> ValuesFile::AddGrants(Written& out) {
   Value wanted = values_;
   Value marked = values_;
   for (std::size_t i = 0; i < grants.size(); ++i) {
+    if (const Value* given = doc::Lookup(values_, grants[i].Path());
+        given != nullptr && given->is_bool()) {
+      const ControllerName* controller = grants[i].requirement.controller;
+      out.warnings.push_back(base::Join(grants[i].policies) + ": " +
+                             doc::RenderPath(grants[i].Path()) + " was false, and is now true" +
+                             (controller != nullptr && controller->deletes
+                                  ? ", so that controller will delete objects"
+                                  : ""));
+    }
     PC_ASSIGN(wanted, grants[i].AddTo(wanted, grants[i].ToValue(arena_), arena_));
     PC_ASSIGN(marked, grants[i].AddTo(marked, doc::MakeString(arena_, MarkOfGrant(i)), arena_));
   }
@@ -162,6 +254,31 @@ base::Result<Value> ValuesFile::AddGrants(Written& out) {
                      "aliases for lookUp, registry and controllers");
 }
 
+base::Result<void> ValuesFile::RefreshComments(std::string& text) {
+  PC_ASSIGN(const Value values, yaml::Parse(text, arena_));
+  // By line, and from the end, so that no edit moves a line that is still to come.
+  std::map<std::size_t, UsersOfGrants, std::greater<>> users;
+  for (const auto& [name, needed] : needs_) {
+    const ChartGrant grant{needed, {}};
+    const Value* given = doc::Lookup(values, grant.Path());
+    if (given == nullptr) continue;
+    for (std::size_t i = 0; i < (given->is_list() ? given->size() : 1); ++i) {
+      const Value entry = given->is_list() ? given->as_list()[i] : *given;
+      if (!ContributesTo(needed, entry)) continue;
+      doc::Path path = grant.Path();
+      if (given->is_list()) path.emplace_back(static_cast<std::int64_t>(i));
+      const std::string_view before =
+          std::string_view(text).substr(0, doc::FindPlace(values, 0, path).key);
+      UsersOfGrants& of_line = users[static_cast<std::size_t>(std::ranges::count(before, '\n'))];
+      of_line[entry.is_string() ? std::string(entry.as_string()) : NameOfGrant(grant)].insert(name);
+    }
+  }
+  std::vector<std::string> lines = absl::StrSplit(text, '\n');
+  for (const auto& [line, of_line] : users) AddUsersToComments(lines, line, of_line);
+  text = base::Join(lines, "\n");
+  return {};
+}
+
 base::Result<ValuesFile::Written> ValuesFile::Write() {
   Written out;
   base::Result<Value> values = AddGrants(out);
@@ -172,6 +289,7 @@ base::Result<ValuesFile::Written> ValuesFile::Write() {
     error.span = {{}, at.line, at.column};
     return error;
   }
+  PC_TRY(RefreshComments(out.text));
   const auto append = [&out](const std::string& comment) {
     // An earlier run may have written it.
     if (out.text.find(comment) == std::string::npos)

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/arena.h"
@@ -30,11 +31,13 @@ class ValuesFile {
 
  private:
   base::Result<doc::Value> AddGrants(Written& out);
+  base::Result<void> RefreshComments(std::string& text);
 
   base::Arena arena_;
   std::string text_;
   doc::Value values_;
-  ChartGrants grants_;
+  ChartGrants grants_;                                      // that the file lacks
+  std::vector<std::pair<std::string, Requirement>> needs_;  // of all policies, with their names
   std::set<std::string> entries_;  // the GlobalContextEntries that were added
   std::map<std::string, std::set<std::string>> entry_readers_;  // by the name of an entry
   std::map<std::string, std::set<std::string>> unknown_;        // each with its policies
