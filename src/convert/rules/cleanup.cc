@@ -5,14 +5,46 @@
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
 #include "doc/accessors.h"
+#include "doc/edit.h"
+#include "policy/kyverno/classic/existing.h"
 
 namespace portcullis::convert {
+namespace {
+
+// A match block or one of its filters, with the API group that each kind means for cleanup.
+doc::Value WithResolvedKinds(doc::Value block, Job& job) {
+  base::Arena& arena = job.arena();
+  for (const std::string_view list : {"any", "all"}) {
+    doc::ListBuilder filters;
+    for (const doc::Value& filter : doc::Items(block, list))
+      filters.Add(WithResolvedKinds(filter, job));
+    if (filters.size() != 0) block = doc::WithEntry(arena, block, list, filters.Build(arena));
+  }
+  const doc::Value resources = MapAt(block, "resources");
+  doc::ListBuilder kinds;
+  for (std::string text : doc::StringsAt(resources, "kinds")) {
+    const auto written = policy::kyverno::classic::KindPattern::Parse(text);
+    const auto meant = ResolveGroup(written, job.types());
+    if (!meant.ok()) {
+      job.Decline(meant.error().message);
+    } else if (meant->group != written.group && written.subresource.empty() &&
+               job.types().KindsNamed(written.kind).size() > 1) {
+      text = meant->group + "/" + meant->version + "/" + meant->kind;
+    }
+    kinds.Add(doc::MakeString(arena, text));
+  }
+  if (kinds.size() == 0) return block;
+  return doc::WithEntry(arena, block, "resources",
+                        doc::WithEntry(arena, resources, "kinds", kinds.Build(arena)));
+}
+
+}  // namespace
 
 void ConvertCleanup(const Source& source, Job& job, Drafts& out) {
   const Job::Place place(job, "spec", false);
   base::Arena& arena = job.arena();
-  Rule rule{source.spec, "spec", source.name, "",
-            ForListing(ResourcesOf(MapAt(source.spec, "match"), job), job)};
+  const doc::Value selected = WithResolvedKinds(MapAt(source.spec, "match"), job);
+  Rule rule{source.spec, "spec", source.name, "", ForListing(ResourcesOf(selected, job), job)};
   for (const Resource& resource : rule.selection.resources) {
     if (!resource.subresource.empty()) job.Decline("a DeletingPolicy must name whole kinds");
   }
@@ -20,7 +52,7 @@ void ConvertCleanup(const Source& source, Job& job, Drafts& out) {
   reading.object = Name("object");
   reading.has_request = reading.has_requester = false;
   reading.has_own_labels = true;
-  const Expr matches = InBlock(MapAt(source.spec, "match"), rule.selection, reading, job);
+  const Expr matches = InBlock(selected, rule.selection, reading, job);
   reading.has_own_labels = false;
   reading.selects_namespaces = true;
   const Expr is_excluded = InBlock(MapAt(source.spec, "exclude"), rule.selection, reading, job);
