@@ -46,6 +46,11 @@ SCENES = {
         Scene(controller_scenes.clone_list, [GENERATE]),
         Scene(controller_scenes.journal, [GENERATE]),
         Scene(controller_scenes.together, [REPORTS, GENERATE]),
+        Scene(
+            controller_scenes.pause,
+            [REPORTS, GENERATE, "controllers.ttl.enabled=true", "kyvernoCompat=true"],
+            1000,
+        ),
         Scene(controller_scenes.cleanup, ["controllers.cleanup.enabled=true"]),
         Scene(
             controller_scenes.mutate_existing,
@@ -100,6 +105,8 @@ def parse_options() -> argparse.Namespace:
         parser.error("--kyverno needs --kyverno-crds and real storage")
     if options.mock and (real := NEED_REAL_STORAGE.intersection(options.scenes)):
         parser.error("--mock does not work with " + ", ".join(sorted(real)))
+    if "pause" in options.scenes and not options.mock:
+        parser.error("pause needs --mock")
     if options.check and set(options.scenes) - set(bounds.PEAK_MIB):
         parser.error("--check has bounds only for " + ", ".join(bounds.PEAK_MIB))
     return options

@@ -11,9 +11,10 @@ from .fill import (
     fill_rbac,
     fill_reported_workloads,
     fill_workloads,
+    report_path,
 )
-from .harness import require, server, wait
-from .objects import encode, numbered
+from .harness import require, server, stage, wait
+from .objects import Json, encode, numbered
 from .site import LONGEST_STEP, Site
 
 ROTATION = "rotate the source, add a Namespace"
@@ -174,6 +175,51 @@ def cleanup(site: Site, teams: int) -> None:
         )
         site.call("DELETE", site.api.obj_path(policy))
     require(cost.requests["delete pods"] == teams, "other Pods were deleted too")
+
+
+def pause(site: Site, teams: int) -> None:
+    """A policy for each namespace. In a pause, 40 CRDs arrive, and 90 Pods come and go in each namespace. Needs mock storage."""
+
+    def set_pause(is_paused: bool) -> None:
+        lease = "/apis/coordination.k8s.io/v1/namespaces/portcullis/leases/portcullis"
+        switch = {"portcullis/controllers": "off" if is_paused else "on"}
+        site.call("PATCH", lease, {"metadata": {"annotations": switch}})
+        wait(
+            lambda: site.replicas[0].metric("controller_paused") == [is_paused],
+            "the switch",
+        )
+
+    def add_crd(number: int) -> Json:
+        """Returns an object whose result waits for its report."""
+        log, loaded = site.replicas[0].log, "policies are in force"
+        before = log.read_text().count(loaded)
+        site.create(stage.definition(f"g{number}.example.com", "Thing", "things"))
+        wait(lambda: log.read_text().count(loaded) > before, "the reload", pause=0.1)
+        return site.create(
+            objects.thing("v1", "ServiceAccount", f"a{number}", "default")
+        )[0]
+
+    fill_policies(site, policies.registry_policy(), teams)
+    site.create(policies.label_accounts(), policies.config_for_labelled_pods())
+    pod = site.as_stored(objects.pod())
+    pod["metadata"]["labels"]["cleanup.kyverno.io/ttl"] = "1h"
+    site.restart()
+    with site.measure("the pause, and its end") as cost:
+        set_pause(True)
+        accounts = [add_crd(number) for number in range(40)]
+        for serial in range(90 * teams):
+            [made] = site.create(numbered(pod, serial % teams, serial))
+            site.call("DELETE", site.api.obj_path(made))
+            if serial % 100 == 99:
+                wait(site.proxy.mocked["pods"].has_sent_all, "the watches", pause=0.01)
+        cost.note = (
+            f"{site.replicas[0].metric('controller_queued')[0]:g} items were queued"
+        )
+        set_pause(False)
+    require(
+        all(site.call("GET", report_path(one)) for one in accounts),
+        "a result was lost in the pause",
+    )
 
 
 def mutate_existing(site: Site, teams: int) -> None:

@@ -105,6 +105,10 @@ class Collection:
         for watcher in self.watchers:
             watcher.put(self.history[-1])
 
+    def has_sent_all(self) -> bool:
+        with self.lock:
+            return all(watcher.empty() for watcher in self.watchers)
+
     def page(self, request: Request) -> bytes:
         version, namespace, name = request.query.get(
             "continue", f"{next(self.versions)}/{request.namespace}/"

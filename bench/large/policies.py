@@ -36,6 +36,36 @@ def label_policy(*kinds: str) -> Json:
     return cluster_policy("require-name", rule("name", *kinds, validate=check))
 
 
+def registry_policy() -> Json:
+    """A small ClusterPolicy, of which each team gets a copy."""
+    check = {
+        "message": "Do not use this registry.",
+        "pattern": {"spec": {"containers": [{"image": f"!r{TEAM}/*"}]}},
+    }
+    return cluster_policy("registry-" + TEAM, rule("registry", "Pod", validate=check))
+
+
+def label_accounts() -> Json:
+    mutation = {"patchStrategicMerge": {"metadata": {"labels": {"seen": "yes"}}}}
+    return cluster_policy("label", rule("label", "ServiceAccount", mutate=mutation))
+
+
+def config_for_labelled_pods() -> Json:
+    pods = {"kinds": ["Pod"], "selector": {"matchLabels": {"configured": "yes"}}}
+    made = {
+        "apiVersion": "v1",
+        "kind": "ConfigMap",
+        "name": "{{request.object.metadata.name}}",
+        "namespace": "{{request.object.metadata.namespace}}",
+        "synchronize": True,
+        "data": {"data": {"a": "b"}},
+    }
+    return cluster_policy(
+        "configure",
+        {"name": "make", "match": {"any": [{"resources": pods}]}, "generate": made},
+    )
+
+
 def tenant_policy() -> Json:
     """Stands in for a PodSecurityPolicy: one rule sets the tenant's user, and one checks it."""
     ids = {field: int("1" + TEAM) for field in ("runAsUser", "runAsGroup", "fsGroup")}
