@@ -5,6 +5,7 @@
 
 #include "autogen/generate.h"
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "policy/common/field_errors.h"
@@ -130,7 +131,7 @@ constexpr std::size_t kVariantsMaxDepth = 64;
 // Every container has a name and names an image.
 bool IsTemplate(const Value& value) {
   const Value* metadata = value.Find("metadata");
-  if (metadata != nullptr && !metadata->is_map()) return false;
+  if (metadata != nullptr && !metadata->is_null() && !metadata->is_map()) return false;
   const Value* spec = value.Find("spec");
   const Value* containers = spec != nullptr && spec->is_map() ? spec->Find("containers") : nullptr;
   if (containers == nullptr || !containers->is_list() || containers->size() == 0) return false;
@@ -175,19 +176,17 @@ void FindTemplates(const Value& value, doc::Path& path, std::vector<doc::Path>& 
 Value PodAt(const Value& object, const doc::Path& path, const match::AdmissionRequest& request,
             base::Arena& arena) {
   const Value* found = object.is_map() ? doc::Lookup(object, path) : nullptr;
-  if (found == nullptr || !found->is_map()) return {};
-  const Value* own = found->Find("metadata");
-  doc::MapBuilder metadata(own != nullptr && own->is_map() ? *own : Value::EmptyMap());
-  const auto inherit = [&](std::string_view name, std::string_view value) {
-    if (metadata.Find(name) == nullptr && !value.empty()) metadata.Set(name, Value::String(value));
-  };
-  inherit("name", request.name);
-  inherit("namespace", request.ns);
+  if (found == nullptr || !found->is_map() || !IsTemplate(*found)) return {};
+  doc::MapBuilder metadata(doc::MapAt(*found, "metadata"));
+  if (metadata.Find("name") == nullptr && !request.name.empty())
+    metadata.Set("name", Value::String(request.name));
+  // Only the template of a cluster-scoped workload chooses the namespace of its Pods.
+  if (!request.ns.empty()) metadata.Set("namespace", Value::String(request.ns));
   doc::MapBuilder pod;
   pod.Set("apiVersion", Value::String("v1"));
   pod.Set("kind", Value::String("Pod"));
   pod.Set("metadata", metadata.Build(arena));
-  pod.Set("spec", *found->Find("spec"));
+  pod.Set("spec", doc::MapAt(*found, "spec"));
   return pod.Build(arena);
 }
 
@@ -200,9 +199,9 @@ match::AdmissionRequest PodRequest(const match::AdmissionRequest& request, const
   out.request_resource = out.resource;
   out.object = pod;
   out.old_object = old_pod;
-  const Value& subject = pod.is_null() ? old_pod : pod;
-  out.name = subject.Find("metadata")->StringAt("name");
-  out.ns = subject.Find("metadata")->StringAt("namespace");
+  const Value metadata = doc::MapAt(pod.is_null() ? old_pod : pod, "metadata");
+  out.name = metadata.StringAt("name");
+  out.ns = metadata.StringAt("namespace");
   return out;
 }
 
