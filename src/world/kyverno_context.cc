@@ -277,10 +277,8 @@ Lookup DocumentKyvernoContext::GlobalReference(std::string_view name, std::strin
   if (projection.empty()) return Lookup::Found(data);
   for (const auto& [known, expression] : entry.projections) {
     if (known != projection) continue;
-    jmespath::Host host;
-    const jmespath::Answer projected = expression.Evaluate(data, host, arena);
-    return projected.ok() ? Lookup::Found(projected.value)
-                          : Lookup::Failed(std::string(projected.error));
+    const base::Result<Value> projected = expression.Evaluate(data, arena);
+    return projected.ok() ? Lookup::Found(*projected) : Lookup::Failed(projected.error().message);
   }
   const Value* member = entry.lists_objects ? nullptr : data.Find(projection);
   if (member != nullptr) return Lookup::Found(*member);

@@ -23,7 +23,7 @@
 #include "base/arena.h"
 #include "base/error.h"
 #include "doc/value.h"
-#include "jmespath/jmespath.h"
+#include "policy/kyverno/common/projection.h"
 #include "provider/providers.h"
 #include "schema/schema.h"
 #include "world/held_objects.h"
@@ -113,7 +113,7 @@ class DocumentKyvernoContext : public provider::KyvernoContext {
     // A list of the objects given, made at every look-up.
     bool lists_objects = false;
     std::string group, version, resource, ns;
-    std::vector<std::pair<std::string, jmespath::Expression>> projections;  // by name
+    std::vector<std::pair<std::string, policy::kyverno::Projection>> projections;  // by name
     std::string call;     // its `apiCall` as JSON, which needs a cluster
     std::string problem;  // why it cannot be answered elsewhere; empty: it can
   };
@@ -144,8 +144,8 @@ class DocumentKyvernoContext : public provider::KyvernoContext {
   const schema::TypeTable& types_;
   KyvernoContextOptions options_;
   HeldObjects held_;
-  base::Arena arena_;                              // what is derived from the documents
-  std::vector<jmespath::Expression> expressions_;  // that gave values of the arena
+  base::Arena arena_;                                     // what is derived from the documents
+  std::vector<policy::kyverno::Projection> expressions_;  // that gave values of the arena
   std::map<KindKey, Objects> objects_;
   std::map<std::string, doc::Value, std::less<>> images_;
   std::map<std::string, Mock, std::less<>> mocks_;  // by `METHOD:url` or url

@@ -21,7 +21,7 @@ constexpr Field kImage[] = {
     {"repository", kString}, {"tag", kString},           {"digest", kString},
     {"imageIndex", kAny},    {"manifest", kAny},         {"config", kAny},
 };
-constexpr Field kNamedPath[] = {{"name", kString}, {"path", kString}};
+constexpr Field kNamedPath[] = {{"name", kString}, {"path", kString}, {"expression", kString}};
 constexpr Field kEntry[] = {
     {"name", kString},           {"data", kAny},         {"resources", kAny},
     {"resourceFiles", kStrings}, {"fieldPath", kString}, {"projections", kObjects, kNamedPath},
@@ -213,13 +213,12 @@ ErrorList DocumentKyvernoContext::AddGlobalContextEntry(const Value& document) {
   }
   const std::span<const Value> projections = doc::Items(*spec, "projections");
   for (std::size_t i = 0; i < projections.size(); ++i) {
-    auto expression = jmespath::Expression::Parse(projections[i].StringAt("jmesPath"));
+    auto expression = policy::kyverno::Projection::Compile(projections[i], "jmesPath");
     if (expression.ok()) {
       entry.projections.emplace_back(projections[i].StringAt("name"), std::move(*expression));
     } else {
       errors.push_back(expression.TakeError());
-      errors.back().path = Item("spec.projections", i) + ".jmesPath";
-      errors.back().span = {};  // in the expression
+      errors.back().path = Item("spec.projections", i) + "." + errors.back().path;
     }
   }
   entries_.try_emplace(std::string(name->as_string()), std::move(entry));
@@ -369,27 +368,22 @@ void DocumentKyvernoContext::AddEntry(const Value& item, const std::string& path
   }
   GlobalEntry entry;
   if (!EntryData(item, path, &entry.data, errors)) return;
-  const auto project = [&](std::string_view expression, const std::string& at, Value* out) {
-    auto parsed = jmespath::Expression::Parse(expression);
-    Error error;
-    if (parsed.ok()) {
-      jmespath::Host host;
-      const jmespath::Answer projected = parsed->Evaluate(entry.data, host, arena_);
-      expressions_.push_back(std::move(*parsed));
-      *out = projected.value;
-      if (projected.ok()) return true;
-      error = Error(ErrorCode::kInvalid, std::string(projected.error));
-    } else {
-      error = parsed.TakeError();
-      error.span = {};  // in the expression
+  // `holder` stands at `at`, and has an `expression` or a JMESPath in `field`.
+  const auto project = [&](const Value& holder, const char* field, const std::string& at,
+                           Value* out) {
+    const auto compiled = policy::kyverno::Projection::Compile(holder, field);
+    base::Result<Value> projected = compiled.ok() ? compiled->Evaluate(entry.data, arena_)
+                                                  : base::Result<Value>(compiled.error());
+    if (projected.ok()) {
+      expressions_.push_back(*compiled);
+      *out = *projected;
+      return true;
     }
-    error.path = at;
-    errors->push_back(std::move(error));
+    errors->push_back(projected.TakeError());
+    errors->back().path = at + "." + (holder.StringAt("expression").empty() ? field : "expression");
     return false;
   };
-  if (const std::string_view field = item.StringAt("fieldPath"); !field.empty()) {
-    if (!project(field, path + ".fieldPath", &entry.data)) return;
-  }
+  if (!item.StringAt("fieldPath").empty() && !project(item, "fieldPath", path, &entry.data)) return;
   // With projections the stored value is the object of their results.
   if (const Value* projections = PresentMember(item, "projections");
       projections != nullptr && projections->is_list() && projections->size() != 0) {
@@ -397,10 +391,7 @@ void DocumentKyvernoContext::AddEntry(const Value& item, const std::string& path
     for (std::size_t i = 0; i < projections->as_list().size(); ++i) {
       const Value& projection = projections->as_list()[i];
       Value result;
-      if (!project(projection.StringAt("path"), Item(path + ".projections", i) + ".path",
-                   &result)) {
-        return;
-      }
+      if (!project(projection, "path", Item(path + ".projections", i), &result)) return;
       projected.Set(projection.StringAt("name"), result);
     }
     entry.data = projected.Build(arena_);

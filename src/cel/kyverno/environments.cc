@@ -64,6 +64,15 @@ std::shared_ptr<const Env> MakePlain() {
   return env;
 }
 
+// What Kyverno 1.20 gets from the lists library of Kubernetes 1.37: `includes`.
+const Library& NewerListFunctions() {
+  static const Library library{
+      "k8s.lists.v1",
+      KubernetesListsLibrary(1).overloads.subspan(KubernetesListsLibrary(0).overloads.size()),
+      KubernetesListsLibrary(1).costs};
+  return library;
+}
+
 // The options that every kind of policy has, in Kyverno's order.
 void AddCommon(Env& env) {
   constexpr int kStringsVersion = 2;
@@ -71,8 +80,8 @@ void AddCommon(Env& env) {
        {&OptionalLibrary(), &BindingsLibrary(), &EncodersLibrary(), &ListsLibrary(), &MathLibrary(),
         &SetsLibrary(), &StringsLibrary(kStringsVersion), &RegexExtLibrary(),
         &KubernetesCidrLibrary(), &KubernetesFormatLibrary(), &KubernetesIpLibrary(),
-        &KubernetesListsLibrary(0), &KubernetesRegexLibrary(), &KubernetesUrlsLibrary(),
-        &KubernetesQuantityLibrary(), &KubernetesSemverLibrary()}) {
+        &KubernetesListsLibrary(0), &NewerListFunctions(), &KubernetesRegexLibrary(),
+        &KubernetesUrlsLibrary(), &KubernetesQuantityLibrary(), &KubernetesSemverLibrary()}) {
     env.AddLibrary(*library);
   }
   ParserOptions& parser = env.options.parser;
@@ -147,6 +156,13 @@ std::shared_ptr<const Env> MakeMatchImage() {
   return env;
 }
 
+std::shared_ptr<const Env> MakeProjection() {
+  auto env = std::make_shared<Env>(MakePlain());
+  AddCommon(*env);
+  env->AddVariable("object", &types::kDyn);
+  return env;
+}
+
 // With `variables` that has no field.
 std::shared_ptr<const Env> WithNoVariables(std::shared_ptr<const Env> parent) {
   auto env = std::make_shared<Env>(std::move(parent));
@@ -178,6 +194,11 @@ std::shared_ptr<const Env> KyvernoEnvironment(KyvernoPolicyKind kind, bool names
 
 std::shared_ptr<const Env> KyvernoMatchImageEnvironment() {
   static const std::shared_ptr<const Env> env = MakeMatchImage();
+  return env;
+}
+
+std::shared_ptr<const Env> KyvernoProjectionEnvironment() {
+  static const std::shared_ptr<const Env> env = MakeProjection();
   return env;
 }
 

@@ -81,6 +81,9 @@ bool KyvernoVariable(std::string_view name, std::string_view policy_namespace, b
 // The environment of `matchImageReferences[].expression`: the string `ref`.
 std::shared_ptr<const Env> KyvernoMatchImageEnvironment();
 
+// The environment of a GlobalContextEntry's `projections[].expression`: `object`, and no lookups.
+std::shared_ptr<const Env> KyvernoProjectionEnvironment();
+
 // The base environment as Kyverno 1.19 links it, an older release with a newer cel-go; without
 // variables.
 std::shared_ptr<const Env> KyvernoBase();

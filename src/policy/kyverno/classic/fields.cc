@@ -109,7 +109,8 @@ constexpr Field kCachedResource[] = {
     {"version", kString, {}, true},
 };
 constexpr Field kProjection[] = {
-    {"jmesPath", kString, {}, true},
+    {"expression", kString},
+    {"jmesPath", kString},
     {"name", kString, {}, true},
 };
 constexpr Field kGlobalEntry[] = {

@@ -6,12 +6,12 @@
 #include "doc/accessors.h"
 #include "doc/value.h"
 #include "go/time.h"
-#include "jmespath/jmespath.h"
 #include "policy/kyverno/classic/cleanup.h"
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "policy/kyverno/classic/shown_value.h"
 #include "policy/kyverno/classic/validate_policy.h"
+#include "policy/kyverno/common/projection.h"
 
 namespace portcullis::policy::kyverno::classic {
 namespace {
@@ -64,11 +64,9 @@ void CheckProjection(const Value& projection, const std::string& path, std::stri
                     "A projection entry requires a name different from the global context entry "
                     "name");
   }
-  const std::string_view text = projection.StringAt("jmesPath");
-  if (text.empty()) errors.Required(path + ".jmesPath", "A projection entry requires a JMESPath");
-  const auto expression = jmespath::Expression::Parse(text);
-  if (!expression.ok()) {
-    errors.Invalid(path + ".jmesPath", text, expression.error().message);
+  if (const auto compiled = Projection::Compile(projection, "jmesPath"); !compiled.ok()) {
+    const base::Error& error = compiled.error();
+    errors.Invalid(Child(path, error.path), projection.StringAt(error.path), error.message);
   }
 }
 
