@@ -5,6 +5,7 @@
 #include <optional>
 #include <tuple>
 
+#include "doc/accessors.h"
 #include "doc/path.h"
 
 namespace portcullis::autogen {
@@ -32,6 +33,16 @@ Target TargetOf(const KnownKind& kind) {
 bool IsOnly(const doc::Value* list, std::string_view wanted) {
   return list != nullptr && list->is_list() && list->size() == 1 &&
          list->as_list()[0].is_string() && list->as_list()[0].as_string() == wanted;
+}
+
+bool ListsPodsAndDebugging(const doc::Value& rule) {
+  const auto resources = doc::Items(rule, "resources");
+  const auto has = [&](std::string_view name) {
+    return std::ranges::any_of(resources, [&](const doc::Value& item) {
+      return item.is_string() && item.as_string() == name;
+    });
+  };
+  return resources.size() == 2 && has("pods") && has("pods/ephemeralcontainers");
 }
 
 bool IsEmpty(const doc::Value* value) {
@@ -114,14 +125,24 @@ std::string WhyNotEligible(const doc::Value& spec) {
   const doc::Value& rule = rules->as_list()[0];
   if (!IsEmpty(rule.Find("resourceNames"))) return "its resource rule has resourceNames";
   if (!IsOnly(rule.Find("apiGroups"), "") || !IsOnly(rule.Find("apiVersions"), "v1") ||
-      !IsOnly(rule.Find("resources"), "pods")) {
+      !(IsOnly(rule.Find("resources"), "pods") || ListsPodsAndDebugging(rule))) {
     return "its resource rule does not match only core/v1 `pods`";
   }
   return {};
 }
 
+bool MutationNeedsOptIn(const doc::Value& spec) {
+  const doc::Value settings = doc::MapAt(spec, {"autogen", "podControllers"});
+  return std::ranges::any_of(doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules"),
+                             ListsPodsAndDebugging) &&
+         doc::Member(settings, "enabled") == nullptr &&
+         doc::Member(settings, "controllers") == nullptr;
+}
+
 Controllers ChooseControllers(const doc::Value& spec) {
   Controllers chosen;
+  const doc::Value enabled = doc::FieldAt(spec, {"autogen", "podControllers", "enabled"});
+  if (enabled.is_bool() && !enabled.as_bool()) return chosen;
   const doc::Value* names = doc::LookupKeys(spec, {"autogen", "podControllers", "controllers"});
   if (names == nullptr || !names->is_list()) {
     for (const KnownKind& kind : kDefaultKinds) chosen.defaults.push_back(TargetOf(kind));

@@ -15,9 +15,14 @@
 
 namespace portcullis::autogen {
 
-// Policies get such rules only if they have one plain rule about Pods. Says why this one has not,
-// or nothing if it has.
+// Policies get such rules only if they have one plain rule about Pods, which may also list
+// `pods/ephemeralcontainers`. Says why this one has not, or nothing if it has.
 std::string WhyNotEligible(const doc::Value& spec);
+
+// True if the rule also lists `pods/ephemeralcontainers`, and `autogen.podControllers` is not set.
+// Up to Kyverno 1.19 such a MutatingPolicy changed only Pods, and an upgrade must not make it
+// change Pod templates, which would start rollouts.
+bool MutationNeedsOptIn(const doc::Value& spec);
 
 struct Controllers {
   std::vector<Target> defaults;  // each sorted by group, version, resource, kind
@@ -25,7 +30,7 @@ struct Controllers {
   std::vector<Target> extract;
   std::vector<std::string> warnings;
 };
-// Reads `spec.autogen.podControllers.controllers`; without it all kinds are chosen.
+// Reads `spec.autogen.podControllers`; without it all kinds are chosen.
 Controllers ChooseControllers(const doc::Value& spec);
 
 // The members that lead from the workload to its Pod template: spec, template.

@@ -242,6 +242,15 @@ Generated Generate(const doc::Value& policy, base::Arena& arena) {
   }
   generated.reason = spec == nullptr ? "it has no spec" : WhyNotEligible(*spec);
   if (!generated.reason.empty()) return generated;
+  if (KindOf(policy) == PolicyKind::kMutating && MutationNeedsOptIn(*spec)) {
+    generated.reason = "it also matches pods/ephemeralcontainers, and does not ask for autogen";
+    generated.warnings.emplace_back(
+        "autogen: this policy also matches pods/ephemeralcontainers, so it mutates only Pods, "
+        "while "
+        "Kyverno 1.20 also mutates their controllers; list those in "
+        "spec.autogen.podControllers.controllers, or write `controllers: []` for none");
+    return generated;
+  }
   generated.eligible = true;
   Controllers controllers = ChooseControllers(*spec);
   generated.warnings = std::move(controllers.warnings);

@@ -33,7 +33,7 @@ constexpr Field kEvaluation[] = {{"mode", kAny},
                                  {"mutateExisting", kObject, kSwitch},
                                  {"skipBackgroundRequests", kAny},
                                  {"useServerSideApply", kAny}};
-constexpr Field kControllers[] = {{"controllers", kAny}};
+constexpr Field kControllers[] = {{"controllers", kAny}, {"enabled", kAny}};
 constexpr Field kAutogen[] = {{"podControllers", kObject, kControllers},
                               {"validatingAdmissionPolicy", kObject, kSwitch},
                               {"mutatingAdmissionPolicy", kObject, kSwitch}};

@@ -62,16 +62,20 @@ std::optional<base::Error> FindUnseenDebugContainers(const Value& policy) {
                       "the policy reads ephemeralContainers, but does not see the request with "
                       "which `kubectl debug` adds one",
                       "spec.matchConstraints.resourceRules");
-  const std::string rule =
-      "`{apiGroups: [''], apiVersions: [v1], operations: [UPDATE], resources: "
-      "[pods/ephemeralcontainers]}`";
   base::Arena arena;
-  const bool covers_controllers = kind->family == policy::Family::kKyvernoCel &&
-                                  !autogen::Generate(policy, arena).variants.empty();
-  warning.hint = covers_controllers
-                     ? "move that check into a second policy with the rule " + rule +
-                           "; in this policy, a second rule would end the checks of Pod controllers"
-                     : "add the rule " + rule;
+  if (kind->family != policy::Family::kKyvernoCel ||
+      autogen::Generate(policy, arena).variants.empty()) {
+    warning.hint =
+        "add the rule `{apiGroups: [''], apiVersions: [v1], operations: [UPDATE], resources: "
+        "[pods/ephemeralcontainers]}`";
+    return warning;
+  }
+  // A second rule would end autogen.
+  warning.hint = "in its rule, write `resources: [pods, pods/ephemeralcontainers]`";
+  if (!MatchesPods(spec, Operation::kUpdate, "")) warning.hint += " and add the operation UPDATE";
+  if (kind->verb == policy::Verb::kMutate)
+    warning.hint +=
+        "; to go on mutating Pod controllers, list them in spec.autogen.podControllers.controllers";
   return warning;
 }
 

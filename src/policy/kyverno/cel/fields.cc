@@ -44,7 +44,7 @@ constexpr Field kAuditAnnotation[] = {
 };
 constexpr Field kWebhook[] = {{"timeoutSeconds", kInteger}};
 constexpr Field kSwitch[] = {{"enabled", kBool}};
-constexpr Field kPodControllers[] = {{"controllers", kStrings}};
+constexpr Field kPodControllers[] = {{"controllers", kStrings}, {"enabled", kBool}};
 
 constexpr Field kPolicyRef[] = {
     {"name", kString},
