@@ -17,7 +17,8 @@ bool IsIgnoredOutage(const Unanswered& item, const policy::ResultRow& row) {
 
 bool MustBeLeftOut(const Unanswered& item, const engine::Answer& answer) {
   if (!item.was_error) return true;
-  // The CEL kinds deny on an error even under Ignore. Classic policies apply Ignore themselves.
+  // The CEL kinds cannot tell an outage from an unreadable image, which denies even under Ignore.
+  // Classic policies apply Ignore themselves.
   return item.policy->type->family == policy::Family::kKyvernoCel &&
          std::ranges::any_of(
              answer.rows, [&](const policy::ResultRow& row) { return IsIgnoredOutage(item, row); });

@@ -437,6 +437,15 @@ std::string_view OneLine(std::string_view text, base::Arena& arena) {
   return {out, text.size()};
 }
 
+// Whether `failurePolicy: Ignore` admits the request after this error.
+bool IsIgnorable(const Evaluation& error, const RequestContext& context) {
+  // Kyverno has no budget: there the webhook call times out, which Ignore covers. But an exception
+  // that used up the budget must not switch the policy off.
+  if (context.IsOverBudget())
+    return std::ranges::count(error.properties, kExceptionErrors, &TextPair::first) == 0;
+  return context.ignore_errors || !error.has_unchecked_image;
+}
+
 }  // namespace
 
 std::string_view KindSet::ConditionsError(std::uint32_t policy, RequestContext& context) const {
@@ -458,10 +467,7 @@ void WebhookAnswer::Add(const PolicyCommon& policy, const Evaluation& evaluation
   const std::string_view text =
       arena.Join({"Policy ", policy.info.name, failed ? " failed: " : " error: ",
                   WithExceptionErrors(evaluation.message, evaluation.properties, arena)});
-  // Kyverno denies on an error whatever the failurePolicy. It has no budget, though: there the
-  // webhook call times out, which Ignore covers.
-  const bool ignored =
-      !failed && !policy.fail && (context_.ignore_errors || context_.IsOverBudget());
+  const bool ignored = !failed && !policy.fail && IsIgnorable(evaluation, context_);
   if (policy.warn || (policy.deny && ignored)) verdict_.warnings.push_back(OneLine(text, arena));
   if (!policy.deny || ignored) return;
   denied_.push_back(text);

@@ -98,10 +98,14 @@ struct Evaluation {
 
   bool matched = false;  // false: it says nothing, and the rest has no meaning
   Outcome outcome = Outcome::kPass;
-  bool is_outage = false;  // an error that `failurePolicy: Ignore` may excuse
+  // The error left an image unchecked, so it denies even under `failurePolicy: Ignore`. Whoever
+  // asked the registry leaves the policy out if that was an outage (lookup/outages.h).
+  bool has_unchecked_image = false;
+  bool is_outage = false;  // an error that an outage may have caused
   std::string_view rule;   // as Kyverno names it: "", "match", "evaluation", "exception"
   std::string_view message;
-  std::string_view path;  // the deciding member of the policy, if one did
+  std::string_view message_error;  // why the messageExpression of a failure gave no text
+  std::string_view path;           // the deciding member of the policy, if one did
   std::string_view expression;
   std::string_view resource_path;  // the deciding member of the resource, when it was asked for
   std::string_view value;

@@ -73,6 +73,12 @@ FoundImages FindImages(const ImageValidatingPolicy& policy, Activation& activati
   return out;
 }
 
+// A pass, or an error that `failurePolicy: Ignore` excuses without an outage.
+bool MayAdmit(const Evaluation& evaluation) {
+  return evaluation.outcome == Outcome::kPass ||
+         (evaluation.outcome == Outcome::kError && !evaluation.has_unchecked_image);
+}
+
 class ImageValidatingRun {
  public:
   // `policy`: the policy itself or the variant that applies.
@@ -101,8 +107,7 @@ class ImageValidatingRun {
     if (!BindAttestors()) return;
     if (session_.disregarded().empty()) session_.Expect(images.matched);
     Validate(images);
-    if (out_.evaluation.outcome == Outcome::kPass && !unpinned_.empty() &&
-        session_.disregarded().empty()) {
+    if (MayAdmit(out_.evaluation) && !unpinned_.empty() && session_.disregarded().empty()) {
       Error(unpinned_);
       out_.evaluation.is_outage = !policy_.fail;
     }
@@ -164,6 +169,7 @@ class ImageValidatingRun {
       out_.evaluation.Set(Outcome::kError, "mutateDigest",
                           {"failed to update digest: failed to resolve digest for image ",
                            image.image, ": ", digest.error});
+      out_.evaluation.has_unchecked_image = true;
       return Blame(image);
     }
     // Pinning must not take the image out of the policy's own patterns, or it would go unverified.
@@ -251,22 +257,29 @@ class ImageValidatingRun {
   void Validate(const FoundImages& images) {
     Evaluation& out = out_.evaluation;
     const ValidationResult result = EvaluateValidations(
-        policy_.validations, context_.first_validation, activation_, context_.arena);
+        policy_.validations, context_.first_validation, activation_, context_.arena, !policy_.fail);
     const bool passed = result.index == policy_.validations.size();
     if (!passed) {
       out.path = ItemPath("spec.validations", result.index, "expression", context_.arena);
       out.expression = policy_.validations[result.index].expression.source;
     }
-    if (result.value.is_error()) return Error(cel::ErrorMessage(result.value));
-    std::string_view error;
-    if (!Annotate(policy_, activation_, "'", out, error)) return Error(error);
-    if (!passed) {
+    const bool is_error = result.value.is_error();
+    std::string_view error = is_error ? cel::ErrorMessage(result.value) : std::string_view();
+    const bool is_annotated = !is_error && Annotate(policy_, activation_, "'", out, error);
+    // Under Ignore, an annotation's error would admit the violation.
+    if (!passed && !is_error && (is_annotated || !policy_.fail)) {
       Fail(control_message_.empty() ? result.message : control_message_);
+      out.message_error = result.message_error;
       kyverno::Blame(policy_.validations[result.index].expression, activation_, context_, out);
       return;
     }
-    out.Set(Outcome::kPass, policy_.info.name, "success");
-    if (!policy_.required) return;
+    if (is_annotated) {
+      out.Set(Outcome::kPass, policy_.info.name, "success");
+    } else {
+      Error(error);
+      out.has_unchecked_image = policy_.fail || session_.has_errors();
+    }
+    if (!policy_.required || !MayAdmit(out)) return;
     for (const ImageAtPath& image : images.matched) out_.images.push_back(image.image);
   }
 
@@ -275,6 +288,7 @@ class ImageValidatingRun {
   }
   void Error(std::string_view error) {
     out_.evaluation.Set(Outcome::kError, "evaluation", {"failed to evaluate policy: ", error});
+    out_.evaluation.has_unchecked_image = true;
   }
   void Blame(const ImageAtPath& image) {
     if (!context_.explain_failures || image.path.empty()) return;
@@ -309,7 +323,7 @@ ImageEvaluation EvaluateWithout(ImageSet& unanswered, const ImageValidatingPolic
   second.session().BypassCache();
   second.session().Disregard(first.session().disregarded());
   second.Evaluate();
-  if (fresh.evaluation.outcome == Outcome::kError) return cached;
+  if (fresh.evaluation.has_unchecked_image) return cached;
   return fresh;
 }
 
@@ -325,7 +339,7 @@ ImageEvaluation EvaluateImageRule(const ImageValidatingPolicy& rule, RequestCont
     ImageEvaluation rest = EvaluateWithout(unanswered, rule, context, record);
     if (!rest.evaluation.matched) break;
     Outcome& outcome = rest.evaluation.outcome;
-    if (outcome == Outcome::kError && known == unanswered.size()) outcome = Outcome::kFail;
+    if (rest.evaluation.has_unchecked_image && known == unanswered.size()) outcome = Outcome::kFail;
     if (outcome == Outcome::kFail) return rest;
     all.images = std::move(rest.images);
   }
@@ -368,13 +382,15 @@ ImageEvaluation EvaluateImages(const ImageValidatingPolicy& policy, RequestConte
   const auto& rule = static_cast<const ImageValidatingPolicy&>(*applicable);
   if (rule.group == autogen::Group::kExtract) {
     TextList images{base::ArenaAllocator<std::string_view>(context.arena)};
-    out.evaluation = EvaluatePodTemplates(context, [&](RequestContext& pod) {
-      ImageEvaluation result = EvaluateImageRule(rule, pod, record);
-      images.insert(images.end(), result.images.begin(), result.images.end());
-      return std::move(result.evaluation);
-    });
-    if (out.evaluation.outcome == Outcome::kPass || out.evaluation.is_outage)
-      out.images = std::move(images);
+    out.evaluation = EvaluatePodTemplates(
+        context,
+        [&](RequestContext& pod) {
+          ImageEvaluation result = EvaluateImageRule(rule, pod, record);
+          images.insert(images.end(), result.images.begin(), result.images.end());
+          return std::move(result.evaluation);
+        },
+        !rule.fail);
+    if (MayAdmit(out.evaluation) || out.evaluation.is_outage) out.images = std::move(images);
     return out;
   }
   return EvaluateImageRule(rule, context, record);

@@ -95,9 +95,10 @@ using PodEvaluation = std::function<Evaluation(RequestContext& context)>;
 
 // Evaluates a policy for Pods on a workload of a kind that is not built in, such as a JobSet: on
 // every Pod template that the object holds, wherever it is (docs/spec/kyverno-cel-policies.md
-// 9.10). The first template that fails decides, even after one with an ignored outage. An object
+// 9.10). The first template that fails decides, even after one with an ignored error. An object
 // without templates is an error.
-Evaluation EvaluatePodTemplates(RequestContext& context, const PodEvaluation& evaluate);
+Evaluation EvaluatePodTemplates(RequestContext& context, const PodEvaluation& evaluate,
+                                bool ignores_errors = false);
 
 // Kyverno refuses policies in a namespace that call `http`, unless its operator allows it.
 inline constexpr std::string_view kNoHttp =

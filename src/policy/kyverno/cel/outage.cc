@@ -91,42 +91,29 @@ std::optional<doc::Value> WithOtherImage(const doc::Value& object, const ImageSe
 
 Evaluation EvaluateDespiteOutage(const ValidatingPolicy& policy, RequestContext& context,
                                  absl::FunctionRef<Evaluation(RequestContext&)> evaluate) {
-  const bool calls_http = policy.calls_http && context.purpose == Purpose::kAdmission;
-  if (policy.fail || context.providers.kyverno == nullptr ||
-      (context.providers.images == nullptr && !calls_http))
+  if (policy.fail || context.providers.kyverno == nullptr || context.providers.images == nullptr)
     return evaluate(context);
   MetadataWatch watch(*context.providers.kyverno);
   context.image_session = &watch;
   Evaluation all = evaluate(context);
   context.image_session = nullptr;
-  if (all.outcome != Outcome::kError || (watch.unanswered().empty() && !calls_http)) return all;
-  const auto again = [&](const doc::Value& object, std::size_t first_validation) {
+  if (all.outcome != Outcome::kError || watch.unanswered().empty()) return all;
+  const auto again = [&](const doc::Value& object) {
     match::AdmissionRequest request = context.request;
     request.object = object;
     RequestContext inner(request, context);
     inner.observer = nullptr;
     inner.image_session = &watch;
-    inner.first_validation = first_validation;
     return evaluate(inner);
   };
-  for (std::size_t first = context.first_validation + 1; first < policy.validations.size();
-       ++first) {
-    Evaluation later = again(context.request.object, first);
-    if (later.outcome == Outcome::kFail) return later;
-    if (later.outcome != Outcome::kError) break;
-  }
-  while (!watch.unanswered().empty()) {
-    const auto object = WithOtherImage(context.request.object, watch.unanswered(), context.arena);
-    if (!object) break;
+  while (const auto object =
+             WithOtherImage(context.request.object, watch.unanswered(), context.arena)) {
     const std::size_t known = watch.unanswered().size();
-    Evaluation rest = again(*object, context.first_validation);
-    // An error that no further outage explains denies, as it does in Kyverno.
-    if (rest.outcome == Outcome::kError && known == watch.unanswered().size())
-      rest.outcome = Outcome::kFail;
+    Evaluation rest = again(*object);
     if (rest.outcome == Outcome::kFail) return rest;
-    if (rest.outcome != Outcome::kError) break;
+    if (rest.outcome != Outcome::kError || known == watch.unanswered().size()) break;
   }
-  all.is_outage = true;
+  all.is_outage = all.has_unchecked_image = true;
   return all;
 }
 

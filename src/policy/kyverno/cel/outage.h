@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_CEL_OUTAGE_H_
 #define PORTCULLIS_POLICY_KYVERNO_CEL_OUTAGE_H_
 
-// Keeps an unavailable image or service from hiding other violations of a ValidatingPolicy under
+// Keeps an unavailable image from hiding other violations of a ValidatingPolicy under
 // `failurePolicy: Ignore` (docs/images.md, "Registry outages"). One request, one thread.
 
 #include "absl/functional/function_ref.h"
@@ -12,7 +12,7 @@
 namespace portcullis::policy::kyverno {
 
 // Calls `evaluate`, which runs `policy`. An error that an outage may have caused is replaced by any
-// failure of the later validations or of the object's other images.
+// failure of the object's other images.
 Evaluation EvaluateDespiteOutage(const ValidatingPolicy& policy, RequestContext& context,
                                  absl::FunctionRef<Evaluation(RequestContext&)> evaluate);
 

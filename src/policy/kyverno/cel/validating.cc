@@ -121,7 +121,6 @@ class ValidatingLoader final : public KindLoader {
       return policy;
     }
     CompileSections(SpecOf(object), *policy, errors);
-    policy->calls_http = UsesHttp(SpecOf(object));
     if (!errors.enough() && policy->mode == Mode::kKubernetes) RequireRules(*policy, errors);
     return policy;
   }
@@ -157,19 +156,21 @@ Validation CompileValidation(const doc::Value& value, const std::string& path, c
 }
 
 // A message expression that fails is its own message; only an empty text falls back.
-std::string_view MessageOf(const Validation& validation, std::size_t index, Activation& activation,
-                           base::Arena& arena) {
-  std::string_view message = validation.message;
+ValidationResult ViolationOf(const Validation& validation, std::size_t index,
+                             Activation& activation, base::Arena& arena) {
+  ValidationResult out{index, doc::Value::Bool(false), validation.message};
   if (validation.message_expression) {
     const doc::Value value = activation.ValueOf(validation.message_expression);
     if (value.is_error()) {
-      message = arena.Join({"failed to evaluate message expression: ", cel::ErrorMessage(value)});
+      out.message_error = cel::ErrorMessage(value);
+      out.message = arena.Join({"failed to evaluate message expression: ", out.message_error});
     } else if (value.is_string()) {
-      message = value.as_string();
+      out.message = value.as_string();
     }
   }
-  if (!message.empty()) return message;
-  return arena.Join({"CEL expression validation failed at index ", std::to_string(index)});
+  if (out.message.empty())
+    out.message = arena.Join({"CEL expression validation failed at index ", std::to_string(index)});
+  return out;
 }
 
 }  // namespace
@@ -185,15 +186,17 @@ std::vector<Validation> CompileValidations(const doc::Value& spec, const Scope& 
 }
 
 ValidationResult EvaluateValidations(const std::vector<Validation>& validations, std::size_t first,
-                                     Activation& activation, base::Arena& arena) {
+                                     Activation& activation, base::Arena& arena,
+                                     bool ignores_errors) {
+  ValidationResult out{validations.size(), doc::Value::Bool(true), {}};
   for (std::size_t i = first; i < validations.size(); ++i) {
     const doc::Value value = activation.ValueOf(validations[i].expression);
     if (value.is_bool() && value.as_bool()) continue;
-    ValidationResult out{i, value, {}};
-    if (!value.is_error()) out.message = MessageOf(validations[i], i, activation, arena);
-    return out;
+    if (!value.is_error()) return ViolationOf(validations[i], i, activation, arena);
+    if (!out.value.is_error()) out = {i, value, {}};
+    if (!ignores_errors) break;
   }
-  return {validations.size(), doc::Value::Bool(true), {}};
+  return out;
 }
 
 namespace {
@@ -235,14 +238,16 @@ class ValidatingEvaluateRun {
     activation_.BindVariables();
     std::string_view error;
     const ValidationResult result = EvaluateValidations(
-        policy_.validations, context_.first_validation, activation_, context_.arena);
+        policy_.validations, context_.first_validation, activation_, context_.arena, !policy_.fail);
     if (result.index == policy_.validations.size()) {
       if (!Annotate(policy_, activation_, "'", out_, error)) return ContextError(error);
       return out_.Set(Outcome::kPass, "", "success");
     }
     if (result.value.is_error()) {
       RuntimeError(cel::ErrorMessage(result.value));
-    } else if (Annotate(policy_, activation_, "'", out_, error)) {
+    } else if (Annotate(policy_, activation_, "'", out_, error) || !policy_.fail) {
+      // Under Ignore, an annotation's error would admit the violation.
+      out_.message_error = result.message_error;
       out_.Set(Outcome::kFail, "", control_message.empty() ? result.message : control_message);
     } else {
       RuntimeError(error);
@@ -311,7 +316,8 @@ Evaluation EvaluateOnce(const ValidatingPolicy& policy, RequestContext& context,
   const auto evaluate = [&](RequestContext& request) {
     return EvaluateDespiteOutage(rule, request, run);
   };
-  if (rule.group == autogen::Group::kExtract) return EvaluatePodTemplates(context, evaluate);
+  if (rule.group == autogen::Group::kExtract)
+    return EvaluatePodTemplates(context, evaluate, !rule.fail);
   return evaluate(context);
 }
 

@@ -26,19 +26,21 @@ namespace portcullis::policy::kyverno {
 std::vector<Validation> CompileValidations(const doc::Value& spec, const Scope& scope,
                                            FieldErrors& errors);
 
-// The first validation that is not true, of those from `first` on.
+// The first validation that is not true, of those from `first` on. With `ignores_errors`, one that
+// is false comes before any that ends in an error, so that an error hides no violation.
 struct ValidationResult {
-  std::size_t index = 0;     // the number of validations when all are true
-  doc::Value value;          // true, false or an error
-  std::string_view message;  // for people, if it is false
+  std::size_t index = 0;                // the number of validations when all are true
+  doc::Value value;                     // true, false or an error
+  std::string_view message;             // for people, if it is false
+  std::string_view message_error = {};  // why its messageExpression failed
 };
 ValidationResult EvaluateValidations(const std::vector<Validation>& validations, std::size_t first,
-                                     Activation& activation, base::Arena& arena);
+                                     Activation& activation, base::Arena& arena,
+                                     bool ignores_errors = false);
 
 struct ValidatingPolicy final : PolicyCommon {
   std::vector<Validation> validations;
   std::vector<Expression> answers;  // of the modes HTTP and Envoy, instead of validations
-  bool calls_http = false;
 };
 
 std::unique_ptr<KindLoader> NewValidatingLoader();

@@ -207,7 +207,8 @@ match::AdmissionRequest PodRequest(const match::AdmissionRequest& request, const
 
 }  // namespace
 
-Evaluation EvaluatePodTemplates(RequestContext& context, const PodEvaluation& evaluate) {
+Evaluation EvaluatePodTemplates(RequestContext& context, const PodEvaluation& evaluate,
+                                bool ignores_errors) {
   const match::AdmissionRequest& request = context.request;
   const Value& object = request.object.is_null() ? request.old_object : request.object;
   std::vector<doc::Path> paths;
@@ -236,12 +237,15 @@ Evaluation EvaluatePodTemplates(RequestContext& context, const PodEvaluation& ev
       if (!result.resource_path.empty()) {
         result.resource_path = arena.Join({place, ".", result.resource_path});
       }
-      if (!result.is_outage) {
+      const bool is_ignored =
+          ignores_errors && result.outcome == Outcome::kError && !result.has_unchecked_image;
+      if (!result.is_outage && !is_ignored) {
         // An error would be ignored together with the outage.
         if (out.is_outage) result.outcome = Outcome::kFail;
         return result;
       }
-      if (!out.is_outage) out = std::move(result);
+      if (out.outcome != Outcome::kError || (result.is_outage && !out.is_outage))
+        out = std::move(result);
       continue;
     }
     // What was skipped counts only when everything was.

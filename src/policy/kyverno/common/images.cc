@@ -15,10 +15,6 @@ namespace {
 
 using provider::ImageCheck;
 
-doc::Value Failure(base::Arena& arena, std::string_view text) {
-  return doc::Value::Error(arena.New<doc::ErrorRep>(arena.CopyString(text)));
-}
-
 std::string Offline(std::string_view image) {
   return "failed to get imagedata: " + std::string(image) + ": " +
          std::string(provider::kNoRegistry) + "; signatures need a registry";
@@ -190,6 +186,11 @@ std::string VerificationRecord::Problem(std::string_view image) const {
   }
   if (at->second) return {};
   return "image " + std::string(image) + " failed signature or attestation verification";
+}
+
+doc::Value ImageVerification::Failure(base::Arena& arena, std::string_view text) {
+  has_errors_ = true;
+  return doc::Value::Error(arena.New<doc::ErrorRep>(arena.CopyString(text)));
 }
 
 const Attestation* ImageVerification::Find(std::string_view name) const {

@@ -110,6 +110,8 @@ class ImageVerification final : public cel::ImageSession {
   void Expect(std::span<const ImageAtPath> images) { expected_ = images; }
   // The images about which a question ended in an error.
   const ImageSet& unanswered() const { return unanswered_; }
+  // Whether some question ended in an error, such as one for a payload that was never verified.
+  bool has_errors() const { return has_errors_ || !unanswered_.empty(); }
   // These images count as signed from now on, to find out whether the others fail the policy.
   void Disregard(ImageSet images) { disregarded_ = std::move(images); }
   const ImageSet& disregarded() const { return disregarded_; }
@@ -124,6 +126,7 @@ class ImageVerification final : public cel::ImageSession {
                      base::Arena& arena) override;
 
  private:
+  doc::Value Failure(base::Arena& arena, std::string_view text);
   const Attestation* Find(std::string_view name) const;
   void Prefetch(const Attestation* attestation, std::span<const doc::Value> attestors);
   template <typename Check>
@@ -136,6 +139,7 @@ class ImageVerification final : public cel::ImageSession {
   const PolicyInfo* policy_;
   bool uses_cache_ = true;
   bool has_refusals_ = false;
+  bool has_errors_ = false;
   std::span<const ImageAtPath> expected_;
   ImageSet unanswered_;
   ImageSet disregarded_;
