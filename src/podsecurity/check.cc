@@ -47,12 +47,10 @@ constexpr std::array<CheckRule, 19> kRules{{
     {"windowsHostProcess", "HostProcess", Level::kBaseline, 0, "hostProcess", CheckHostProcess},
 }};
 
-// The newest version whose rules Kyverno has.
-constexpr int kNewestOfKyverno = 34;
-
 bool Applies(const CheckRule& rule, const Question& question) {
   if (question.dialect == Dialect::kKyverno) {
-    return rule.since <= kNewestOfKyverno &&
+    return rule.examine != CheckProcMountAlways &&  // see Examination::RunCheck
+
            (question.level != Level::kBaseline || rule.level == Level::kBaseline);
   }
   if (question.level < rule.level || question.version < rule.since) return false;
@@ -65,10 +63,7 @@ bool Applies(const CheckRule& rule, const Question& question) {
 class Examination {
  public:
   Examination(const Value& pod, const Question& question, base::Arena& arena)
-      : pod_(pod), question_(question), arena_(arena), found_(base::ArenaAllocator<Found>(arena)) {
-    version_ = question.dialect == Dialect::kKyverno ? std::min(question.version, kNewestOfKyverno)
-                                                     : question.version;
-  }
+      : pod_(pod), question_(question), arena_(arena), found_(base::ArenaAllocator<Found>(arena)) {}
 
   base::Result<std::span<const Violation>> Run() {
     Reader reader;
@@ -97,10 +92,18 @@ class Examination {
     bool excluded = false;
   };
 
+  // Above baseline, a user namespace does not allow an unmasked /proc. Kyverno's dialect says so
+  // under the name of the baseline check, so that the field is reported once.
+  void RunCheck(const CheckRule& rule, Probe& probe) const {
+    if (rule.examine == CheckProcMount && question_.level != Level::kBaseline)
+      return CheckProcMountAlways(probe);
+    rule.examine(probe);
+  }
+
   base::Result<void> Examine(const CheckRule& rule) {
     if (!Applies(rule, question_)) return {};
-    Probe probe(subject_, version_, question_.dialect, arena_);
-    rule.examine(probe);
+    Probe probe(subject_, question_.version, question_.dialect, arena_);
+    RunCheck(rule, probe);
     PC_TRY(Fits(probe));
     if (!probe.found()) return {};
     Found found{
@@ -164,8 +167,8 @@ class Examination {
       if (found.excluded || exclusion.control.empty() || found.rule->control != exclusion.control) {
         continue;
       }
-      Probe probe(part, version_, question_.dialect, arena_);
-      found.rule->examine(probe);
+      Probe probe(part, question_.version, question_.dialect, arena_);
+      RunCheck(*found.rule, probe);
       for (const FieldError& error : probe.errors()) {
         if (Covers(exclusion, error)) TakeOut(found, error, !exclusion.images.empty());
       }
@@ -266,7 +269,6 @@ class Examination {
   const Value& pod_;
   const Question& question_;
   base::Arena& arena_;
-  int version_ = kLatest;
   Subject subject_;
   base::ArenaVector<Found> found_;
 };

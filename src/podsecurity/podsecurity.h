@@ -16,7 +16,6 @@
 //   | level privileged              | checks nothing     | checks as much as restricted           |
 //   | a check of a later version    | does not apply     | applies                                |
 //   | restricted beside baseline    | replaces its check | both are told                          |
-//   | newest rules                  | 1.37               | 1.34, without `hostUsers: false`       |
 //   | order                         | baseline first     | by the name of the check               |
 //
 // Pure functions, thread-safe. What they return lives in the arena and in the Pod.
