@@ -21,11 +21,10 @@ std::string CronText(const go::Instant& instant) {
   constexpr std::int32_t kMinute = 60;
   const go::CivilTime at = go::CivilFromSeconds(instant.seconds, instant.offset_minutes * kMinute);
   std::string text;
-  for (const int field : {at.minute, at.hour, at.day, at.month, at.day_of_week}) {
-    if (!text.empty()) text += ' ';
-    text += std::to_string(field);
-  }
-  return text;
+  for (const int field : {at.minute, at.hour, at.day, at.month})
+    text += std::to_string(field) + ' ';
+  // Cron runs when the day or the weekday fits, so a weekday would also run it weeks too early.
+  return text + '*';
 }
 
 }  // namespace portcullis::functions

@@ -17,6 +17,7 @@
 #include "guide/null_objects.h"
 #include "json/json.h"
 #include "match/match_resources.h"
+#include "mistakes/cron_weekday.h"
 #include "mistakes/debug_containers.h"
 #include "mistakes/look_up_arguments.h"
 #include "mistakes/matched_objects.h"
@@ -152,6 +153,22 @@ class MistakeFinder {
               {"no resource \"" + read.resource + "\"", "write its plural in lower case"});
         for (world::RuleChecker::Finding& one : found)
           Add(path, "a lookup can never succeed: there is " + one.text, std::move(one.hint));
+      }
+    }
+  }
+
+  void CronWeekdays() {
+    std::int64_t number = 0;
+    for (const analysis::Rule& rule : analysis::RulesOf(document_.root)) {
+      const doc::Path path =
+          rule.name.empty() ? doc::Path{"spec"} : doc::Path{"spec", "rules", number++};
+      if (!MaySplitSchedule(rule)) continue;
+      for (const PolicyText& text : TextsAt(path)) {
+        if (text.is_cel() ? CelReadsFifthItem(text.text)
+                          : VariableReadsFifthItem(text.text) ||
+                                (text.name() == "jmesPath" && JmesPathReadsFifthItem(text.text)))
+          Add(text.path, "this seems to read the weekday of a cron schedule, which is always `*`",
+              "get the weekday in CEL, as in `time.now().getDayOfWeek()`");
       }
     }
   }
@@ -528,6 +545,7 @@ std::vector<base::Error> FindMistakes(const input::Document& policy,
   if (spec == nullptr || !spec->is_map()) return {};
   MistakeFinder finder(policy, types);
   finder.UnknownLookUps();
+  finder.CronWeekdays();
   if (kind == nullptr) return finder.Take();
   if (kind->family == policy::Family::kKyvernoClassic) {
     finder.ClassicPolicy();
