@@ -13,6 +13,7 @@
 #include "policy/kyverno/classic/exceptions.h"
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/fields.h"
+#include "policy/kyverno/classic/ignored_fields.h"
 #include "policy/kyverno/classic/load.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "policy/kyverno/classic/set.h"
@@ -138,6 +139,13 @@ class ClassicLoader final : public FamilyLoader {
         base::Arena scratch;
         AddAuthorNotes(document, scratch, report.notes);
         report.user_path = UserVariablePath(document.value, scratch);
+      }
+      for (base::Error& ignored : FindIgnoredFields(object)) {
+        if (mode == LoadMode::kStrict) {
+          report.notes.push_back({std::move(ignored)});
+        } else {
+          report.warnings.push_back(ignored.path + ": " + ignored.message);
+        }
       }
       Take(*out, document.span);
       return out;

@@ -566,5 +566,6 @@ const std::span<const Field> kConditionFields = kCondition;
 const std::span<const Field> kConditionsFields = kConditions;
 const std::span<const Field> kValidateLoopFields = kValidateLoop;
 const std::span<const Field> kMutateLoopFields = kMutateLoop;
+const std::span<const Field> kAttestorSetFields = kAttestorSet;
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -22,6 +22,7 @@ extern const std::span<const doc::Field> kConditionFields;   // one condition
 extern const std::span<const doc::Field> kConditionsFields;  // `any` and `all`
 extern const std::span<const doc::Field> kValidateLoopFields;
 extern const std::span<const doc::Field> kMutateLoopFields;
+extern const std::span<const doc::Field> kAttestorSetFields;
 
 // Adds the members that nobody reads in those parts of a policy whose form the schema leaves free:
 // `preconditions: {anny: [...]}`, loops in loops. An API server keeps them, Kyverno passes over

@@ -100,6 +100,7 @@ bool FoundImages::FindCustom(const Value& object, const Value& extractors) {
   for (const Value& item : extractors.as_list()) {
     Extractor extractor{item.StringAt("name"), item.StringAt("key"), item.StringAt("value"),
                         item.StringAt("jmesPath")};
+    if (!extractor.key.empty()) extractor.filter = item.StringAt("filter");
     if (extractor.group.empty()) extractor.group = "custom";
     std::string_view path = item.StringAt("path");
     if (extractor.value.empty()) {
@@ -131,8 +132,11 @@ bool FoundImages::Walk(const Value& at, std::string_view steps, std::string_view
   }
   // A wildcard passes over scalars, and takes a list within a list as part of the outer one.
   if (at.is_list()) {
+    const bool is_filtered = !extractor.filter.empty() && (rest.empty() || rest == "/");
     for (std::size_t i = 0; i < at.size(); ++i) {
       const Value& item = at.as_list()[i];
+      if (is_filtered && item.is_map() && item.StringAt(extractor.key) != extractor.filter)
+        continue;
       const std::string_view number = NumberText(i, arena_);
       if (item.is_map() && !below(item, number)) return false;
       if (item.is_list() && !Walk(item, steps, arena_.Join({pointer, "/", number}), extractor))

@@ -17,6 +17,7 @@
 //       value: image               # the member with the image; else the last step of the path
 //       key: name                  # the member whose text names it; else its JSON pointer
 //       name: steps                # the group: `images.steps`; else `images.custom`
+//       filter: build              # of the list at the last star, only items with this key
 
 #include <cstddef>
 #include <span>
@@ -64,6 +65,7 @@ class FoundImages {
  private:
   struct Extractor {
     std::string_view group, key, value, jmespath;
+    std::string_view filter = {};
   };
 
   bool Fail(std::string_view error);
