@@ -32,7 +32,12 @@ provider::AttestationPlace PlaceIn(const Value& found) {
     const Value* value = found.Find(name);
     return value != nullptr && value->is_int() ? std::optional(value->as_int()) : std::nullopt;
   };
-  return {number("storage").value_or(0), number("created"), number("position").value_or(0)};
+  return {number("storage").value_or(0),
+          number("created"),
+          number("position").value_or(0),
+          number("logged"),
+          number("stated"),
+          doc::BoolAt(found, "is_guessed")};
 }
 
 }  // namespace

@@ -172,6 +172,10 @@ struct AttestationPlace {
   std::int64_t storage = 0;  // how many newer storages have something that others may have signed
   std::optional<std::int64_t> created;  // of the last payload, in seconds since 1970
   std::int64_t position = 0;            // of the last payload, in the order of the registry's list
+  // Signed times of the last payload, in seconds since 1970. Nothing above is signed.
+  std::optional<std::int64_t> logged = {};  // by a transparency log or timestamp authority
+  std::optional<std::int64_t> stated = {};  // in the statement, such as the end of a scan
+  bool is_guessed = false;  // no signed times show that it is newer than the attestor's other ones
 };
 
 // Whether an image has a signature or an attestation that counts. kRefused is an answer; kError

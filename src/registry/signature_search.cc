@@ -10,6 +10,7 @@
 
 #include "doc/accessors.h"
 #include "go/time.h"
+#include "provider/newest_attestation.h"
 
 namespace portcullis::registry {
 namespace {
@@ -78,14 +79,22 @@ class Searcher {
   net::TaskResult Run() {
     for (const Storage storage : Order()) {
       if (!Counts(storage)) continue;
-      const std::size_t rejected_before = rejected_;
+      const std::size_t judged_before = judged_;
+      const bool had_documents = has_documents();
       NoteUnread(storage == Storage::kCosignTag ? VisitTag() : VisitReferrers(storage));
       if (is_signed_) {
         client_.storage.Put(repository_.image().host, storage, std::chrono::hours(1));
         return std::string();
       }
-      if (wants_documents() && (unread_ || !documents_.empty())) break;
-      if (rejected_ != rejected_before) ++storages_of_others_;
+      // An older storage is asked only for a later signed time. Its failure must not deny the
+      // image, nor hand a failed scan to the failurePolicy. Some registries forbid every tag that
+      // they lack.
+      if (had_documents && unread_) {
+        has_unread_storage_ = has_unread_storage_ || unread_->code != base::ErrorCode::kForbidden;
+        unread_.reset();
+      }
+      if (wants_documents() && (unread_ || (has_documents() && !newest_.has_signed_time()))) break;
+      if (judged_ != judged_before) ++earlier_storages_;
     }
     if (IsSignedByLargeBundle()) return std::string();
     if (unread_) return *unread_;
@@ -93,9 +102,9 @@ class Searcher {
     // cached.
     if (!listing_failure_.empty())
       return base::Error(base::ErrorCode::kForbidden,
-                         (documents_.empty() ? Refusal() + "; " : "") +
+                         (has_documents() ? "" : Refusal() + "; ") +
                              "the referrers API fails: " + listing_failure_);
-    if (!documents_.empty()) return Attestations();
+    if (has_documents()) return Attestations();
     return base::Error(base::ErrorCode::kRefused, Refusal());
   }
 
@@ -125,6 +134,7 @@ class Searcher {
 
  private:
   bool wants_documents() const { return !search_.attestation_type.empty(); }
+  bool has_documents() const { return !documents_.empty() || !newest_.empty(); }
   bool Counts(Format format) const { return std::ranges::count(search_.formats, format) != 0; }
   bool Counts(Storage storage) const {
     return std::ranges::any_of(search_.formats, [&](Format format) {
@@ -169,40 +179,50 @@ class Searcher {
 
   // Judges one candidate. Of all that it reads, only the attested documents stay in memory.
   void VisitCandidate(absl::FunctionRef<base::Result<void>()> visit) {
-    const std::size_t before = documents_.size();
+    const std::size_t before = kept_bytes_;
     ++candidates_;
     {
       const Repository::Scope scope(repository_);
       NoteUnread(visit());
     }
-    if (documents_.size() > before)
-      NoteUnread(repository_.budget().Charge(documents_.size() - before));
+    if (kept_bytes_ > before) NoteUnread(repository_.budget().Charge(kept_bytes_ - before));
   }
 
   void NoteRejected(base::Error error) {
     if (error.code == base::ErrorCode::kIo) return NoteUnread(std::move(error));
-    ++rejected_;
+    ++judged_;
     if (error.code == base::ErrorCode::kForbidden) mismatch_ = error.message;
     if (reasons_.size() < kMaxReasons) reasons_.insert(std::move(error.message));
   }
 
-  // Registries list referrers in any order, so the time in `manifest` tells which is the newest.
-  void AddDocument(std::string_view json, const doc::Value& manifest) {
+  // `place` has the times of the document.
+  void AddDocument(std::string json, provider::AttestationPlace place) {
+    ++judged_;
+    place.storage = earlier_storages_;
+    place.position = candidates_;
     if (search_.wants_only_newest) {
-      const std::optional<std::int64_t> created = CreationTime(manifest);
-      if (created && newest_ && *created < *newest_) return;
-      if (created) newest_ = created;
-      created_ = created;
-      documents_.clear();
+      kept_bytes_ = std::max(kept_bytes_, json.size());
+      newest_.Add({place, std::move(json)});
+      return;
     }
-    position_ = candidates_;
+    place_ = place;
     documents_.append(documents_.empty() ? "" : ",").append(json);
+    kept_bytes_ = documents_.size();
   }
 
-  std::string Attestations() const {
-    return R"({"storage":)" + std::to_string(storages_of_others_) + R"(,"created":)" +
-           (created_ ? std::to_string(*created_) : "null") + R"(,"position":)" +
-           std::to_string(position_) + R"(,"documents":[)" + documents_ + "]}";
+  std::string Attestations() {
+    if (auto newest = std::move(newest_).Take()) {
+      place_ = newest->place;
+      documents_ = std::move(newest->payload);
+    }
+    const auto number = [](std::optional<std::int64_t> value) {
+      return value ? std::to_string(*value) : "null";
+    };
+    return R"({"storage":)" + number(place_.storage) + R"(,"created":)" + number(place_.created) +
+           R"(,"position":)" + number(place_.position) + R"(,"logged":)" + number(place_.logged) +
+           R"(,"stated":)" + number(place_.stated) + R"(,"is_guessed":)" +
+           (place_.is_guessed || has_unread_storage_ ? "true" : "false") + R"(,"documents":[)" +
+           documents_ + "]}";
   }
 
   static Manifest EmptyManifest() { return {doc::Value::EmptyMap(), {}, 0}; }
@@ -306,8 +326,10 @@ class Searcher {
       return {};
     }
     PC_ASSIGN(const std::string content, repository_.GetBlob(layers.front().StringAt("digest")));
-    PC_TRY(repository_.Parse(content, "the attestation"));
-    AddDocument(content, artifact.document);
+    PC_ASSIGN(const doc::Value parsed, repository_.Parse(content, "the attestation"));
+    const std::optional<std::int64_t> created = CreationTime(artifact.document);
+    const std::optional<std::int64_t> stated = signature::PredicateTime(parsed);
+    AddDocument(content, {.created = created, .stated = stated ? stated : created});
     return {};
   }
 
@@ -346,7 +368,9 @@ class Searcher {
     } else if (!wants_documents()) {
       is_signed_ = true;
     } else if (verified->predicate_type == search_.attestation_type) {
-      AddDocument(verified->payload, manifest);
+      AddDocument(std::move(verified->payload), {.created = CreationTime(manifest),
+                                                 .logged = verified->logged,
+                                                 .stated = verified->stated});
     } else {
       has_other_types_ = true;
     }
@@ -422,14 +446,15 @@ class Searcher {
   bool must_read_all_;  // what is skipped could hide an attestation
   bool is_signed_ = false;
   bool has_other_types_ = false;
-  std::string documents_;                // separated by commas
-  std::optional<std::int64_t> newest_;   // the latest creation time among them
-  std::optional<std::int64_t> created_;  // of the last of them
-  std::size_t position_ = 0;             // of the last of them, among the candidates
-  std::size_t candidates_ = 0;
-  std::size_t rejected_ = 0;            // candidates that the attestor has not signed
-  std::size_t storages_of_others_ = 0;  // those that had only such candidates
-  std::optional<base::Error> unread_;   // a storage or candidate that could not be judged
+  std::string documents_;                            // separated by commas
+  provider::AttestationPlace place_;                 // of the last of them
+  provider::NewestAttestation<std::string> newest_;  // in their place, if only that is wanted
+  std::size_t kept_bytes_ = 0;
+  std::int64_t candidates_ = 0;
+  std::size_t judged_ = 0;             // candidates that the attestor or somebody else has signed
+  std::int64_t earlier_storages_ = 0;  // those that had such candidates
+  bool has_unread_storage_ = false;    // it may have had a later signed time
+  std::optional<base::Error> unread_;  // a storage or candidate that could not be judged
   std::vector<std::pair<std::string, std::size_t>> large_bundles_;  // digests and sizes
   std::string listing_failure_;
   std::set<std::string> reasons_;

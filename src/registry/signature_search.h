@@ -7,7 +7,7 @@
 // that has a verified one of the requested type: the referrers API, the fallback tag, then cosign's
 // tag. They are judged by their content, so all of them must be readable, in earlier storages too:
 // a lost one might be the one that fails a condition. Attestations that name another type are not
-// read.
+// read. If only the newest is wanted and it has a signed time, later storages are searched too.
 
 #include <cstdint>
 #include <string>

@@ -38,9 +38,12 @@ class SignerCheck {
     if (!attestor_.options.ignore_tlog) {
       PC_TRY(Within("error verifying bundle", CheckEntries(entries)));
     }
+    const bool has_signed_time = !times_.empty();  // CheckExpiry may add the present
     PC_TRY(CheckExpiry());
     if (needs_chain_) PC_TRY(CheckChain());
-    return attestor_.identity.Match(certificate_);
+    PC_ASSIGN(Verified verified, attestor_.identity.Match(certificate_));
+    if (has_signed_time) verified.logged = std::ranges::min(times_);
+    return verified;
   }
 
   // failurePolicy may ignore an outage, so a signer that no answer could make trusted must fail.

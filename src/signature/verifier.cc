@@ -1,5 +1,6 @@
 #include "signature/verifier.h"
 
+#include "go/time.h"
 #include "signature/decode.h"
 #include "signature/signer.h"
 
@@ -60,11 +61,33 @@ base::Result<Verified> VerifyStatement(const CompiledAttestor& attestor, Materia
   PC_ASSIGN(Verified verified, VerifySigner(attestor, material, environment));
   if (!found.ok()) return found.TakeError();
   verified.predicate_type = TextAt(statement, "predicateType");
+  verified.stated = PredicateTime(At(statement, "predicate"));
   verified.payload = std::move(material.payload);
   return verified;
 }
 
 }  // namespace
+
+std::optional<std::int64_t> PredicateTime(const doc::Value& predicate) {
+  constexpr std::string_view kTimeFields[] = {
+      "metadata.scanFinishedOn",         // vulnerability scans
+      "runDetails.metadata.finishedOn",  // SLSA provenance 1
+      "metadata.buildFinishedOn",        // SLSA provenance 0.2
+      "timeVerified",                    // SLSA verification summaries
+      "metadata.timestamp",              // CycloneDX
+      "creationInfo.created",            // SPDX
+      "last_updated",                    // OpenVEX, once it has been edited
+      "timestamp",                       // OpenVEX
+      "Timestamp",                       // cosign's custom predicate
+      "CreatedAt",                       // Trivy's reports
+  };
+  for (const std::string_view field : kTimeFields) {
+    const auto time = go::ParseRfc3339(TextAt(predicate, field), go::TimeRules::kLenient);
+    // Tools write the year 1 or 1970 for a time that they do not know.
+    if (time && time->seconds > 0) return time->seconds;
+  }
+  return std::nullopt;
+}
 
 std::string ClaimedPredicateType(std::string_view content) {
   base::Arena arena;

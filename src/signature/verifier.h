@@ -15,11 +15,13 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/error.h"
+#include "doc/value.h"
 #include "signature/fetch.h"
 #include "signature/trusted_root.h"
 
@@ -80,7 +82,14 @@ struct Verified {
   std::string predicate_type;  // of a statement
   std::string subject;         // of the certificate, if one was verified
   std::string issuer;
+  // In seconds since 1970: the earliest verified time of a log or timestamp authority, and the
+  // PredicateTime of a statement.
+  std::optional<std::int64_t> logged = {};
+  std::optional<std::int64_t> stated = {};
 };
+
+// When a scan, a build or another well-known kind of predicate says that it was made.
+std::optional<std::int64_t> PredicateTime(const doc::Value& predicate);
 
 // The predicate type that a DSSE envelope or a bundle claims, unverified. Empty if it has none.
 std::string ClaimedPredicateType(std::string_view content);

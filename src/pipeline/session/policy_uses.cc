@@ -8,6 +8,7 @@
 #include "autogen/classic.h"
 #include "base/arena.h"
 #include "model/policy.h"
+#include "policy/kyverno/common/report.h"
 #include "world/policy_notes.h"
 
 namespace portcullis::pipeline {
@@ -19,6 +20,13 @@ void PolicyUses::Note(const policy::ResultRow& row, const input::SecretMask& sec
     if (known.times++ == 0) {
       known.message = secrets.Masked(std::string(row.message));
       known.path = row.policy_path;
+    }
+  }
+  for (const auto& [name, text] : row.properties) {
+    if (name == policy::kyverno::kAttestationOrder) {
+      NoteDefault(
+          *row.policy, secrets.Masked(std::string(text)),
+          "delete the outdated attestations, or sign them with a timestamp or a transparency log");
     }
   }
   // With an error, they stopped the policy.

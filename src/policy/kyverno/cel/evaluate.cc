@@ -461,12 +461,18 @@ std::string_view KindSet::ConditionsError(std::uint32_t policy, RequestContext& 
 }
 
 void WebhookAnswer::Add(const PolicyCommon& policy, const Evaluation& evaluation) {
+  base::Arena& arena = evaluation.arena();
+  std::string_view message = evaluation.message;
+  for (const auto& [name, value] : evaluation.properties) {
+    if (name == kVerificationErrors) message = arena.Join({message, " (", value, ")"});
+    if (name == kAttestationOrder && (policy.deny || policy.warn))
+      verdict_.warnings.push_back(arena.Join({"Policy ", policy.info.name, ": ", value}));
+  }
   const bool failed = evaluation.outcome == Outcome::kFail;
   if (!failed && evaluation.outcome != Outcome::kError) return;
-  base::Arena& arena = evaluation.arena();
   const std::string_view text =
       arena.Join({"Policy ", policy.info.name, failed ? " failed: " : " error: ",
-                  WithExceptionErrors(evaluation.message, evaluation.properties, arena)});
+                  WithExceptionErrors(message, evaluation.properties, arena)});
   const bool ignored = !failed && !policy.fail && IsIgnorable(evaluation, context_);
   if (policy.warn || (policy.deny && ignored)) verdict_.warnings.push_back(OneLine(text, arena));
   if (!policy.deny || ignored) return;

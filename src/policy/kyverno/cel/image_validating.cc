@@ -11,6 +11,7 @@
 #include "policy/kyverno/cel/load.h"
 #include "policy/kyverno/common/image_updates.h"
 #include "policy/kyverno/common/images.h"
+#include "policy/kyverno/common/report.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -107,6 +108,12 @@ class ImageValidatingRun {
     if (!BindAttestors()) return;
     if (session_.disregarded().empty()) session_.Expect(images.matched);
     Validate(images);
+    TextPairs& properties = out_.evaluation.properties;
+    if (!session_.order_warning().empty())
+      properties.emplace_back(kAttestationOrder, session_.order_warning());
+    if (!session_.refusals().empty())
+      properties.emplace_back(kVerificationErrors,
+                              context_.arena.JoinAll(session_.refusals(), "; "));
     if (MayAdmit(out_.evaluation) && !unpinned_.empty() && session_.disregarded().empty()) {
       Error(unpinned_);
       out_.evaluation.is_outage = !policy_.fail;
@@ -420,6 +427,9 @@ void ImageValidatingSet::Evaluate(const Chosen& policies, RequestContext& contex
       evaluation.Set(Outcome::kFail, policy.info.name, context.arena.CopyString(problem));
       break;
     }
+    if (evaluation.outcome == Outcome::kPass)
+      std::erase_if(evaluation.properties,
+                    [](const TextPair& one) { return one.first == kVerificationErrors; });
     if (answer != nullptr) answer->Add(policy, evaluation);
     AddRow(policy, policy.info, evaluation, verdict);
   }

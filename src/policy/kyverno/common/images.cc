@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "policy/kyverno/common/image_access.h"
 #include "policy/kyverno/common/objects.h"
+#include "provider/newest_attestation.h"
 #include "provider/no_registry.h"
 #include "provider/providers.h"
 
@@ -82,11 +84,9 @@ bool MatchedBeforePinning(std::string_view image, const provider::Providers& pro
                                   with_any_tag(tagged.substr(slash + 1)));
 }
 
-bool IsOlder(const provider::AttestationPlace& a, const provider::AttestationPlace& b) {
-  if (a.storage != b.storage) return a.storage > b.storage;
-  if (a.created && b.created && *a.created != *b.created) return *a.created < *b.created;
-  return a.position < b.position;
-}
+struct EqualPayloads {
+  bool operator()(const doc::Value& a, const doc::Value& b) const { return doc::DataEqual(a, b); }
+};
 
 bool HasTag(std::string_view image) {
   const std::string_view name = image.substr(0, image.find('@'));
@@ -238,6 +238,7 @@ doc::Value ImageVerification::Count(std::string_view image, std::string_view att
   if (disregarded_.contains(image)) return doc::Value::Int(std::ssize(attestors));
   std::int64_t count = 0;
   std::string problem;
+  std::vector<std::string_view> refusals;
   for (const doc::Value& attestor : attestors) {
     const ImageCheck result = check(*context_.providers.images, attestor);
     if (policy_ != nullptr)
@@ -246,12 +247,22 @@ doc::Value ImageVerification::Count(std::string_view image, std::string_view att
     if (result.state == ImageCheck::State::kError && problem.empty())
       problem = "failed to get imagedata: " + result.text;
     if (result.state == ImageCheck::State::kVerified) ++count;
-    if (result.state == ImageCheck::State::kRefused) has_refusals_ = true;
+    if (result.state != ImageCheck::State::kRefused) continue;
+    has_refusals_ = true;
+    refusals.push_back(
+        context_.arena.Join({attestation, attestation.empty() ? "" : " of ", image, ", attestor ",
+                             attestor.StringAt("name"), ": ", result.text}));
   }
   if (!problem.empty() && expected_.size() > 1) Prefetch(Find(attestation), attestors);
   if (count == 0 && !problem.empty()) {
     unanswered_.emplace(image);
     return Failure(arena, problem);
+  }
+  constexpr std::size_t kMaxRefusals = 3;
+  for (const std::string_view refusal : refusals) {
+    if (count == 0 && refusals_.size() < kMaxRefusals &&
+        std::ranges::count(refusals_, refusal) == 0)
+      refusals_.push_back(refusal);
   }
   record_.Note(image, count != 0);
   return doc::Value::Int(count);
@@ -290,19 +301,19 @@ doc::Value ImageVerification::VerifyAttestations(std::string_view image,
         if (!check.payloads.empty()) verified.push_back(check);
         return check;
       });
-  if (verified.empty()) return count;
-  const ImageCheck* newest = &verified.front();
-  for (const ImageCheck& check : verified) {
-    if (!IsOlder(check.place, newest->place)) newest = &check;
-  }
-  // Of several payloads, Kyverno keeps the last. A registry gives only the newest. An attestor
-  // without an answer may have signed a newer one.
-  attested_[{std::string(image), known->name}] =
-      unanswered.empty() ? newest->payloads.back()
-                         : Failure(context_.arena, "failed to get payload: " + unanswered);
-  return doc::Value::Int(std::ranges::count_if(verified, [&](const ImageCheck& check) {
-    return check.place.storage == newest->place.storage;
-  }));
+  provider::NewestAttestation<doc::Value, EqualPayloads> candidates;
+  // Of several payloads, Kyverno keeps the last. A registry gives only the newest.
+  for (const ImageCheck& check : verified) candidates.Add({check.place, check.payloads.back()});
+  const auto newest = std::move(candidates).Take();
+  if (!newest) return count;
+  // An attestor without an answer may have signed a newer one.
+  attested_[{std::string(image), known->name}] = {
+      unanswered.empty() ? newest->payload
+                         : Failure(context_.arena, "failed to get payload: " + unanswered),
+      newest->place.is_guessed};
+  const std::int64_t storage = newest->place.storage;
+  return doc::Value::Int(std::ranges::count_if(
+      verified, [storage](const ImageCheck& check) { return check.place.storage <= storage; }));
 }
 
 doc::Value ImageVerification::Payload(std::string_view image, std::string_view attestation,
@@ -318,8 +329,13 @@ doc::Value ImageVerification::Payload(std::string_view image, std::string_view a
   }
   const auto found = attested_.find({std::string(image), known->name});
   if (found != attested_.end()) {
-    if (found->second.is_error()) unanswered_.emplace(image);
-    return found->second;
+    if (found->second.payload.is_error()) unanswered_.emplace(image);
+    if (found->second.is_guessed) {
+      order_warning_ =
+          context_.arena.Join({"no signed times show which attestation ", attestation, " of ",
+                               image, " is the newest, so the registry's order decides"});
+    }
+    return found->second.payload;
   }
   return Failure(arena, std::string(kFailed) + "the attestation " + std::string(attestation) +
                             " of " + std::string(image) + " was not verified");

@@ -112,6 +112,10 @@ class ImageVerification final : public cel::ImageSession {
   const ImageSet& unanswered() const { return unanswered_; }
   // Whether some question ended in an error, such as one for a payload that was never verified.
   bool has_errors() const { return has_errors_ || !unanswered_.empty(); }
+  // Why the first few images that no attestor has signed were refused. The texts are in the arena.
+  std::span<const std::string_view> refusals() const { return refusals_; }
+  // Not empty if the policy has read a payload that may not be the newest.
+  std::string_view order_warning() const { return order_warning_; }
   // These images count as signed from now on, to find out whether the others fail the policy.
   void Disregard(ImageSet images) { disregarded_ = std::move(images); }
   const ImageSet& disregarded() const { return disregarded_; }
@@ -126,6 +130,11 @@ class ImageVerification final : public cel::ImageSession {
                      base::Arena& arena) override;
 
  private:
+  struct Attested {
+    doc::Value payload;
+    bool is_guessed = false;  // no signed times show that it is the newest
+  };
+
   doc::Value Failure(base::Arena& arena, std::string_view text);
   const Attestation* Find(std::string_view name) const;
   void Prefetch(const Attestation* attestation, std::span<const doc::Value> attestors);
@@ -143,7 +152,9 @@ class ImageVerification final : public cel::ImageSession {
   std::span<const ImageAtPath> expected_;
   ImageSet unanswered_;
   ImageSet disregarded_;
-  std::map<std::pair<std::string, std::string>, doc::Value> attested_;  // by image and attestation
+  std::vector<std::string_view> refusals_;
+  std::string_view order_warning_;
+  std::map<std::pair<std::string, std::string>, Attested> attested_;  // by image and attestation
 };
 
 }  // namespace portcullis::policy::kyverno

@@ -26,6 +26,11 @@ std::span<const TextPair> WithProcess(std::span<const TextPair> properties,
 // The property of a result that names the exceptions which could not be evaluated, with the errors.
 inline constexpr std::string_view kExceptionErrors = "exceptionErrors";
 
+// Properties of an ImageValidatingPolicy's result: why the attestors refused images, and a warning
+// that the attestation which the policy has read may not be the newest.
+inline constexpr std::string_view kVerificationErrors = "verificationErrors";
+inline constexpr std::string_view kAttestationOrder = "attestationOrder";
+
 // A message for a webhook's answer, which has no properties: it names those exceptions itself.
 std::string_view WithExceptionErrors(std::string_view message, std::span<const TextPair> properties,
                                      base::Arena& arena);
