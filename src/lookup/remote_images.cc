@@ -50,8 +50,9 @@ Lookup ParseResult(std::string_view json, base::Arena& arena) {
   return {Lookup::State::kNotFound, {}, "the response is not JSON: " + parsed.error().message};
 }
 
-TaskAnswer RemoteImages::LoadSecret(std::string_view name, SecretUser user, Value& out) const {
-  std::string_view ns = user == SecretUser::kOperator ? std::string_view() : runner_.tenant();
+TaskAnswer RemoteImages::LoadSecret(std::string_view name, SecretUser user, std::string_view tenant,
+                                    Value& out) const {
+  std::string_view ns = user == SecretUser::kOperator ? std::string_view() : tenant;
   if (ns.empty()) ns = runner_.service()->options().secret_namespace;
   if (ns.empty()) ns = "kyverno";
   if (const std::size_t slash = name.find('/'); slash != name.npos) {
@@ -60,7 +61,7 @@ TaskAnswer RemoteImages::LoadSecret(std::string_view name, SecretUser user, Valu
   }
   base::Arena& arena = runner_.arena();
   const std::string_view shown = arena.Join({"Secret ", ns, "/", name});
-  if (user != SecretUser::kOperator && !runner_.tenant().empty() && ns != runner_.tenant()) {
+  if (user != SecretUser::kOperator && !tenant.empty() && ns != tenant) {
     return {TaskState::kRefused, arena.Join({shown, " (outside the policy's namespace)"})};
   }
   Lookup found = runner_.ReadSecret(ns, name, user);
@@ -80,7 +81,8 @@ TaskAnswer RemoteImages::LoadSecret(std::string_view name, SecretUser user, Valu
 TaskAnswer RemoteImages::LoadCredentials(const registry::ImageName& image, const Value& given,
                                          registry::Credentials& out) const {
   const registry::Options& options = runner_.service()->options();
-  const bool is_trusted = runner_.tenant().empty();
+  const std::string_view tenant = TenantOf(given);
+  const bool is_trusted = tenant.empty();
   // A tenant must neither enable the server's cloud identity nor expose its logins over HTTP.
   out.allow_insecure =
       options.allow_insecure || (is_trusted && doc::BoolAt(given, "allowInsecureRegistry"));
@@ -93,7 +95,7 @@ TaskAnswer RemoteImages::LoadCredentials(const registry::ImageName& image, const
                                     std::pair(options.pull_secrets, SecretUser::kOperator)}) {
     for (const std::string& name : names) {
       Value secret;
-      const TaskAnswer read = LoadSecret(name, user, secret);
+      const TaskAnswer read = LoadSecret(name, user, tenant, secret);
       const std::string source(read.text);
       if (read.is_done()) {
         using Owner = registry::Login::Owner;
@@ -111,7 +113,7 @@ TaskAnswer RemoteImages::LoadCredentials(const registry::ImageName& image, const
   return result;
 }
 
-TaskAnswer RemoteImages::LoadKey(Value& attestor) const {
+TaskAnswer RemoteImages::LoadKey(Value& attestor, std::string_view tenant) const {
   constexpr std::string_view kScheme = "k8s://";
   const Value cosign = doc::MapAt(attestor, "cosign");
   Value key = doc::MapAt(cosign, "key");
@@ -119,7 +121,8 @@ TaskAnswer RemoteImages::LoadKey(Value& attestor) const {
   if (!reference.starts_with(kScheme)) return kSucceeded;
   base::Arena& arena = runner_.arena();
   Value secret;
-  const TaskAnswer read = LoadSecret(reference.substr(kScheme.size()), SecretUser::kPolicy, secret);
+  const TaskAnswer read =
+      LoadSecret(reference.substr(kScheme.size()), SecretUser::kPolicy, tenant, secret);
   if (read.state == TaskState::kUndecided) runner_.NoteUndecided(read.text);
   if (!read.is_done()) return {read.state, arena.Join({"failed to load public key: ", read.text})};
   const std::string pem = registry::SecretValue(secret, "cosign.pub");
@@ -136,7 +139,7 @@ TaskAnswer RemoteImages::Ask(const registry::ImageName& image,
   registry::Service& service = *runner_.service();
   // It has the names of Secrets and not their content, so that a hit needs no API call.
   base::Scratch key;
-  key->append(runner_.tenant())
+  key->append(TenantOf(credentials))
       .append(" ")
       .append(image.host)
       .append("/")
@@ -189,18 +192,18 @@ TaskAnswer RemoteImages::Resolve(std::string_view image, const Value& credential
 TaskAnswer RemoteImages::Verify(registry::ImageName image, const Value& attestation, Value attestor,
                                 Value credentials) const {
   if (!attestor.is_map()) return Refused("the attestor is not an object");
-  if (const TaskAnswer key = LoadKey(attestor); !key.is_done()) return key;
+  const std::string_view tenant = TenantOf(credentials);
+  if (const TaskAnswer key = LoadKey(attestor, tenant); !key.is_done()) return key;
   base::Arena& arena = runner_.arena();
   const Value cosign = doc::MapAt(attestor, "cosign");
-  if (!runner_.tenant().empty() &&
-      !doc::MapAt(doc::MapAt(cosign, "tuf"), "root").StringAt("path").empty()) {
+  if (!tenant.empty() && !doc::MapAt(doc::MapAt(cosign, "tuf"), "root").StringAt("path").empty()) {
     return Refused("tuf.root.path is not allowed in namespaced policies");
   }
   const auto is_plain = [&](std::string_view object, std::string_view field) {
     const std::string_view url = doc::MapAt(cosign, object).StringAt(field);
     return !url.empty() && !url.starts_with("https://");
   };
-  if (!runner_.tenant().empty() && !runner_.service()->options().allow_insecure &&
+  if (!tenant.empty() && !runner_.service()->options().allow_insecure &&
       (is_plain("tuf", "mirror") ||
        (is_plain("ctlog", "url") &&
         !doc::BoolAt(doc::MapAt(cosign, "ctlog"), "insecureIgnoreTlog")))) {

@@ -4,8 +4,8 @@
 // Answers the questions of image policies from registries. A tag is resolved once, and everything
 // else is asked and cached by digest. One thread.
 //
-// Besides the fields of a policy, `credentials` may have `podSecrets` (a list of namespace/name)
-// and `useCache`.
+// Besides the fields of a policy, `credentials` may have `podSecrets` (a list of namespace/name),
+// `useCache` and `tenant` (the namespace of a namespaced policy).
 
 #include <functional>
 #include <map>
@@ -47,6 +47,11 @@ class RemoteImages final : public provider::ImageVerifier {
  private:
   using MakeTask = absl::FunctionRef<net::Task(const registry::Credentials&)>;
 
+  // The namespace to which the asking policy is confined, if any. A command's runner does not know
+  // it.
+  std::string_view TenantOf(const doc::Value& credentials) const {
+    return runner_.tenant().empty() ? credentials.StringAt("tenant") : runner_.tenant();
+  }
   // From this request, the cache if `is_cached`, or a new task. `question` must determine the task.
   TaskAnswer Ask(const registry::ImageName& image, std::initializer_list<doc::Value> question,
                  const doc::Value& credentials, bool is_cached, MakeTask make) const;
@@ -57,11 +62,12 @@ class RemoteImages final : public provider::ImageVerifier {
   TaskAnswer Verify(registry::ImageName image, const doc::Value& attestation, doc::Value attestor,
                     doc::Value credentials) const;
   // Replaces a `k8s://` reference by the key in that Secret.
-  TaskAnswer LoadKey(doc::Value& attestor) const;
+  TaskAnswer LoadKey(doc::Value& attestor, std::string_view tenant) const;
   TaskAnswer LoadCredentials(const registry::ImageName& image, const doc::Value& given,
                              registry::Credentials& out) const;
   // `name` is `namespace/name` or a bare name.
-  TaskAnswer LoadSecret(std::string_view name, SecretUser user, doc::Value& out) const;
+  TaskAnswer LoadSecret(std::string_view name, SecretUser user, std::string_view tenant,
+                        doc::Value& out) const;
   TaskAnswer Refused(std::string_view why) const {
     return {TaskAnswer::State::kRefused, runner_.arena().CopyString(why)};
   }

@@ -398,8 +398,8 @@ void Builder::CompilePolicy(const Document& document) {
   for (base::Error& note : PolicyNotes(document))
     ReportAt(document, Severity::kWarning, std::move(note));
   for (const policy::LoadReport::Note& note : report.notes) {
-    ReportAt(document, note.is_sure && !options_.lenient ? Severity::kError : Severity::kWarning,
-             note.error);
+    const bool is_error = options_.lenient ? note.fails_tests : note.is_sure;
+    ReportAt(document, is_error ? Severity::kError : Severity::kWarning, note.error);
   }
   reads_.AddPolicy(document, report, source.compiled.get());
 }

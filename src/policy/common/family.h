@@ -69,7 +69,8 @@ struct LoadReport {
   // What the author of a file should know of a document that is accepted, with paths.
   struct Note {
     base::Error error;
-    bool is_sure = false;  // it is plain what was meant, and that this is not it
+    bool is_sure = false;      // it is plain what was meant, and that this is not it
+    bool fails_tests = false;  // an error also in `test`, where sure notes are only warnings
   };
   std::vector<Note> notes;
   // Its compiled expressions read objects of the cluster, of kinds that only they know.

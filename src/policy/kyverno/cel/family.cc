@@ -19,6 +19,7 @@
 #include "policy/kyverno/cel/load.h"
 #include "policy/kyverno/cel/mutating.h"
 #include "policy/kyverno/cel/policy.h"
+#include "policy/kyverno/cel/unsupported.h"
 #include "policy/kyverno/cel/validating.h"
 #include "policy/kyverno/common/objects.h"
 
@@ -204,15 +205,16 @@ class KyvernoLoader final : public FamilyLoader {
     return false;
   }
 
-  // Every such call fails. A policy in a file still loads, so that it denies what it matches.
-  static bool AllowsGlobalContext(const PolicyCommon& policy, const SourceDocument& document,
-                                  LoadMode mode, base::Arena& arena, LoadReport& report) {
-    if (policy.info.ns.empty() || !policy.reads_global_context) return true;
-    FieldErrors errors;
-    errors.Forbidden("spec", "globalContext.* is not allowed in namespaced policies");
+  // A stored policy still loads, so that it goes on denying what it matches.
+  static bool IsSupported(const PolicyCommon& policy, const SourceDocument& document, LoadMode mode,
+                          base::Arena& arena, LoadReport& report) {
+    const FieldErrors errors = FindUnsupported(policy, SpecOf(document.value));
+    if (errors.empty()) return true;
     if (mode == LoadMode::kStrict) {
-      report.notes.push_back({errors.list().front(), true});
-      report.notes.back().error.hint = "make it a cluster-wide policy, or use resource.Get";
+      // A test would validate the unchanged payload, and could pass.
+      for (const base::Error& error : errors.list())
+        report.notes.push_back(
+            {.error = error, .is_sure = true, .fails_tests = MutatesJson(policy)});
       return true;
     }
     report.refusal = RefusalOf(errors, {}, arena);
@@ -249,7 +251,7 @@ class KyvernoLoader final : public FamilyLoader {
       AddErrors(errors.list(), document, report);
       return nullptr;
     }
-    if (!AllowsGlobalContext(*policy, document, mode, arena, report)) return nullptr;
+    if (!IsSupported(*policy, document, mode, arena, report)) return nullptr;
     report.looks_up_objects = policy->looks_up_objects;
     report.facts = FactsOf(document.value, policy->info.reads);
     AddVariants(*kind.loader, document.value, arena, *policy, report.warnings);

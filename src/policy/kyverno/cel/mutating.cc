@@ -8,6 +8,7 @@
 #include "doc/value.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/load.h"
+#include "policy/kyverno/cel/unsupported.h"
 #include "policy/kyverno/common/controller_requests.h"
 #include "policy/kyverno/common/produced.h"
 #include "provider/providers.h"
@@ -106,6 +107,11 @@ class MutatingLoader final : public KindLoader {
     policy->deny = false;  // the kind has no validationActions
     if (errors.enough()) return policy;
     const doc::Value spec = SpecOf(object);
+    // With rules it may be a stored policy, which mutates Kubernetes objects whatever its mode is.
+    if (policy->constraints.rules.empty() && MutatesJson(*policy)) {
+      RefuseJsonMutation(errors);
+      return policy;
+    }
     const doc::Value evaluation = doc::MapAt(spec, "evaluation");
     policy->replace_atomics = BoolAt(evaluation, "useServerSideApply", false);
     policy->reinvoke_if_needed = spec.StringAt("reinvocationPolicy") == "IfNeeded";

@@ -296,7 +296,7 @@ class ImageDataEntry final : public ContextEntry {
         query_(QueryOf(image)),
         credentials_(MapAt(image, "imageRegistryCredentials")) {}
 
-  Answer Load(Context& context, const RuleName& /*rule*/) const override {
+  Answer Load(Context& context, const RuleName& rule) const override {
     base::Arena& arena = context.arena();
     const Rendered reference = reference_.text().Render(context, arena);
     if (!reference.ok()) {
@@ -314,7 +314,9 @@ class ImageDataEntry final : public ContextEntry {
     Lookup found =
         registry == nullptr
             ? Lookup::Unknown()
-            : registry->Metadata(image, CredentialsFor(credentials_, context.request()), arena);
+            : registry->Metadata(
+                  image, CredentialsFor(credentials_, context.request(), rule.policy_namespace),
+                  arena);
     if (found.state == Lookup::State::kUnknown && world != nullptr)
       found = world->ImageData(image, arena);
     if (!found.found()) {

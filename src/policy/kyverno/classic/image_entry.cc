@@ -178,7 +178,8 @@ bool ImageEntry::Names(std::string_view image) const { return IsAmong(references
 bool ImageEntry::Skips(std::string_view image) const { return IsAmong(skipped_, image); }
 
 Value ImageEntry::Credentials(RuleRun& run, const Value& who) const {
-  const Value credentials = CredentialsFor(MapAt(who, "imageRegistryCredentials"), run.request);
+  const Value credentials =
+      CredentialsFor(MapAt(who, "imageRegistryCredentials"), run.request, run.policy.info.ns);
   return uses_cache_ ? credentials : WithoutCache(credentials, run.arena());
 }
 

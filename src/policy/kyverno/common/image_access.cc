@@ -8,9 +8,13 @@
 
 namespace portcullis::policy::kyverno {
 
-doc::Value CredentialsFor(const doc::Value& given, RequestContext& context) {
+doc::Value CredentialsFor(const doc::Value& given, RequestContext& context,
+                          std::string_view policy_namespace) {
   constexpr std::size_t kMaxPodSecrets = 16;  // each costs an API call
-  const doc::Value credentials = given.is_map() ? given : doc::Value::EmptyMap();
+  doc::Value credentials = given.is_map() ? given : doc::Value::EmptyMap();
+  if (!policy_namespace.empty())
+    credentials =
+        doc::WithEntry(context.arena, credentials, "tenant", doc::Value::String(policy_namespace));
   doc::Value spec = context.request.object;
   for (const std::string_view step : PodSpecPath(context.request.kind.kind))
     spec = MapAt(spec, step);

@@ -13,8 +13,9 @@
 namespace portcullis::policy::kyverno {
 
 // A policy's registry credentials (an object or null), with the imagePullSecrets of the request's
-// Pod or Pod template as `podSecrets`.
-doc::Value CredentialsFor(const doc::Value& given, RequestContext& context);
+// Pod or Pod template as `podSecrets`, and the namespace of a namespaced policy as `tenant`.
+doc::Value CredentialsFor(const doc::Value& given, RequestContext& context,
+                          std::string_view policy_namespace = {});
 // Credentials with which the verifier ignores the results of earlier requests.
 doc::Value WithoutCache(const doc::Value& credentials, base::Arena& arena);
 

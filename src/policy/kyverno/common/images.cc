@@ -199,7 +199,8 @@ const Attestation* ImageVerification::Find(std::string_view name) const {
 }
 
 doc::Value ImageVerification::Credentials() const {
-  const doc::Value credentials = CredentialsFor(rules_.credentials, context_);
+  const doc::Value credentials = CredentialsFor(
+      rules_.credentials, context_, policy_ == nullptr ? std::string_view() : policy_->ns);
   return uses_cache_ ? credentials : WithoutCache(credentials, context_.arena);
 }
 
