@@ -65,11 +65,9 @@ void CheckKeyReference(std::string_view key, const std::string& path, FieldError
       key.substr(0, key.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789"));
   if (scheme == "k8s" || !key.substr(scheme.size()).starts_with(scheme == "pkcs11" ? ":" : "://"))
     return;
-  errors.Refused(
-      path,
-      path + ": " + std::string(scheme) +
-          " keys are not supported: KMS and other external key stores are not contacted",
-      "export the key with `cosign public-key --key URL`, and put it in the policy or a Secret");
+  errors.Refused(path, path + ": " + std::string(scheme) +
+                           " keys are not supported; export the public key with `cosign public-key "
+                           "--key URL`, and put it in the policy or a Secret");
 }
 
 }  // namespace portcullis::policy::kyverno
