@@ -6,6 +6,7 @@
 #include "analysis/deletions.h"
 #include "analysis/effects.h"
 #include "autogen/classic.h"
+#include "autogen/controllers.h"
 #include "autogen/skips.h"
 #include "base/text.h"
 #include "doc/edit.h"
@@ -41,6 +42,7 @@ struct Scoped {
   Texts controllers = {};  // and those that autogen adds
   bool is_refused = false;
   bool mutates_templates = false;
+  bool needs_opt_in = false;
 
   std::string_view metadata(std::string_view field) const {
     return FieldOf(rule.document, "metadata").StringAt(field);
@@ -69,6 +71,9 @@ void AddMatch(const Value& match, Scoped& out) {
 void AddCelControllers(Scoped& out, base::Arena& arena) {
   const autogen::Generated generated = autogen::Generate(out.rule.document, arena);
   out.is_refused = !generated.refusals.empty();
+  out.needs_opt_in = (out.rule.type == Type::kMutate || out.rule.type == Type::kMutateExisting) &&
+                     autogen::WhyNotEligible(out.rule.spec).empty() &&
+                     autogen::MutationNeedsOptIn(out.rule.spec);
   for (const autogen::Variant& variant : generated.variants) {
     for (const autogen::Target& target : variant.targets) out.controllers.insert(target.resource);
     out.mutates_templates =
@@ -321,6 +326,7 @@ class FactWriter {
         {"controllers", Value::Bool(!one.controllers.empty())},
         {"autogen", Map({{"refused", Value::Bool(one.is_refused)},
                          {"missed", Value::Bool(is_rewritten && IsMissedByKyverno(rule))},
+                         {"needsOptIn", Value::Bool(one.needs_opt_in)},
                          {"mutatesTemplates", Value::Bool(one.mutates_templates)}})},
         {"generation", Generation(rule)},
         {"fields", fields.Build(arena_)},

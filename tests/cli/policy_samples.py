@@ -157,6 +157,21 @@ FOLLOWED = {
     "reinvoked-mutations": [[mutating("p", LABEL, reinvocationPolicy="IfNeeded")], [mutating("p", LABEL)]],
     "shallow-variables": [GIVE_AWAY["shallow-variables"], [denies_if("{{ request.name }}")]],
 }
+WITH_DEBUGGING = {"resourceRules": [POD_RULES["resourceRules"][0] | {"resources": ["pods", "pods/ephemeralcontainers"]}]}
+FOLLOWED_SINCE_1_20 = {
+    "autogen-beside-debugging": [[with_spec(HOST_PID, matchConstraints=WITH_DEBUGGING, autogen=autogen)] for autogen in ({}, PODS_ONLY)],
+    "mutation-beside-debugging": [[mutating("p", LABEL, matchConstraints=WITH_DEBUGGING, autogen=autogen)] for autogen in ({}, PODS_ONLY)],
+    "ignored-errors": [[with_spec(HOST_PID, failurePolicy=value)] for value in ("Ignore", "Fail")],
+    "newest-pod-security": [[classic("p", validate={"podSecurity": {"level": "baseline"} | more})] for more in ({}, {"version": "v1.32"})],
+    "cron-weekday": [[validating("p", text)] for text in ("!time.toCron(time.now()).endsWith('0')", "time.now().getDayOfWeek() != 0")],
+    "extractor-filters": [[with_spec(SIGNED, rules=[SIGNED["spec"]["rules"][0] | {"imageExtractors": {"Pod": [{"path": "/a/*/b", "key": "name"} | more]}}])]
+                          for more in ({"filter": "a"}, {})],
+    "wildcards-in-extensions": [[with_spec(ATTESTED, attestors=[{"name": "a", "cosign": {"keyless": {
+        "identities": [{"subject": "a", "issuer": "b"}], "additionalExtensions": {"githubWorkflowRepository": name}}}}])] for name in ("acme/*", "acme/shop")],
+}
+FOLLOWED |= FOLLOWED_SINCE_1_20
+GIVE_AWAY |= {row: before for row, (before, _) in FOLLOWED_SINCE_1_20.items()}
+GIVE_AWAY["template-namespace"] = [with_spec(HOST_PID, autogen={"podControllers": {"controllers": ["rollouts.v1alpha1.argoproj.io"]}})]
 
 QUIET = {
     "a precondition with a default": [generates_if("{{ request.object.metadata.labels.team || '' }}")],

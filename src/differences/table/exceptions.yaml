@@ -117,9 +117,9 @@
       answer: ["fail (", "| exception | "]
 - id: exception-validations
   about: An exception with `spec.validations`
-  peer: Kyverno rejects an exception with this field
-  what: Portcullis accepts a PolicyException with `spec.validations`, and exempts only the objects that pass those validations
-  reason: Kyverno's documentation describes the field
+  peer: Kyverno 1.19 rejects an exception with this field, and Kyverno 1.20 honours it only for ValidatingPolicies
+  what: Portcullis accepts a PolicyException with `spec.validations`, and exempts only the objects that pass those validations, whatever kind of CEL policy it names
+  reason: An exception should never exempt more than it says
   advice: Use `matchConditions` if the exception must also work in Kyverno
   directions: [admits-more, kyverno-fails]
   policy: rule.type == 'exception' && has(rule.spec.validations)

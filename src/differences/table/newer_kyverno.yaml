@@ -1,0 +1,105 @@
+- id: autogen-beside-debugging
+  about: A policy for both `pods` and `pods/ephemeralcontainers`
+  what: If the only rule of a ValidatingPolicy or ImageValidatingPolicy lists `pods` and `pods/ephemeralcontainers`, Portcullis also checks Deployments and other Pod controllers. It mutates them if a MutatingPolicy with that rule asks for it in `spec.autogen.podControllers`
+  peer: Kyverno 1.19 applies such a policy only to Pods, while Kyverno 1.20 applies it to their controllers too
+  reason: A policy should not stop checking Deployments because it also checks debug containers
+  advice: To cover only Pods, set `spec.autogen.podControllers.controllers` to `[]`
+  directions: [denies-more, other-object, other-message]
+  policy: rule.family == 'cel' && rule.controllers && 'pods/ephemeralcontainers' in rule.kinds
+  request: blamed && m.request.object.kind != 'Pod'
+- id: mutation-beside-debugging
+  about: A MutatingPolicy for both `pods` and `pods/ephemeralcontainers` that does not ask for autogen
+  what: If the only rule of a MutatingPolicy lists `pods` and `pods/ephemeralcontainers`, and the policy does not set `spec.autogen.podControllers`, Portcullis mutates only Pods, and warns about that
+  peer: Kyverno 1.19 also mutates only Pods, but Kyverno 1.20 mutates the templates of Pod controllers too
+  reason: Changing a Pod template starts a rollout, which an upgrade of the engine should not cause
+  advice: List the controllers that the policy should mutate in `spec.autogen.podControllers.controllers`, or set that field to `[]`
+  directions: [other-object, other-message]
+  level: attention
+  policy: rule.autogen.needsOptIn
+- id: ignored-errors
+  about: "A validation that ends in an error under `failurePolicy: Ignore`"
+  what: "If a validation of a CEL policy with `failurePolicy: Ignore` ends in an error, for example because it reads a missing label, Portcullis admits the request with a warning. It still denies the request if another validation is false, or if an image cannot be read"
+  peer: Kyverno 1.19 denies the request after the error, and Kyverno 1.20 admits it
+  reason: "`Ignore` asks to admit what cannot be judged, but leaving out a label must not switch off the other checks"
+  advice: "If the policy relies on such an error to require a field, set `failurePolicy: Fail`, or test for the field with `has()`"
+  directions: [admits-more, denies-more, other-message]
+  level: attention
+  policy: >-
+    rule.family == 'cel' && rule.type in ['validate', 'verifyImages'] && rule.failurePolicy == 'Ignore' &&
+    (size(rule.spec.?validationActions.orValue([])) == 0 || 'Deny' in rule.spec.validationActions)
+  request: "m.direction != 'denies-more' && m.kyverno.?message.orValue('').contains('Policy ' + rule.policy + ' error: ')"
+  recorded:
+    - id: ignored-errors
+      kind: kyverno-admission
+      data: kyverno-admission
+      when: {policies.*.kind: ValidatingPolicy, policies.*.spec.failurePolicy: Ignore, expect.status.message: "*Policy * error: *"}
+      answer: "warning: Policy "
+- id: violation-after-error
+  about: "A false validation after an error under `failurePolicy: Ignore`"
+  what: "If one validation of a CEL policy with `failurePolicy: Ignore` ends in an error and a later one is false, Portcullis reports the false one. It also reports a false validation whose audit annotation ends in an error"
+  peer: Kyverno reports the error
+  reason: An error that is ignored must not hide a violation
+  directions: [other-message]
+  policy: rule.family == 'cel' && rule.type in ['validate', 'verifyImages'] && rule.failurePolicy == 'Ignore'
+  request: "[' error: ', ' failed: '].all(word, said.contains('Policy ' + rule.policy + word))"
+- id: newest-pod-security
+  about: A `podSecurity` rule with the version `latest`
+  what: "At the version `latest`, a `podSecurity` rule in Portcullis follows the Pod Security Standards of Kubernetes 1.37. A Pod with `hostUsers: false` may run as root, and under `baseline` it may have an unmasked `/proc`. The sysctls `net.ipv4.tcp_notsent_lowat` and `net.ipv4.tcp_slow_start_after_idle` are allowed"
+  peer: "Kyverno 1.19.0 denies all of these, and Kyverno 1.19.2 makes the same allowance for `hostUsers: false`"
+  reason: A rule at `latest` should agree with Kubernetes' own Pod Security admission
+  advice: "To go on denying these Pods, set `version: v1.32` in the rule"
+  directions: [admits-more, other-message]
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.path == 'validate/podSecurity/level') &&
+    !rule.fields.exists(f, f.path == 'validate/podSecurity/version' && type(f.value) == string && f.value.matches('^v1[.]([12]?[0-9]|3[0-4])$'))
+- id: cron-weekday
+  about: The weekday in the result of `time_to_cron` and `time.toCron`
+  what: The functions `time_to_cron` and `time.toCron` write `*` as the weekday of a schedule in Portcullis, as in `0 10 30 3 *`
+  peer: Kyverno 1.19 writes the number of the weekday, and Kyverno 1.20 has corrected that in `time_to_cron`
+  reason: Cron runs when either the day or the weekday fits, so a cleanup policy with such a schedule could delete weeks too early
+  advice: Replace the weekday with `*` in the schedules that were already generated. If a policy reads the weekday from the result, use `getDayOfWeek()` in CEL instead
+  directions: [admits-more, denies-more, other-object]
+  policy: "'time_to_cron' in rule.calls || 'time.toCron' in rule.calls"
+  recorded:
+    - id: cron-weekday
+      kind: jmespath
+      data: jmespath-kyverno
+      when: {expression: "*time_to_cron(*"}
+      answer: ' *"'
+    - id: cel-cron-weekday
+      kind: cel
+      data: cel-kyverno
+      when: {expr: "*time.toCron(*"}
+      answer: ' *"'
+- id: template-namespace
+  about: A custom workload whose Pod template names another namespace
+  what: When a policy for Pods checks a custom workload, such as a Rollout, Portcullis judges its Pod template in the workload's namespace, whatever namespace the template names
+  peer: Kyverno 1.20 does so too, but its earlier code for custom workloads believes the template
+  reason: Otherwise a workload could claim a namespace that the policy exempts
+  directions: [admits-more, denies-more]
+  policy: >-
+    rule.type in ['validate', 'verifyImages'] && rule.controllers &&
+    rule.fields.exists(f, f.path == 'autogen/podControllers/controllers' && type(f.value) == string && f.value.contains('.'))
+- id: extractor-filters
+  about: An image extractor with a `filter`
+  what: If an image extractor has a `filter`, Portcullis verifies only the list items whose `key` field equals it
+  peer: Kyverno does so since 1.19.2, and does not know the field before that
+  reason: The other items of such a list, such as the parameters of a Tekton task, are not images
+  advice: Remove the `filter` to verify all items
+  directions: [admits-more]
+  policy: rule.fields.exists(f, f.key == 'filter' && f.path.startsWith('imageExtractors/'))
+- id: wildcards-in-extensions
+  about: A wildcard in the `additionalExtensions` of an ImageValidatingPolicy
+  what: In the `additionalExtensions` of a keyless attestor, Portcullis reads `*` and `?` as wildcards, so `acme/*` accepts each repository of `acme`
+  peer: In an ImageValidatingPolicy, Kyverno compares the value literally since 1.19.2, and does not check it before that
+  reason: The field means the same as in a classic rule
+  advice: Write the exact value if the policy must also work in Kyverno
+  directions: [admits-more, denies-more]
+  policy: >-
+    rule.fields.exists(f, f.path.startsWith('attestors/cosign/keyless/additionalExtensions/') && type(f.value) == string && f.value.matches('[*?]'))
+- id: reasons-of-attestors
+  about: The reason in the denial of an ImageValidatingPolicy
+  what: When an ImageValidatingPolicy denies an image, Portcullis adds why each attestor refused it, such as `no signatures found`. Reports have that text in the property `verificationErrors`
+  peer: Kyverno 1.19 shows only the policy's message, and Kyverno 1.20 adds the reason in its own words
+  reason: The policy's message cannot say whether the signature is missing or is by somebody else
+  directions: [other-message]
