@@ -1,10 +1,12 @@
 """Images that have collected attachments from several tools, drawn from a seed, and registries on loopback that serve them from memory."""
 
+import base64
 import contextlib
 import dataclasses
 import functools
 import hashlib
 import itertools
+import json
 import pathlib
 import random
 import re
@@ -60,6 +62,8 @@ class Attachment:
     is_annotated: bool = True  # its descriptor or manifest names the predicate type
     size: int = 0  # of its padding
     is_retired: bool = False  # signed with an earlier key, which only the policies of a key rotation still accept
+    finished: int = 0  # the day that its signed statement names, if any
+    logged: int = 0  # the day of its entry in the log of the key `log`, if any; only in cosign's tag
 
 
 @dataclasses.dataclass(frozen=True)
@@ -78,10 +82,22 @@ def envelope(key: Key, digest: str, kind: str, predicate: Object) -> Object:
 
 
 @functools.cache
-def attestation_blob(key: Key, digest: str, kind: str, is_bundle: bool, critical: int, day: int, size: int) -> tuple[bytes, str]:
-    signed = envelope(key, digest, kind, {"critical": critical, "day": day, "padding": "x" * size})
+def attestation_blob(key: Key, digest: str, kind: str, is_bundle: bool, critical: int, day: int, size: int, finished: int) -> tuple[bytes, str]:
+    dated = {"metadata": {"scanFinishedOn": f"2026-01-{finished:02}T00:00:00Z"}} if finished else {}
+    signed = envelope(key, digest, kind, {"critical": critical, "day": day, "padding": "x" * size} | dated)
     blob = canonical({"mediaType": BUNDLE, "verificationMaterial": {"publicKey": {"hint": "key"}}, "dsseEnvelope": signed} if is_bundle else signed)
     return blob, digest_of(blob)
+
+
+def log_entry(log: Key, key: Key, blob: bytes, day: int) -> str:
+    """Rekor's signed promise that it has logged an envelope, on a day of January 2024."""
+    signed = json.loads(blob)
+    hashed = {"envelopeHash": blob, "payloadHash": base64.b64decode(signed["payload"])}
+    spec: Object = {name: {"algorithm": "sha256", "value": digest_of(data)[7:]} for name, data in hashed.items()}
+    spec["signatures"] = [{"signature": signed["signatures"][0]["sig"], "verifier": b64(key.public)}]
+    entry = {"body": b64(canonical({"apiVersion": "0.0.1", "kind": "dsse", "spec": spec})), "integratedTime": 1703980800 + day * 86400, "logIndex": day,
+             "logID": digest_of(openssl("pkey", "-in", log.path, "-pubout", "-outform", "DER"))[7:]}
+    return canonical({"SignedEntryTimestamp": b64(log.sign(canonical(entry))), "Payload": entry}).decode()
 
 
 class Repository:
@@ -127,11 +143,13 @@ class Repository:
             self.listed[".sig"].append(layer | {"annotations": {"dev.cosignproject.cosign/signature": b64(key.sign(payload))}})
             return
         layer = self.add_blob(BUNDLE if is_bundle else "application/vnd.dsse.envelope.v1+json",
-                              *attestation_blob(key, self.digest, item.kind, is_bundle, item.critical, item.day, item.size))
+                              *attestation_blob(key, self.digest, item.kind, is_bundle, item.critical, item.day, item.size, item.finished))
         if (item.storage, item.kind, 404) == (self.image.broken, SCAN, self.image.fault[0]):
             self.responses["blobs/" + layer["digest"]] = self.image.fault
         if not is_bundle:
             notes = {"predicateType": item.kind} if item.is_annotated else {}
+            if item.logged:
+                notes["dev.sigstore.cosign/bundle"] = log_entry(self.keys["log"], key, self.responses["blobs/" + layer["digest"]][2], item.logged)
             self.listed[".att"].append(layer | {"annotations": {"dev.cosignproject.cosign/signature": ""} | notes})
             return
         notes = {"org.opencontainers.image.created": f"2026-01-{item.day:02}T00:00:00Z"}

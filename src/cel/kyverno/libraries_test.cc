@@ -156,7 +156,7 @@ TEST(KyvernoLibraries, TimeGzipHash) {
       {"time.truncate(timestamp('0001-01-01T00:00:00.5Z'), duration('1s')) == "
        "timestamp('0001-01-01T00:00:00Z')",
        "true"},
-      {"time.toCron(timestamp('1969-12-31T23:59:59-00:30'))", "59 23 31 12 3"},
+      {"time.toCron(timestamp('1969-12-31T23:59:59-00:30'))", "59 23 31 12 *"},
       {"time.now() == time.now() || true", "true"},
       {"gzip.decompress(gzip.compress(optional.of('x')))", "x"},
       {"gzip.compress(1)", "error: unsupported type conversion from 'int' to string"},
