@@ -33,22 +33,54 @@ std::string UnpackedChart(const std::string& directory) {
   return {};
 }
 
-base::Result<std::string> RunHelmPull(const ChartReference& chart, const std::string& directory,
-                                      bool plain_http) {
-  std::vector<std::string> words = {"helm", "pull", "--untar", "--destination=" + directory};
-  const bool is_digest = chart.version.starts_with("sha256:");
-  if (!is_digest && !chart.version.empty()) words.push_back("--version=" + chart.version);
-  std::string name = chart.name;
-  if (chart.repository.starts_with("oci://")) {
-    name = chart.repository.substr(0, chart.repository.find_last_not_of('/') + 1) +
-           (name.empty() ? "" : "/" + name) + (is_digest ? "@" + chart.version : "");
-    if (plain_http) words.emplace_back("--plain-http");
-  } else {
-    words.push_back("--repo=" + chart.repository);
-  }
-  words.insert(words.end(), {"--", name});
+base::Result<std::string> RunHelmDownload(const std::vector<std::string>& words) {
   return RunTool(words, {},
                  {.deadline = std::chrono::steady_clock::now() + std::chrono::minutes(5)});
+}
+
+// The names under which `helm repo add` has stored this URL.
+std::vector<std::string> HelmNamesOf(std::string_view url) {
+  const auto trimmed = [](std::string_view text) {
+    return text.substr(0, text.find_last_not_of('/') + 1);
+  };
+  const std::string listed = RunTool({"helm", "repo", "list", "--output=json"}).value_or("");
+  base::Arena arena;
+  const Value entries = json::Parse(listed, arena).value_or(Value::Null());
+  std::vector<std::string> names;
+  if (!entries.is_list()) return names;
+  for (const Value& entry : entries.as_list()) {
+    if (trimmed(entry.StringAt("url")) == trimmed(url)) names.emplace_back(entry.StringAt("name"));
+  }
+  return names;
+}
+
+base::Result<std::string> RunHelmPull(const ChartReference& chart, const std::string& directory,
+                                      bool plain_http) {
+  const bool is_digest = chart.version.starts_with("sha256:");
+  const auto pull = [&](const std::string& flag, const std::string& name) {
+    std::vector<std::string> words = {"helm", "pull", "--untar", "--destination=" + directory};
+    if (!is_digest && !chart.version.empty()) words.push_back("--version=" + chart.version);
+    if (!flag.empty()) words.push_back(flag);
+    words.insert(words.end(), {"--", name});
+    return RunHelmDownload(words);
+  };
+  if (chart.repository.starts_with("oci://")) {
+    return pull(plain_http ? "--plain-http" : "",
+                chart.repository.substr(0, chart.repository.find_last_not_of('/') + 1) +
+                    (chart.name.empty() ? "" : "/" + chart.name) +
+                    (is_digest ? "@" + chart.version : ""));
+  }
+  auto pulled = pull("--repo=" + chart.repository, chart.name);
+  if (pulled.ok()) return pulled;
+  // Helm uses a stored login only for NAME/CHART, which it looks up in a cached index. The user's
+  // copy of that index may be old or missing, and is not ours to change.
+  const std::string cache = "--repository-cache=" + directory + "/.indexes";
+  for (const std::string& name : HelmNamesOf(chart.repository)) {
+    if (!RunHelmDownload({"helm", "repo", "update", cache, "--", name}).ok()) continue;
+    pulled = pull(cache, name + "/" + chart.name);
+    if (pulled.ok()) break;
+  }
+  return pulled;
 }
 
 // The dependencies that `charts/` lacks, with the versions of the lock file.
