@@ -5,11 +5,17 @@
 
 #include "doc/accessors.h"
 #include "mistakes/debug_containers.h"
+#include "mistakes/subresource_selectors.h"
 #include "webhooks/reach.h"
 #include "world/policy_notes.h"
 
 namespace portcullis::server {
 namespace {
+
+void AddSelectorWarnings(const doc::Value& document, std::vector<std::string>& out) {
+  for (const base::Error& one : mistakes::FindSelectorsOnSubresources(document))
+    out.push_back(one.path + ": " + one.message + " (" + one.hint + ")");
+}
 
 // Whether an exception of either API group names the policy.
 bool NamesPolicy(const doc::Value& exception, const policy::kyverno::ExceptionScope& scope,
@@ -65,6 +71,7 @@ std::vector<std::string> ExceptionWarnings(const input::Document& exception,
   std::vector<std::string> out;
   for (const base::Error& note : world::PolicyNotes(exception))
     out.push_back(note.path + ": " + note.message);
+  AddSelectorWarnings(exception.root, out);
   const policy::ExceptionUse use = settings.UseOf(exception);
   if (!use.is_tenants) return out;
   engine::PolicySetBuilder builder;
@@ -99,6 +106,7 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
               policy::LoadMode::kWebhook);
   const auto set = builder.Build(/*unbound_deny=*/false);
   std::vector<std::string> out;
+  AddSelectorWarnings(policy, out);
   world::RuleChecker checker(types);
   for (const engine::PolicySet::Member& member : set->families()) {
     for (std::size_t i = 0; i < member.set->size(); ++i) {

@@ -11,7 +11,9 @@
 #include "cli/commands/static_manifests.h"
 #include "guide/cel_trees.h"
 #include "guide/error_help.h"
+#include "mistakes/broken_expressions.h"
 #include "mistakes/policy_mistakes.h"
+#include "mistakes/subresource_selectors.h"
 #include "mistakes/unknown_members.h"
 #include "pipeline/inputs/exception_expiry.h"
 #include "pipeline/inputs/inputs.h"
@@ -97,12 +99,15 @@ class CheckCheckRun {
         continue;
       }
       ++(document.role == input::DocumentRole::kException ? exceptions_ : count_);
+      for (const base::Error& broken : mistakes::FindBrokenExpressions(document, source.report))
+        sink_.Warning(broken);
       if (!source.loaded) continue;
       if (const auto warning = pipeline::ExpiryWarning(document, RunTime(args_)))
         sink_.Warning(*warning);
       CheckMembers(document);
       for (const base::Error& mistake : mistakes::FindMistakes(document, *snapshot_->types))
         sink_.Warning(mistake);
+      WarnOfFields(document, mistakes::FindSelectorsOnSubresources(document.root));
       CheckVariables(document);
       CheckParamKind(document);
       CheckReach(document);
@@ -151,6 +156,13 @@ class CheckCheckRun {
     sink_.Warning(warning);
   }
 
+  void WarnOfFields(const input::Document& document, base::ErrorList warnings) {
+    for (base::Error& warning : warnings) {
+      warning.span = document.LocateField(warning.path);
+      sink_.Warning(warning);
+    }
+  }
+
   // What the server says of a member that does not exist is said once, with our help.
   void CheckMembers(const input::Document& document) {
     std::vector<base::Error> unknown = mistakes::FindUnknownMembers(document, *snapshot_->types);
@@ -196,11 +208,8 @@ class CheckCheckRun {
   // Files do not show where the server is installed, or what else it excludes.
   void CheckReach(const input::Document& document) {
     if (args_.static_manifests) return;  // those may protect admission objects
-    webhooks::Reach reach = webhooks::ReachOf(document.root, {*snapshot_->types, {}, {}});
-    for (base::Error& error : reach.unreachable) {
-      error.span = document.LocateField(error.path);
-      sink_.Warning(error);
-    }
+    WarnOfFields(document,
+                 webhooks::ReachOf(document.root, {*snapshot_->types, {}, {}}).unreachable);
   }
 
   void CheckParamKind(const input::Document& document) {
@@ -224,7 +233,7 @@ class CheckCheckRun {
          hint);
   }
 
-  // params and paramKind belong together.
+  // What shows only when a binding is read together with its policy.
   void CheckBinding(const input::Document& document) {
     const Value* name = doc::LookupKeys(document.root, {"spec", "policyName"});
     if (name == nullptr || !name->is_string()) return;
@@ -235,6 +244,7 @@ class CheckCheckRun {
           !document.kind.starts_with(policy.kind)) {
         continue;
       }
+      WarnOfFields(document, mistakes::FindSelectorsOnSubresources(document.root, policy.root));
       const bool has_kind = doc::LookupKeys(policy.root, {"spec", "paramKind"}) != nullptr;
       if (has_ref && !has_kind) {
         Warn(document, {"spec", "paramRef"},

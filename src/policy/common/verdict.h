@@ -77,6 +77,8 @@ struct ResultRow {
   std::span<const TextPair> properties;
   // Of a mutating policy: the object of the request behind it, in the arena of the request.
   doc::Value object;
+  // Of a failure: why the author's message could not be evaluated. Empty if it could.
+  std::string_view message_error = {};
 };
 
 // Whether the API server would refuse an object that fails with this ResultRow::action. A policy

@@ -71,6 +71,7 @@ def test_policies_that_cannot_work_here(site):
     site.namespace("granted")
     warns(site, validating("typo", match=rules("pod")), "spec.matchConstraints.resourceRules: no resource")
     warns(site, validating("debug", "!has(object.spec.ephemeralContainers)", match=rules("pods")), "resources: [pods/ephemeralcontainers]")
+    warns(site, validating("labelled", match=rules("pods/eviction") | {"objectSelector": {"matchLabels": {"a": "b"}}}), "never matches pods/eviction")
 
     def reads(resource):
         return [{"name": "found", "apiCall": {"urlPath": f"/api/v1/{resource}"}}]

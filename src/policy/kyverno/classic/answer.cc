@@ -79,6 +79,7 @@ void AddRow(const Policy& policy, const RuleAnswer& answer, Action action, base:
       result.outcome == Outcome::kFail && !policy.info.scored ? Outcome::kWarn : result.outcome;
   row.message = kyverno::MessageOf(result.properties, row.outcome,
                                    result.unfilled.empty() ? result.message : result.unfilled);
+  row.message_error = result.message_error;
   row.action = ActionName(action);
   row.policy_path = PathInPolicy(*answer.rule, result.rule_path, arena);
   row.path = result.path;

@@ -61,6 +61,20 @@ Value AsNativePolicy(const Value& cel, const Value& conditions, base::Arena& are
   return policy.Build(arena);
 }
 
+// Where a field of that native policy stands in the rule.
+std::string PathInCelRule(std::string_view native_path) {
+  constexpr std::pair<std::string_view, std::string_view> kPlaces[] = {
+      {"spec.validations", "validate.cel.expressions"},
+      {"spec.matchConditions", "celPreconditions"},
+      {"spec", "validate.cel"},
+  };
+  for (const auto& [from, to] : kPlaces) {
+    if (native_path.starts_with(from))
+      return std::string(to).append(native_path.substr(from.size()));
+  }
+  return "validate.cel";
+}
+
 class CelCheck final : public Check {
  public:
   CelCheck(const Value& cel, const Value& message, const Value& conditions,
@@ -83,6 +97,9 @@ class CelCheck final : public Check {
       compile.cel_reads |= ReadsOf(validation.expression);
     for (const base::Error& error : errors.list()) {
       if (compile_error_.empty()) compile_error_ = error.path + ": " + error.message;
+      base::Error& problem = compile.problems.emplace_back(error);
+      problem.path = Child(compile.rule_path, PathInCelRule(error.path));
+      if (problem.hint.empty()) problem.hint = "the rule fails for every request that it matches";
     }
     unconditional_ = policy_;
     unconditional_.core.match_conditions.clear();
@@ -130,6 +147,7 @@ class CelCheck final : public Check {
         if (!evaluation.whole) {
           out.rule_path = run.arena().CopyString(Index("validate.cel.expressions", i));
         }
+        out.message_error = decision.message_error;
         out.path = decision.path;
         out.value = decision.value;
         return out;

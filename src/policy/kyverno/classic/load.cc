@@ -91,7 +91,7 @@ void AddParams(const Value& cel, Policy& policy) {
 
 std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed,
                                         pattern::SharedPatterns& patterns, base::Arena& arena,
-                                        FieldErrors& errors) {
+                                        FieldErrors& errors, std::vector<LoadReport::Note>* notes) {
   auto out = std::make_unique<Rule>();
   const Value& rule = computed.rule;
   const model::Rule& decoded = computed.decoded;
@@ -119,12 +119,16 @@ std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed,
   out->looks_up_objects = compile.looks_up_objects || decoded.runs_later();
   out->reads = compile.cel_reads;
   if (!computed.generated) out->reads |= ReadsOfRule(rule);
+  if (notes != nullptr && !computed.generated) {
+    for (base::Error& problem : compile.problems) notes->push_back({std::move(problem)});
+  }
   return out->body == nullptr ? nullptr : std::move(out);
 }
 
 }  // namespace
 
-std::unique_ptr<Policy> LoadPolicy(const Value& document, base::Arena& arena, FieldErrors& errors) {
+std::unique_ptr<Policy> LoadPolicy(const Value& document, base::Arena& arena, FieldErrors& errors,
+                                   std::vector<LoadReport::Note>* notes) {
   auto policy = std::make_unique<Policy>();
   ReadMetadata(document, *policy);
   const Value* spec = doc::Member(document, "spec");
@@ -135,7 +139,7 @@ std::unique_ptr<Policy> LoadPolicy(const Value& document, base::Arena& arena, Fi
   const autogen::ComputedRules rules = autogen::ClassicRules(document, arena);
   pattern::SharedPatterns patterns(arena);
   for (const autogen::ComputedRule& computed : rules.rules) {
-    std::unique_ptr<const Rule> rule = CompileRule(computed, patterns, arena, errors);
+    std::unique_ptr<const Rule> rule = CompileRule(computed, patterns, arena, errors, notes);
     if (rule == nullptr) continue;
     AddParams(computed.decoded.validate.cel.value, *policy);
     policy->looks_up_objects = policy->looks_up_objects || rule->looks_up_objects;

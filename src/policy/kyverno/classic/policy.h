@@ -39,6 +39,7 @@ struct RuleResult {
   // Of a message with a variable that cannot be filled: the text as its author wrote it. Reports
   // show it; webhooks answer as Kyverno, which leaves the text out.
   std::string_view unfilled;
+  std::string_view message_error = {};  // see ResultRow
   // What decided, for people and programs that go after a failure.
   std::string_view rule_path;  // the member of the rule: "validate.pattern"
   std::string_view path;       // the member of the resource: "spec.containers[0].image"

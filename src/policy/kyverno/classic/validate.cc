@@ -27,8 +27,9 @@ constexpr std::string_view kFailed = "validation error: ";
 // The text of the author for a failure.
 struct Message {
   std::string_view text;
-  bool failed = false;  // a variable in it cannot be filled
-  bool is_text = true;  // or a value of another type, which one variable filled as a whole
+  bool failed = false;          // a variable in it cannot be filled
+  bool is_text = true;          // or a value of another type, which one variable filled as a whole
+  std::string_view error = {};  // why it failed
 };
 
 Message RenderMessage(const Template& message, RuleRun& run) {
@@ -37,7 +38,7 @@ Message RenderMessage(const Template& message, RuleRun& run) {
     return {text.is_string() ? text.as_string() : std::string_view(), false};
   }
   const Rendered rendered = message.Render(run.context, run.arena());
-  if (!rendered.ok()) return {{}, true};
+  if (!rendered.ok()) return {{}, true, true, rendered.error};
   return {variables::SplicedText(rendered.value, run.arena()), false, rendered.value.is_string()};
 }
 
@@ -136,6 +137,7 @@ class PatternCheck final : public Check {
     const bool has_path = mismatch.outcome == pattern::Outcome::kFail && !mismatch.path.empty();
     const Message message = RenderMessage(message_, run);
     RuleResult out;
+    out.message_error = message.error;
     out.outcome = has_path ? Outcome::kFail : Outcome::kError;
     if (message.failed) {
       out.message = run.Join({kFailed, "variables substitution error in rule ", rule,
@@ -182,6 +184,7 @@ class PatternCheck final : public Check {
       const Message message = RenderMessage(message_, run);
       const std::string_view all = run.arena().JoinAll(failures, " ");
       out.outcome = Outcome::kFail;
+      out.message_error = message.error;
       out.message = message.failed ? run.Join({kFailed, "variables substitution error in rule ",
                                                rule, " execution error: ", all})
                                    : Sentence(message, all, run);
@@ -239,6 +242,7 @@ class DenyCheck final : public Check {
       if (!IsWritten(written)) return;
       const Message message = RenderMessage(written, run);
       failed = failed || message.failed;
+      if (message.failed) out.message_error = message.error;
       is_text = message.is_text;
       texts.push_back(message.text);
     };

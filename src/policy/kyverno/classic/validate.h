@@ -38,6 +38,8 @@ struct CompileContext {
   std::string rule_path;          // in the policy: "spec.rules[0]"
   bool looks_up_objects = false;  // some entry so far
   Reads cel_reads = {};           // of the CEL expressions so far
+  // What does not compile but is no reason to refuse the policy, because Kyverno stores it.
+  base::ErrorList problems = {};
 
   // The `context` of the rule, of a loop or of a target, which stands at `path`.
   ContextEntries Entries(const doc::Value& holder, const std::string& path) {

@@ -74,6 +74,7 @@ struct Decision {
   // The member of the resource that decided, if whoever makes the request wants to know.
   std::string_view path = {};
   std::string_view value = {};
+  std::string_view message_error = {};  // see ResultRow
 };
 
 struct AnnotationResult {

@@ -167,6 +167,7 @@ class Run {
     ResultRow& row = verdict_.rows.back();
     row.path = evaluation.decisions[index].path;
     row.value = evaluation.decisions[index].value;
+    row.message_error = evaluation.decisions[index].message_error;
     row.expression = policy.validations[index].expression.source;
   }
 
@@ -419,6 +420,7 @@ Evaluation EvaluateAll(const Policy& policy, const Invocation& invocation, const
     } else if (!results[i].value.is_bool() || !results[i].value.as_bool()) {
       decision = {true, false, FailureMessage(validation, messages[i], context.arena),
                   validation.reason};
+      if (messages[i].state == Evaluated::State::kError) decision.message_error = messages[i].error;
     }
   }
 
