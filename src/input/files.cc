@@ -15,6 +15,7 @@
 #include <dirent.h>
 #include <unordered_set>
 #include "base/text.h"
+#include "input/oci_inputs.h"
 #include "input/template_names.h"
 
 namespace portcullis::input {
@@ -58,6 +59,8 @@ class Expander {
     const fs::file_status status = fs::status(path, error);
     if (fs::exists(status)) {
       AddExisting(path, status);
+    } else if (IsOciUrl(path)) {
+      diagnostics_.push_back({Severity::kError, OciRefusal(path)});
     } else if (path.ends_with("/...")) {
       Add(path.substr(0, path.size() - 4));
     } else if (IsGlob(path)) {

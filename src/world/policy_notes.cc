@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "input/oci_inputs.h"
 #include "json/json.h"
 #include "policy/common/kinds.h"
 #include "world/scopes.h"
@@ -278,10 +279,15 @@ std::string KyvernoHint(std::string_view kind, policy::Family family) {
                                         : "its versions are v1, v1beta1 and v1alpha1";
 }
 
+bool DescribesOciBundle(const input::Document& document) {
+  return document.kind == "PolicyBundle" &&
+         schema::ParseApiVersion(document.api_version).group.ends_with("kyverno.io");
+}
+
 }  // namespace
 
 bool IsMeantAsPolicy(const input::Document& document) {
-  if (input::IsPolicyRole(document.role)) return true;
+  if (input::IsPolicyRole(document.role) || DescribesOciBundle(document)) return true;
   const std::string_view group = schema::ParseApiVersion(document.api_version).group;
   // It names data that policies look up.
   if (group == "kyverno.io" && document.kind == "GlobalContextEntry") return false;
@@ -295,6 +301,11 @@ base::Error NotEvaluated(const input::Document& document) {
   const std::string kind(document.kind);
   const std::string version(document.api_version);
   base::Error error(base::ErrorCode::kUnsupported, "", "kind");
+  if (DescribesOciBundle(document)) {
+    error.message = "a PolicyBundle describes an OCI bundle, which Portcullis does not read";
+    error.hint = input::kOciAdvice;
+    return error;
+  }
   const std::string missing = "no matches for kind \"" + kind + "\" in version \"" + version + "\"";
   if (document.api_version.starts_with("policies.kyverno.io/")) {
     error.message = missing;

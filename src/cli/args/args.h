@@ -110,6 +110,7 @@ struct TestArgs {
   bool fail_only = false;
   bool require_tests = false;
   bool coverage = false;
+  bool fails_on_deprecations = false;
 };
 
 struct CelArgs {

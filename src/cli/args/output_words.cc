@@ -85,6 +85,8 @@ std::string SettleOutputs(const Command& command, Parsed& parsed) {
       }
     }
     if (std::string problem = WordProblem(command, word); !problem.empty()) return problem;
+    if (args.output_is_file.has_value())
+      return "-o " + word + " cannot be combined with --output-file or --output-dir";
     if (!args.output_path.empty() && args.output_path != word) {
       return "-o " + args.output_path + " and -o " + word +
              " are both destinations for mutated objects: pass only one";

@@ -9,6 +9,7 @@
 
 #include "base/join.h"
 #include "base/text.h"
+#include "input/oci_inputs.h"
 #include "report/results.h"
 
 namespace portcullis::cli {
@@ -213,6 +214,9 @@ class Reading {
         return Unknown(UnknownOption(*command_, word));
       } else if (named != command_->commands.end()) {
         command_ = &*named;
+      } else if (is_first && word == "oci") {
+        return Unknown("Portcullis does not push or pull OCI bundles: " +
+                       std::string(input::kOciAdvice));
       } else {
         const std::string near = Suggestion(word, names);
         return Unknown(

@@ -42,7 +42,8 @@ std::vector<Setting> WithSettings(std::vector<Setting> shared, const std::vector
   return shared;
 }
 
-void AddWords(const Command& command, const std::vector<Setting>& settings, ProjectWords& out) {
+void AddWords(const Command& command, const Parsed& parsed, const std::vector<Setting>& settings,
+              ProjectWords& out) {
   const auto is_given = [&command](const std::string& name) {
     // What the command does not have needs no word either.
     return command.Find(name) == nullptr || command.IsGiven(name);
@@ -52,7 +53,7 @@ void AddWords(const Command& command, const std::vector<Setting>& settings, Proj
     const std::string name = option.empty() ? "policies" : option.substr(0, option.find('='));
     // Both give values, and only one of them can.
     const bool is_values = name == "--set" || name == "--values-file";
-    const bool has_form = is_given("--table") || is_given("--policy-report");
+    const bool has_form = parsed.table || is_given("--table") || is_given("--policy-report");
     if (name == "--output" && (has_form || command.config < ConfigUse::kOutputs)) continue;
     if (name == "--strict" && command.config < ConfigUse::kEnvironments) continue;
     if (name == "--kubernetes-version" && !is_given(name))
@@ -129,11 +130,11 @@ ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed) {
     return out;
   }
   if (command.config < ConfigUse::kEnvironments) {
-    AddWords(command, WithAllRoots(config), out);
+    AddWords(command, parsed, WithAllRoots(config), out);
     return out;
   }
   const ProjectWords start = out;
-  AddWords(command, config.settings, out);
+  AddWords(command, parsed, config.settings, out);
   const Args& args = parsed.args;
   out.ignores_environments =
       !config.environments.empty() && parsed.environments.empty() && !args.resources.empty();
@@ -143,7 +144,7 @@ ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed) {
       continue;
     ProjectWords& environment = out.environments.emplace_back(start);
     environment.environment = name;
-    AddWords(command, WithSettings(config.settings, settings), environment);
+    AddWords(command, parsed, WithSettings(config.settings, settings), environment);
   }
   return out;
 }

@@ -63,7 +63,8 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
   const FlagGroup kyverno = command.Group(kKyvernoGroup);
   kyverno.Add("-t,--table", &parsed.table, "same as -o table");
   kyverno.Add("-p,--policy-report", &parsed.policy_report, "same as -o report");
-  kyverno.Add("--output-format yaml|json", &parsed.report_format, "format of that report");
+  kyverno.Add("--output-format yaml|json|table", &parsed.report_format,
+              "format of that report; table is the same as --table");
   kyverno.Add("--detailed-results", &args.detailed_results, "include messages in the table");
   kyverno.Add("--warn-exit-code N", &apply.warn_exit_code,
               "exit status when there are warnings but no failures");
@@ -82,6 +83,29 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
         if (apply.warn_exit_code == 0) apply.warn_exit_code = 1;
       },
       "exit 1 if any result is a warning");
+}
+
+void FinishPolicyResults(const Command& command, Parsed& parsed) {
+  if (parsed.report_format != "table") return;
+  parsed.table = true;
+  command.Refuse({"--policy-report", "--generate-exceptions", "--plan", "--compare-reports"},
+                 " cannot be combined with --output-format table", parsed);
+}
+
+// Unlike -o, these say whether the path is a file or a directory.
+void AddObjectOutputs(const FlagGroup& flags, Args& args) {
+  const auto write_to = [&args](bool is_file) {
+    return [&args, is_file](const std::string& path) {
+      args.output_path = path;
+      args.output_is_file = is_file;
+    };
+  };
+  flags.Add("--output-file FILE", write_to(true),
+            "write mutated and generated objects to this file");
+  flags
+      .Add("--output-dir DIRECTORY", write_to(false),
+           "write mutated and generated objects to this directory, one file each")
+      .Excludes({"--output-file"});
 }
 
 void AddBaseline(Command& command, pipeline::ApplyOptions& apply) {
@@ -175,10 +199,13 @@ void DeclareApply(Command& program, Parsed& parsed) {
            "print all manifests with mutations applied, or nothing if a policy denies one; reads "
            "standard input unless -r is given")
       .Excludes({"--fix", "--generate-exceptions"});
+  AddObjectOutputs(mutations, args);
   AddClusterFlag(command, args);
   AddRepository(command, parsed, ConfigUse::kOutputs);
   const FlagGroup kyverno = command.Group(kKyvernoGroup);
   kyverno.Add("-i,--stdin", &args.results.only_objects, "print mutated and generated objects only");
+  kyverno.Add("--explain", &args.apply.explains_all, "same as --why for every policy")
+      .Excludes({"--policy-report", "--generate-exceptions", "--stdin"});
   kyverno.Add("--continue-on-fail,--continue-on-error,--show-performance", &parsed.ignored_flag,
               "ignored: evaluation always continues");
   kyverno
@@ -187,6 +214,7 @@ void DeclareApply(Command& program, Parsed& parsed) {
       .TakeLast();
   command.finish = [&] {
     args.evaluation = {.assumes_pss = true, .has_gate = true};
+    FinishPolicyResults(command, parsed);
     FinishClusterFlag(command, parsed);
     // The API server has accepted the objects of a cluster.
     if (args.scan.enabled) {
@@ -313,6 +341,7 @@ void DeclareScan(Command& program, Parsed& parsed) {
   AddRegistry(command, args.registry);
   command.finish = [&] {
     args.scan.enabled = true;
+    FinishPolicyResults(command, parsed);
     FinishClusterSelection(parsed);
     args.evaluation.has_gate = !args.scan.plan && !args.scan.compare_reports;
     if (args.evaluation.has_gate) return;

@@ -185,9 +185,11 @@ bool HasComments(const input::Document& document) {
 
 }  // namespace
 
-MutatedOutput::MutatedOutput(std::string path) : path_(std::move(path)) {
+MutatedOutput::MutatedOutput(std::string path, std::optional<bool> is_file)
+    : path_(std::move(path)) {
   std::error_code error;
-  is_file_ = input::HasManifestExtension(path_) && !fs::is_directory(path_, error);
+  is_file_ =
+      is_file.value_or(input::HasManifestExtension(path_) && !fs::is_directory(path_, error));
 }
 
 MutatedOutput::~MutatedOutput() {
@@ -218,6 +220,8 @@ base::Result<void> MutatedOutput::Check() {
   if (is_file_) {
     auto target = base::ResolveLinks(path_);
     if (!target.ok()) return GiveUp(target.TakeError());
+    if (fs::is_directory(*target, error))
+      return GiveUp(base::OutputError(path_, "cannot write the file", EISDIR));
     if (fs::exists(*target, error) && ::access(target->c_str(), W_OK) != 0) {
       return GiveUp(base::OutputError(path_, "cannot write the file", errno));
     }

@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdio>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,8 +31,9 @@ inline constexpr std::string_view kGeneratedFile = "-generated.yaml";
 
 class MutatedOutput {
  public:
-  // With an empty path every call succeeds and writes nothing.
-  explicit MutatedOutput(std::string path);
+  // With an empty path every call succeeds and writes nothing. `is_file`, if it is set, overrides
+  // what the name of the path suggests.
+  explicit MutatedOutput(std::string path, std::optional<bool> is_file = std::nullopt);
   // Removes what was not committed.
   ~MutatedOutput();
   MutatedOutput(const MutatedOutput&) = delete;

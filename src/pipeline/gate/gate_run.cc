@@ -73,7 +73,7 @@ class ApplyRun {
                   .looks_for = [&gate](std::string_view gap) { return gate.LooksFor(gap); }},
                  excuse_problems_),
         session_(options, sink_, excuses_.needs_earlier_reading()),
-        mutated_(options.output_path),
+        mutated_(options.output_path, options.output_is_file),
         why_(session_, secrets_, report::Style(sink_.console().color)) {}
 
   // What --post-renderer gives back.
@@ -110,7 +110,8 @@ class ApplyRun {
     CheckOnly();
     summary_.is_loaded = sink_.errors() == 0 && session_.cluster() == nullptr;
     summary_.policies = std::max(summary_.policies, session_.set().policy_count());
-    const bool explains = !options_.apply.why.empty() && ChooseExplained();
+    const bool explains =
+        (options_.apply.explains_all || !options_.apply.why.empty()) && ChooseExplained();
     session_.EvaluateAll([this](const input::Document& document,
                                 const engine::ManifestResult& result) { Report(document, result); },
                          explains ? &why_ : nullptr,
@@ -189,6 +190,7 @@ class ApplyRun {
       if (!near.empty()) unknown.hint = "did you mean " + std::string(near) + "?";
       sink_.Error(unknown);
     }
+    if (options_.apply.explains_all) chosen = names;
     why_.Choose(chosen);
     return !chosen.empty();
   }
@@ -203,7 +205,7 @@ class ApplyRun {
   }
 
   void Report(const input::Document& document, const engine::ManifestResult& result) {
-    if (!options_.apply.why.empty() && why_.is_choosy()) ShowWhy(document, result);
+    if (why_.is_choosy()) ShowWhy(document, result);
     report::ResourceResults out;
     uses_.NoteKind(document.kind);
     const auto gap = validation_.AddGap(document, result, !session_.variables().unknown.empty());

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,7 @@ struct ApplyOptions {
   bool server_side = false;  // all manifests are deployed with server-side apply
   bool audit_warn = false;
   std::vector<std::string> why;  // policies whose decisions are explained beside the results
+  bool explains_all = false;     // as if `why` named every policy
   int warn_exit_code = 0;
   bool warn_no_pass = false;
   bool fix = false;            // mutated objects are written back into their files
@@ -122,14 +124,15 @@ struct Options {
   // The results.
   bool strict = false;
   bool allow_empty = false;
-  bool verbose = false;           // lists what is counted otherwise
-  bool quiet = false;             // findings and errors only
-  bool show_secrets = false;      // values of Secrets are not masked
-  bool shows_objects = false;     // some output contains whole mutated objects
-  std::string severity;           // findings of policies below it do not count
-  std::vector<std::string> only;  // policies whose results count; empty: all
-  std::string output_path;        // file or folder for mutated objects
-  std::size_t threads = 0;        // 0: one for each processor
+  bool verbose = false;                // lists what is counted otherwise
+  bool quiet = false;                  // findings and errors only
+  bool show_secrets = false;           // values of Secrets are not masked
+  bool shows_objects = false;          // some output contains whole mutated objects
+  std::string severity;                // findings of policies below it do not count
+  std::vector<std::string> only;       // policies whose results count; empty: all
+  std::string output_path;             // file or folder for mutated objects
+  std::optional<bool> output_is_file;  // not set: the suffix of that path decides
+  std::size_t threads = 0;             // 0: one for each processor
 
   ApplyOptions apply;
   ScanOptions scan;
