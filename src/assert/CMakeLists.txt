@@ -1,1 +1,1 @@
-pc_library(assert DEPS pc_jmespath pc_json)
+pc_library(assert DEPS pc_cel pc_jmespath pc_json)

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "assert/cel_expressions.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "doc/path.h"
@@ -83,6 +84,11 @@ class Bindings final : public jmespath::Host {
   void Bind(std::string_view name, const Value& value) {
     if (!name.empty()) bound_.emplace_back(name, value);
   }
+  Value AsMap(base::Arena& arena) const {
+    doc::MapBuilder out;
+    for (const auto& [name, value] : bound_) out.Set(name, value);
+    return out.Build(arena);
+  }
   std::size_t size() const { return bound_.size(); }
   void Forget(std::size_t size) { bound_.resize(size); }
 
@@ -114,10 +120,16 @@ class Evaluator {
     outcome_.errors.push_back(std::move(error));
   }
 
-  // What a missing key gives is null here. Values may point into their expression, which stays.
+  // A missing key gives null in JMESPath, and an error in CEL.
   base::Result<Value> Ask(std::string_view text, const Value& subject) {
+    const auto as_cel = [&] { return EvaluateCel(text, subject, bindings_.AsMap(arena_), arena_); };
+    if (ReadsCelVariable(text)) return as_cel();
     auto parsed = jmespath::Expression::Parse(text, {.variables = true});
-    if (!parsed.ok()) return parsed.TakeError();
+    if (!parsed.ok()) {
+      auto constant = as_cel();  // such as `(2 * 3)`
+      if (constant.ok()) return constant;
+      return parsed.TakeError();
+    }
     const jmespath::Answer answer = parsed->Evaluate(subject, bindings_, arena_);
     if (answer.state == jmespath::Answer::State::kError) {
       return base::Error(base::ErrorCode::kInvalid,

@@ -3,11 +3,13 @@
 
 // Assertion trees as `checks` of test files use them (docs/spec/cli-and-server.md 2.12): a tree of
 // the shape that is expected. A map asserts about the members it names, a list about as many items,
-// a scalar is equal; a key or a string in parentheses is a JMESPath expression on the value at its
-// place, and `~.key` asserts about every item of a list.
+// a scalar is equal; a key or a string in parentheses is an expression on the value at its place,
+// and `~.key` asserts about every item of a list. An expression is CEL if it reads `object` or
+// `bindings`, and otherwise JMESPath.
 //
 //   ~i.containers->all:            every container; $i is its number, $all the list
 //     (length(name) > `3`): true
+//     (object.name == bindings.all[bindings.i].name): true
 //
 // Pure functions, thread-safe; nesting is bounded.
 

@@ -19,12 +19,14 @@ bool IsEmpty(const Value& value) {
   return value.is_null() || ((value.is_map() || value.is_list()) && value.size() == 0);
 }
 
-Value Tidy(const Value& value, base::Arena& arena, int depth) {
+enum class EmptyItems : std::uint8_t { kDrop, kKeep };
+
+Value Tidy(const Value& value, EmptyItems empty_items, base::Arena& arena, int depth) {
   if (depth > kMaxDepth) return value;
   if (value.is_map()) {
     doc::MapBuilder out;
     for (const doc::MapEntry& entry : value.as_map()) {
-      const Value member = Tidy(entry.value, arena, depth + 1);
+      const Value member = Tidy(entry.value, empty_items, arena, depth + 1);
       if (!IsEmpty(member)) out.Set(entry.key, member);
     }
     return out.Build(arena);
@@ -32,8 +34,8 @@ Value Tidy(const Value& value, base::Arena& arena, int depth) {
   if (value.is_list()) {
     std::vector<Value> items;
     for (const Value& item : value.as_list()) {
-      const Value tidied = Tidy(item, arena, depth + 1);
-      if (!IsEmpty(tidied)) items.push_back(tidied);
+      const Value tidied = Tidy(item, empty_items, arena, depth + 1);
+      if (empty_items == EmptyItems::kKeep || !IsEmpty(tidied)) items.push_back(tidied);
     }
     return doc::MakeList(arena, items);
   }
@@ -129,20 +131,30 @@ class Comparison {
   std::vector<std::string> lines_;
 };
 
+std::vector<std::string> CompareObjects(const Value& expected, const Value& actual,
+                                        EmptyItems empty_items, base::Arena& arena) {
+  const Value left = Tidy(WithoutImplied(expected, arena), empty_items, arena, 0);
+  const Value right = Tidy(WithoutImplied(actual, arena), empty_items, arena, 0);
+  Comparison comparison;
+  comparison.Compare(&left, &right, "", 0);
+  return comparison.Take();
+}
+
 }  // namespace
 
 Value Tidied(const Value& object, base::Arena& arena) {
   if (!object.is_map()) return object;
-  return Tidy(WithoutImplied(object, arena), arena, 0);
+  return Tidy(WithoutImplied(object, arena), EmptyItems::kDrop, arena, 0);
 }
 
 std::vector<std::string> Differences(const Value& expected, const Value& actual,
                                      base::Arena& arena) {
-  const Value left = Tidied(expected, arena);
-  const Value right = Tidied(actual, arena);
-  Comparison comparison;
-  comparison.Compare(&left, &right, "", 0);
-  return comparison.Take();
+  return CompareObjects(expected, actual, EmptyItems::kDrop, arena);
+}
+
+std::vector<std::string> DifferencesWithEmptyItems(const Value& expected, const Value& actual,
+                                                   base::Arena& arena) {
+  return CompareObjects(expected, actual, EmptyItems::kKeep, arena);
 }
 
 CaseSelector CaseSelector::Parse(std::string_view text, std::vector<std::string>& messages) {

@@ -7,7 +7,9 @@
 
 #include "base/join.h"
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "policy/common/kinds.h"
+#include "testfile/object_comparer.h"
 
 namespace portcullis::testfile {
 namespace {
@@ -64,11 +66,6 @@ class SubjectIndex {
   std::unordered_map<std::string, std::vector<std::pair<const Subject*, bool>>> by_name_;
 };
 
-std::string MetadataText(const Value& object, std::string_view name) {
-  const Value* metadata = object.Find("metadata");
-  return metadata == nullptr ? std::string() : std::string(metadata->StringAt(name));
-}
-
 // An object under test together with the targets of the same identity.
 struct Selected {
   const Subject* trigger = nullptr;
@@ -82,9 +79,10 @@ class Matcher {
  public:
   // `evaluated` and `index` are those of the run that the expectation is about, or null.
   Matcher(const MatchInput& input, const Expectation& expectation, const Evaluated* evaluated,
-          const SubjectIndex* index, Rows& out)
+          const SubjectIndex* index, ObjectComparer& objects, Rows& out)
       : input_(input),
         expectation_(expectation),
+        objects_(objects),
         out_(out),
         first_(out.rows.size()),
         evaluated_(evaluated),
@@ -140,7 +138,8 @@ class Matcher {
   void CheckRule() {
     if (expectation_.rule.empty() || fact_ == nullptr || !fact_->problem.empty()) return;
     if (!fact_->has_rules) {
-      if (expectation_.rule == fact_->name) return;
+      if (expectation_.rule == fact_->name || expectation_.rule == ResultNameOf(fact_->kind))
+        return;
       Note(fact_->kind + " " + fact_->name + " has no rule \"" + expectation_.rule +
                "\": policies of this kind have no named rules, so the row applies to the whole "
                "policy",
@@ -182,13 +181,20 @@ class Matcher {
     (is_target ? selected.target : selected.trigger) = &subject;
   }
 
+  bool expects_skip() const { return expectation_.result == "skip"; }
+
+  // Such a target has a result only for an expectation that names it and expects `skip`.
+  static bool IsUntouchedTarget(const Subject& subject) {
+    return subject.responses.empty() && !subject.original.is_null();
+  }
+
   template <typename F>
   std::size_t AddIf(std::vector<Selected>& out, F&& wanted) {
     std::size_t count = 0;
     if (evaluated_ == nullptr) return count;
     for (const bool targets : {true, false}) {
       for (const Subject& subject : targets ? evaluated_->targets : evaluated_->triggers) {
-        if (!wanted(subject)) continue;
+        if (!wanted(subject) || (IsUntouchedTarget(subject) && !expects_skip())) continue;
         Add(out, subject, targets);
         ++count;
       }
@@ -200,14 +206,26 @@ class Matcher {
     return subject.payload || expectation_.kind.empty() || subject.kind == expectation_.kind;
   }
 
+  bool NamesUntouchedTarget(const std::string& entry) const {
+    bool found = false;
+    if (index_ == nullptr) return found;
+    index_->Find(entry, [&](const Subject& subject, bool /*is_target*/) {
+      found = found || (IsUntouchedTarget(subject) && Names(entry, subject) && IsKind(subject));
+    });
+    return found;
+  }
+
   std::vector<Selected> Select() {
     std::vector<Selected> out;
     for (std::size_t i = 0; i < expectation_.resources.size(); ++i) {
       const std::string& entry = expectation_.resources[i];
       bool right_kind = false;
       std::size_t count = 0;
+      const bool is_untouched = NamesUntouchedTarget(entry);
       const auto take = [&](const Subject& subject, bool is_target) {
         if (!Names(entry, subject)) return;
+        // A target often has the name of its trigger, so the kind must tell them apart.
+        if (is_untouched && expects_skip() ? !IsKind(subject) : IsUntouchedTarget(subject)) return;
         right_kind = right_kind || IsKind(subject);
         Add(out, subject, is_target);
         ++count;
@@ -216,6 +234,8 @@ class Matcher {
       const std::string at = ".resources[" + std::to_string(i) + "]";
       if (count == 0 && !expectation_.old_resources.empty()) {
         AddNothing("\"" + entry + "\" must be in both resources and " + expectation_.old_resources);
+      } else if (count == 0 && is_untouched) {
+        Note("no policy changes the target \"" + entry + "\", so its result is skip", at);
       } else if (count == 0) {
         Note("no resource is named \"" + entry + "\"", at, ClosestResource(entry));
       } else if (!right_kind) {
@@ -238,7 +258,7 @@ class Matcher {
            ".resourceSpecs");
     }
     if (out.empty() && out_.rows.size() == first_) {
-      AddIf(out, [](const Subject&) { return true; });
+      AddIf(out, [](const Subject& subject) { return !IsUntouchedTarget(subject); });
       const bool right_kind = std::any_of(out.begin(), out.end(),
                                           [&](const Selected& item) { return IsKind(item.any()); });
       if (!right_kind && !out.empty() && expectation_.resources.empty()) {
@@ -293,6 +313,10 @@ class Matcher {
           if (!AddRow(*selected.target, rule, response.object)) skipped = true;
         }
       }
+      const Value& original = selected.target->original;
+      const bool is_loaded = fact_ != nullptr && fact_->problem.empty();
+      if (!has_rows() && !skipped && expects_skip() && is_loaded && !original.is_null())
+        skipped = !AddRow(*selected.target, ResultOfUntouchedTarget(), original);
     }
     skipped_ = skipped_ || skipped;
     if (!has_rows() && !skipped) AddNotFound(selected.any());
@@ -347,7 +371,8 @@ class Matcher {
   }
 
   void CompareStatus(const RuleResponse& rule, Row& row) const {
-    row.actual = policy::OutcomeName(rule.outcome);
+    // A mutation that finds nothing to change in a target satisfies both `pass` and `skip`.
+    row.actual = rule.is_unchanged && expects_skip() ? "skip" : policy::OutcomeName(rule.outcome);
     row.message = rule.message;
     row.ok = row.actual == row.expected;
     row.reason = row.ok ? "Ok" : "Want " + row.expected + ", got " + row.actual;
@@ -359,100 +384,40 @@ class Matcher {
   bool AddRow(const Subject& subject, const RuleResponse& rule, const Value& object) {
     Row row = NewRow(rule.rule, subject.Key());
     CompareStatus(rule, row);
-    if (!expectation_.patched_resources.empty()) {
-      switch (ComparePatched(object, row)) {
-        case Found::kSame:
-          break;
-        case Found::kMissing:
-          if (!expectation_.fail_on_missing) {
-            Note(expectation_.patched_resources + " has no " + subject.kind + " " + subject.name +
-                     ": the mutated object is not compared",
-                 ".patchedResources");
-            return false;
-          }
-          [[fallthrough]];
-        case Found::kDiffers:
-          row.ok = false;
-          break;
-      }
+    if (!rule.message_error.empty()) Note(BrokenMessageNote(subject, rule), "");
+    if (!expectation_.patched_resources.empty() &&
+        !objects_.ComparePatched(expectation_, object, row, notes_) &&
+        !expectation_.fail_on_missing) {
+      Note(expectation_.patched_resources + " has no " + subject.kind + " " + subject.name +
+               ": the mutated object is not compared",
+           ".patchedResources");
+      return false;
     }
     out_.rows.push_back(std::move(row));
     return true;
   }
 
-  enum class Found : std::uint8_t { kSame, kDiffers, kMissing };
-
-  Found ComparePatched(const Value& object, Row& row) {
-    const auto read = input_.files.Read(expectation_.patched_resources);
-    if (!read.ok()) {
-      row.reason = "Resource error";
-      row.message = read.error().message;
-      return Found::kDiffers;
+  // The result for a target that the rule did not write: `skip`, unless an error stopped the rule.
+  RuleResponse ResultOfUntouchedTarget() const {
+    for (const Subject& trigger : evaluated_->triggers) {
+      for (const Response& response : trigger.responses) {
+        if (!IsAbout(response)) continue;
+        for (const RuleResponse& rule : response.rules) {
+          if (IsWanted(response, rule) && rule.outcome == policy::Outcome::kError) return rule;
+        }
+      }
     }
-    const Value* expected = FindSame(*read, object);
-    if (expected == nullptr) {
-      row.reason = "Resource error";
-      row.message = "failed to load PatchedResources resource (resource with name " +
-                    MetadataText(object, "name") + " not found in manifest)";
-      return Found::kMissing;
-    }
-    const auto lines = Differences(*expected, object, input_.arena);
-    if (lines.empty()) return Found::kSame;
-    row.reason = "Resource diff";
-    row.message = "Patched resource didn't match the patched resource in the test result\n" +
-                  base::Join(lines, "\n");
-    return Found::kDiffers;
-  }
-
-  static const Value* FindSame(const std::vector<Value>& objects, const Value& object) {
-    const auto ns_of = [](const Value& value) {
-      const std::string ns = MetadataText(value, "namespace");
-      return ns.empty() ? std::string("default") : ns;
-    };
-    const auto it = std::find_if(objects.begin(), objects.end(), [&](const Value& other) {
-      return other.StringAt("apiVersion") == object.StringAt("apiVersion") &&
-             other.StringAt("kind") == object.StringAt("kind") && ns_of(other) == ns_of(object) &&
-             MetadataText(other, "name") == MetadataText(object, "name");
-    });
-    return it == objects.end() ? nullptr : &*it;
+    RuleResponse out;
+    out.rule = expectation_.rule;
+    out.outcome = policy::Outcome::kSkip;
+    out.message = "the policy does not change the target";
+    return out;
   }
 
   void AddGenerated(const RuleResponse& rule, const Value& object) {
-    Row row = NewRow(rule.rule, "/" + MetadataText(object, "name"));
+    Row row = NewRow(rule.rule, "/" + std::string(doc::MapAt(object, "metadata").StringAt("name")));
     CompareStatus(rule, row);
-    bool same = expectation_.generated_resources.empty();
-    std::vector<std::string> differences;
-    for (const std::string& file : expectation_.generated_resources) {
-      if (same) break;
-      const auto read = input_.files.Read(file);
-      if (!read.ok()) {
-        differences = {read.error().message};
-        row.reason = "Resource error";
-        continue;
-      }
-      const Value* expected = FindSame(*read, object);
-      if (expected == nullptr) {
-        if (differences.empty()) {
-          differences = {"no " + std::string(object.StringAt("kind")) + " " +
-                         MetadataText(object, "name") + " in " + file};
-        }
-        continue;
-      }
-      differences = Differences(*expected, object, input_.arena);
-      same = differences.empty();
-    }
-    if (!same) {
-      row.ok = false;
-      if (row.reason != "Resource error") row.reason = "Resource diff";
-      row.message = (expectation_.generated_resources.size() > 1
-                         ? "Generated resource didn't match any of the expected generated "
-                           "resources in the test result\n"
-                         : "Generated resource didn't match the generated resource in the test "
-                           "result\n") +
-                    base::Join(differences, "\n");
-    } else if (row.ok) {
-      row.reason = "Ok";
-    }
+    objects_.CompareGenerated(expectation_, object, row, notes_);
     out_.rows.push_back(std::move(row));
   }
 
@@ -492,6 +457,7 @@ class Matcher {
 
   const MatchInput& input_;
   const Expectation& expectation_;
+  ObjectComparer& objects_;
   Rows& out_;
   std::size_t first_;
   const Evaluated* evaluated_;
@@ -515,17 +481,36 @@ bool Subject::SameObject(const Subject& other) const {
          api_version == other.api_version;
 }
 
+std::string BrokenMessageNote(const Subject& subject, const RuleResponse& rule) {
+  return "the policy's message cannot be evaluated for " + subject.Key() + ": " +
+         rule.message_error;
+}
+
+std::string_view ResultNameOf(std::string_view policy_kind) {
+  return policy_kind == "ValidatingPolicy" || policy_kind == "NamespacedValidatingPolicy"
+             ? "validation"
+             : "";
+}
+
 Rows MatchExpectations(const MatchInput& input) {
   Rows out;
+  ObjectComparer objects(input);
+  std::vector<const Expectation*> faultless;    // for the others, the author has been told enough
   std::map<std::string, SubjectIndex> indexes;  // by operation
   for (const auto& [operation, evaluated] : input.runs) indexes.try_emplace(operation, evaluated);
   for (const Expectation& expectation : input.expectations) {
     const auto run = input.runs.find(expectation.run());
     const bool is_there = run != input.runs.end();
+    const std::size_t rows = out.rows.size();
+    const std::size_t notes = out.notes.size();
     Matcher(input, expectation, is_there ? &run->second : nullptr,
-            is_there ? &indexes.at(run->first) : nullptr, out)
+            is_there ? &indexes.at(run->first) : nullptr, objects, out)
         .Run();
+    if (out.notes.size() == notes &&
+        std::ranges::all_of(std::span(out.rows).subspan(rows), &Row::ok))
+      faultless.push_back(&expectation);
   }
+  for (const Expectation* expectation : faultless) objects.ReportMissing(*expectation, out);
   return out;
 }
 

@@ -40,6 +40,8 @@ struct RuleResponse {
   bool mutates = false;
   bool generates = false;
   std::vector<doc::Value> generated;
+  std::string message_error = {};  // why the author's message could not be evaluated
+  bool is_unchanged = false;       // the rule ran on a target, and left it as it was
 };
 
 // One policy on one object. Without rules the policy was asked and had nothing to say.
@@ -55,15 +57,21 @@ struct Subject {
   std::string api_version, kind, ns, name;
   bool payload = false;  // `name` is a payload's path
   std::vector<Response> responses;
+  doc::Value original = {};  // of a target: the object as the test gives it
 
   // "apps/v1/Deployment/default/web", "v1/Namespace//a", "/payload.json".
   std::string Key() const;
   bool SameObject(const Subject& other) const;
 };
 
+// What a test says about a result whose `message_error` is set.
+std::string BrokenMessageNote(const Subject& subject, const RuleResponse& rule);
+
 struct Evaluated {
   std::vector<Subject> triggers;
-  std::vector<Subject> targets;  // of mutateExisting; `object` of the response is the new target
+  // Of mutateExisting; `object` of a response is the new target. A target on which no rule ran has
+  // no responses.
+  std::vector<Subject> targets;
 };
 
 // By Expectation::run(); "" is the default run.
@@ -79,6 +87,10 @@ struct PolicyFact {
   std::string vacuous_path;  // the member of the policy that says nothing
   base::SourceSpan span;     // where it is written, if it is vacuous
 };
+
+// What Kyverno 1.20 calls the result of a policy of this kind, which has no named rules:
+// "validation" for a ValidatingPolicy. Empty for the other kinds.
+std::string_view ResultNameOf(std::string_view policy_kind);
 
 class CaseSelector {
  public:
@@ -103,6 +115,10 @@ doc::Value Tidied(const doc::Value& object, base::Arena& arena);
 std::vector<std::string> Differences(const doc::Value& expected, const doc::Value& actual,
                                      base::Arena& arena);
 
+// The same, but an empty list item counts: `ingress: [{}]` differs from `ingress: []`.
+std::vector<std::string> DifferencesWithEmptyItems(const doc::Value& expected,
+                                                   const doc::Value& actual, base::Arena& arena);
+
 struct Row {
   std::string policy, rule, resource;
   std::string expected;
@@ -125,6 +141,10 @@ class ExpectedObjects {
  public:
   virtual ~ExpectedObjects() = default;
   virtual base::Result<std::vector<doc::Value>> Read(const std::string& file) = 0;
+  // The same for a file that no comparison has needed, so its problems must not fail the run.
+  virtual base::Result<std::vector<doc::Value>> ReadQuietly(const std::string& file) {
+    return Read(file);
+  }
 };
 
 struct MatchInput {
@@ -134,6 +154,8 @@ struct MatchInput {
   ExpectedObjects& files;
   base::Arena& arena;
   bool strict = false;
+  // Files of expected objects that are also named by results which --test-case-selector left out.
+  std::span<const std::string> partly_used_files = {};
 };
 
 Rows MatchExpectations(const MatchInput& input);

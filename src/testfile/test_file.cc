@@ -39,7 +39,7 @@ void TakeDeprecated(Fields& fields, std::string_view old_name, std::string_view 
                     std::string& target, Problems& problems) {
   if (!fields.Has(old_name)) return;
   const std::string text = fields.Text(old_name);
-  problems.Warning(
+  problems.Deprecated(
       "`" + std::string(old_name) + "` is deprecated: write `" + std::string(new_name) + "`",
       fields.PathOf(old_name));
   if (target.empty()) target = text;
@@ -161,8 +161,8 @@ void DecodeHead(Fields& fields, TestFile& out, Problems& problems) {
   const std::string api_version = fields.Text("apiVersion");
   const std::string kind = fields.Text("kind");
   if (api_version.empty() || kind.empty()) {
-    problems.Warning("test file without apiVersion or kind: a deprecated form", "",
-                     "write apiVersion: cli.kyverno.io/v1alpha1 and kind: Test");
+    problems.Deprecated("test file without apiVersion or kind: a deprecated form", "",
+                        "write apiVersion: cli.kyverno.io/v1alpha1 and kind: Test");
   }
   if (!kind.empty() && kind != "Test") {
     problems.Error(base::ErrorCode::kInvalid, "a document of kind Test is expected, not " + kind,
@@ -215,7 +215,7 @@ TestFile DecodeTest(const Value& root, Problems& problems) {
   out.json_payloads = fields.Texts("jsonPayloads");
   const std::string payload = fields.Text("jsonPayload");
   if (!payload.empty()) {
-    problems.Warning("`jsonPayload` is deprecated: write `jsonPayloads`", "jsonPayload");
+    problems.Deprecated("`jsonPayload` is deprecated: write `jsonPayloads`", "jsonPayload");
     if (out.json_payloads.empty()) out.json_payloads.push_back(payload);
   }
   for (std::string& name : out.json_payloads) name = CleanPath(name);

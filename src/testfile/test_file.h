@@ -31,8 +31,9 @@
 namespace portcullis::testfile {
 
 struct Problems {
-  base::ErrorList errors;    // the document cannot be used as it is
-  base::ErrorList warnings;  // deprecated spellings and the like
+  base::ErrorList errors;             // the document cannot be used as it is
+  base::ErrorList warnings;           // deprecated spellings and the like
+  base::ErrorList deprecations = {};  // those of the warnings that are about a deprecated form
 
   void Error(base::ErrorCode code, std::string message, std::string path, std::string hint = {}) {
     errors.emplace_back(code, std::move(message), std::move(path));
@@ -41,6 +42,10 @@ struct Problems {
   void Warning(std::string message, std::string path, std::string hint = {}) {
     warnings.emplace_back(base::ErrorCode::kInvalid, std::move(message), std::move(path));
     warnings.back().hint = std::move(hint);
+  }
+  void Deprecated(std::string message, std::string path, std::string hint = {}) {
+    Warning(std::move(message), std::move(path), std::move(hint));
+    deprecations.push_back(warnings.back());
   }
 };
 

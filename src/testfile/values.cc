@@ -13,7 +13,7 @@ void DecodeHead(Fields& fields, std::string_view expected, Problems& problems) {
   const std::string api_version = fields.Text("apiVersion");
   const std::string kind = fields.Text("kind");
   if (api_version.empty() || kind.empty()) {
-    problems.Warning(
+    problems.Deprecated(
         std::string(expected) + " file without apiVersion or kind: a deprecated form", "",
         "write apiVersion: cli.kyverno.io/v1alpha1 and kind: " + std::string(expected));
   } else if (kind != expected) {

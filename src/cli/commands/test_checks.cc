@@ -2,6 +2,7 @@
 
 #include "assert/assertion_tree.h"
 #include "cli/commands/test_command.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "policy/common/family.h"
 
@@ -12,13 +13,23 @@ using doc::Value;
 
 Value Text(base::Arena& arena, std::string_view text) { return doc::MakeString(arena, text); }
 
+// The name of a result for a tree. Before Kyverno 1.20 that of a ValidatingPolicy was empty, and a
+// tree may still ask for that.
+std::string_view ResultNameFor(const Value& tree, const testfile::RuleResponse& rule,
+                               const testfile::Response& response) {
+  const Value* asked = doc::Member(tree, "name");
+  const bool asks_for_empty = asked != nullptr && asked->is_string() && asked->as_string().empty();
+  if (!rule.rule.empty() || asks_for_empty) return rule.rule;
+  return testfile::ResultNameOf(response.policy_kind);
+}
+
 // What `assert` and `error` are about.
-Value RuleSubject(const testfile::RuleResponse& rule, const testfile::Response& response,
-                  base::Arena& arena) {
+Value RuleSubject(const Value& tree, const testfile::RuleResponse& rule,
+                  const testfile::Response& response, base::Arena& arena) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(response.policy_kind);
   const bool mutates = kind != nullptr && kind->verb == policy::Verb::kMutate;
   doc::MapBuilder out;
-  out.Set("name", Text(arena, rule.rule));
+  out.Set("name", Text(arena, ResultNameFor(tree, rule, response)));
   out.Set("ruleType", Value::String(rule.generates ? "Generation"
                                     : mutates      ? "Mutation"
                                                    : "Validation"));
@@ -80,12 +91,13 @@ class TestChecksCheckRun {
   void Visit(const testfile::Subject& subject) {
     for (const testfile::Response& response : subject.responses) {
       if (broken_) return;
+      if (response.rules.empty()) continue;  // it has no object either
       const Value* policy = inputs_.PolicyDocument(response);
       if (!Selects(check_.match_resource, response.object)) continue;
       if (policy == nullptr || !Selects(check_.match_policy, *policy)) continue;
       for (const testfile::RuleResponse& rule : response.rules) {
         doc::MapBuilder name;
-        name.Set("name", Text(inputs_.arena(), rule.rule));
+        name.Set("name", Text(inputs_.arena(), ResultNameFor(check_.match_rule, rule, response)));
         if (!Selects(check_.match_rule, name.Build(inputs_.arena()))) continue;
         ++selected_;
         Check(subject, response, rule);
@@ -95,7 +107,10 @@ class TestChecksCheckRun {
 
   void Check(const testfile::Subject& subject, const testfile::Response& response,
              const testfile::RuleResponse& rule) {
-    const Value value = RuleSubject(rule, response, inputs_.arena());
+    const auto evaluate = [&](const Value& tree) {
+      base::Arena& arena = inputs_.arena();
+      return assertion::Evaluate(tree, RuleSubject(tree, rule, response, arena), arena);
+    };
     testfile::Row row = NewRow(response.policy, rule.rule, subject.Key());
     row.expected = "check";
     row.actual = policy::OutcomeName(rule.outcome);
@@ -103,8 +118,7 @@ class TestChecksCheckRun {
     row.reason = "Ok";
     row.message = rule.message;
     if (!check_.assert_tree.is_null()) {
-      const assertion::Outcome outcome =
-          assertion::Evaluate(check_.assert_tree, value, inputs_.arena());
+      const assertion::Outcome outcome = evaluate(check_.assert_tree);
       if (!outcome.errors.empty()) {
         Break(outcome);
         return;
@@ -120,8 +134,7 @@ class TestChecksCheckRun {
       }
     }
     if (row.ok && !check_.error_tree.is_null()) {
-      const assertion::Outcome outcome =
-          assertion::Evaluate(check_.error_tree, value, inputs_.arena());
+      const assertion::Outcome outcome = evaluate(check_.error_tree);
       if (!outcome.errors.empty()) {
         Break(outcome);
         return;
@@ -131,6 +144,12 @@ class TestChecksCheckRun {
         row.reason = "The assertion succeeded but was expected to fail";
         row.message = row.reason;
       }
+    }
+    if (row.ok && !rule.message_error.empty()) {
+      const std::string text = testfile::BrokenMessageNote(subject, rule);
+      out_.notes.emplace_back(base::ErrorCode::kInvalid, text, check_.path);
+      row.ok = !strict_;
+      if (strict_) row.reason = row.message = text;
     }
     out_.rows.push_back(std::move(row));
   }
@@ -261,6 +280,7 @@ void ResponseBuilder::AddRow(const policy::ResultRow& row) {
   rule.rule = RuleOf(info, row.rule);
   rule.outcome = row.outcome;
   rule.message = row.message;
+  rule.message_error = row.message_error;
   rule.exceptions.assign(row.exceptions.begin(), row.exceptions.end());
   rule.withheld.assign(row.withheld_exceptions.begin(), row.withheld_exceptions.end());
   rule.mutates = !row.object.is_null();
@@ -268,6 +288,7 @@ void ResponseBuilder::AddRow(const policy::ResultRow& row) {
   if (info.type->family == policy::Family::kNative && !response.rules.empty()) {
     testfile::RuleResponse& first = response.rules.front();
     if (Weight(rule.outcome) > Weight(first.outcome)) first = std::move(rule);
+    if (first.message_error.empty()) first.message_error = row.message_error;
     return;
   }
   response.rules.push_back(std::move(rule));
@@ -298,6 +319,7 @@ void ResponseBuilder::AddTargets(std::vector<testfile::Subject>& targets) const 
     testfile::RuleResponse& rule = response.rules.emplace_back();
     rule.rule = RuleOf(*produced.policy, produced.rule);
     rule.message = "success";
+    rule.is_unchanged = produced.is_unchanged;
   }
 }
 

@@ -13,6 +13,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/commands/test_inputs.h"
+#include "input/oci_inputs.h"
 #include "input/source_names.h"
 #include "pipeline/inputs/diagnostics.h"
 #include "pipeline/inputs/ordered_work.h"
@@ -98,6 +99,8 @@ class TestRun {
       FindBelow(path, 0);
     } else if (fs::exists(status)) {
       AddFile(path);
+    } else if (input::IsOciUrl(path)) {
+      sink_.Error(input::OciRefusal(path));
     } else {
       Fail(path, base::ErrorCode::kNotFound, "no such file or directory");
     }
@@ -336,11 +339,20 @@ int RunTest(const Args& args) { return TestRun(args).Run(); }
 namespace {
 
 // Keeps the expectations that the filter selects. False: there were some, and none is left.
-bool Filter(const testfile::CaseSelector& selector, testfile::TestFile& test) {
+// `files` gets the files of expected objects that the omitted cases name.
+bool Filter(const testfile::CaseSelector& selector, testfile::TestFile& test,
+            std::vector<std::string>& files) {
   if (selector.selects_all() || test.results.empty()) return true;
   std::vector<testfile::Expectation> kept;
   for (testfile::Expectation& expectation : test.results) {
-    if (selector.Select(expectation)) kept.push_back(std::move(expectation));
+    const std::size_t named = expectation.resources.size();
+    const bool is_selected = selector.Select(expectation);
+    if (!is_selected || expectation.resources.size() != named) {
+      files.push_back(expectation.patched_resources);
+      files.insert(files.end(), expectation.generated_resources.begin(),
+                   expectation.generated_resources.end());
+    }
+    if (is_selected) kept.push_back(std::move(expectation));
   }
   test.results = std::move(kept);
   return !test.results.empty();
@@ -377,6 +389,17 @@ void AddVacuousPolicies(std::span<const testfile::PolicyFact> policies, report::
   }
 }
 
+void AddDeprecationRows(const base::ErrorList& deprecations, report::TestSuite& out) {
+  for (const base::Error& deprecation : deprecations) {
+    testfile::Row& row = out.rows.emplace_back();
+    row.resource = deprecation.span.file;
+    row.reason = "Deprecated";
+    row.message = deprecation.message;
+    row.place = deprecation.span;
+    row.path = deprecation.path;
+  }
+}
+
 }  // namespace
 
 SuiteOutcome RunTestDocument(const Args& args, const pipeline::TestSource& source,
@@ -389,7 +412,8 @@ SuiteOutcome RunTestDocument(const Args& args, const pipeline::TestSource& sourc
   out.report.name = test.name;
   document.Report(problems, sink);
   if (!problems.errors.empty()) return out;
-  if (!Filter(selector, test)) {
+  std::vector<std::string> partly_used_files;
+  if (!Filter(selector, test, partly_used_files)) {
     out.selected = false;
     return out;
   }
@@ -403,8 +427,9 @@ SuiteOutcome RunTestDocument(const Args& args, const pipeline::TestSource& sourc
   inputs.Load();
   inputs.Evaluate();
   if (args.test.coverage) out.validations = inputs.Coverage();
-  testfile::Rows rows = testfile::MatchExpectations(
-      {test.results, inputs.runs(), inputs.policies(), inputs, inputs.arena(), args.strict});
+  testfile::Rows rows =
+      testfile::MatchExpectations({test.results, inputs.runs(), inputs.policies(), inputs,
+                                   inputs.arena(), args.strict, partly_used_files});
   RunChecks(test.checks, inputs, args.strict, rows);
   for (base::Error& note : rows.notes) {
     note.span = document.Locate(note.path);
@@ -415,6 +440,10 @@ SuiteOutcome RunTestDocument(const Args& args, const pipeline::TestSource& sourc
     out.report.rows.push_back(std::move(row));
   }
   if (args.strict) AddVacuousPolicies(inputs.policies(), out.report);
+  if (args.test.fails_on_deprecations) {
+    AddDeprecationRows(sink.TakeDeprecations(), out.report);
+    AddDeprecationRows(inputs.DeprecatedPolicies(), out.report);
+  }
   return out;
 }
 

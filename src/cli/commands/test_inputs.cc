@@ -8,6 +8,8 @@
 #include "cli/commands/test_command.h"
 #include "doc/edit.h"
 #include "input/files.h"
+#include "input/oci_inputs.h"
+#include "policy/kyverno/classic/validate_policy.h"
 #include "search/coverage.h"
 #include "testfile/test_file.h"
 
@@ -18,6 +20,7 @@ using doc::Value;
 using testfile::Subject;
 
 std::string Resolve(const std::string& folder, const std::string& file) {
+  if (input::IsOciUrl(file)) return file;
   return (std::filesystem::path(folder) / file).lexically_normal().string();
 }
 
@@ -87,7 +90,8 @@ void TestInputs::Load() {
   inputs_.AddPolicies(PathsOf(policies));
   LoadClusterResources();
   inputs_.AddObjects(PathsOf(test_.param_resources));
-  inputs_.AddObjects(PathsOf(test_.target_resources));
+  targets_ = inputs_.Read(PathsOf(test_.target_resources));
+  for (const input::Document& target : targets_) builder.Add(target, world::Given::kObject);
   // What `generate` rules copy is in the cluster.
   std::vector<std::string> sources;
   for (const testfile::Expectation& result : test_.results) {
@@ -211,6 +215,18 @@ void TestInputs::CollectFacts() {
   }
 }
 
+base::ErrorList TestInputs::DeprecatedPolicies() {
+  base::ErrorList out;
+  for (const world::PolicySource& source : inputs_.builder().policies().all()) {
+    if (!source.loaded || !source.document.api_version.starts_with("kyverno.io/")) continue;
+    std::vector<std::string> texts;
+    policy::kyverno::classic::AddDeprecations(source.document.root, texts);
+    for (const std::string& text : texts)
+      out.emplace_back(base::ErrorCode::kInvalid, text).span = source.document.Locate({});
+  }
+  return out;
+}
+
 const Value* TestInputs::PolicyDocument(const testfile::Response& response) const {
   for (std::size_t i = 0; i < facts_.size(); ++i) {
     if (facts_[i].name == response.policy && facts_[i].ns == response.policy_ns &&
@@ -228,6 +244,28 @@ void TestInputs::Evaluate() {
   for (const testfile::Expectation& expectation : test_.results) {
     const auto [run, is_new] = runs_.try_emplace(expectation.run());
     if (is_new) EvaluateRun(expectation, run->second);
+  }
+  for (auto& [name, run] : runs_) AddGivenTargets(run);
+}
+
+Subject TestInputs::SubjectOf(const input::Document& document) const {
+  Subject subject;
+  subject.api_version = document.api_version;
+  subject.kind = document.kind;
+  subject.ns = world::NamespaceOf(document, *snapshot_);
+  subject.name = document.name();
+  return subject;
+}
+
+// A result may also name a target that no policy has changed.
+void TestInputs::AddGivenTargets(testfile::Evaluated& out) const {
+  for (const input::Document& document : targets_) {
+    sink_.HideValuesOf(document.root);
+    Subject subject = SubjectOf(document);
+    auto same = std::ranges::find_if(
+        out.targets, [&](const Subject& other) { return other.SameObject(subject); });
+    if (same == out.targets.end()) same = out.targets.insert(same, std::move(subject));
+    same->original = document.root;
   }
 }
 
@@ -290,11 +328,7 @@ void TestInputs::HideValuesOf(const engine::ManifestResult& result) {
 void TestInputs::EvaluateResource(const input::Document& document, const Value& old_object,
                                   const std::string& operation, testfile::Evaluated& out) {
   sink_.HideValuesOf(document.root);
-  Subject subject;
-  subject.api_version = document.api_version;
-  subject.kind = document.kind;
-  subject.ns = world::NamespaceOf(document, *snapshot_);
-  subject.name = document.name();
+  Subject subject = SubjectOf(document);
 
   engine::ManifestOptions options;
   options.providers = &inputs_.outlook().providers();
@@ -367,10 +401,23 @@ void TestInputs::AddEmptyResponses(Subject& subject) const {
 }
 
 base::Result<std::vector<Value>> TestInputs::Read(const std::string& file) {
+  input::Diagnostics problems;
+  auto objects = ReadObjects(file, problems);
+  std::size_t seen = 0;
+  sink_.Take(problems, &seen);
+  return objects;
+}
+
+base::Result<std::vector<Value>> TestInputs::ReadQuietly(const std::string& file) {
+  input::Diagnostics problems;
+  return ReadObjects(file, problems);
+}
+
+base::Result<std::vector<Value>> TestInputs::ReadObjects(const std::string& file,
+                                                         input::Diagnostics& problems) {
   const auto known = expected_.find(file);
   if (known != expected_.end()) return known->second;
   const std::string paths[] = {PathOf(file)};
-  input::Diagnostics problems;
   input::StreamOptions keep;
   keep.keep_limit = input::kKeepAll;
   auto stream = std::make_unique<input::DocumentStream>(input::ExpandPaths(paths, &problems), keep);
@@ -381,8 +428,6 @@ base::Result<std::vector<Value>> TestInputs::Read(const std::string& file) {
     objects.push_back(document.root);
   }
   problems.insert(problems.end(), stream->diagnostics().begin(), stream->diagnostics().end());
-  std::size_t seen = 0;
-  sink_.Take(problems, &seen);
   expected_streams_[file] = std::move(stream);
   const auto error = std::find_if(problems.begin(), problems.end(), [](const auto& problem) {
     return problem.severity == input::Severity::kError;

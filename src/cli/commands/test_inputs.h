@@ -40,6 +40,8 @@ class TestInputs final : public testfile::ExpectedObjects {
 
   // After Evaluate: the validations of the loaded policies.
   std::vector<report::TestedValidation> Coverage();
+  // After Load: the classic policies and exceptions, which Kyverno has deprecated.
+  base::ErrorList DeprecatedPolicies();
 
   const testfile::Runs& runs() const { return runs_; }
   const std::vector<testfile::PolicyFact>& policies() const { return facts_; }
@@ -48,6 +50,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   const doc::Value* PolicyDocument(const testfile::Response& response) const;
 
   base::Result<std::vector<doc::Value>> Read(const std::string& file) override;
+  base::Result<std::vector<doc::Value>> ReadQuietly(const std::string& file) override;
 
  private:
   struct Policy {
@@ -69,6 +72,10 @@ class TestInputs final : public testfile::ExpectedObjects {
   void EvaluatePayloads(testfile::Evaluated& out);
   void HideValuesOf(const engine::ManifestResult& result);
   void AddEmptyResponses(testfile::Subject& subject) const;
+  testfile::Subject SubjectOf(const input::Document& document) const;
+  void AddGivenTargets(testfile::Evaluated& out) const;
+  base::Result<std::vector<doc::Value>> ReadObjects(const std::string& file,
+                                                    input::Diagnostics& problems);
 
   const testfile::TestFile& test_;
   const pipeline::TestSource::Document& document_;
@@ -84,6 +91,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   std::vector<testfile::PolicyFact> facts_;
   std::vector<Policy> documents_;  // beside facts_
   std::vector<input::Document> resources_;
+  std::vector<input::Document> targets_;
   std::map<policy::DocumentForm, input::Payloads> payloads_;
   testfile::Runs runs_;
   std::vector<std::span<const policy::ResultRow>> rows_;  // of all evaluations

@@ -81,7 +81,7 @@ void DeclareTest(Command& program, Parsed& parsed) {
   flags.Add("-t,--test-case-selector SELECTOR", &args.test.case_selector,
             "run only matching cases");
   AddExceptionTrust(flags, args);
-  flags.Add("--strict", &args.strict, "fail test cases that check nothing");
+  flags.Add("--strict", &args.strict, "fail test cases that check less than they seem to");
   flags.Add("--allow-empty", &args.allow_empty, "succeed when there is nothing to test");
   AddNow(flags, args);
   AddKubernetesVersion(command, args);
@@ -98,6 +98,9 @@ void DeclareTest(Command& program, Parsed& parsed) {
   const FlagGroup kyverno = command.Group(kKyvernoGroup);
   kyverno.Add("--detailed-results", &args.detailed_results, "include messages in the table");
   kyverno.Add("--require-tests", &args.test.require_tests, "fail if no test file is found");
+  kyverno.Add(
+      "--warnings-as-errors", &args.test.fails_on_deprecations,
+      "fail a test that uses something which Kyverno has deprecated, such as a ClusterPolicy");
 }
 
 void DeclareDiff(Command& program, Parsed& parsed) {

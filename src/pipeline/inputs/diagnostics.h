@@ -11,6 +11,7 @@
 #include <set>
 #include <string>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 #include "base/error.h"
@@ -75,6 +76,9 @@ class DiagnosticSink {
 
   void Error(const base::Error& error) { Add(error, input::Severity::kError); }
   void Warning(const base::Error& error) { Add(error, input::Severity::kWarning); }
+  // Keeps a use of something deprecated for `test --warnings-as-errors`, without showing it.
+  void AddDeprecation(const base::Error& error) { deprecations_.push_back(error); }
+  base::ErrorList TakeDeprecations() { return std::exchange(deprecations_, {}); }
   // A warning that says nothing about the run: it does not count.
   void Advice(const base::Error& error);
   // The same, once for each place: the caller counts what it is about as unchecked.
@@ -113,6 +117,7 @@ class DiagnosticSink {
   report::Writer* writer_;
   Console console_;
   input::SecretMask* secrets_;
+  base::ErrorList deprecations_;
   bool errors_only_ = false;
   bool details_ = false;
   bool holds_back_ = false;

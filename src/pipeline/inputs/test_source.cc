@@ -22,6 +22,10 @@ void TestSource::Document::Report(const testfile::Problems& problems, Diagnostic
     error.span = Locate(error.path);
     sink.Warning(error);
   }
+  for (base::Error error : problems.deprecations) {
+    error.span = Locate(error.path);
+    sink.AddDeprecation(error);
+  }
   for (base::Error error : problems.errors) {
     error.span = Locate(error.path);
     sink.Error(error);
