@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "cel/check/environments.h"
 #include "differences/facts.h"
+#include "differences/mismatch_facts.h"
 #include "doc/edit.h"
 #include "doc/literals.h"
 #include "json/json.h"
@@ -80,6 +81,24 @@ bool MayBeAbout(std::string_view said, const Value& rule) {
          said.find("resulted in error") != std::string_view::npos;
 }
 
+// Computes `conditions` only for the rows that read it.
+class MismatchVariables final : public cel::MapActivation {
+ public:
+  MismatchVariables(const Value& rule, const Value& mismatch, base::Arena& arena)
+      : rule_(rule), mismatch_(mismatch), arena_(arena) {}
+
+  bool Resolve(std::string_view name, Value& out) override {
+    if (name != "conditions") return MapActivation::Resolve(name, out);
+    out = ConditionValues(rule_, mismatch_, arena_);
+    return true;
+  }
+
+ private:
+  Value rule_;
+  Value mismatch_;
+  base::Arena& arena_;
+};
+
 Value EvaluateRow(const cel::Program& program, cel::MapActivation& variables, base::Arena& arena) {
   return cel::Evaluate(program, variables, arena, {.track_cost = false}).value;
 }
@@ -99,8 +118,8 @@ base::Result<Finder> Finder::Compile(const Table& table) {
     return out;
   };
   const auto of_policies = environment({"rule", "rules"});
-  const auto of_requests = environment(
-      {"rule", "rules", "found", "m", "matched", "changed", "reordered", "said", "blamed"});
+  const auto of_requests = environment({"rule", "rules", "found", "m", "matched", "changed",
+                                        "reordered", "said", "blamed", "written", "conditions"});
   Finder out;
   for (const Row& row : table.rows()) {
     if (row.policy.empty() && row.request.empty()) continue;
@@ -159,6 +178,7 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
   AddChanges(theirs, ours, "", changes);
   const Value changed = doc::MakeStringList(arena, changes);
   const bool is_reordered = !changes.empty() && Unordered(theirs) == Unordered(ours);
+  const bool is_written = AreWrittenBy(changes, rules);
   const Value said = doc::MakeString(arena, SaidIn(mismatch));
   const Value request = FieldOf(mismatch, "request");
   const std::string resource = ResourceOfKind(FieldOf(request, "object").StringAt("kind"));
@@ -176,7 +196,7 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
   for (const Match& match : candidates) {
     const Compiled& compiled = *std::ranges::find(rows_, match.row, &Compiled::row);
     if (compiled.request == nullptr || !match.row->Has(direction)) continue;
-    cel::MapActivation variables;
+    MismatchVariables variables(match.rule, mismatch, arena);
     variables.Bind("rule", match.rule);
     variables.Bind("rules", rules);
     variables.Bind("found", doc::MakeStringList(arena, match.details));
@@ -185,6 +205,7 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
     variables.Bind("matched", Value::Bool(matched));
     variables.Bind("blamed", Value::Bool(matched && MayBeAbout(said.as_string(), match.rule)));
     variables.Bind("changed", changed);
+    variables.Bind("written", Value::Bool(is_written));
     variables.Bind("said", said);
     variables.Bind("reordered", Value::Bool(is_reordered));
     const Value result = EvaluateRow(*compiled.request, variables, arena);

@@ -384,7 +384,7 @@
   policy: >-
     rule.competitors.filter(c, rule.family == 'classic' && c.how == 'writes' && c.kind in ['Policy', 'ClusterPolicy'] &&
     c.subject > rule.subject).map(c, c.subject + ' (' + c.field + ')')
-  request: matched
+  request: matched && written
 - id: mutation-reads-order
   about: A classic mutation reads a field that another policy sets
   peer: Kyverno runs them in no defined order, so the two engines may mutate the same object differently
@@ -396,7 +396,7 @@
   code: mutation-order
   policy: >-
     rule.competitors.filter(c, rule.family == 'classic' && c.how == 'reads' && c.kind in ['Policy', 'ClusterPolicy']).map(c, c.subject + ' (' + c.field + ')')
-  request: matched
+  request: matched && written
 - id: mutation-loops-order
   about: A classic `foreach` loops over a list into which another policy inserts
   peer: Kyverno runs them in no defined order
@@ -409,7 +409,7 @@
     rule.family == 'classic' && rule.type == 'mutate' && has(rule.spec.mutate.foreach) ? rules.filter(r, r.family == 'classic' && r.type == 'mutate' &&
     r.subject != rule.subject && r.resources.exists(k, k in rule.resources) &&
     r.writes.exists(w, w.byPosition && rule.reads.exists(x, x.path == w.path && x.at.endsWith('foreach/list')))).map(r, r.subject) : []
-  request: matched
+  request: matched && written
 - id: mutating-policies-order
   about: One MutatingPolicy sets a field that another sets or reads
   peer: Kyverno runs them in no defined order
@@ -420,7 +420,7 @@
   code: mutation-order
   policy: >-
     rule.competitors.filter(c, rule.family == 'cel' && c.kind == rule.kind && (c.how == 'reads' || c.subject > rule.subject)).map(c, c.subject + ' (' + c.field + ')')
-  request: matched
+  request: matched && written
 - id: exempt-objects
   about: Rules that act on an object that is exempt from admission
   peer: Kyverno ignores the selectors and some filters, such as those by name, so it does run these rules

@@ -124,6 +124,27 @@
   reason: It tests nothing
   advice: Correct the names of the policy, rule and resource in that result
   directions: [other-message]
+- id: overlooked-test-differences
+  about: A test whose expected object is missing, or differs in an empty list item
+  peer: In Kyverno's CLI, such a test passes
+  what: "If no result of a test produces an [expected object](testing.md#expected-objects), or if only one side has an empty list item such as `ingress: [{}]`, Portcullis warns, and fails with `--strict`"
+  reason: The policy does not do what the test describes
+  advice: Correct the policy, or the file with the expected objects
+  directions: [other-message]
+- id: broken-messages-in-tests
+  about: A test in which a `messageExpression` ends in an error
+  peer: In Kyverno 1.20, a test that expects `fail` does not pass then
+  what: If a validation fails and its message cannot be evaluated, the result in Portcullis is still `fail`. A test of that result warns, and fails with `--strict`
+  reason: "Under `failurePolicy: Ignore`, the result `error` would admit the violation"
+  advice: Pass `--strict` to `portcullis test`
+  directions: [other-message]
+- id: unnamed-validation-results
+  about: The rule name in the result of a ValidatingPolicy
+  peer: Kyverno 1.20 calls that rule `validation`
+  what: In the output of `apply` and in PolicyReports, the result of a ValidatingPolicy has no rule name. A test may call it `validation`
+  reason: Stored baselines identify a finding by its policy and rule
+  advice: Select such results by the name of their policy
+  directions: [other-message]
 - id: selector-wildcards
   about: A wildcard in `--test-case-selector resource=`
   peer: Kyverno's CLI selects all resources

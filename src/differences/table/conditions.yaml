@@ -108,7 +108,8 @@
   policy: >-
     rule.family == 'classic' && rule.fields.exists(f, f.item && type(f.value) == map && type(f.value.?operator.orValue(0)) == string &&
     f.value.operator.endsWith('In') && type(f.value.?value.orValue(0)) == string && f.value.value.matches('^(-?[0-9.]+|true|false|[{][{].*)$'))
-  request: blamed
+  request: >-
+    blamed && conditions.exists(c, c.operator.endsWith('In') && type(c.value) == string && c.value.matches('^(-?[0-9]+([.][0-9]+)?([eE][-+]?[0-9]+)?|true|false)$'))
   recorded:
     - id: golden-texts-are-sets-of-one
       kind: kyverno-golden

@@ -9,6 +9,28 @@
   code: images
   subject: Image policies
   policy: rule.type == 'verifyImages'
+- id: attestor-hash
+  about: "`signatureAlgorithm` on an attestor entry that has `keys`"
+  peer: Kyverno ignores the field there, and uses `keys.signatureAlgorithm`, which is SHA-256 by default
+  what: "If an attestor entry of a `verifyImages` rule has `keys` and names a hash beside them, such as `signatureAlgorithm: sha512`, Portcullis verifies signatures with that hash"
+  reason: The policy asks for that hash
+  advice: If your images pass in Kyverno, remove `signatureAlgorithm` from the entry. To use another hash in both engines, set it inside `keys`
+  directions: [admits-more, denies-more]
+  level: attention
+  policy: >-
+    rule.family == 'classic' && rule.type == 'verifyImages' && rule.fields.exists(f, f.item && f.key == 'entries' && type(f.value) == map &&
+    type(f.value.?keys.orValue(0)) == map && !(f.value.?signatureAlgorithm.orValue('') in [null, '', 'sha256', f.value.keys.?signatureAlgorithm.orValue('')]))
+- id: manifest-options
+  about: "`dryRun` or `repository` in a `validate.manifests` rule"
+  peer: Kyverno can send the signed manifest through a dry run, so that fields which the cluster adds do not count as changes. It can also fetch that manifest from the repository
+  what: Portcullis ignores `dryRun` and `repository` in a [`validate.manifests` rule](signatures.md#signed-manifests). It compares an object only with the signed manifest in the object's annotations
+  reason: A dry run needs the permission to create every kind that the rule matches
+  advice: Keep the signatures in the annotations, and list the fields that your cluster adds in `ignoreFields`
+  directions: [admits-more, denies-more]
+  level: attention
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.path == 'validate/manifests/dryRun/enable' && f.value == true ||
+    f.path == 'validate/manifests/repository' && !(f.value in [null, '']))
 - id: existing-workloads
   about: Requests that start no container in a workload with an unverified image
   peer: Kyverno verifies the images and adds their digests on every update

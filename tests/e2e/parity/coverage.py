@@ -60,11 +60,35 @@ def written_paths(value: object, path: str) -> Iterator[str]:
             yield from written_paths(member, f"{path}.{key}")
 
 
+def is_input(group: str, kind: str) -> bool:
+    return group.endswith("kyverno.io") and (
+        "Policy" in kind or kind == "GlobalContextEntry"
+    )
+
+
+def fields_in(directory: pathlib.Path) -> set[str]:
+    """Those that some policy in the directory's JSON and JSON Lines files sets."""
+    paths = set[str]()
+
+    def visit(item: Json) -> Json:
+        group, kind = str(item.get("apiVersion")).partition("/")[0], item.get("kind")
+        if isinstance(kind, str) and is_input(group, kind):
+            paths.update(written_paths(item.get("spec"), root_of(kind)))
+        return item
+
+    for file in directory.rglob("*.json"):
+        json.loads(file.read_bytes(), object_hook=visit)
+    for file in directory.rglob("*.jsonl"):
+        for line in file.read_bytes().splitlines():
+            json.loads(line, object_hook=visit)
+    return set(map(name_of, paths))
+
+
 def crd_fields(directory: pathlib.Path) -> set[str]:
     paths = set[str]()
     for text in definitions(directory):
         spec = yaml.load(text, yaml.CSafeLoader)["spec"]
-        if "Policy" in spec["names"]["kind"] and spec["group"].endswith("kyverno.io"):
+        if is_input(spec["group"], spec["names"]["kind"]):
             for version in spec["versions"]:
                 schema = version["schema"]["openAPIV3Schema"]["properties"]["spec"]
                 paths.update(declared_paths(schema, root_of(spec["names"]["kind"])))

@@ -1,5 +1,9 @@
 # The inputs that the generator does not draw, each with the test that covers it, or the reason why it cannot change an answer.
 # coverage.py explains the names, and tests/cli/differential_coverage_test keeps the list complete.
+# A `data` directory covers the fields that its policies set. `row` names a difference, and `untested` admits a gap.
+- data: tests/data/images
+- data: tests/data/kyverno-chainsaw
+- data: tests/data/kyverno-golden
 - reason: It is random, and is only copied into the response
   fields:
     AdmissionRequest: [uid]
@@ -17,7 +21,7 @@
     ClusterPolicy.rules.generate.foreach: [uid]
     ClusterPolicy.rules.generate: [uid]
     ClusterPolicy.rules.mutate.targets: [uid]
-- reason: Portcullis does not read them (docs/signatures.md)
+- row: manifest-options
   fields:
     ClusterPolicy.rules.validate.manifests: [dryRun, repository]
     ClusterPolicy.rules.validate.manifests.dryRun: [enable, namespace]
@@ -51,6 +55,7 @@
 - test: tests/cli/server_images_test
   fields:
     ClusterPolicy.rules.verifyImages: [useCache, validate]
+    ClusterPolicy.rules.verifyImages.attestations: [name]
     ClusterPolicy.rules.verifyImages.validate: [deny, message]
     ClusterPolicy.rules.verifyImages.validate.deny: [conditions]
     ContextEntry.apiCall: [service]
@@ -65,7 +70,7 @@
     Attestors.entries: [attestor]
     Attestors.entries.keyless: [issuerRegExp]
     Attestors.entries.keys: [kms]
-    ClusterPolicy.rules.verifyImages: [imageRegistryCredentials]
+    ClusterPolicy.rules.verifyImages: [annotations, imageRegistryCredentials, key]
     ContextEntry: [imageRegistry]
     ContextEntry.imageRegistry: [imageRegistryCredentials, jmesPath, reference]
     Credentials: [secrets]
@@ -81,55 +86,67 @@
   fields:
     Attestors.entries.keyless: [subjectRegExp]
     ImageValidatingPolicy.attestors.cosign.keyless.identities: [subjectRegExp]
-- test: tests/data/kyverno-chainsaw
-  fields:
-    GeneratingPolicy.evaluation: [admission, skipBackgroundRequests]
-    GeneratingPolicy.evaluation.admission: [enabled]
 - test: tests/cli/image_rules_test
   fields:
-    ImageValidatingPolicy.attestors.cosign.ctlog: [rekorPubKey]
-    ImageValidatingPolicy: [failurePolicy, matchConditions]
+    ImageValidatingPolicy.attestors.cosign.ctlog: [rekorPubKey, url]
+    ImageValidatingPolicy: [failurePolicy]
 - test: src/policy/kyverno/cel/image_validating_test.cc
   fields:
     ImageValidatingPolicy.evaluation: [mode]
-- test: tests/data/images  # sets ctLogPubKey through the classic field ctlog.pubkey
+- test: tests/cli/image_fields_test
   fields:
-    Attestors: [count, entries]
-    Attestors.entries: [annotations, certificates, keyless, keys, repository, signatureAlgorithm]
-    Attestors.entries.certificates: [cert, certChain, ctlog, rekor]
-    Attestors.entries.certificates.ctlog: [ignoreSCT, pubkey, tsaCertChain]
-    Attestors.entries.certificates.rekor: [ignoreTlog, pubkey, url]
-    Attestors.entries.keyless: [additionalExtensions, ctlog, issuer, rekor, roots, subject]
-    Attestors.entries.keyless.ctlog: [ignoreSCT, pubkey, tsaCertChain]
-    Attestors.entries.keyless.rekor: [ignoreTlog, pubkey, url]
-    Attestors.entries.keys: [ctlog, publicKeys, rekor, signatureAlgorithm]
-    Attestors.entries.keys.ctlog: [ignoreSCT, pubkey, tsaCertChain]
-    Attestors.entries.keys.rekor: [ignoreTlog, pubkey, url]
-    ClusterPolicy.rules: [imageExtractors, verifyImages]
-    ClusterPolicy.rules.verifyImages: [additionalExtensions, annotations, attestations, attestors, cosignOCI11, failureAction, image, imageReferences, issuer, key, mutateDigest, repository, required, roots, skipImageReferences, subject, type, verifyDigest]
-    ClusterPolicy.rules.verifyImages.attestations: [attestors, conditions, name, predicateType, type]
-    ImageValidatingPolicy: [attestations, attestors, evaluation, matchConstraints, matchImageReferences, validationActions, validationConfigurations, validations, variables]
-    ImageValidatingPolicy.attestations: [intoto, name, referrer]
-    ImageValidatingPolicy.attestations.intoto: [type]
-    ImageValidatingPolicy.attestations.referrer: [type]
-    ImageValidatingPolicy.attestors: [cosign, name, notary]
-    ImageValidatingPolicy.attestors.cosign: [annotations, certificate, ctlog, key, keyless, source, trustedRoot]
-    ImageValidatingPolicy.attestors.cosign.certificate: [cert, certChain]
+    Attestors.entries: [repository, signatureAlgorithm]
+    ClusterPolicy.rules.verifyImages: [image, verifyDigest]
+    ClusterPolicy.rules.verifyImages.attestations: [predicateType]
+    ImageValidatingPolicy: [matchConditions, variables]
+    ImageValidatingPolicy.attestors.cosign.certificate: [cert]
     ImageValidatingPolicy.attestors.cosign.certificate.cert: [expression, value]
-    ImageValidatingPolicy.attestors.cosign.certificate.certChain: [expression, value]
-    ImageValidatingPolicy.attestors.cosign.ctlog: [ctLogPubKey, insecureIgnoreSCT, insecureIgnoreTlog, tsaCertChain, url]
-    ImageValidatingPolicy.attestors.cosign.key: [data, expression, hashAlgorithm]
-    ImageValidatingPolicy.attestors.cosign.keyless: [additionalExtensions, identities, roots]
-    ImageValidatingPolicy.attestors.cosign.keyless.identities: [issuer, subject]
-    ImageValidatingPolicy.attestors.cosign.source: [repository, tagPrefix]
-    ImageValidatingPolicy.attestors.cosign.trustedRoot: [expression, value]
-    ImageValidatingPolicy.attestors.notary: [certs]
-    ImageValidatingPolicy.attestors.notary.certs: [expression, value]
-    ImageValidatingPolicy.evaluation: [admission, background]
+    ImageValidatingPolicy.attestors.cosign.certificate.certChain: [expression]
+    ImageValidatingPolicy.attestors.cosign.ctlog: [ctLogPubKey, tsaCertChain]
+    ImageValidatingPolicy.attestors.cosign.key: [expression, hashAlgorithm]
+    ImageValidatingPolicy.attestors.cosign.keyless: [additionalExtensions, roots]
+    ImageValidatingPolicy.attestors.cosign.trustedRoot: [expression]
+    ImageValidatingPolicy.attestors.notary.certs: [expression]
+    ImageValidatingPolicy.matchImageReferences: [expression]
+    ImageValidatingPolicy.validationConfigurations: [required]
+- untested: The recordings set these fields only for another type of attestor
+  fields:
+    Attestors.entries.certificates.ctlog: [pubkey, tsaCertChain]
+    Attestors.entries.certificates.rekor: [pubkey]
+    Attestors.entries.keys.ctlog: [pubkey, tsaCertChain]
+- untested: This deprecated form of a keyless attestor cannot name the keys of a private log
+  fields:
+    ClusterPolicy.rules.verifyImages: [additionalExtensions, issuer, roots, subject]
+- untested: The switch is drawn only for the other kinds
+  fields:
+    GeneratingPolicy.evaluation: [admission]
+    GeneratingPolicy.evaluation.admission: [enabled]
+    ImageValidatingPolicy.evaluation: [admission]
     ImageValidatingPolicy.evaluation.admission: [enabled]
-    ImageValidatingPolicy.evaluation.background: [enabled]
-    ImageValidatingPolicy.matchImageReferences: [expression, glob]
-    ImageValidatingPolicy.validationConfigurations: [mutateDigest, required, verifyDigest]
+- untested: Tests set these fields only in the `apiCall` of a rule's context
+  fields:
+    GlobalContextEntry.apiCall: [data, method]
+    GlobalContextEntry.apiCall.data: [key, value]
+    GlobalContextEntry.apiCall.service: [caBundle, headers]
+    GlobalContextEntry.apiCall.service.headers: [key, value]
+- test: tests/e2e/safety/global_context.py
+  fields:
+    GlobalContextEntry: [apiCall, projections]
+    GlobalContextEntry.apiCall: [refreshInterval, retryLimit, urlPath]
+    GlobalContextEntry.projections: [jmesPath, name]
+- test: tests/e2e/images
+  fields:
+    GlobalContextEntry.apiCall: [service]
+    GlobalContextEntry.apiCall.service: [url]
+- test: src/world/kyverno_context_test.cc
+  fields:
+    GlobalContextEntry: [kubernetesResource]
+    GlobalContextEntry.kubernetesResource: [group, namespace, resource, version]
+- test: tests/cli/expected_results_test
+  fields:
+    ClusterPolicy.rules.generate.foreach: [cloneList, context, preconditions]
+    ClusterPolicy.rules.generate.foreach.cloneList: [kinds, namespace, selector]
+    ClusterPolicy.rules.mutate.targets: [context]
 - test: tests/e2e/reads
   fields:
     ContextEntry.apiCall: [data, method]
@@ -166,9 +183,3 @@
 - test: tests/e2e/live
   fields:
     ClusterPolicy: [generateExisting, generateExistingOnPolicyUpdate, mutateExistingOnPolicyUpdate]
-- test: tests/data/kyverno-golden
-  fields:
-    ClusterPolicy.rules.generate.foreach: [cloneList, context, preconditions]
-    ClusterPolicy.rules.generate.foreach.cloneList: [kinds, namespace, selector]
-    ClusterPolicy.rules.mutate.foreach: [foreach]
-    ClusterPolicy.rules.mutate.targets: [context, preconditions]
