@@ -245,6 +245,7 @@ void AddRow(const PolicyCommon& policy, const PolicyInfo& info, const Evaluation
   row.expression = evaluation.expression;
   row.path = evaluation.resource_path;
   row.value = evaluation.value;
+  row.message_error = evaluation.message_error;
   row.exceptions = evaluation.exceptions;
   row.withheld_exceptions = evaluation.withheld;
   row.used_exceptions = evaluation.used;

@@ -125,7 +125,7 @@ class ClassicLoader final : public FamilyLoader {
       if (mode == LoadMode::kWebhook && errors.empty())
         ValidateNewSpec(object, document.replaced, errors);
       std::shared_ptr<Policy> policy;
-      if (errors.empty()) policy = LoadPolicy(object, arena, errors);
+      if (errors.empty()) policy = LoadPolicy(object, arena, errors, &report.notes);
       out->policy = policy;
       if (policy != nullptr) {
         policy->self_service = SelfService::Load(object, report.notes);
