@@ -125,6 +125,11 @@ class MergeTranslator {
   Resolved Scalar(const Value& patch, const Site& site) {
     const Job::Quote quote(job_, patch.is_string() ? patch.as_string() : "");
     const Shape old = ShapeOf(site.value);
+    if (patch.is_string() && patch.as_string().starts_with("${") &&
+        (old.type == Type::kInt || old.type == Type::kBool || old.type == Type::kList))
+      job_.Decline(
+          "a Flux variable would become a string, which the field cannot hold",
+          "write the value in its place, and put the variable into the new policy by hand");
     const Cases current = Each(site.value, [](const Case& one) {
       return one.state == State::kValue ? Always(one.value, one.shape) : Always(State::kMissing);
     });
@@ -343,7 +348,10 @@ class MergeTranslator {
       const Expr wanted = ValueOf(scope_.Fill(*item.Find(key)));
       tests.push_back(Not(IsNull(*item.Find(key))));
       tests.push_back(Where(OrNull(Member({other}, key)), [&](const Case& one) {
-        return one.state == State::kValue ? Equal(one.value, wanted) : Bool(key != keys[0]);
+        if (one.state == State::kValue) return Equal(one.value, wanted);
+        if (key != keys[0]) return Bool(true);
+        // The API server drops an empty name, and a second run must still find the added item.
+        return key == "name" ? Equal(wanted, Text("")) : Bool(false);
       }));
     }
     return And(tests);

@@ -16,7 +16,7 @@ namespace {
 
 using doc::Value;
 
-// Kyverno knows the standards up to this version, and applies all their controls to every version.
+// A classic rule also applies the controls of this version to every earlier one.
 constexpr int kKyvernoStandards = 34;
 
 // How an exclusion names the control of each policy.
@@ -31,6 +31,7 @@ constexpr std::pair<std::string_view, std::string_view> kControlNames[] = {
     {"pss-privilege-escalation", "Privilege Escalation"},
     {"pss-privileged", "Privileged Containers"},
     {"pss-proc-mount", "/proc Mount Type"},
+    {"pss-proc-mount-always", "/proc Mount Type"},
     {"pss-run-as-non-root", "Running as Non-root"},
     {"pss-run-as-user", "Running as Non-root user"},
     {"pss-seccomp", "Seccomp"},
@@ -42,7 +43,7 @@ constexpr std::pair<std::string_view, std::string_view> kControlNames[] = {
 std::vector<Value> ControlPolicies(podsecurity::Level level, int version, base::Arena& arena) {
   std::vector<Value> out;
   std::set<std::string_view> names;
-  for (const int wanted : {std::min(version, kKyvernoStandards), kKyvernoStandards}) {
+  for (const int wanted : {version, kKyvernoStandards}) {
     for (const auto one : {podsecurity::Level::kBaseline, level}) {
       const std::string text = podsecurity::PolicyText({.level = one, .version = wanted});
       yaml::Splitter splitter(text);

@@ -5,8 +5,8 @@
 //
 // A rule for Pods and the rules that it implies for their controllers become one policy that lists
 // all those resources and reads `variables.pod`. The autogen of CEL policies is not used: it leaves
-// out ReplicationControllers, turns itself off for `pods/ephemeralcontainers`, and in Kyverno does
-// not rewrite optional selection or JSON patches.
+// out ReplicationControllers, is off beside `pods/ephemeralcontainers` before Kyverno 1.20, and in
+// Kyverno does not rewrite optional selection or JSON patches.
 
 #include <set>
 #include <span>

@@ -322,9 +322,13 @@ Value SpecWriter::Finish(const Value& match, const Members& first, const Members
           arena, {{"namespaceSelector",
                    match.is_null() ? match : SharedNamespaceSelector(match, selection_)},
                   {"resourceRules", ResourceRules(selection_, job_, reads_version_)}}));
-  // A CEL policy for Pods alone would get rules for their controllers.
-  if (selection_.resources.size() == 1 && selection_.resources[0].kind == "Pod" &&
-      selection_.resources[0].subresource.empty() &&
+  // A CEL policy for Pods, with or without their debug containers, would get rules for controllers.
+  const auto is_pod = [](const Resource& r) { return r.kind == "Pod" && r.subresource.empty(); };
+  const auto keeps_autogen = [&](const Resource& r) {
+    return is_pod(r) || r.subresource == "ephemeralcontainers";
+  };
+  if (std::ranges::any_of(selection_.resources, is_pod) &&
+      std::ranges::all_of(selection_.resources, keeps_autogen) &&
       std::ranges::any_of(first,
                           [](const auto& member) { return member.first == "failurePolicy"; })) {
     const Value none = doc::WithEntry(arena, Value::EmptyMap(), "controllers", Value::List({}));
