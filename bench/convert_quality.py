@@ -164,7 +164,7 @@ def tests(args: argparse.Namespace, work: pathlib.Path) -> bool:
     files = [file for policy in classic_policies(args.library) for file in policy.parent.glob(".kyverno-test/kyverno-test.yaml")]
     out = args.output or work
     summary = run(args.portcullis, "convert", *files, "-o", out, "--force", "--max-objects=300").stderr
-    print(summary.partition("\nWhat remains to be done by hand:")[0].splitlines()[-1])
+    print(summary.splitlines()[-1])
     done = run(args.kyverno or args.portcullis, "test", out, "--remove-color")
     lines = (done.stdout + done.stderr).splitlines()
     print("\n".join(lines if args.verbose else [line for line in lines if re.search(r"Fail\b|FAIL|[Ee]rror:|passed", line)]))

@@ -5,6 +5,7 @@
 #include "autogen/skips.h"
 #include "base/join.h"
 #include "base/text.h"
+#include "convert/flux_variables.h"
 #include "convert/rules/documents.h"
 #include "differences/finder.h"
 #include "engine/manifest.h"
@@ -12,6 +13,7 @@
 #include "policy/kyverno/common/image_variables.h"
 #include "search/search.h"
 #include "search/values.h"
+#include "yaml/yaml.h"
 
 namespace portcullis::convert {
 namespace {
@@ -31,6 +33,15 @@ bool HasInvalidImage(const Value& object) {
   base::Arena arena;
   policy::kyverno::FoundImages found(arena);
   return !found.Find(object, {}) || !found.FindVolumes(object, {});
+}
+
+// It names no Secret. A classic patch whose name is empty adds another one, and a conversion does
+// not.
+bool HasNamelessPullSecret(const Value& part) {
+  const auto is_nameless = [](const Value& item) { return item.StringAt("name").empty(); };
+  return part.is_map() &&
+         (std::ranges::any_of(doc::Items(part, "imagePullSecrets"), is_nameless) ||
+          std::ranges::any_of(part.as_map(), HasNamelessPullSecret, &doc::MapEntry::value));
 }
 
 // The differences that docs/convert.md lists, none of which admits a new object that was denied.
@@ -57,6 +68,9 @@ class KnownDifferences {
     const auto has_error = [](const search::Decision& decision) {
       return std::ranges::any_of(decision.objections, &search::Objection::is_error);
     };
+    // Nothing excuses a denial that failurePolicy Ignore turns into an admission. Images are the
+    // exception, because without a registry every one of them ends in an error.
+    if (was_denied && !is_denied && has_error(after) && !verifies_images_) return false;
     // Where the original cannot be evaluated, only the admission must be the same.
     const bool has_same_effects =
         std::ranges::none_of(search::Compare(before, after), [](search::Change change) {
@@ -69,6 +83,9 @@ class KnownDifferences {
     if ((verifies_images_ || looks_up_) && has_error(before)) return true;
     if (verifies_images_ &&
         (DiffersForSkippedImages(before, after) || HasInvalidImage(example.object)))
+      return true;
+    if (before.admission == after.admission && !before.effects.empty() &&
+        HasNamelessPullSecret(example.object))
       return true;
     // Every real requester is in a group, if only in system:unauthenticated.
     const Value groups = doc::FieldAt(example.user_info, "groups");
@@ -258,6 +275,30 @@ CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies
   return out;
 }
 
+std::optional<base::Error> CheckSubstituted(const LoadedPolicies& original,
+                                            const std::string& converted,
+                                            std::span<const input::Document> crds,
+                                            const Drafts& drafts, const Options& options) {
+  const auto text_of = [](const LoadedPolicies& policies, const auto& substitute) {
+    return base::Join(policies.documents(), "---\n", [&](const Value& document) {
+      const std::string text = yaml::ToString(document);
+      return IsSubstitutedByFlux(document) ? std::string(substitute(text)) : text;
+    });
+  };
+  std::set<std::string> tried{text_of(original, std::identity())};
+  for (const auto& substitute : options.substitutions) {
+    const auto [text, is_new] = tried.insert(text_of(original, substitute));
+    if (!is_new) continue;
+    const LoadedPolicies before(*text, crds);
+    if (!before.errors().empty()) continue;  // these values are meant for other files
+    const LoadedPolicies after(text_of(LoadedPolicies(converted, crds), substitute), crds);
+    if (!after.errors().empty()) return base::Error(base::ErrorCode::kUnsupported, "it is invalid");
+    CheckResult result = CheckConversion(before, after, drafts, options, true);
+    if (result.difference) return std::move(result.difference);
+  }
+  return std::nullopt;
+}
+
 std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> originals,
                                              std::span<const doc::Value> converted,
                                              base::Arena& arena) {
@@ -268,15 +309,27 @@ std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> origina
   // These are about webhooks, and change no verdict of a policy.
   left_out.insert({"deletions-in-outages", "housekeeping-in-outages"});
   if (std::ranges::any_of(converted, autogen::SparesControllers)) left_out.insert("workload-skips");
-  // What is true of the conversion too is up to the engine that runs it.
-  for (const differences::Match& match : kFinder.Find(converted, arena).value_or({}))
-    left_out.insert(match.row->id);
+  const std::vector<differences::Match> before = kFinder.Find(originals, arena).value_or({});
+  const std::vector<differences::Match> after = kFinder.Find(converted, arena).value_or({});
+  // What is true of both versions is up to the engine that runs them.
+  const auto is_news = [&](const differences::Row* row,
+                           const std::vector<differences::Match>& other) {
+    return !left_out.contains(row->id) && row->undetected.empty() &&
+           std::ranges::count(other, row, &differences::Match::row) == 0;
+  };
   std::set<std::string> out;
-  for (const differences::Match& match : kFinder.Find(originals, arena).value_or({})) {
-    if (left_out.contains(match.row->id)) continue;
-    if (!match.row->undetected.empty()) continue;  // the policy alone does not show the case
-    out.insert("A difference from Kyverno's classic engine (" + match.row->subject +
-               "): " + match.row->message);
+  for (const differences::Match& match : before) {
+    if (is_news(match.row, after))
+      out.insert("A difference from Kyverno's classic engine (" + match.row->subject +
+                 "): " + match.row->message);
+  }
+  // A policy for a kind without a CRD matches `*`, but its match condition rules these out.
+  left_out.insert({"no-lock-out", "health-taints", "finished-deletions"});
+  for (const differences::Match& match : after) {
+    const bool only_words = match.row->directions.size() == 1 && match.row->Has("other-message");
+    if (is_news(match.row, before) && !only_words && match.rule.StringAt("family") == "cel")
+      out.insert("If Kyverno runs the new policy (" + match.row->subject +
+                 "): " + match.row->message);
   }
   return out;
 }

@@ -53,8 +53,15 @@ struct CheckResult {
 CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies& converted,
                             const Drafts& drafts, const Options& options, bool tries_updates);
 
+// The same search with each of `options.substitutions` applied to both sides. `converted` is YAML.
+std::optional<base::Error> CheckSubstituted(const LoadedPolicies& original,
+                                            const std::string& converted,
+                                            std::span<const input::Document> crds,
+                                            const Drafts& drafts, const Options& options);
+
 // A conversion does what Portcullis' classic engine does, wherever it runs. So this gives a note
 // for each row of the table of differences that is about `originals`: a policy and its exceptions.
+// It also gives one for each row that only the `converted` policies meet, if Kyverno runs them.
 std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> originals,
                                              std::span<const doc::Value> converted,
                                              base::Arena& arena);

@@ -7,10 +7,12 @@
 #include "analysis/analysis.h"
 #include "autogen/native.h"
 #include "autogen/skips.h"
+#include "base/join.h"
 #include "base/shorten.h"
 #include "base/text.h"
 #include "convert/check.h"
 #include "convert/exemptions.h"
+#include "convert/flux_variables.h"
 #include "convert/rules/checks.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/rule.h"
@@ -19,6 +21,7 @@
 #include "differences/table.h"
 #include "doc/accessors.h"
 #include "json/json.h"
+#include "policy/common/kinds.h"
 #include "schema/kubernetes_version.h"
 #include "world/policy_sources.h"
 
@@ -241,6 +244,7 @@ class PolicyConverter {
           !source.absent_fields.insert(result.absent_field).second)
         return out_;
     }
+    if (!KeepsVariables(original, source, job)) return out_;
     source.keeps_tolerance = options_.keeps_tolerance;
     const std::string checked = out_.text;
     if (!source.keeps_tolerance && Translate(source, job) && out_.text != checked)
@@ -270,9 +274,46 @@ class PolicyConverter {
     return source;
   }
 
+  // Declines the policy unless Flux can replace its variables in the new version too.
+  bool KeepsVariables(const LoadedPolicies& original, Source source, Job& job) {
+    VariableUses uses(policy_.namespace_name(), arena_);
+    const input::Document policy = uses.Mark(policy_);
+    std::vector<input::Document> exceptions(exceptions_.size());
+    std::ranges::transform(exceptions_, exceptions.begin(),
+                           std::bind_front(&VariableUses::Mark, &uses));
+    variables_ = base::Join(uses.names());
+    const std::string remedy =
+        "; write the value in its place, convert again, and put the variable into the new policy "
+        "by hand";
+    if (!variables_.empty()) {
+      PolicyConverter marked(policy, exceptions, options_);
+      source.document = policy.root;
+      source.spec = MapAt(policy.root, "spec");
+      marked.Translate(source, job);
+      const LoadedPolicies translation(marked.WholeText(), crds_);
+      if (const VariableUses::Use* lost = uses.FindLost(translation.documents()))
+        return Decline(
+            {base::ErrorCode::kUnsupported,
+             "the translation would drop or change the Flux variable " + lost->name + remedy,
+             lost->path},
+            *lost->document);
+    }
+    std::optional<base::Error> difference =
+        CheckSubstituted(original, WholeText(), crds_, drafts_, options_);
+    if (!difference) return true;
+    difference->message = "the conversion differs from the original once Flux has replaced " +
+                          (variables_.empty() ? "its variables" : variables_) + remedy;
+    return Decline(*difference, policy_);
+  }
+
+  std::string WholeText() const { return out_.text + base::Join(out_.exceptions, ""); }
+
   void NoteDifferences(const Source& source, Job& job) {
-    const auto rules = doc::Items(source.spec, "rules");
-    for (const Value& owner : rules.empty() ? std::span(&source.spec, 1) : rules) {
+    if (!variables_.empty()) {
+      out_.notes.push_back("It keeps " + variables_ + " as text.");
+      job.Differs(difference::kFluxVariables);
+    }
+    for (const Value& owner : doc::Items(source.spec, "rules")) {
       for (std::string& kind : KindsWithoutGroup(MapAt(owner, "match"), job))
         out_.kinds_without_group.insert(std::move(kind));
     }
@@ -281,6 +322,7 @@ class PolicyConverter {
     };
     if (reads_kind_ && std::ranges::any_of(drafts_, checks_controllers))
       job.Differs(difference::kOwnedReplicaSets);
+    if (!out_.hand_over.empty()) job.Differs(difference::kStaleObjects);
     // A note about what stays as it was has no row, and is a sentence already.
     const std::vector<differences::Row>& rows = differences::Table::BuiltIn().rows();
     for (const std::string& note : job.differences()) {
@@ -446,9 +488,7 @@ class PolicyConverter {
 
   // Null if the conversion does not compile, which declines the policy.
   std::unique_ptr<LoadedPolicies> Load() {
-    std::string text = out_.text;
-    for (const std::string& exception : out_.exceptions) text += exception;
-    auto loaded = std::make_unique<LoadedPolicies>(std::move(text), crds_);
+    auto loaded = std::make_unique<LoadedPolicies>(WholeText(), crds_);
     if (loaded->errors().empty()) return loaded;
     // The message begins with the whole expression.
     std::string message = loaded->errors()[0].message;
@@ -487,6 +527,7 @@ class PolicyConverter {
   base::Arena arena_;
   Drafts drafts_;
   std::vector<Value> made_;  // the policies of `drafts_`
+  std::string variables_;    // of Flux, as a list for messages
   bool has_exemptions_ = false;
   bool reads_kind_ = false;  // so the new policies can tell Pods from their controllers
   Conversion out_;
@@ -502,10 +543,18 @@ bool IsClassicException(const input::Document& document) {
   return document.kind == "PolicyException" && document.api_version.starts_with("kyverno.io/");
 }
 
-bool RefersTo(const input::Document& exception, const input::Document& policy) {
+bool NewPolicy::validates() const {
+  const policy::PolicyKind* known = policy::FindPolicyKind(kind);
+  return known != nullptr && known->validates();
+}
+
+std::string NameInException(const input::Document& exception, const input::Document& policy) {
   const std::string ns = NamespaceOf(policy);
-  const std::string key =
-      PrefixOfNames(exception.root) + (ns.empty() ? "" : ns + "/") + std::string(policy.name());
+  return PrefixOfNames(exception.root) + (ns.empty() ? "" : ns + "/") + std::string(policy.name());
+}
+
+bool RefersTo(const input::Document& exception, const input::Document& policy) {
+  const std::string key = NameInException(exception, policy);
   return std::ranges::any_of(
       doc::Items(MapAt(exception.root, "spec"), "exceptions"),
       [&](const Value& entry) { return entry.StringAt("policyName") == key; });

@@ -10,6 +10,7 @@
 //
 // One thread for each call. A result owns all that it holds.
 
+#include <functional>
 #include <set>
 #include <span>
 #include <string>
@@ -41,6 +42,8 @@ struct Options {
   Exemptions exemptions;  // for native policies
   // Converts conditions on attestations, although CEL checks only one attestation of a type.
   bool checks_one_attestation = false;
+  // Each gives the Flux variables in a YAML text one set of values. The search tries all of them.
+  std::vector<std::function<std::string(const std::string&)>> substitutions = {};
 };
 
 // A policy that one or more classic rules have become.
@@ -49,6 +52,8 @@ struct NewPolicy {
   std::string name;
   std::vector<std::string> rules;  // their names, also those for Pod controllers
   std::vector<std::string> kinds;  // that it matches
+
+  bool validates() const;  // objects or images; the other kinds write or delete objects
 };
 
 struct Conversion {
@@ -66,10 +71,14 @@ struct Conversion {
   std::set<std::string> kinds_without_group;  // which no longer mean unknown kinds of these names
   std::size_t objects = 0;  // on which the search compared both; 0 if neither applied to any
   std::string unchecked;    // what the search could not exercise; empty if nothing
+
+  bool is_converted() const { return state == State::kConverted; }
 };
 
 bool IsClassicPolicy(const input::Document& document);
 bool IsClassicException(const input::Document& document);
+// The `policyName` by which the classic exception would name the policy.
+std::string NameInException(const input::Document& exception, const input::Document& policy);
 // Whether the classic exception names the policy.
 bool RefersTo(const input::Document& exception, const input::Document& policy);
 

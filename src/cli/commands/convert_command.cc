@@ -11,11 +11,16 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/convert_conflicts.h"
 #include "cli/commands/convert_files.h"
 #include "cli/commands/convert_remaining.h"
+#include "cli/commands/convert_summary.h"
 #include "cli/commands/convert_test_runs.h"
 #include "convert/convert.h"
+#include "convert/replacement.h"
 #include "convert/test_files.h"
+#include "convert/yaml_text.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "pipeline/inputs/inputs.h"
 #include "report/findings.h"
@@ -28,6 +33,16 @@ namespace {
 
 using convert::Conversion;
 
+std::string CommentedOut(const std::string& text) {
+  std::string out;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find('\n', at), text.size());
+    out += "# " + report::PrintableLine(text.substr(at, end - at)) + "\n";
+    at = end + 1;
+  }
+  return out;
+}
+
 class ConvertRun {
  public:
   explicit ConvertRun(const Args& args)
@@ -39,6 +54,7 @@ class ConvertRun {
     options_.checks_one_attestation = args.convert.checks_one_attestation;
     options_.seed = args.diff.seed;
     if (args.diff.max_objects != 0) options_.max_objects = args.diff.max_objects;
+    options_.substitutions = FluxSubstitutions(inputs_.settings());
     options_.crds = inputs_.crds();
     options_.exemptions = inputs_.installation().exemptions;
     for (const std::string& ns : args.excluded_namespaces)
@@ -58,18 +74,18 @@ class ConvertRun {
       ShowProgress();
     }
     for (const input::Document& exception : inputs_.exceptions()) NoteIfAlone(exception);
-    if (!args_.convert.directory.empty()) KeepOtherDocuments();
-    MarkDeclined();
-    if (!args_.convert.directory.empty()) {
-      for (const input::Document& test : inputs_.tests()) ConvertTestFile(test);
+    if (writes_files()) {
+      ReplaceClassicDocuments();
+      ReplaceTests();
       CopyKustomizations();
       const std::size_t errors = sink_.errors();
       output_.Write(args_.convert.directory, inputs_, args_.convert.replaces, sink_);
-      if (sink_.errors() == errors) RunTests();
+      is_written_ = sink_.errors() == errors;
+      if (is_written_) RunTests();
     }
     const std::string remaining = Remaining();
     sink_.Finish();
-    std::fputs(report::PrintableText((conversions_.empty() ? "" : Summary()) + remaining).c_str(),
+    std::fputs(report::PrintableText(remaining + (conversions_.empty() ? "" : Summary())).c_str(),
                stderr);
     return sink_.errors() != 0 ? 2 : declined_ + regressions_ != 0 ? 1 : 0;
   }
@@ -77,11 +93,23 @@ class ConvertRun {
  private:
   using Path = std::filesystem::path;
 
-  void Emit(const input::Document& source, const std::string& text) {
-    if (args_.convert.directory.empty()) {
-      std::fwrite(text.data(), 1, text.size(), stdout);
-    } else if (!text.empty()) {
-      output_.Append(inputs_.PlaceOf(source), text);
+  bool writes_files() const { return !args_.convert.directory.empty(); }
+
+  void Print(const input::Document& source, const std::string& text) const {
+    const std::string whole = convert::WithCommentsOf(source, inputs_.TextOf(source), text);
+    std::fwrite(whole.data(), 1, whole.size(), stdout);
+  }
+
+  // An output file is always its whole input file with some documents replaced.
+  void Replace(convert::Replacement replacement) {
+    const Path place = inputs_.PlaceOf(replacement.document);
+    replacements_[place].push_back(std::move(replacement));
+  }
+
+  void ApplyReplacements() {
+    for (const auto& [place, parts] : replacements_) {
+      const std::string text = convert::WithReplacements(inputs_.TextOf(parts[0].document), parts);
+      output_.Set(place, place.extension() == ".json" ? convert::AsJsonFile(text) : text);
     }
   }
 
@@ -100,42 +128,75 @@ class ConvertRun {
     return !options_.is_native || settings.Trusts(exception.namespace_name());
   }
 
-  // What stands in the place of a policy that is not converted. Nothing of it can be applied.
+  // The comment below a policy that is not converted. Nothing of it can be applied.
   std::string Placeholder(const input::Document& policy, const Conversion& result) const {
     std::string text = std::string(policy.kind) + " " + KeyOfClassic(policy) +
                        " is not converted: " + result.problems[0].message + "\n";
     if (args_.convert.shows_drafts && !result.draft.empty())
       text += result.problems[0].hint + "\nThis draft is UNCHECKED:\n" + result.draft;
-    std::string out;
-    for (std::size_t at = 0; at < text.size();) {
-      const std::size_t end = std::min(text.find('\n', at), text.size());
-      out += "# " + report::PrintableLine(text.substr(at, end - at)) + "\n";
-      at = end + 1;
-    }
-    return out;
+    return CommentedOut(text);
   }
 
-  // A file that has nothing else is only written for a draft.
-  void MarkDeclined() {
+  bool ShowsDraft(const Conversion& result) const {
+    return args_.convert.shows_drafts && !result.draft.empty();
+  }
+
+  void ReplaceClassicDocuments() {
     for (std::size_t i = 0; i < conversions_.size(); ++i) {
       const input::Document& policy = inputs_.policies()[i];
-      const Conversion& result = conversions_[i];
-      const bool has_draft = args_.convert.shows_drafts && !result.draft.empty();
-      if (result.state != Conversion::State::kConverted &&
-          (has_draft || output_.Has(inputs_.PlaceOf(policy))))
-        Emit(policy, Placeholder(policy, result));
+      if (!conversions_[i].is_converted()) continue;
+      Replace({policy, conversions_[i].text, !inputs_.PatchesOf(policy).empty()});
+      if (!inputs_.PatchesOf(policy).empty()) patched_files_.insert(inputs_.PlaceOf(policy));
     }
+    for (const auto& [exception, made] : new_exceptions_) {
+      if (!options_.is_native || replacements_.contains(inputs_.PlaceOf(*exception)))
+        ReplaceException(*exception, base::Join(made, ""));
+    }
+    // A file that has nothing new is only written for a draft.
+    for (std::size_t i = 0; i < conversions_.size(); ++i) {
+      const input::Document& policy = inputs_.policies()[i];
+      if (!conversions_[i].is_converted() &&
+          (ShowsDraft(conversions_[i]) || replacements_.contains(inputs_.PlaceOf(policy))))
+        Replace({policy, Placeholder(policy, conversions_[i]), true});
+    }
+    ApplyReplacements();
+  }
+
+  // What stays must not name a new policy, because that would stop one that writes objects.
+  void ReplaceException(const input::Document& exception, std::string text) {
+    const std::vector<doc::Value> needed = NeededEntries(exception, inputs_, conversions_);
+    const doc::Value spec = doc::MapAt(exception.root, "spec");
+    const bool stays = needed.size() == doc::Items(spec, "exceptions").size();
+    if (!stays && !needed.empty()) {
+      const doc::Value rest =
+          doc::WithEntry(arena_, spec, "exceptions", doc::MakeList(arena_, needed));
+      text += "---\n" + convert::PolicyYaml(doc::WithEntry(arena_, exception.root, "spec", rest));
+    } else if (!stays && text.empty() && !options_.is_native) {
+      text = CommentedOut("This exception exempted nothing:\n" + yaml::ToString(exception.root));
+      remaining_.push_back("Review the PolicyException " + KeyOfClassic(exception) +
+                           ". It exempts nothing, so the output has it only as a comment.");
+    }
+    Replace({exception, std::move(text), stays});
   }
 
   void ConvertPolicy(const input::Document& policy) {
+    Conversion& result = conversions_.emplace_back();
+    const auto check_template = [&](const input::Document& document) {
+      if (result.is_converted() && inputs_.IsTemplate(document))
+        DeclineConversion(document, result,
+                          std::string(document.file) + " is a template; convert what it renders");
+    };
+    check_template(policy);
+    std::vector<const input::Document*> sources;
     std::vector<input::Document> exceptions;
     for (const input::Document& exception : inputs_.exceptions()) {
-      if (convert::RefersTo(exception, policy) && IsHonoured(exception))
-        exceptions.push_back(exception);
+      if (!convert::RefersTo(exception, policy) || !IsHonoured(exception)) continue;
+      check_template(exception);
+      sources.push_back(&exception);
+      exceptions.push_back(exception);
     }
-    Conversion& result = conversions_.emplace_back(convert::Convert(policy, exceptions, options_));
-    if (result.state == Conversion::State::kConverted) CheckExisting(policy, result);
-    if (result.state == Conversion::State::kConverted) CheckNames(policy, result);
+    if (result.is_converted()) result = convert::Convert(policy, exceptions, options_);
+    conflicts_.Check(policy, result, writes_files());
     for (const base::Error& problem : result.problems) {
       if (result.state == Conversion::State::kInvalid) {
         sink_.Error(problem);
@@ -143,54 +204,13 @@ class ConvertRun {
         Decline(std::string(policy.kind) + " " + KeyOfClassic(policy), problem);
       }
     }
-    if (result.state != Conversion::State::kConverted) return;
-    Emit(policy, result.text);
-    for (std::size_t i = 0; i < exceptions.size(); ++i) Emit(exceptions[i], result.exceptions[i]);
-  }
-
-  // Applying a new policy replaces one of the same name, and inherits its exceptions.
-  void CheckExisting(const input::Document& policy, Conversion& result) {
-    for (const auto& [other, is_in_use] :
-         inputs_.ReplacedBy(result.text + base::Join(result.exceptions, ""))) {
-      const std::string subject = std::string(other.kind) + " " + std::string(other.name()) +
-                                  " in " + std::string(other.file);
-      if (!is_in_use) {
-        remaining_.push_back("Applying the conversion of " + KeyOfClassic(policy) +
-                             " replaces the " + subject + ". Rename one if you need both.");
-        continue;
-      }
-      result.state = Conversion::State::kDeclined;
-      result.problems.emplace_back(base::ErrorCode::kDuplicate,
-                                   "its conversion would replace the " + subject);
-      result.problems.back().span = policy.Locate({});
-      result.problems.back().hint =
-          "convert a file that has only the classic policy and its exceptions. Rename them first, "
-          "unless you want to replace an earlier conversion";
-      return;
-    }
-    for (const convert::NewPolicy& made : result.policies) {
-      for (const input::Document& exception : inputs_.ExceptionsFor(made.kind, made.name)) {
-        remaining_.push_back("Review the PolicyException " + std::string(exception.name()) +
-                             " in " + std::string(exception.file) + ". It already names the " +
-                             made.kind + " " + made.name + ", and would exempt objects from it.");
-      }
-    }
-  }
-
-  // The rule `b` of the policy `a` must not replace the policy `a-b`.
-  void CheckNames(const input::Document& policy, Conversion& result) {
-    for (const convert::NewPolicy& made : result.policies) {
-      const std::string_view ns =
-          made.kind.starts_with("Namespaced") ? policy.namespace_name() : "";
-      const std::string key = made.kind + " " + std::string(ns) + "/" + made.name;
-      const std::string& owner = owners_.try_emplace(key, KeyOfClassic(policy)).first->second;
-      if (owner == KeyOfClassic(policy)) continue;
-      result.state = Conversion::State::kDeclined;
-      result.problems.emplace_back(
-          base::ErrorCode::kDuplicate,
-          "the conversion of " + owner + " has taken the name " + made.name);
-      result.problems.back().span = policy.Locate({});
-      return;
+    if (!writes_files() && ShowsDraft(result))
+      std::fputs(Placeholder(policy, result).c_str(), stdout);
+    if (!result.is_converted()) return;
+    if (!writes_files()) Print(policy, result.text);
+    for (std::size_t i = 0; i < sources.size(); ++i) {
+      if (new_exceptions_[sources[i]].insert(result.exceptions[i]).second && !writes_files())
+        Print(exceptions[i], result.exceptions[i]);
     }
   }
 
@@ -204,14 +224,7 @@ class ConvertRun {
     Decline("PolicyException " + KeyOfClassic(exception), reason);
   }
 
-  // A file of the output has all documents of its input, such as the roles beside a policy.
-  void KeepOtherDocuments() {
-    for (const input::Document& other : inputs_.others()) {
-      if (output_.Has(inputs_.PlaceOf(other))) Emit(other, "---\n" + yaml::ToString(other.root));
-    }
-  }
-
-  // One that only lists converted files still holds. A patch of a classic policy would not apply.
+  // One that only lists converted files lets the output directory build by itself.
   void CopyKustomizations() {
     std::vector<Path> files = inputs_.kustomizations();
     std::ranges::sort(files, std::greater(), [](const Path& file) { return file.native().size(); });
@@ -232,15 +245,8 @@ class ConvertRun {
       const auto resources = doc::Items(root, "resources");
       if (std::ranges::none_of(resources, is_written)) continue;
       if (std::ranges::all_of(resources, is_written) &&
-          std::ranges::all_of(root.as_map(), only_lists)) {
+          std::ranges::all_of(root.as_map(), only_lists))
         output_.Set(place, *text);
-        continue;
-      }
-      sink_.Advice({base::ErrorCode::kUnsupported,
-                    file.string() +
-                        " is not copied, because it does more than list converted files. If it "
-                        "patches a policy, convert the output of `kustomize build`"});
-      remaining_.push_back("Write a kustomization in the place of " + file.string() + ".");
     }
   }
 
@@ -320,6 +326,21 @@ class ConvertRun {
                           "results", results.Build(arena_));
   }
 
+  void ReplaceTests() {
+    std::vector<const input::Document*> kept;
+    for (const input::Document& test : inputs_.tests()) {
+      const std::size_t before = tests_;
+      ConvertTestFile(test);
+      if (tests_ == before) kept.push_back(&test);
+    }
+    ApplyReplacements();
+    // A test that shares its file with a converted one needs its files in the output too.
+    for (const input::Document* test : kept) {
+      if (test->root.is_map() && output_.Has(inputs_.PlaceOf(*test)))
+        WithFilesCarried(*test, test->root);
+    }
+  }
+
   void ConvertTestFile(const input::Document& test) {
     const auto decline = [&](const std::string& subject, base::Error reason) {
       reason.span = world::LocateText(test, reason.path);
@@ -382,17 +403,40 @@ class ConvertRun {
     auto converted = convert::ConvertTest(
         wanted, options_, std::bind_front(&ConvertRun::RunDraft, this, std::cref(test)), arena_);
     if (!converted.ok()) return decline_test(converted.TakeError());
-    WriteTests(test, *converted);
+    std::string text = TextOfTests(test, *converted);
+    if (doc::Items(wanted.test, "results").size() != doc::Items(test.root, "results").size()) {
+      text += CommentedOut("The classic test, which also has cases for declined policies:\n" +
+                           yaml::ToString(test.root));
+      remaining_.push_back(
+          "Move the cases for declined policies in " + std::string(test.file) +
+          " to a test of their own. The converted file has them only as a comment.");
+    }
+    Replace({test, std::move(text)});
+    if (std::ranges::any_of(policy_files, [&](const Path& one) {
+          return patched_files_.contains(inputs_.PlaceOf(one));
+        })) {
+      ++postponed_tests_;
+      return;
+    }
     ConvertedTestFile& file = test_files_[inputs_.PlaceOf(test)];
     file.original = test.input;
     file.converted = (args_.convert.directory / inputs_.PlaceOf(test)).string();
     file.policies.merge(wanted.policies);
   }
 
+  // The file without its classic policies. A test cannot tell two versions of one name apart.
+  std::string FinalTextAt(const Path& place) const {
+    std::vector<convert::Replacement> parts = replacements_.at(place);
+    for (convert::Replacement& part : parts) part.keeps_original = false;
+    return convert::WithReplacements(inputs_.TextOf(parts[0].document), parts);
+  }
+
   std::vector<testfile::Row> RunDraft(const input::Document& source,
                                       const convert::ConvertedTest& draft) {
     auto rows =
         RunDraftTest(args_, source, draft, [&](const Path& file) -> std::optional<std::string> {
+          if (patched_files_.contains(inputs_.PlaceOf(file)))
+            return FinalTextAt(inputs_.PlaceOf(file));
           if (output_.Has(inputs_.PlaceOf(file))) return output_.TextAt(inputs_.PlaceOf(file));
           if (IsLeftOut(file)) return "";
           return std::nullopt;
@@ -401,23 +445,34 @@ class ConvertRun {
     return std::move(rows).value_or({});
   }
 
-  void WriteTests(const input::Document& source, const std::vector<convert::ConvertedTest>& tests) {
+  std::string TextOfTests(const input::Document& source,
+                          const std::vector<convert::ConvertedTest>& tests) {
     ++tests_;
     const Path place = inputs_.PlaceOf(source);
+    const auto is_taken = [&](const Path& file) {
+      return output_.Has(file) || project::Exists((inputs_.root() / file).string());
+    };
+    std::string text;
     for (const convert::ConvertedTest& one : tests) {
       doc::Value test = WithFilesCarried(source, one.test);
       if (!one.context.is_null()) {
         std::string name;
-        for (int number = 1; name.empty() || output_.Has(place.parent_path() / name); ++number)
+        for (int number = 1; name.empty() || is_taken(place.parent_path() / name); ++number)
           name = "converted-context-" + std::to_string(number) + ".yaml";
         output_.Set(place.parent_path() / name, yaml::ToString(one.context));
         test = doc::WithEntry(arena_, test, "context", doc::MakeString(arena_, name));
       }
-      Emit(source, "---\n" + yaml::ToString(test));
+      text += "---\n" + yaml::ToString(test);
     }
+    return text;
   }
 
   void RunTests() {
+    if (postponed_tests_ != 0)
+      remaining_.push_back(
+          "Run `portcullis test` once the classic versions of the patched policies are removed. "
+          "Until then a case would test both versions, so convert did not run " +
+          base::CountText(postponed_tests_, "test", "tests") + ".");
     for (const auto& [place, file] : test_files_) {
       const TestComparison result = CompareTests(args_, file);
       const auto cases = [path = file.converted](std::size_t count) {
@@ -440,10 +495,12 @@ class ConvertRun {
   }
 
   std::string Remaining() {
-    std::vector<std::string> items = RemainingInFiles(inputs_);
-    items.insert(items.end(), remaining_.begin(), remaining_.end());
+    std::vector<std::string> items = RemainingInFiles(inputs_, conversions_);
     for (std::string& item : RemainingInCluster(inputs_, conversions_))
       items.push_back(std::move(item));
+    items.insert(items.end(), remaining_.begin(), remaining_.end());
+    if (is_written_ && !replacements_.empty() && !inputs_.root().empty() && !args_.scan.enabled)
+      items.push_back(HowToCopyOutput(inputs_, args_.convert.directory));
     std::string out = items.empty() ? "" : "\nWhat remains to be done by hand:\n";
     for (const std::string& item : items) out += "- " + report::PrintableLine(item) + "\n";
     return out;
@@ -480,65 +537,11 @@ class ConvertRun {
     return out;
   }
 
-  // One line for each way in which the new policies differ from the classic ones.
-  std::string Differences() const {
-    constexpr std::size_t kMostNames = 8;
-    std::set<std::string> kinds;
-    std::map<std::string, std::vector<std::string>> affected;
-    for (std::size_t i = 0; i < conversions_.size(); ++i) {
-      const Conversion& result = conversions_[i];
-      if (result.state != Conversion::State::kConverted) continue;
-      kinds.insert(result.kinds_without_group.begin(), result.kinds_without_group.end());
-      for (const std::string& how : result.differences)
-        affected[how].push_back(KeyOfClassic(inputs_.policies()[i]));
-    }
-    std::string out = options_.is_native ? InstallationNotes() : "";
-    if (!kinds.empty()) {
-      out += "note       Kinds without a group no longer match custom kinds of the same name";
-      out += args_.scan.enabled ? " that are installed later: " : ", unless you pass their CRDs: ";
-      out += base::Join(kinds) + "\n";
-    }
-    if (!options_.keeps_tolerance)
-      out +=
-          "note       As you asked, updates of objects that already violate a rule are now "
-          "denied\n";
-    for (auto& [how, names] : affected) {
-      const std::size_t more = names.size() - std::min(names.size(), kMostNames);
-      names.resize(names.size() - more);
-      out += "note       " + how + ": " + base::Join(names) +
-             (more == 0 ? "" : " and " + std::to_string(more) + " more") + "\n";
-    }
-    return out;
-  }
-
-  // The inventory: what each policy has become, and what its reader must know.
   std::string Summary() const {
-    std::string out = "\n";
-    std::size_t converted = 0;
-    for (std::size_t i = 0; i < conversions_.size(); ++i) {
-      const Conversion& result = conversions_[i];
-      const std::string name = KeyOfClassic(inputs_.policies()[i]);
-      if (result.state != Conversion::State::kConverted) {
-        out += (result.state == Conversion::State::kInvalid ? "invalid    " : "declined   ") +
-               name + ": " + report::PrintableLine(result.problems[0].message) + "\n";
-        continue;
-      }
-      ++converted;
-      out += "converted  " + name + ": " +
-             base::Join(result.policies, ", ",
-                        [](const convert::NewPolicy& p) { return p.kind + " " + p.name; }) +
-             (result.objects == 0
-                  ? ""
-                  : "; no difference on " + base::CountText(result.objects, "object", "objects")) +
-             "\n";
-      if (!result.unchecked.empty())
-        out += "           The search did not try " + result.unchecked +
-               ". Test that part yourself.\n";
-      for (const auto* lines : {&result.notes, &result.hand_over}) {
-        for (const std::string& line : *lines) out += "           " + line + "\n";
-      }
-    }
-    out += Differences();
+    std::string out = "\n" + ConversionInventory(inputs_, conversions_);
+    if (options_.is_native) out += InstallationNotes();
+    out += ConversionNotes(inputs_, conversions_, options_);
+    const auto converted = std::ranges::count_if(conversions_, &Conversion::is_converted);
     if (cases_passed_ + cases_failed_ != 0)
       out += "tested     " + std::to_string(cases_passed_) + " of " +
              base::CountText(cases_passed_ + cases_failed_, "converted case", "converted cases") +
@@ -557,9 +560,15 @@ class ConvertRun {
   ConvertOutput output_;
   convert::Options options_;
   base::Arena arena_;
-  std::vector<Conversion> conversions_;        // one for each policy
-  std::map<std::string, std::string> owners_;  // the classic policy behind each new one
-  std::vector<std::string> remaining_;         // work by hand that was found on the way
+  std::vector<Conversion> conversions_;  // one for each policy
+  std::vector<std::string> remaining_;   // work by hand that was found on the way
+  ConversionConflicts conflicts_{inputs_, remaining_};
+  // The YAML that each classic exception has become, with one text for each of its policies.
+  std::map<const input::Document*, std::set<std::string>> new_exceptions_;
+  std::map<Path, std::vector<convert::Replacement>> replacements_;  // by their places in the output
+  std::set<Path> patched_files_;     // the places that have both versions of a policy
+  std::size_t postponed_tests_ = 0;  // that load such a file
+  bool is_written_ = false;
   std::size_t declined_ = 0;
   std::size_t tests_ = 0;
   std::map<Path, ConvertedTestFile> test_files_;  // by their places in the output

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <functional>
+#include <iterator>
 
 #include "convert/convert.h"
 #include "doc/accessors.h"
@@ -9,7 +11,10 @@
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/inputs/inputs.h"
 #include "policy/common/kinds.h"
+#include "project/files/file_kind.h"
+#include "project/graph/kustomization.h"
 #include "world/policy_sources.h"
+#include "yaml/events.h"
 
 namespace portcullis::cli {
 namespace {
@@ -81,6 +86,16 @@ bool MentionsClassicApi(std::string_view text) {
          (mentions(" kyverno.io/v") || mentions("\"kyverno.io/v") || mentions("'kyverno.io/v"));
 }
 
+// Only saves the memory and the search for documents that have neither patches nor variables.
+bool MayChangePolicies(const input::Document& document) {
+  const auto mentions = [&](std::string_view word) {
+    return project::Mentions(document.source.text(), word);
+  };
+  return !IsDefinition(document.root) && !IsOfClassicApi(document.root) &&
+         (project::IsKustomizationName(document.input) || document.kind == "ConfigMap" ||
+          document.api_version == "builtin" || mentions("patch") || mentions("postBuild"));
+}
+
 bool LiesIn(const fs::path& path, const fs::path& directory) {
   return std::mismatch(directory.begin(), directory.end(), path.begin(), path.end()).first ==
          directory.end();
@@ -93,7 +108,8 @@ std::vector<fs::path> ManifestFilesBelow(const fs::path& directory, std::error_c
        it.increment(error)) {
     const fs::path extension = it->path().extension();
     if (it->path().filename() == ".git") it.disable_recursion_pending();
-    if (extension == ".yaml" || extension == ".yml" || extension == ".json")
+    if (extension == ".yaml" || extension == ".yml" || extension == ".json" ||
+        (it->path().filename() == "Kustomization" && project::IsFile(it->path().string())))
       out.push_back(it->path());
   }
   std::ranges::sort(out);
@@ -141,11 +157,58 @@ ConvertInputs::ConvertInputs(const Args& args, DiagnosticSink& sink) : sink_(sin
   }
   std::size_t seen = 0;
   sink_.Take(problems, &seen);
+  FindPatches();
   if (args.scan.enabled) AddCluster(args);
+}
+
+void ConvertInputs::FindPatches() {
+  std::vector<input::Document> classic = policies_;
+  classic.insert(classic.end(), exceptions_.begin(), exceptions_.end());
+  ClassicPatches found = FindClassicPatches(settings_, classic, arena_);
+  patches_ = std::move(found.patches);
+  const auto is_patch = [&](const input::Document& document) {
+    return found.files.contains(project::AbsolutePath(std::string(document.input)));
+  };
+  std::erase_if(policies_, is_patch);
+  std::erase_if(exceptions_, is_patch);
+  std::erase_if(crds_, is_patch);
+  std::erase_if(existing_, [&](const auto& entry) { return is_patch(entry.second.document); });
+}
+
+std::vector<const ClassicPatch*> ConvertInputs::PatchesOf(const input::Document& policy) const {
+  std::vector<const ClassicPatch*> out;
+  for (const ClassicPatch& patch : patches_) {
+    if (patch.needs_targets && patch.Changes(policy)) out.push_back(&patch);
+  }
+  return out;
+}
+
+std::string_view ConvertInputs::TextOf(const input::Document& document) const {
+  const char* start = document.source.text().data();
+  const auto found = std::ranges::find_if(texts_, [&](const std::string& text) {
+    return std::less_equal()(text.data(), start) && std::less()(start, text.data() + text.size());
+  });
+  PC_CHECK(found != texts_.end());
+  return *found;
+}
+
+bool ConvertInputs::IsTemplate(const input::Document& document) const {
+  if (document.input == "-" || !WasRead(document.input)) return false;
+  const std::string_view text = TextOf(document);
+  for (fs::path above = Resolved(document.input); above.has_relative_path();
+       above = above.parent_path()) {
+    if (above.filename() == "templates" &&
+        project::IsFile((above.parent_path() / "Chart.yaml").string()))
+      return project::Mentions(text, "{{");
+  }
+  return project::HasActionsInComments(text);
 }
 
 std::vector<input::Document> ConvertInputs::Parse(const std::string& name, std::string text,
                                                   input::Shape shape, bool reports) {
+  // The stream would decode a copy, but TextOf needs documents that point into `texts_`.
+  std::string decoded;
+  text = std::string(yaml::ToUtf8(text, &decoded));
   input::DocumentStream& stream = streams_.emplace_back(
       std::vector{input::TextInput(name, texts_.emplace_back(std::move(text)))},
       input::StreamOptions{.keep_limit = input::kKeepAll, .shape = shape});
@@ -193,7 +256,7 @@ void ConvertInputs::AddFile(const input::InputFile& input) {
     if (root_.empty()) root_ = resolved.parent_path();
     while (!LiesIn(resolved, root_) && root_.has_relative_path()) root_ = root_.parent_path();
   }
-  if (file.stem() == "kustomization") kustomizations_.push_back(file);
+  if (project::IsKustomizationName(file.string())) kustomizations_.push_back(file);
   if (file.filename() == "Chart.yaml") charts_.push_back(file.parent_path());
   const std::vector<input::Document> values =
       Parse(file.string(), *text, input::Shape::kValues, false);
@@ -205,8 +268,12 @@ void ConvertInputs::AddFile(const input::InputFile& input) {
   const bool reports = is_named || has(IsOfClassicApi) ||
                        (!streams_.back().diagnostics().empty() && MentionsClassicApi(*text));
   const bool has_objects = reports || has(IsDefinition) || has(IsOfTargetApi);
-  streams_.pop_back();
-  texts_.pop_back();
+  const std::size_t settings = settings_.size();
+  std::ranges::copy_if(values, std::back_inserter(settings_), MayChangePolicies);
+  if (settings_.size() == settings) {
+    streams_.pop_back();
+    texts_.pop_back();
+  }
   if (has_tests) {
     for (const input::Document& test :
          Parse(file.string(), std::move(text).value(), input::Shape::kValues, true))
@@ -234,7 +301,6 @@ void ConvertInputs::Take(const std::vector<input::Document>& documents, bool is_
     }
   }
   const bool has_classic = policies_.size() + exceptions_.size() != before;
-  if (has_classic) others_.insert(others_.end(), others.begin(), others.end());
   for (const input::Document& other : others) {
     if (IsOfTargetApi(other.root))
       existing_.emplace(KeyOfTarget(other), ExistingPolicy{other, is_named || has_classic});

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cli/args/args.h"
+#include "cli/commands/convert_deployment.h"
 #include "cli/commands/convert_installation.h"
 #include "input/document_stream.h"
 #include "pipeline/inputs/diagnostics.h"
@@ -40,8 +41,17 @@ class ConvertInputs {
   const std::vector<input::Document>& crds() const { return crds_; }
   const std::vector<input::Document>& tests() const { return tests_; }
   const ConvertInstallation& installation() const { return installation_; }
-  // Other documents in the files of classic policies.
-  const std::vector<input::Document>& others() const { return others_; }
+  // The documents that may hold patches or the values of Flux variables.
+  const std::vector<input::Document>& settings() const { return settings_; }
+  const std::vector<ClassicPatch>& patches() const { return patches_; }
+  // Those that need the classic form of this policy, or of one of its exceptions.
+  std::vector<const ClassicPatch*> PatchesOf(const input::Document& policy) const;
+  // The whole text in which a policy, exception or test stands.
+  std::string_view TextOf(const input::Document& document) const;
+  // Whether Helm or ytt changes the document before it is applied.
+  bool IsTemplate(const input::Document& document) const;
+  // The directory that holds all input files; empty if there are none.
+  const std::filesystem::path& root() const { return root_; }
 
   // Those that the objects in this YAML text would replace.
   std::vector<ExistingPolicy> ReplacedBy(std::string text);
@@ -65,6 +75,7 @@ class ConvertInputs {
   void AddPath(const std::string& path);
   void AddFile(const input::InputFile& input);
   void Take(const std::vector<input::Document>& documents, bool is_named);
+  void FindPatches();
   void AddCluster(const Args& args);
 
   DiagnosticSink& sink_;
@@ -75,15 +86,15 @@ class ConvertInputs {
   std::set<std::filesystem::path> added_;
   std::set<std::filesystem::path> read_;
   std::vector<std::filesystem::path> kustomizations_, charts_;
-  std::filesystem::path root_;  // the directory that holds all inputs
-  std::vector<input::Document> policies_, exceptions_, crds_, tests_, others_;
+  std::filesystem::path root_;
+  std::vector<input::Document> policies_, exceptions_, crds_, tests_, settings_;
+  std::vector<ClassicPatch> patches_;
   std::multimap<std::string, ExistingPolicy> existing_;  // by world::KeyOfObject
 };
 
 // Files that are written together at the end, or not at all.
 class ConvertOutput {
  public:
-  void Append(const std::filesystem::path& place, std::string_view text) { files_[place] += text; }
   void Set(const std::filesystem::path& place, std::string text) {
     files_[place] = std::move(text);
   }

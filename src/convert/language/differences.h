@@ -39,6 +39,9 @@ inline constexpr std::string_view kFailingTriggers = "convert-failing-triggers";
 inline constexpr std::string_view kOwnedReplicaSets = "convert-owned-replicasets";
 inline constexpr std::string_view kNamespaceObject = "convert-namespace-object";
 inline constexpr std::string_view kAuditOverrides = "convert-audit-overrides";
+inline constexpr std::string_view kLaterDeny = "convert-later-deny";
+inline constexpr std::string_view kStaleObjects = "convert-stale-objects";
+inline constexpr std::string_view kFluxVariables = "convert-flux-variables";
 
 }  // namespace portcullis::convert::difference
 

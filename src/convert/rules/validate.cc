@@ -50,6 +50,21 @@ Expr IsSparedDeletion(const Rule& rule, const Source& source, Job& job) {
   return And(deletes, Not(Simplify(And(preconditions.holds, fails), deletes)));
 }
 
+// Whether no schema fixes the type of a field such as `object/spec/size`.
+bool MayHaveAnyType(Cases value, std::string_view path) {
+  if (!path.starts_with("object/") && !path.starts_with("oldObject/")) return false;
+  for (std::size_t slash = path.find('/'); slash != path.npos; slash = path.find('/')) {
+    path.remove_prefix(slash + 1);
+    value = Member(value, path.substr(0, path.find('/')));
+    if (IsFalse(When(value, State::kValue))) return false;
+    Shape shape = ShapeOf(value);
+    while (shape.type == Type::kList) shape = shape.Item();
+    if (shape.type == Type::kAny && !shape.is_scalar) return true;
+    value = Always(Name("object"), shape);
+  }
+  return false;
+}
+
 class ValidateConverter {
  public:
   ValidateConverter(const Rule& rule, const Source& source, Job& job)
@@ -64,6 +79,9 @@ class ValidateConverter {
     const Applicability when = ApplicabilityOf(rule_, source_, scope_);
     const std::vector<ActionChoice> actions = ActionsOf(rule_, source_, scope_);
     if (actions.size() > 1 && Tolerates()) job_.Differs(difference::kAuditOverrides);
+    if (!Tolerates() && ToleratesIfEnforced()) job_.Differs(difference::kLaterDeny);
+    if (source_.settings.ignores_errors && std::ranges::any_of(actions, &ActionChoice::enforces))
+      DeclineIfErrorsDeny();
     for (const ActionChoice& action : actions) {
       SpecWriter writer(rule_.selection, source_, job_);
       const Verdict& preconditions = when.preconditions;
@@ -94,14 +112,38 @@ class ValidateConverter {
   }
 
  private:
+  // Under failurePolicy Ignore, the new policy admits what it cannot evaluate.
+  void DeclineIfErrorsDeny() const {
+    if (validate_.cel) {
+      const Job::Place place(job_, "validate.cel");
+      job_.Decline(
+          "an expression that cannot be evaluated denies here, but would not in a CEL policy with "
+          "failurePolicy Ignore",
+          "set failurePolicy: Fail");
+    }
+    const analysis::Rule facts = analysis::ClassicRule(source_.document, rule_.body);
+    for (const Resource& resource : rule_.selection.resources) {
+      if (resource.known != nullptr && !resource.known->custom) continue;
+      const Cases object = ObjectOf(Name("object"), {resource}, job_);
+      for (const auto& [path, read] : facts.reads) {
+        if (!std::ranges::all_of(read.places, analysis::IsMessage) && MayHaveAnyType(object, path))
+          job_.Decline("the type of " + path +
+                           " is unknown, and a value of the wrong type would be an error that "
+                           "failurePolicy Ignore admits",
+                       "pass a CRD that gives its type with --crd, or set failurePolicy: Fail");
+      }
+    }
+  }
+
   bool NamesDelete() const {
     return NamesOperation(MapAt(rule_.body, "match"), "DELETE") ||
            analysis::ClassicRule(source_.document, rule_.body).reads.contains("request/operation");
   }
 
-  bool Tolerates() const {
-    return source_.keeps_tolerance && DeclaresEnforce(rule_, source_) &&
-           BoolAt(validate_.value, "allowExistingViolations", true) &&
+  bool Tolerates() const { return DeclaresEnforce(rule_, source_) && ToleratesIfEnforced(); }
+
+  bool ToleratesIfEnforced() const {
+    return source_.keeps_tolerance && BoolAt(validate_.value, "allowExistingViolations", true) &&
            rule_.selection.Has("UPDATE") && !rule_.decoded.preconditions && !validate_.cel;
   }
 
@@ -211,11 +253,6 @@ class ValidateConverter {
     const Job::Place place(job_, "validate.cel");
     if (doc::Member(cel, "paramKind") != nullptr && !source_.is_native)
       parameters_ = Parameters(cel);
-    if (source_.settings.ignores_errors && DeclaresEnforce(rule_, source_))
-      job_.Decline(
-          "an expression that cannot be evaluated denies here, but would not in a CEL policy with "
-          "failurePolicy Ignore",
-          "set failurePolicy: Fail");
     job_.Differs(difference::kErrors);
     std::size_t count = 0;
     for (const Value& condition : doc::Items(rule_.body, "celPreconditions")) {

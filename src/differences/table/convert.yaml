@@ -132,7 +132,7 @@
   directions: [denies-more]
 - id: convert-service-calls
   about: Service calls
-  what: Kyverno sends its ServiceAccount token with a classic `apiCall`, but not with the `http.Get` of the new policy, so check that the service answers without it. CEL also uses the names `statusCode` and `body` itself, so the response must not depend on top-level fields with these names
+  what: Kyverno sends its ServiceAccount token with a classic `apiCall`, but not with the `http.Get` of the new policy, so check that the service answers without it. CEL also uses the names `statusCode` and `body` itself, so the response must not depend on top-level fields with these names. Even an empty response gains `statusCode`, so its `length(@)` is 1
   reason: A call that the service refuses cannot be evaluated, and the policy's `failurePolicy` decides
   directions: [admits-more, denies-more, other-object]
   scope: conversion
@@ -156,6 +156,24 @@
   what: "`portcullis apply` now needs the object's Namespace among its files, and reports an error without it"
   reason: A classic `validate.cel` rule got an empty Namespace instead
   directions: [denies-more]
+- id: convert-later-deny
+  about: A later switch to `Deny`
+  what: If you later change a new policy from `Audit` to `Deny`, it also denies updates of objects that already violate it, which the classic `Enforce` admits. To admit those updates, set `Enforce` in the classic policy and convert that
+  reason: Only the conversion of an enforced rule has `variables.violatedBefore`
+  directions: [denies-more]
+  scope: conversion
+- id: convert-stale-objects
+  about: Synchronized objects in Kyverno
+  what: Kyverno 1.19 can leave the objects of a synchronized GeneratingPolicy out of date, where the classic rule kept them current. A deleted copy may stay missing or stop following its source, and a rotated password or a new source of a `cloneList` may not be copied. If you stay with Kyverno, check the copies after each change
+  reason: Portcullis synchronizes both kinds of policy alike
+  directions: [other-object]
+  scope: conversion
+- id: convert-flux-variables
+  about: Flux variables
+  what: The new policy treats the value of a Flux variable as plain text. Check that no value from outside the inputs, or from a Secret, is meant as a number, a boolean or a list, or has a wildcard, an operator or a quote
+  reason: "`convert` tries only the [values that it finds](#flux-variables)"
+  directions: [admits-more, denies-more, other-object]
+  scope: conversion
 - id: convert-audit-overrides
   about: Audit overrides
   what: In a namespace where the rule only audits, the update of an object that already violated it may no longer be reported as a violation

@@ -1,0 +1,96 @@
+#include "cli/commands/convert_conflicts.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/join.h"
+#include "cli/commands/convert_remaining.h"
+
+namespace portcullis::cli {
+
+void DeclineConversion(const input::Document& place, convert::Conversion& result,
+                       std::string reason, base::ErrorCode code) {
+  result.state = convert::Conversion::State::kDeclined;
+  result.problems.emplace_back(code, std::move(reason));
+  result.problems.back().span = place.Locate({});
+}
+
+void ConversionConflicts::Check(const input::Document& policy, convert::Conversion& result,
+                                bool writes_files) {
+  if (result.is_converted() && writes_files) CheckPatches(policy, result);
+  if (result.is_converted() && writes_files) CheckNamesakes(policy, result);
+  if (result.is_converted()) CheckExisting(policy, result);
+  if (result.is_converted()) CheckNames(policy, result);
+  if (result.is_converted())
+    converted_[KeyOfClassic(policy)] = {std::string(policy.file), result.exceptions};
+}
+
+// A patched policy stays beside its new version, which is only safe if both merely validate.
+void ConversionConflicts::CheckPatches(const input::Document& policy,
+                                       convert::Conversion& result) const {
+  const bool validates = std::ranges::all_of(result.policies, &convert::NewPolicy::validates);
+  for (const ClassicPatch* patch : inputs_.PatchesOf(policy)) {
+    if (validates && !patch->selects_new_kinds) continue;
+    return DeclineConversion(
+        policy, result,
+        patch->field + " of " + patch->file +
+            (validates ? " would also patch the new version, which has other fields; add `group: "
+                         "kyverno.io` to its target"
+                       : " patches it, and the new version would write or delete objects without "
+                         "that patch; convert it without -o, and rewrite the patch"));
+  }
+}
+
+// Policies of one name, such as one for each cluster, share their exceptions. Kustomize would
+// refuse a file with two versions of an exception.
+void ConversionConflicts::CheckNamesakes(const input::Document& policy,
+                                         convert::Conversion& result) const {
+  const auto other = converted_.find(KeyOfClassic(policy));
+  if (other == converted_.end() || other->second.exceptions == result.exceptions) return;
+  DeclineConversion(policy, result,
+                    "its exceptions also name the different policy in " + other->second.file +
+                        "; convert each policy with its own exceptions, in a separate run");
+}
+
+// Applying a new policy replaces one of the same name, and inherits its exceptions.
+void ConversionConflicts::CheckExisting(const input::Document& policy,
+                                        convert::Conversion& result) {
+  for (const auto& [other, is_in_use] :
+       inputs_.ReplacedBy(result.text + base::Join(result.exceptions, ""))) {
+    const std::string subject = std::string(other.kind) + " " + std::string(other.name()) + " in " +
+                                std::string(other.file);
+    if (!is_in_use) {
+      remaining_.push_back("Applying the conversion of " + KeyOfClassic(policy) + " replaces the " +
+                           subject + ". Rename one if you need both.");
+      continue;
+    }
+    DeclineConversion(policy, result, "its conversion would replace the " + subject,
+                      base::ErrorCode::kDuplicate);
+    result.problems.back().hint =
+        "convert a file that has only the classic policy and its exceptions. Rename them first, "
+        "unless you want to replace an earlier conversion";
+    return;
+  }
+  for (const convert::NewPolicy& made : result.policies) {
+    for (const input::Document& exception : inputs_.ExceptionsFor(made.kind, made.name)) {
+      remaining_.push_back("Review the PolicyException " + std::string(exception.name()) + " in " +
+                           std::string(exception.file) + ". It already names the " + made.kind +
+                           " " + made.name + ", and would exempt objects from it.");
+    }
+  }
+}
+
+// The rule `b` of the policy `a` must not replace the policy `a-b`.
+void ConversionConflicts::CheckNames(const input::Document& policy, convert::Conversion& result) {
+  for (const convert::NewPolicy& made : result.policies) {
+    const std::string_view ns = made.kind.starts_with("Namespaced") ? policy.namespace_name() : "";
+    const std::string key = made.kind + " " + std::string(ns) + "/" + made.name;
+    const std::string& owner = owners_.try_emplace(key, KeyOfClassic(policy)).first->second;
+    if (owner == KeyOfClassic(policy)) continue;
+    return DeclineConversion(policy, result,
+                             "the conversion of " + owner + " has taken the name " + made.name,
+                             base::ErrorCode::kDuplicate);
+  }
+}
+
+}  // namespace portcullis::cli
