@@ -93,11 +93,7 @@ class Judge : private Model {
     CheckReports();
   }
 
-  void Break(int invariant, const std::string& problem) {
-    if (verdict.invariant != 0) return;
-    verdict.invariant = invariant;
-    verdict.problem = problem;
-  }
+  void Break(int invariant, const std::string& problem) { verdict.Break(invariant, problem); }
 
   Verdict verdict;
 
@@ -107,11 +103,7 @@ class Judge : private Model {
     unsigned unused = 0;       // causes that have had no draw
     std::vector<Write> draws;  // that have not been repeated
   };
-  // Counts an excuse that applies. Ask only when nothing else allows the outcome.
-  bool Excuse(const std::string& outcome, bool applies) {
-    if (applies) ++verdict.allowances["excuse: " + outcome];
-    return applies;
-  }
+  bool Excuse(const std::string& outcome, bool applies) { return verdict.Excuse(outcome, applies); }
   // `state` is that of the list of triggers. `cause` is empty if the history has none.
   void NeedCause(const std::string& key, const std::string& state, std::string_view cause) {
     if (cause.empty()) return Break(5, key + " is " + state + " without a documented cause");
@@ -494,23 +486,6 @@ class Judge : private Model {
   std::map<std::uint64_t, int> holders_;                   // of the Lease, by time
 };
 
-void Summarize(const std::vector<Write>& log, std::uint64_t start, Verdict& verdict) {
-  for (const Write& write : log) {
-    const std::string line =
-        std::to_string(write.time - start) + " " +
-        (IsByControllers(write) ? "replica-" + std::to_string(write.request.replica)
-                                : write.request.user) +
-        " " + write.request.method + " " + write.Key() + " " + write.subresource;
-    verdict.trace = verdict.trace * 31 + std::hash<std::string>()(line);
-    verdict.trace += std::hash<std::string>()(IsInternal(write) ? "" : write.request.body);
-    if (IsInternal(write)) continue;
-    const std::string data = json::ToString(MapAt(write.after, "data"));
-    verdict.trace = verdict.trace * 31 + std::hash<std::string>()(data);
-    verdict.writes +=
-        line + " " + UidOf(write.object()) + " " + TriggerUidOf(write.after) + " " + data + "\n";
-  }
-}
-
 }  // namespace
 
 Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log) {
@@ -588,11 +563,7 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
     play_until_rest(history.later_steps);
   }
   restart("a restart", /*stops_predicting=*/false);
-  Summarize(writes, start, judge.verdict);
-  for (const background::Backlog::Item& item : cluster.Listed())
-    judge.verdict.listed +=
-        "listed at the end: " + item.object + " (" + item.rule + "): " + item.detail + "\n";
-  judge.verdict.trace += std::hash<std::string>()(judge.verdict.listed);
+  Summarize(cluster, start, judge.verdict);
   return judge.verdict;
 }
 
