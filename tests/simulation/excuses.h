@@ -103,6 +103,12 @@ class Excuses {
            (Has({kFailedCall}, changed - kUnderWay, now) && changed + kUntilRetried >= now);
   }
 
+  // The same for a policy that was deleted then, because the watch of policies can be late.
+  bool MayUseOldPolicy(std::uint64_t deleted, std::uint64_t now) const {
+    constexpr std::uint64_t kUntilLoaded = 2700;
+    return deleted + kUntilLoaded + kUnderWay >= now || MayCreateOnOldState(deleted, now);
+  }
+
  private:
   using enum Disruption::Kind;
   // A few slow calls.

@@ -236,7 +236,8 @@ class Judge : private Model {
       if (!HasPolicy(PolicyOf(write.after))) late_objects_.insert(UidOf(write.after));
       lost_.erase(write.Key());
       const std::string name(MetadataField(write.after, "name"));
-      if (rule == "budget" && HasPolicy(rule) && !HasBudgetFor(name.substr(rule.size() + 1)))
+      if (rule == "budget" && HasPolicy(rule) && !HasBudgetFor(name.substr(rule.size() + 1)) &&
+          excuses_.MayUseOldPolicy(deletions_[kBudgetKey], now_))
         excluded_objects_.insert(UidOf(write.after));
       if (rule == "tombstone" && !deleted_triggers_.contains(name.substr(rule.size() + 1)))
         Break(4, "a rejected deletion has generated " + write.Key());
@@ -267,6 +268,7 @@ class Judge : private Model {
           (life.is_adopted_unseen || excuses_.MayBeUnrecorded(life.claimed, now_) ||
            (!keeps_trigger &&
             excuses_.MayAdoptUnseen(deletions_[TriggerUidOf(write.before)], now_)));
+      if (life.AwaitsTakeover()) life.adopted = MapAt(write.before, "data");
       life.is_taken_over = true;
       life.claimed = now_;
     }
@@ -299,7 +301,9 @@ class Judge : private Model {
         !unmatched_.contains({rule, uid}))
       Break(2, write.Key() + " is deleted, although it was applied in its grace period");
     if (rule == "budget" && causes_.HasLackedRule(write.Key(), now_)) return;
-    if (excluded_objects_.contains(UidOf(write.before)) && !IsWanted(rule, trigger)) return;
+    if (Excuse("an object of a replaced policy gets no grace period",
+               excluded_objects_.contains(UidOf(write.before)) && !IsWanted(rule, trigger)))
+      return;
     if (rule == "clone" && has_waited(SourceUidOf(write.before)) &&
         (Find(kSourceKey).is_null() || is_recent(source_missing_)))
       return;
@@ -326,15 +330,15 @@ class Judge : private Model {
     return rule == "owner" ? creators_.at(UidOf(trigger)) : std::string(rule);
   }
 
-  bool IsRight(std::string_view rule, const Value& trigger, const Value& object,
-               const Life& life) const {
+  bool IsRight(std::string_view rule, const Value& trigger, const Value& object, const Life& life) {
     const Value data = MapAt(object, "data");
     const std::optional<std::string> wanted = WantedValue(rule, trigger);
     const bool has_right_metadata = FieldAt(object, {"metadata", "annotations"}).is_null() &&
                                     LabelsOf(object).StringAt("tier") == (wanted ? "" : "gold");
     // A restored password may stay as its new trigger has found it.
     if (!wanted && life.is_restored &&
-        (!life.has_edit || life.edited < life.claimed || doc::DataEqual(data, life.saved)))
+        (doc::DataEqual(data, life.saved) ||
+         Excuse("a restored password keeps an early edit", doc::DataEqual(data, life.adopted))))
       return true;
     // With the flag, an edit of a password's metadata stays, and is not listed.
     if (!wanted)

@@ -86,6 +86,7 @@ struct Life {
   std::uint64_t replaced = 0;      // when the user deleted that one
   bool is_restored = false;        // from a backup
   Value saved = {};                // its data there
+  Value adopted = {};              // and when its restored trigger took it over
   bool is_taken_over = false;      // from another trigger, policy or user
   bool is_applied = false;         // by a team, while its rule did not generate it
   bool is_users = false;           // because of that, so that no rule may take it back
