@@ -6,7 +6,7 @@ set(simulated time uv_now uv_run uv_close uv_is_active uv_loop_init uv_loop_clos
 list(TRANSFORM simulated PREPEND "LINKER:--wrap=")
 
 set(sources api_server.cc causes.cc cluster.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc shrink.cc
-            verdict.cc)
+            team_history.cc team_invariants.cc verdict.cc)
 list(TRANSFORM sources PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 pc_join(sources simulation ${PORTCULLIS_UNITY_BATCH} ${sources})
 add_library(simulation STATIC ${sources})
@@ -16,6 +16,7 @@ target_link_options(simulation INTERFACE ${simulated})
 add_executable(controller_simulator main.cc)
 target_link_libraries(controller_simulator PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME controller_simulation COMMAND controller_simulator $<IF:$<CONFIG:Release>,200,10>)
+add_test(NAME team_simulation COMMAND controller_simulator --teams $<IF:$<CONFIG:Release>,50,3>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(hold_examples day_two_examples.cc leader_change_examples.cc hold_examples.cc)

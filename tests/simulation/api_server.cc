@@ -149,7 +149,8 @@ ApiServer::Selection ApiServer::Select(const Request& request) const {
     parts.push_back(request.target.substr(at, end - at));
   }
   if (!parts.empty() && parts[0] == "api") parts.insert(parts.begin() + 1, "");
-  if (parts.size() > 5 && parts[3] == "namespaces") {
+  const bool finalizes = parts.size() == 6 && parts[3] == "namespaces" && parts[5] == "finalize";
+  if (parts.size() > 5 && parts[3] == "namespaces" && !finalizes) {
     out.ns = parts[4];
     parts.erase(parts.begin() + 3, parts.begin() + 5);
   }
@@ -163,7 +164,8 @@ ApiServer::Selection ApiServer::Select(const Request& request) const {
   parts.resize(6);
   out.name = parts[4];
   out.subresource = parts[5];
-  if (!out.subresource.empty() && !(out.subresource == "status" && out.resource->has_status) &&
+  if (!out.subresource.empty() && !finalizes &&
+      !(out.subresource == "status" && out.resource->has_status) &&
       !(out.subresource == "scale" && out.resource->plural == "deployments"))
     NotModelled(request, "this subresource");
   if (const std::string field = out.Option("fieldSelector"); !field.empty()) {
@@ -242,6 +244,7 @@ Response ApiServer::Handle(const Request& request) {
   if (selection.is_collection && request.method == "GET") return List(selection);
   if (selection.is_collection && request.method == "POST") return Create(request, selection);
   if (selection.is_collection) NotModelled(request, "this method for a collection");
+  if (selection.subresource == "finalize") return Finalize(request, selection);
   if (request.method == "PUT" || request.method == "PATCH") return Update(request, selection);
   if (request.method == "DELETE") return Delete(request, selection);
   if (request.method != "GET") NotModelled(request, "this method");
@@ -344,7 +347,7 @@ bool ApiServer::Admits(const Request& request, const Selection& selection, const
   review.request_resource = review.resource = {resource.group, resource.version, resource.plural};
   review.request_sub_resource = review.sub_resource = selection.subresource;
   review.name = MetadataField(after.is_null() ? before : after, "name");
-  review.ns = selection.ns;
+  review.ns = resource.plural == "namespaces" ? review.name : selection.ns;
   review.operation = before.is_null()  ? match::Operation::kCreate
                      : after.is_null() ? match::Operation::kDelete
                                        : match::Operation::kUpdate;
@@ -404,6 +407,11 @@ Response ApiServer::Create(const Request& request, const Selection& selection) {
   if (resource.has_status) object = WithMetadata(object, "generation", Value::Int(1), arena_);
   if (IsTooLarge(object)) return Failure(422, "FieldValueTooLong", name);
   if (!Admits(request, selection, {}, object, {})) return Failure(403, "Forbidden", name);
+  if (deleted_namespaces_.contains(selection.ns)) {
+    const Value space = Find("namespaces//" + selection.ns);
+    if (space.is_null()) return Failure(404, "NotFound", selection.ns);
+    if (background::IsTerminating(space)) return Failure(403, "Forbidden", name);
+  }
   if (objects_.contains(KeyOf(resource, selection.ns, name)))
     return Failure(409, "AlreadyExists", name);
   return Store(request, selection, {}, object);
@@ -471,8 +479,8 @@ Response ApiServer::Delete(const Request& request, const Selection& selection) {
       doc::BoolAt(options, "orphanDependents", selection.resource->plural == "jobs");
   const std::string_view propagation =
       options.StringAt("propagationPolicy", orphans ? "Orphan" : "Background");
-  if (propagation == "Foreground" || selection.resource->plural == "namespaces")
-    NotModelled(request, "this deletion");
+  if (propagation == "Foreground") NotModelled(request, "this deletion");
+  const bool is_namespace = selection.resource->plural == "namespaces";
   const std::string key = KeyOf(*selection.resource, selection.ns, selection.name);
   for (;;) {
     const Value before = Find(key);
@@ -489,10 +497,36 @@ Response ApiServer::Delete(const Request& request, const Selection& selection) {
     for (const Value& one : doc::Items(MapAt(before, "metadata"), "finalizers"))
       finalizers.Add(one);
     if (propagation == "Orphan") finalizers.Add(Value::String("orphan"));
-    if (finalizers.size() == 0) return Store(request, selection, before, {});
+    if (is_namespace) deleted_namespaces_.insert(selection.name);
+    if (finalizers.size() == 0 && !is_namespace) return Store(request, selection, before, {});
     const Value held = WithMetadata(before, "finalizers", finalizers.Build(arena_), arena_);
     return Store(request, selection, before,
                  WithMetadata(held, "deletionTimestamp", Value::String(Timestamp()), arena_));
+  }
+}
+
+Response ApiServer::Finalize(const Request& request, const Selection& selection) {
+  const Value before = Find(KeyOf(*selection.resource, {}, selection.name));
+  if (!background::IsTerminating(before)) NotModelled(request, "finalizing an active Namespace");
+  return Store(request, selection, before, {});
+}
+
+void ControllerManager::EmptyNamespace(const Value& space) {
+  const std::string name(MetadataField(space, "name"));
+  const auto is_inside = [&](const auto& item) {
+    return MetadataField(item.second, "namespace") == name;
+  };
+  // Another round may finish the work while a deletion waits for admission.
+  while (server_.Find("namespaces//" + name).bits() == space.bits()) {
+    const auto next = std::ranges::find_if(server_.objects(), is_inside);
+    const bool is_empty = next == server_.objects().end();
+    if (!is_empty && HasFinalizers(next->second)) return;
+    const Request request{
+        is_empty ? "PUT" : "DELETE",
+        is_empty ? server_.PathOf(space) + "/finalize" : server_.PathOf(next->second),
+        {},
+        "kube-controller-manager"};
+    if (!server_.Handle(request).ok()) return;
   }
 }
 
@@ -533,6 +567,8 @@ void ControllerManager::Reconcile() {
       server_.Handle({"DELETE", server_.PathOf(object), {}, "kube-controller-manager"});
     } else if (std::ranges::any_of(doc::Items(metadata, "finalizers"), is_orphan)) {
       OrphanDependentsOf(object);
+    } else if (object.StringAt("kind") == "Namespace" && background::IsTerminating(object)) {
+      EmptyNamespace(object);
     } else if (object.StringAt("kind") == "Deployment") {
       const Value pods = FieldAt(object, {"spec", "template"});
       if (doc::DataEqual(std::exchange(templates_[std::string(metadata.StringAt("uid"))], pods),

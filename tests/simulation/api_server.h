@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -113,6 +114,7 @@ class ApiServer {
   Response Create(const Request& request, const Selection& selection);
   Response Update(const Request& request, const Selection& selection);
   Response Delete(const Request& request, const Selection& selection);
+  Response Finalize(const Request& request, const Selection& selection);
   // The object that a write of `given` makes of `before`, without its managedFields.
   doc::Value Updated(const Selection& selection, const doc::Value& before, const doc::Value& given);
   doc::Value Normalized(const Selection& selection, doc::Value object);
@@ -128,6 +130,7 @@ class ApiServer {
   base::Arena arena_;
   std::deque<background::ApiResource> resources_;  // writes point to them
   std::map<std::string, doc::Value> objects_;
+  std::set<std::string> deleted_namespaces_;  // all others count as existing
   std::vector<Write> log_;
   std::int64_t version_ = 1;
   std::int64_t oldest_version_ = 0;
@@ -137,8 +140,9 @@ class ApiServer {
   std::map<bool, doc::Value> discovery_;
 };
 
-// One round of the two parts of kube-controller-manager that the controllers meet: the garbage
-// collector, and the Deployment controller's revision annotation. Blocks if ApiServer::admit does.
+// One round of the parts of kube-controller-manager that the controllers meet: the garbage
+// collector, the namespace controller, and the Deployment controller's revision annotation.
+// Blocks if ApiServer::admit does.
 class ControllerManager {
  public:
   explicit ControllerManager(ApiServer& server) : server_(server) {}
@@ -146,6 +150,7 @@ class ControllerManager {
 
  private:
   void Patch(const doc::Value& object, const std::string& subresource, const doc::Value& metadata);
+  void EmptyNamespace(const doc::Value& space);
   void OrphanDependentsOf(const doc::Value& owner);
 
   ApiServer& server_;

@@ -5,6 +5,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/excluded_users.h"
+#include "background/switches.h"
 #include "background/triggers/journal.h"
 #include "doc/accessors.h"
 #include "go/encoding.h"
@@ -165,6 +166,21 @@ Response Cluster::Delete(const std::string& key, const std::string& options,
 void Cluster::Pause(bool is_paused) {
   Patch(kSwitchesKey, R"({"metadata":{"annotations":{")" + std::string(kube::kControllersSwitch) +
                           (is_paused ? R"(":"off"}}})" : R"(":"on"}}})"));
+}
+
+void Cluster::RetryFailed() {
+  Patch(kSwitchesKey, R"({"metadata":{"annotations":{")" +
+                          std::string(background::kRetryAnnotation) + R"(":")" +
+                          std::to_string(now()) + R"("}}})");
+}
+
+bool Cluster::HasQueuedWork() const {
+  return std::ranges::any_of(replicas_, [](const Replica& replica) {
+    if (replica.runtime == nullptr) return false;
+    telemetry::MetricsText metrics;
+    replica.runtime->AddMetrics(metrics);
+    return metrics.text().find("\nportcullis_controller_queued 0\n") == std::string::npos;
+  });
 }
 
 void Cluster::StartReplicas() {
@@ -332,7 +348,8 @@ bool Cluster::Admit(const match::AdmissionRequest& request) {
   for (const bool fails_closed : {true, false}) {
     if (!Record(request, policies, fails_closed) && fails_closed) return false;
   }
-  return request.user_info.StringAt("username") != kRejectedUser;
+  const std::string_view user = request.user_info.StringAt("username");
+  return user != kRejectedUser && !(user == kControllersUser && refuses_ && refuses_(request));
 }
 
 bool Cluster::Record(const match::AdmissionRequest& request, const Policies& policies,

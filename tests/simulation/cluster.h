@@ -6,11 +6,13 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "api_server.h"
@@ -87,6 +89,8 @@ class Cluster {
   Response Delete(const std::string& key, const std::string& options = {},
                   const std::string& user = "ann");
   void Pause(bool is_paused);
+  // As `portcullis triggers retry` does.
+  void RetryFailed();
   // Starts those that do not run.
   void StartReplicas();
   // As SIGTERM does, or without `is_graceful` as SIGKILL.
@@ -100,11 +104,17 @@ class Cluster {
   void Disturb(const Faults& faults);
   void Heal();
   void ExpireHistory();
+  // Some other webhook denies the controllers' requests for which `which` holds, also after Heal.
+  void Refuse(std::function<bool(const match::AdmissionRequest&)> which) {
+    refuses_ = std::move(which);
+  }
 
   // The replica that has last written the controllers' Lease.
   int leader() const { return leader_; }
   // What `portcullis triggers list` shows.
   std::vector<background::Backlog::Item> Listed() const;
+  // Whether the metrics of a replica show queued work. Failed triggers do not count.
+  bool HasQueuedWork() const;
   ApiServer& server() { return server_; }
   const Observations& observations() const { return observations_; }
   std::uint64_t now() const { return scheduler_.now(); }
@@ -148,6 +158,7 @@ class Cluster {
   std::list<std::shared_ptr<Call>> watches_;
   int leader_ = 0;
   Faults faults_;
+  std::function<bool(const match::AdmissionRequest&)> refuses_;
   Observations observations_;
 };
 

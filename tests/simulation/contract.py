@@ -179,6 +179,20 @@ def test_a_job_orphans_its_dependents_by_default(api):
     assert "ownerReferences" not in api.find(MAPS + "/orphaning")["metadata"]
 
 
+def test_a_namespace_goes_with_its_content(api):
+    spaces, maps = "/api/v1/namespaces", "/api/v1/namespaces/brief/configmaps"
+    first = api.create(spaces, "brief")
+    api.create(maps, "plain")
+    api.create(maps, "slow", metadata={"finalizers": ["example.com/held"]})
+    api.must("DELETE", spaces + "/brief")
+    api.wait("its content is deleted", lambda: not api.find(maps + "/plain"))
+    assert api.find(spaces + "/brief")["metadata"]["deletionTimestamp"]
+    assert api.call("POST", maps, {"metadata": {"name": "late"}})[0] == 403
+    api.must("PATCH", maps + "/slow", {"metadata": {"finalizers": None}})
+    api.wait("it is gone", lambda: api.call("POST", maps, {"metadata": {"name": "late"}})[0] == 404)
+    assert api.create(spaces, "brief")["metadata"]["uid"] != first["metadata"]["uid"]
+
+
 def test_a_secret_holds_one_mebibyte(api):
     made = api.create(SECRETS, "full", stringData={"v": "x"})
     assert (made["data"], made["type"], "stringData" in made) == ({"v": "eA=="}, "Opaque", False)

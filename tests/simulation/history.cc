@@ -65,19 +65,6 @@ constexpr std::array<ActionInfo, static_cast<std::size_t>(Action::kHeal) + 1> kA
 constexpr std::string_view kName = "{{request.object.metadata.name}}";
 constexpr std::string_view kSelected = R"(,"selector":{"matchLabels":{"selected":"yes"}})";
 
-// Replaces each %1 to %9.
-std::string Fill(std::string_view text, std::initializer_list<std::string_view> parts) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '%') {
-      out += parts.begin()[text[++i] - '1'];
-    } else {
-      out += text[i];
-    }
-  }
-  return out;
-}
-
 // `match` and `rule` are further members of the resource filter and of the rule.
 std::string ClassicPolicy(std::string_view name, std::string_view match, std::string_view rule) {
   return Fill(R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"%1"},
@@ -164,6 +151,32 @@ std::string Thing(std::string_view kind, std::string_view ns, std::string_view n
 }
 
 }  // namespace
+
+std::string Fill(std::string_view text, std::initializer_list<std::string_view> parts) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '%') {
+      out += parts.begin()[text[++i] - '1'];
+    } else {
+      out += text[i];
+    }
+  }
+  return out;
+}
+
+void PlayFault(Cluster& cluster, Action action) {
+  using enum Action;
+  if (action == kCrash || action == kRestart) {
+    cluster.Stop(cluster.leader(), /*is_graceful=*/action == kRestart);
+    cluster.StartReplicas();
+  }
+  if (action == kCutOff) cluster.CutOff(cluster.leader());
+  if (action == kErrors) cluster.Disturb({.errors = 20});
+  if (action == kLostAnswers) cluster.Disturb({.lost_answers = 20, .lag = 100});
+  if (action == kLag) cluster.Disturb({.lag = 2500});
+  if (action == kExpireHistory) cluster.ExpireHistory();
+  if (action == kHeal) cluster.Heal();
+}
 
 std::string TriggerKey(int trigger) { return "deployments/shop/web-" + std::to_string(trigger); }
 
@@ -454,20 +467,6 @@ void Actor::PlayOnObject(const Step& step) {
   }
 }
 
-void Actor::PlayFault(const Step& step) {
-  using enum Action;
-  if (step.action == kCrash || step.action == kRestart) {
-    cluster_.Stop(cluster_.leader(), /*is_graceful=*/step.action == kRestart);
-    cluster_.StartReplicas();
-  }
-  if (step.action == kCutOff) cluster_.CutOff(cluster_.leader());
-  if (step.action == kErrors) cluster_.Disturb({.errors = 20});
-  if (step.action == kLostAnswers) cluster_.Disturb({.lost_answers = 20, .lag = 100});
-  if (step.action == kLag) cluster_.Disturb({.lag = 2500});
-  if (step.action == kExpireHistory) cluster_.ExpireHistory();
-  if (step.action == kHeal) cluster_.Heal();
-}
-
 void Actor::Play(const Step& step) {
   using enum Action;
   const std::string job = "jobs/shop/job-" + std::to_string(step.trigger);
@@ -476,7 +475,7 @@ void Actor::Play(const Step& step) {
   } else if (step.action < kRotate) {
     PlayOnObject(step);
   } else if (step.action >= kCrash) {
-    PlayFault(step);
+    PlayFault(cluster_, step.action);
   } else if (step.action == kRotate) {
     Rotate();
   } else if (step.action == kEditPolicy) {

@@ -8,6 +8,7 @@
 
 #include <array>
 #include <cstdint>
+#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -118,6 +119,11 @@ struct History {
   History WithoutRaces() const;
 };
 
+// Replaces each %1 to %9.
+std::string Fill(std::string_view text, std::initializer_list<std::string_view> parts);
+// `action` is kCrash or a later one.
+void PlayFault(Cluster& cluster, Action action);
+
 // Keys are as Write::Key.
 std::string TriggerKey(int trigger);
 std::string ObjectKey(std::string_view rule, int trigger);
@@ -150,7 +156,6 @@ class Actor {
   void ApplyOwn(const Step& step);
   void PlayOnTrigger(const Step& step);
   void PlayOnObject(const Step& step);
-  void PlayFault(const Step& step);
 
   Cluster& cluster_;
   const Setup setup_;

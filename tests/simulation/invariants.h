@@ -1,21 +1,24 @@
 #ifndef PORTCULLIS_TESTS_SIMULATION_INVARIANTS_H_
 #define PORTCULLIS_TESTS_SIMULATION_INVARIANTS_H_
 
-// Plays a history, and judges invariants 1 to 9 of README.md from the API server's log of writes.
+// Plays a history, and judges the invariants of README.md from the API server's log of writes.
 // It has its own model of the policies, and never asks the controllers' code what they should do.
 
 #include <cstdint>
 
 #include "history.h"
+#include "team_history.h"
 #include "verdict.h"
 
 namespace portcullis::simulation {
 
 // `seed` chooses the order of threads, and which calls are late or fail. `log` is borrowed.
 Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log);
+Verdict Simulate(const TeamHistory& history, std::uint64_t seed, telemetry::Log& log);
 
 // A history with fewer steps and rules that breaks the same invariant with this seed.
 History Shrink(History history, std::uint64_t seed, int invariant, telemetry::Log& log);
+TeamHistory Shrink(TeamHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 
 }  // namespace portcullis::simulation
 

@@ -22,7 +22,8 @@ namespace portcullis::simulation {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: controller_simulator [--verbose] [--no-shrink] [--traces] COUNT [FIRST_SEED]\n"
+    "usage: controller_simulator [--teams] [--verbose] [--no-shrink] [--traces] COUNT "
+    "[FIRST_SEED]\n"
     "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
 
@@ -88,11 +89,19 @@ int PrintTranscript(std::uint64_t seed, telemetry::Log& log) {
   return 0;
 }
 
-void PrintHistory(const History& history, const Verdict& verdict) {
+void PrintSteps(const History& history) {
   std::printf("  setup:%s\n", history.setup.Describe().c_str());
   for (const Step& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
   for (const Step& step : history.later_steps)
     std::printf("  after the switch: %s\n", step.Describe().c_str());
+}
+
+void PrintSteps(const TeamHistory& history) {
+  for (const TeamStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
+}
+
+void PrintHistory(const auto& history, const Verdict& verdict) {
+  PrintSteps(history);
   std::printf("  result: %s\n  writes, by milliseconds since the start:\n%s",
               verdict.problem.c_str(), (verdict.writes + verdict.listed).c_str());
 }
@@ -102,6 +111,7 @@ int Main(std::vector<std::string> words) {
   const bool is_verbose = std::erase(words, "--verbose") != 0;
   bool shrinks = std::erase(words, "--no-shrink") == 0;
   const bool shows_traces = std::erase(words, "--traces") != 0;
+  const bool has_teams = std::erase(words, "--teams") != 0;
   const bool is_transcript = std::erase(words, "--transcript") != 0;
   std::vector<std::uint64_t> numbers;
   for (const std::string& word : words) {
@@ -120,8 +130,7 @@ int Main(std::vector<std::string> words) {
   std::map<std::string, unsigned> allowances;
   std::printf("seeds %s to %s\n", std::to_string(first).c_str(),
               std::to_string(first + numbers[0] - 1).c_str());
-  for (std::uint64_t seed = first; seed != first + numbers[0]; ++seed) {
-    History history = History::Draw(seed);
+  const auto play = [&](auto history, std::uint64_t seed) {
     const Verdict verdict = Simulate(history, seed, is_verbose ? loud : quiet);
     if (is_verbose) PrintHistory(history, verdict);
     if (shows_traces)
@@ -145,7 +154,9 @@ int Main(std::vector<std::string> words) {
       }
     }
     std::fflush(stdout);
-  }
+  };
+  for (std::uint64_t seed = first; seed != first + numbers[0]; ++seed)
+    has_teams ? play(TeamHistory::Draw(seed), seed) : play(History::Draw(seed), seed);
   for (const auto& [name, count] : allowances) std::printf("%6u %s\n", count, name.c_str());
   std::printf("%s passed, %s failed\n", std::to_string(numbers[0] - failed).c_str(),
               std::to_string(failed).c_str());
