@@ -177,6 +177,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.id = RuleId(kind.name, ns, MetadataField(document, "name"), out.name);
   out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
   if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
+  if (out.generates) out.generated_kinds = ReadGeneratedKinds(document, follow_up.written);
   if (out.generates && out.is_volatile)
     out.content_digest = ContentDigest(follow_up, kind.has_rules);
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
@@ -357,6 +358,11 @@ std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts)
   return has_doubts ? "if the rule has taken the object over, or has had another target" : "";
 }
 
+bool TriggerRule::CanGenerate(std::string_view group, std::string_view kind_name) const {
+  return std::ranges::any_of(
+      generated_kinds, [&](const GeneratedKind& one) { return one.Matches(group, kind_name); });
+}
+
 bool TriggerRule::Owns(std::string_view rule) const {
   return is_cel() || std::ranges::count(WrittenNames(rule), name) != 0;
 }
@@ -468,6 +474,7 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
     const policy::FollowUp& follow_up = facts.follow_ups[i];
     TriggerRule& rule = rules_.emplace_back(analysis.rules[i]);
     rule.policy = &entry;
+    rule.generated_kinds = ResolveGeneratedKinds(rule.generated_kinds, *snapshot_->types);
     const bool finds_triggers = rule.on_existing && !rule.is_unlisted;
     // Kyverno does not find the objects of a NamespacedGeneratingPolicy.
     rule.runs_in_background =

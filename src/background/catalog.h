@@ -20,6 +20,7 @@
 #include "analysis/deletions.h"
 #include "background/attachment.h"
 #include "background/cluster/named_versions.h"
+#include "background/generated_kinds.h"
 #include "background/triggers/object_decision.h"
 #include "controllers/selection.h"
 #include "engine/snapshot.h"
@@ -85,6 +86,7 @@ struct TriggerRule : policy::FollowUpRule {
   std::int64_t target_digest = 0;       // of the kind, name and source in a classic `generate`
   std::uint64_t exceptions_digest = 0;  // of the classic exceptions that name its policy
   std::vector<match::Rule> resources;
+  std::vector<GeneratedKind> generated_kinds;  // resolved only in a Catalog
   std::vector<SourcePattern> source_patterns;  // of a classic rule
   // The selector of its cloneList as JSON, if that is constant and the rule lists nothing else.
   std::string source_selector;
@@ -133,6 +135,8 @@ struct TriggerRule : policy::FollowUpRule {
   // Whether it is recorded although it need not be. If that fails, the request is admitted, and the
   // rule keeps its random values and deletes nothing.
   bool WantsRecord(match::Operation operation, std::string_view subresource) const;
+  // Whether an object of this kind can be its own. On other kinds, anybody may write its labels.
+  bool CanGenerate(std::string_view group, std::string_view kind_name) const;
   // Whether a result's rule is this one, or made of it for a Pod controller.
   bool Owns(std::string_view rule) const;
   bool IsEnabled(const controllers::Selection& enabled) const {
