@@ -56,6 +56,15 @@ std::optional<std::uint64_t> Failures::Add(base::ErrorCode error, bool is_crowde
                     is_transient ? kLongestOutageDelay : kLongestDelay);
 }
 
+std::string_view WhyRetriesEnd(Presence presence, base::ErrorCode error,
+                               std::int64_t waited_seconds) {
+  constexpr std::int64_t kDay = 86'400;
+  if (presence == Presence::kExists) return {};
+  // During an outage, the rule has not had its chance yet.
+  if (presence == Presence::kGone && error != base::ErrorCode::kIo) return "its object is gone";
+  return waited_seconds >= kDay ? "it still fails after a day" : "";
+}
+
 bool MayBeUnderWay(std::int64_t recorded_seconds, std::int64_t now_seconds) {
   constexpr std::int64_t kLongestRequest = 40;  // the API server gives up after 34 seconds
   return now_seconds - recorded_seconds < kLongestRequest;

@@ -65,6 +65,17 @@ struct Failures {
   std::optional<std::uint64_t> Add(base::ErrorCode error, bool is_crowded, std::uint64_t now);
 };
 
+// What has become of the object that a waiting request is about.
+enum class Presence : std::uint8_t {
+  kExists,
+  kNotStored,  // the request has deleted it, or it cannot be read
+  kGone,       // it has been deleted since, or its namespace has
+  kReplaced,   // another object has its name, or another namespace has that of its namespace
+};
+// Why a request that keeps failing with `error` is given up; empty if it is tried again.
+std::string_view WhyRetriesEnd(Presence presence, base::ErrorCode error,
+                               std::int64_t waited_seconds);
+
 // What has become of an admitted request.
 enum class Fate : std::uint8_t { kStored, kRejected, kUndecided };
 

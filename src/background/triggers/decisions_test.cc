@@ -17,6 +17,17 @@ namespace {
 
 using base::ErrorCode;
 
+TEST(Decisions, RetriesEndWithTheirObjectOrAfterADay) {
+  constexpr int kDay = 86'400;
+  for (const ErrorCode error : {ErrorCode::kIo, ErrorCode::kForbidden, ErrorCode::kInvalid}) {
+    EXPECT_EQ(WhyRetriesEnd(Presence::kExists, error, kDay + 1), "");
+    EXPECT_EQ(WhyRetriesEnd(Presence::kNotStored, error, kDay - 1), "");
+    EXPECT_NE(WhyRetriesEnd(Presence::kNotStored, error, kDay), "");
+    EXPECT_EQ(WhyRetriesEnd(Presence::kGone, error, 0).empty(), error == ErrorCode::kIo);
+    EXPECT_NE(WhyRetriesEnd(Presence::kGone, error, kDay), "");
+  }
+}
+
 TEST(Decisions, AGracePeriodIsNeverShortened) {
   EXPECT_EQ(GraceLeft(1000, 600, 1000), 600U);
   EXPECT_EQ(GraceLeft(1000, 600, 1599), 1U);

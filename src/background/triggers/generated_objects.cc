@@ -124,6 +124,16 @@ bool GeneratedObjects::is_complete() const {
          });
 }
 
+bool GeneratedObjects::IsCompleteFor(const TriggerRule& rule) const {
+  const auto record = records_.find(rule.id);
+  return has_searched_ && std::ranges::all_of(downstreams_, [&](const auto& item) {
+           const ApiResource& resource = *item.second.resource;
+           return item.second.informer->is_synced() ||
+                  !(rule.CanGenerate(resource.group, resource.kind) ||
+                    (record != records_.end() && record->second.paired.contains(item.first)));
+         });
+}
+
 std::vector<ResourcePtr> GeneratedObjects::resources() const {
   std::vector<ResourcePtr> out;
   for (const auto& [name, watched] : downstreams_) out.push_back(watched.resource);

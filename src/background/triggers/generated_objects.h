@@ -45,6 +45,8 @@ class GeneratedObjects {
   // Whether each resource has been listed or has failed. With `is_complete`, none has failed.
   bool is_synced() const;
   bool is_complete() const;
+  // The same for the resources that the rule can generate, or has generated.
+  bool IsCompleteFor(const TriggerRule& rule) const;
   // Whether a search has begun, and may still find objects.
   bool is_listing() const {
     return has_searched_ ? !is_synced() : is_searching_ || retry_.is_running();

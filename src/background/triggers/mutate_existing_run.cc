@@ -56,7 +56,8 @@ class MutateExistingRun final : public RuleEvaluation {
   base::Result<void> OnEvaluated() override {
     for (const Downstream& target : task_.mutated) mutated_.insert(target.uid);
     out_.is_conclusive = Has(kExisting) && !out_.error;
-    out_.discard_request = out_.error && answer_.produced.empty() && LacksTargetOfDeletion();
+    if (out_.error && answer_.produced.empty() && LacksTargetOfDeletion())
+      out_.why_discarded = "its object is gone";
     if (rule_.mutates_trigger && answer_.mutated && !out_.error)
       return Write({.policy = rule_.policy->info, .rule = {}, .object = answer_.object});
     WriteProduced();
@@ -82,6 +83,7 @@ class MutateExistingRun final : public RuleEvaluation {
     const Downstream target{.ref = ObjectRef::Of(resource, object),
                             .uid = std::string(MetadataField(object, "uid")),
                             .created = CreationOf(object).seconds};
+    if (IsNamesakeOfDeleted(target)) return {};
     if (!produced.is_unchanged && !mutated_.contains(target.uid)) {
       Value live = object;
       // The patch may have changed the labels. The writer refuses a tenant's other namespaces.
@@ -128,6 +130,14 @@ class MutateExistingRun final : public RuleEvaluation {
     }
     out_.objects.push_back(target);
     return {};
+  }
+
+  bool IsNamesakeOfDeleted(const Downstream& target) const {
+    return request_.operation == match::Operation::kDelete &&
+           target.ref.resource->group == request_.resource.group &&
+           target.ref.resource->plural == request_.resource.resource &&
+           target.ref.ns == request_.ns && target.ref.name == request_.name &&
+           target.uid != MetadataField(request_.old_object, "uid");
   }
 
   // The expression of a MutatingPolicy fails if its target has gone with the trigger. A retry would

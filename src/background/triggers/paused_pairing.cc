@@ -53,7 +53,9 @@ void PausedPairing::Check() {
       },
       [this](const std::vector<Candidate>& all) {
         for (const Candidate& one : all) {
-          if (one.exists) generated_.Pair(one.owner, {one.downstream});
+          if (!one.exists) continue;
+          generated_.Pair(one.owner, {one.downstream});
+          checked_.erase(one.downstream.uid);
         }
         timer_.Start(0);
       });

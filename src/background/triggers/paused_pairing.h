@@ -33,7 +33,7 @@ class PausedPairing {
   Environment& env_;
   const TriggerWatches& triggers_;
   GeneratedObjects& generated_;
-  std::set<std::string> checked_;  // UIDs of downstreams, in this pause
+  std::set<std::string> checked_;  // UIDs of downstreams that this pause could not pair
   net::Timer timer_;
   Jobs jobs_;
 };

@@ -210,9 +210,11 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
     }
     PC_ASSIGN(const bool is_own, IsOwnRequest(env, request));
-    const Value trigger = !request.sub_resource.empty() ? stored[ref.Path()]
-                          : request.object.is_null()    ? request.old_object
-                                                        : request.object;
+    // The stored object may be a later one of that name, so it is the last resort.
+    Value trigger = request.object.is_null() ? request.old_object : request.object;
+    if (!request.sub_resource.empty())
+      trigger = MetadataField(request.old_object, "uid").empty() ? stored[ref.Path()]
+                                                                 : request.old_object;
     for (auto id = rules.rbegin(); id != rules.rend(); ++id) {
       if (!id->is_string() || !handled.insert(RivalKey(request).append(id->as_string())).second)
         continue;

@@ -70,6 +70,7 @@ struct RuleTask {
   bool knows_heirs = true;  // false: other triggers have not been evaluated yet
   // The resourceVersion in which the watch shows the trigger, if it does.
   std::optional<std::int64_t> watched_version = {};
+  std::int64_t queued_at = 0;  // of a request, in seconds
   // When work that has failed or was kept should have run, in seconds. Otherwise 0.
   std::int64_t overdue_since = 0;
   // The resourceVersion of a source that a job has read, and after which it has found the policy
@@ -120,14 +121,13 @@ struct RuleOutcome {
   bool has_trigger = false;  // it was read, and exists
   bool is_update = false;    // the task's request updates the whole trigger
   bool has_taken_over = false;
-  bool wants_takeover = false;  // it has taken an object over, or waits for the journal to do so
-  bool unpairs = false;         // the downstreams must outlive the trigger
-  // The rule keeps failing for a request whose object has been deleted, so stop retrying it.
-  bool discard_request = false;
-  bool awaits_source = false;  // a clone goes, or will go, with its source
-  bool is_cut_short = false;   // `obsolete` may be incomplete
-  bool is_conclusive = false;  // `held` is complete
-  bool falls_behind = false;   // the downstreams stay, but were not brought up to date
+  bool wants_takeover = false;     // it has taken an object over, or waits for the journal to do so
+  bool unpairs = false;            // the downstreams must outlive the trigger
+  std::string_view why_discarded;  // a literal; if it is set, the request is not tried again
+  bool awaits_source = false;      // a clone goes, or will go, with its source
+  bool is_cut_short = false;       // `obsolete` may be incomplete
+  bool is_conclusive = false;      // `held` is complete
+  bool falls_behind = false;       // the downstreams stay, but were not brought up to date
   // The resourceVersion of the trigger for which all random values were drawn; 0: they were not.
   std::int64_t drawn_version = 0;
   std::vector<Hold> held;

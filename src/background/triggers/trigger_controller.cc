@@ -339,6 +339,7 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
   using Type = TriggerWatches::Change::Type;
   const std::string path = change.object.resource->Path();
   const Trigger& trigger = change.trigger;
+  if (change.type == Type::kDeleted) queue_->ForgetDeleted(trigger.uid);
   base::Arena arena;
   for (const auto& [id, state] : rules_) {
     const TriggerRule& rule = *state->rule;
@@ -353,9 +354,10 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
       item.event = {
           change.type == Type::kCreated ? trigger.created.seconds : trigger.written.by_anyone,
           trigger.created.version};
-    } else if (rule.synchronizes && (states_.Of({id, trigger.uid}).has_applied() ||
-                                     // It may be generating for this trigger right now.
-                                     (change.type == Type::kDeleted && queue_->Has(trigger.uid)))) {
+    } else if (rule.synchronizes &&
+               (states_.Of({id, trigger.uid}).has_applied() ||
+                // It may be generating for this trigger right now.
+                (change.type == Type::kDeleted && queue_->Has(trigger.uid, id)))) {
       item.causes = is_skipped ? kResync : kTriggerChanged;
       if (prediction().NeedsEvidence() && !change.last_state.is_null())
         item.last_state = json::ToString(change.object.resource->Typed(change.last_state, arena));

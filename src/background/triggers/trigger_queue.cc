@@ -10,7 +10,7 @@
 #include "background/kyverno_metrics.h"
 #include "background/triggers/outcome_reports.h"
 #include "background/triggers/recorded_request.h"
-#include "json/json.h"
+#include "background/triggers/trigger_presence.h"
 
 namespace portcullis::background {
 namespace {
@@ -48,9 +48,9 @@ void NoteLostTrigger(const ActiveRule& rule, const std::string& uid) {
 }  // namespace
 
 void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& trigger,
-                   const std::string& uid) {
+                   const std::string& uid, std::string_view why) {
   env.log.Write(telemetry::Level::kWarning,
-                "an unfinished trigger is discarded, because its rule is gone",
+                "an unfinished trigger is discarded, because " + std::string(why),
                 {{"subject", SubjectOf(rule, trigger, uid)}});
 }
 
@@ -111,34 +111,33 @@ struct TriggerQueue::Run {
     if (trigger.resource == nullptr) return RuleOutcome();
     ObjectRef ref = trigger;
     if (versions[number] != nullptr) ref.resource = versions[number];
+    if (!task.request.empty()) return RunRequest(writer, task, ref);
     base::Arena arena;
     doc::Value object;
-    if (task.request.empty() && !ref.name.empty()) {
+    if (!ref.name.empty()) {
       PC_ASSIGN(object, writer.client.Get(ref.Path(), arena));
     }
-    RuleOutcome out = RunRule(writer, *view, task, ref, uid,
-                              MetadataField(object, "uid") == uid ? object : doc::Value());
-    // A target may have gone with the trigger, and later requests would wait for each attempt.
-    const bool may_lack_target =
-        !task.rule->generates && out.error && out.error->code == base::ErrorCode::kInvalid;
-    if ((task.has_failed || may_lack_target) && out.error && !IsTransient(*out.error) &&
-        HasLostItsObject(writer.client, task.request, ref))
-      out.discard_request = true;
-    return out;
+    return RunRule(writer, *view, task, ref, uid,
+                   MetadataField(object, "uid") == uid ? object : doc::Value());
   }
 
-  // Whether the request has created or updated an object that is gone.
-  bool HasLostItsObject(ClusterClient& client, const std::string& text,
-                        const ObjectRef& ref) const {
-    if (text.empty() || uid.empty() || !ref.resource->is_stored || !ref.is_valid()) return false;
-    base::Arena arena;
-    const doc::Value request = json::Parse(text, arena).value_or(doc::Value());
-    const std::string_view operation = request.StringAt("operation");
-    if ((operation != "CREATE" && operation != "UPDATE") ||
-        !request.StringAt("subResource").empty())
-      return false;
-    const base::Result<doc::Value> live = client.Get(ref.Path(), arena);
-    return live.ok() && MetadataField(*live, "uid") != uid;
+  base::Result<RuleOutcome> RunRequest(const Writer& writer, const RuleTask& task,
+                                       const ObjectRef& ref) const {
+    PC_ASSIGN(const Presence presence,
+              PresenceOf(writer.client, task.request, ref, uid, task.queued_at));
+    RuleOutcome out;
+    if (presence == Presence::kReplaced) {
+      out.why_discarded = "its object is gone, and its name or namespace is in use again";
+      return out;
+    }
+    out = RunRule(writer, *view, task, ref, uid, {});
+    if (!out.error || !out.why_discarded.empty()) return out;
+    // A target may have gone with the trigger, and later requests would wait for each attempt.
+    const bool may_lack_target =
+        !task.rule->generates && out.error->code == base::ErrorCode::kInvalid;
+    if (task.has_failed || (may_lack_target && presence == Presence::kGone))
+      out.why_discarded = WhyRetriesEnd(presence, out.error->code, NowSeconds() - task.queued_at);
+    return out;
   }
 };
 
@@ -336,6 +335,7 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     work.running.push_back(std::move(item));
   }
   ++running_;
+  work.is_running = true;
   jobs_.Run(
       [run, writer = jobs_.LeaderWriter(Controller::kGenerate)](Environment& env) {
         run->ExecuteAll(env, writer);
@@ -347,6 +347,7 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
 void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done& done) {
   --running_;
   Work& work = work_.at(run.uid);
+  work.is_running = false;
   if (work.retried) std::exchange(work.retried, nullptr)({});
   bool retries = run.has_postponed;
   std::size_t number = 0;
@@ -359,13 +360,11 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
     // What it contests may have lost its trigger during the run.
     if (!outcome.contested.empty() && run.tasks[number].lost_triggers != item.rule->lost_triggers)
       Add(run.uid, run.trigger, {item.rule, kResync});
-    if (!outcome.error) {
-      OnSuccess(run, number, item, work);
-    } else if (outcome.discard_request) {
-      env_.log.Write(telemetry::Level::kWarning,
-                     "a failed trigger is discarded, because its object is gone",
-                     {{"subject", SubjectOf(item.rule->id, run.trigger, run.uid)}});
+    if (!outcome.why_discarded.empty()) {
+      NoteDiscarded(env_, item.rule->id, run.trigger, run.uid, outcome.why_discarded);
       Release(item);
+    } else if (!outcome.error) {
+      OnSuccess(run, number, item, work);
     } else if (OnFailure(run, number, item, work)) {
       retries = true;
       Merge(work.waiting, std::move(item));
@@ -414,6 +413,9 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
 void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Work& work) {
   const TriggerRule& rule = *run.tasks[number].rule;
   const RuleOutcome& outcome = run.outcomes[number];
+  if (item.failures.has_failed && item.request.empty() && !outcome.has_trigger &&
+      !outcome.has_written)
+    NoteDiscarded(env_, rule.id, run.trigger, run.uid, "its object is gone");
   if (outcome.has_listed && !rule.reads_trigger && item.rule->rule != nullptr &&
       item.rule->rule->digest == rule.digest)
     item.rule->is_sweep_done = true;
@@ -564,6 +566,9 @@ void TriggerQueue::Release(Item& item) {
 void TriggerQueue::Tidy() {
   writes_.clear();
   errors_.clear();
+  // Their generated objects may have gone after them, or a recorded update may have come late.
+  for (auto next = work_.begin(); env_.paused && next != work_.end();)
+    ForgetDeleted(std::string((next++)->first));
 }
 
 }  // namespace portcullis::background

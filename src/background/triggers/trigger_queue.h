@@ -13,6 +13,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "background/reports/report_queue.h"
@@ -49,7 +50,7 @@ struct ActiveRule {
 
 // Logs that a trigger which has failed, or was recorded, will never run. `rule` is a RuleId.
 void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& trigger,
-                   const std::string& uid);
+                   const std::string& uid, std::string_view why = "its rule is gone");
 
 class TriggerQueue {
  public:
@@ -94,6 +95,8 @@ class TriggerQueue {
   void RetryFailed(const std::string& uid);
   // The same for the rules with this ID. The work of one that is gone is dropped.
   void OnRuleChanged(const std::string& id);
+  // If the watch shows that the trigger is gone, drops the work that would find nothing to do.
+  void ForgetDeleted(const std::string& uid);
   // Environment::paused has changed.
   void OnPauseToggled();
   // Starts no more work, and leaves the requests that wait to the next leader.
@@ -101,11 +104,11 @@ class TriggerQueue {
   // Called about once a minute.
   void Tidy();
 
-  // Whether any rule has unfinished work for the trigger.
-  bool Has(const std::string& uid) const { return work_.contains(uid); }
-  // The same, without the work that has failed and waits aside.
+  // Whether the rule with this RuleId has unfinished work for the trigger.
+  bool Has(const std::string& uid, const std::string& rule) const;
+  // Whether any rule has, without the work that has failed and waits aside.
   bool IsWorkingOn(const std::string& uid) const {
-    return Has(uid) && !(work_.at(uid).waiting.empty() && work_.at(uid).running.empty());
+    return work_.contains(uid) && !(work_.at(uid).waiting.empty() && work_.at(uid).running.empty());
   }
   // Visits all unfinished work.
   void ForEach(const std::function<void(const ObjectRef&, const Item&)>& visit) const;
@@ -120,6 +123,7 @@ class TriggerQueue {
     std::vector<Item> running;
     std::vector<Item> failed;
     controllers::WorkQueue::Done retried;  // of `retries_`, until the next run has ended
+    bool is_running = false;               // a job has it, even one without items
   };
   struct Run;
 
@@ -127,6 +131,7 @@ class TriggerQueue {
   // Moves the failed items for which `which` holds to those that wait. Returns whether there were
   // any.
   bool Revive(Work& work, const std::function<bool(const Item&)>& which);
+  bool OutlivesTrigger(const std::string& uid, const Item& item) const;
   void Schedule(const std::string& uid, const Work& work);
   void Retry(const std::string& uid, const controllers::WorkQueue::Done& done);
   void Reconcile(const std::string& uid, const controllers::WorkQueue::Done& done);

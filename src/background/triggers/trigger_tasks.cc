@@ -22,8 +22,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
                 .has_failed = item.failures.has_failed};
   ((item.causes & kUpdateRecorded) != 0 ? task.update : task.request) = item.request;
   if (!active.rule->generates) task.mutated = item.objects;
-  if (item.failures.attempts != 0 || !item.kept_key.empty())
-    task.overdue_since = item.order / 1'000'000;
+  task.queued_at = item.order / 1'000'000;
+  if (item.failures.attempts != 0 || !item.kept_key.empty()) task.overdue_since = task.queued_at;
   if (!prediction.FindsHoldsAgain()) parts_.held.RecallTargets(task);
   task.applied = parts_.store.AppliedObjects();
   if (!active.rule->synchronizes) return task;
