@@ -1,563 +1,347 @@
-// Creates, synchronizes and deletes the downstreams of a generate rule for one trigger. It
-// describes each object that exists to Decide, and does what that says.
+#include "background/triggers/generate_run.h"
 
 #include <algorithm>
 #include <memory>
-#include <set>
 #include <string_view>
 #include <utility>
 
 #include "background/triggers/clone_sources.h"
-#include "background/triggers/name_ownership.h"
-#include "background/triggers/recorded_update.h"
-#include "background/triggers/rule_evaluation.h"
 #include "background/triggers/rule_life.h"
-#include "background/triggers/rule_lookups.h"
 #include "background/triggers/sync_history.h"
 
 namespace portcullis::background {
-namespace {
 
-using doc::Value;
 using match::Operation;
 
-class GenerateRun final : public RuleEvaluation {
- public:
-  explicit GenerateRun(const Inputs& inputs)
-      : RuleEvaluation(inputs), owner_{rule_.id, inputs.uid} {}
-
- private:
-  using History = Situation::History;
-  using Ownership = Situation::Owner;
-  using Result = Situation::Result;
-  using Source = Situation::Source;
-  using Values = Situation::Values;
-
-  // The rule, and what has happened to the trigger. The caller adds the result and the object.
-  Situation Described() const {
-    using Event = Situation::Event;
-    Situation out = prediction_.NewSituation();
-    out.form = rule_.is_cel()         ? Situation::Form::kCel
-               : rule_.has_one_target ? Situation::Form::kOneObject
-               : rule_.has_loops      ? Situation::Form::kLoop
-                                      : Situation::Form::kCloneList;
-    out.upkeep = rule_.synchronizes                ? Situation::Upkeep::kSynchronized
-                 : rule_.applies && rule_.is_cel() ? Situation::Upkeep::kOnRequest
-                                                   : Situation::Upkeep::kNone;
-    // A rule that does not synchronize looks at existing triggers only when it is new or edited.
-    if (rule_.synchronizes ? Has(kIntroduced) : Has(kExisting) && !rule_.is_unlisted) {
-      out.rule_change = Situation::RuleChange::kIntroduced;
-    } else if (Has(kRuleChanged)) {
-      out.rule_change = Situation::RuleChange::kEdited;
-    }
-    out.matches_every_request = rule_.after_update == Deletes::kAlways;
-    out.event = IsFresh() || (draws_values_ && update_.matches) ? Event::kRequested
-                : Has(kTriggerChanged | kUpdateRecorded)        ? Event::kChanged
-                                                                : Event::kNone;
-    out.saw_rule_edit = task_.saw_rule_edit;
-    return out;
+// The rule, and what has happened to the trigger. The caller adds the result and the object.
+Situation GenerateRun::Described() const {
+  using Event = Situation::Event;
+  Situation out = prediction_.NewSituation();
+  out.form = rule_.is_cel()         ? Situation::Form::kCel
+             : rule_.has_one_target ? Situation::Form::kOneObject
+             : rule_.has_loops      ? Situation::Form::kLoop
+                                    : Situation::Form::kCloneList;
+  out.upkeep = rule_.synchronizes                ? Situation::Upkeep::kSynchronized
+               : rule_.applies && rule_.is_cel() ? Situation::Upkeep::kOnRequest
+                                                 : Situation::Upkeep::kNone;
+  // A rule that does not synchronize looks at existing triggers only when it is new or edited.
+  if (rule_.synchronizes ? Has(kIntroduced) : Has(kExisting) && !rule_.is_unlisted) {
+    out.rule_change = Situation::RuleChange::kIntroduced;
+  } else if (Has(kRuleChanged)) {
+    out.rule_change = Situation::RuleChange::kEdited;
   }
+  out.matches_every_request = rule_.after_update == Deletes::kAlways;
+  out.event = IsFresh() || (draws_values_ && update_.matches) ? Event::kRequested
+              : Has(kTriggerChanged | kUpdateRecorded)        ? Event::kChanged
+                                                              : Event::kNone;
+  out.saw_rule_edit = task_.saw_rule_edit;
+  return out;
+}
 
-  base::Result<void> OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) override {
-    if (!rule_.synchronizes || rule_.MatchesEvents() || downstreams().empty()) return {};
-    // The watch is about to tell what the trigger was like at its end.
-    if (prediction_.NeedsEvidence() && stored.is_null() && task_.watched_version) return {};
-    needs_pairing_ = stored.is_null();
-    Situation situation = Described();
-    situation.event = Situation::Event::kGone;
-    situation.result = Result::kNoMatch;
-    situation.matches_every_request = rule_.with_trigger == Deletes::kAlways;
-    if (prediction_.NeedsEvidence()) {
-      PC_ASSIGN(situation.saw_trigger_change, SawDeletion(trigger, stored, owner_.trigger_uid));
-    }
-    PC_TRY(SettleUnwanted(situation));
-    // No later run can find these holds again if the rule is removed or stops synchronizing.
-    for (const Hold& hold : out_.held) {
-      if (stored.is_null()) out_.doubtful[hold.object.uid] = true;
-    }
-    out_.unpairs = out_.obsolete.empty() &&
-                   (!situation.matches_every_request || !out_.held.empty() || is_kept_for_user_);
-    out_.is_conclusive = true;
+base::Result<void> GenerateRun::OnTriggerRead(const ObjectRef& trigger, const Value& stored) {
+  trigger_ = trigger;
+  stored_trigger_ = stored;
+  return {};
+}
+
+base::Result<void> GenerateRun::OnEvaluated() {
+  lookups_ =
+      RuleLookups::Of(evaluator_.memo(), rule_, request_.ns, *writer_.client.resources(), arena_);
+  out_.sources = lookups_.sources;
+  const std::string& update =
+      out_.is_update && rule_.deletes_on_record ? task_.request : task_.update;
+  if (!update.empty()) {
+    PC_ASSIGN(update_, RecordedUpdate::Evaluate(writer_.client, view_, rule_, update));
+  }
+  draws_values_ = rule_.is_volatile && CallsForNewValues();
+  // Random values differ each time, and so may names. Then only what is missing is created.
+  keeps_values_ = rule_.is_volatile && !draws_values_ && !downstreams().empty();
+  const bool has_failed = out_.error.has_value();
+  WriteProduced();
+  if (rule_.is_volatile && !keeps_values_ && out_.has_written && !out_.error)
+    out_.drawn_version = CreationOf(TriggerObject()).version;
+  Situation situation = Described();
+  situation.result = ResultOfRun(has_failed);
+  // The names of the objects that it keeps may be random too.
+  if (keeps_values_ && out_.matched) situation.event = Situation::Event::kNone;
+  // A result shows that `match` still holds, so the preconditions have turned false.
+  if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
+    may_miss_trigger_ = true;
+  PC_TRY(SettleUnwanted(situation));
+  out_.is_conclusive = situation.result != Result::kUnknown && !out_.error;
+  return {};
+}
+
+bool GenerateRun::IsCreation() const {
+  return task_.request.empty()
+             ? Has(kCreated)
+             : request_.operation == Operation::kCreate && request_.sub_resource.empty();
+}
+
+// A change that only a watch has shown never does: it may be a write to a subresource.
+bool GenerateRun::CallsForNewValues() const {
+  if (Has(kSourceChanged | kRuleChanged)) return true;
+  if (!IsCreation()) {
+    return !task_.request.empty() ||
+           (update_.matches && task_.state.drawn_version <= update_.replaced_version);
+  }
+  // Kyverno may have handled it during a cut-over, or a leader before it crashed. If they did not
+  // finish, all objects get new values, because they may share them.
+  const auto is_its = [this](const policy::ProducedObject& one) { return rule_.Owns(one.rule); };
+  return std::cmp_greater(std::ranges::count_if(answer_.produced, is_its),
+                          std::max<std::size_t>(downstreams().size(), 1));
+}
+
+// Null: the watch does not show it with the labels of this rule and trigger.
+const Downstream* GenerateRun::Known(const Value& live) const {
+  return task_.state.Find(MetadataField(live, "uid"));
+}
+
+bool GenerateRun::IsDoubtful(const Value& live) const {
+  const Downstream* known = Known(live);
+  return (known != nullptr && known->is_doubtful) ||
+         task_.state.marks.doubtful.contains(std::string(MetadataField(live, "uid")));
+}
+
+RunEvidence GenerateRun::Evidence() const {
+  return {task_, IsCreation(), update_.matches, may_miss_trigger_, is_exempt_};
+}
+
+// Whether the removed rule that has generated the object would delete it.
+bool GenerateRun::WouldGoWithItsRule(const Value& live) const {
+  const std::string id = OwnerOf(live).rule;
+  if (task_.removed_rules == nullptr || !task_.removed_rules->contains(id)) return false;
+  Remnant remnant;
+  remnant.is_clone = !GenerateLabel(live, "source-uid").empty();
+  return FateOfRemnant(id, task_.removed_rules->at(id), remnant, view_).action == Action::kDelete;
+}
+
+Owner GenerateRun::OwnerOf(const Value& object) const { return Owner::Of(object, *view_.catalog); }
+
+NameOwnership GenerateRun::Names() const {
+  return {writer_, view_, task_, lookups_, owner_, only_adopts_, IsCreation()};
+}
+
+base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
+  Value wanted = produced.object;
+  PC_ASSIGN(const ResourcePtr resource,
+            writer_.client.ResourceOf(wanted.StringAt("apiVersion"), wanted.StringAt("kind")));
+  const ObjectRef ref = ObjectRef::Of(resource, wanted);
+  if (!ref.is_valid())
+    return base::Error(
+        base::ErrorCode::kInvalid,
+        "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
+  if (!wanted_.insert(ref.Key()).second) return {};
+  const Value source = SourceOf(*view_.catalog, rule_, lookups_, ref, wanted);
+  if (rule_.is_cel())
+    wanted = WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), source, arena_);
+  wanted = Storable(*resource, wanted, arena_);
+  if (!source.is_null()) wanted = WithoutTracking(wanted, source, arena_);
+  PC_ASSIGN(const Value live, writer_.client.Get(ref.Path(), arena_));
+  for (const Downstream& known : downstreams()) {
+    if (known.ref.Key() == ref.Key() && known.uid != MetadataField(live, "uid"))
+      out_.vanished.insert(known.uid);
+  }
+  if (live.is_null()) return Create(ref, wanted, source);
+  if (LeaveToUser(ref, live, source)) {
+    if (Known(live) == nullptr && !only_adopts_) out_.contested.push_back(ref);
     return {};
   }
 
-  base::Result<void> OnTriggerRead(const ObjectRef& trigger, const Value& stored) override {
-    trigger_ = trigger;
-    stored_trigger_ = stored;
-    return {};
+  Situation situation = Described();
+  situation.result = Result::kGenerates;
+  PC_ASSIGN(situation.owner, Names().Of(ref, live, produced.object));
+  const bool is_own = situation.owner == Ownership::kOwn;
+  const SyncHistory history =
+      SyncHistory::Of({task_, prediction_, TriggerObject(), ref, live, wanted, source, is_own});
+  situation.history = Names().IsRestored(live) ? History::kInSync : history.state;
+  situation.keeps_edits = history.is_edit_held;
+  if (rule_.is_volatile) {
+    // A new trigger or rule has no values of its own yet.
+    const bool is_first =
+        !is_own && (IsCreation() || (Has(kIntroduced) && situation.owner == Ownership::kAbandoned));
+    situation.values = draws_values_ || is_first ? Values::kOutdated : Values::kKept;
   }
+  prediction_.DescribeWanted(Evidence(), Known(live), situation);
+  situation.is_doubtful = IsDoubtful(live);
+  return SettleWanted(situation, ref, live, wanted, source);
+}
 
-  base::Result<void> OnEvaluated() override {
-    lookups_ =
-        RuleLookups::Of(evaluator_.memo(), rule_, request_.ns, *writer_.client.resources(), arena_);
-    out_.sources = lookups_.sources;
-    const std::string& update =
-        out_.is_update && rule_.deletes_on_record ? task_.request : task_.update;
-    if (!update.empty()) {
-      PC_ASSIGN(update_, RecordedUpdate::Evaluate(writer_.client, view_, rule_, update));
+bool GenerateRun::LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source) {
+  if (!IsTakenByUser(task_, ref, live, source)) return false;
+  if (OwnerOf(live) == owner_) out_.applied.emplace(MetadataField(live, "uid"));
+  is_kept_for_user_ = true;
+  return true;
+}
+
+base::Result<void> GenerateRun::Create(const ObjectRef& ref, const Value& wanted,
+                                       const Value& source) {
+  const bool has_existed = std::ranges::any_of(
+      downstreams(), [&](const Downstream& known) { return known.ref.Key() == ref.Key(); });
+  if (only_adopts_ || (keeps_values_ && !has_existed)) return {};
+  if (!IsFresh() && IsLeaving(ref.ns)) return {};
+  if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
+  base::Result<Value> created = writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_);
+  if (!created.ok() && IsTransient(created.error())) out_.maybe_created.insert(ref.Key());
+  if (!created.ok())
+    return !IsTransient(created.error()) && IsLeaving(ref.ns) ? base::Result<void>()
+                                                              : created.TakeError();
+  out_.objects.push_back({.ref = ref,
+                          .uid = std::string(MetadataField(*created, "uid")),
+                          .saw_source = Evidence().FollowsSourceOfCreated(source, has_existed),
+                          .created = CreationOf(*created).seconds,
+                          .synced = Fingerprint::Of(*created)});
+  Written(*created);
+  return {};
+}
+
+// What the leader must remember of an object that the rule generates.
+Downstream GenerateRun::Remembered(const ObjectRef& ref, const Value& live,
+                                   const Value& source) const {
+  const Downstream* known = Known(live);
+  return {.ref = ref,
+          .uid = std::string(MetadataField(live, "uid")),
+          .saw_source = Evidence().FollowsSourceOfFound(source, known),
+          .is_doubtful = known != nullptr && known->is_doubtful && !IsFresh(),
+          .created = CreationOf(live).seconds};
+}
+
+base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const ObjectRef& ref,
+                                             Value live, Value wanted, const Value& source) {
+  const Decision decision = Decide(situation);
+  wanted = WithEarlierTracking(task_, decision, live, wanted, source, arena_);
+  const bool is_own = situation.owner == Ownership::kOwn;
+  Downstream object = Remembered(ref, live, source);
+  SyncOptions options{.applies = rule_.applies,
+                      .is_resync = situation.event == Situation::Event::kNone &&
+                                   !Has(kSourceChanged | kRuleChanged | kObjectEdited),
+                      .reason = Explain(decision.reason)};
+  if (is_own && Names().IsRestored(live)) {
+    out_.doubtful[object.uid] = prediction_.LosesRestored(rule_);
+  } else if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
+    if (decision.action == Action::kHoldUpdate) {  // after the next write, it looks unedited
+      out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
+      PC_TRY(AwaitMarks(task_.state.marks.held_updates.contains(object.uid)));
+      out_.held_updates.erase(object.uid);
     }
-    draws_values_ = rule_.is_volatile && CallsForNewValues();
-    // Random values differ each time, and so may names. Then only what is missing is created.
-    keeps_values_ = rule_.is_volatile && !draws_values_ && !downstreams().empty();
-    const bool has_failed = out_.error.has_value();
-    WriteProduced();
-    if (rule_.is_volatile && !keeps_values_ && out_.has_written && !out_.error)
-      out_.drawn_version = CreationOf(TriggerObject()).version;
-    Situation situation = Described();
-    situation.result = ResultOfRun(has_failed);
-    // The names of the objects that it keeps may be random too.
-    if (keeps_values_ && out_.matched) situation.event = Situation::Event::kNone;
-    // A result shows that `match` still holds, so the preconditions have turned false.
-    if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
-      may_miss_trigger_ = true;
-    PC_TRY(SettleUnwanted(situation));
-    out_.is_conclusive = situation.result != Result::kUnknown && !out_.error;
-    return {};
+    PC_ASSIGN(live, RestoreLabels(situation, decision, ref, live, wanted));
   }
-
-  bool IsCreation() const {
-    return task_.request.empty()
-               ? Has(kCreated)
-               : request_.operation == Operation::kCreate && request_.sub_resource.empty();
-  }
-
-  // A change that only a watch has shown never does: it may be a write to a subresource.
-  bool CallsForNewValues() const {
-    if (Has(kSourceChanged | kRuleChanged)) return true;
-    if (!IsCreation()) {
-      return !task_.request.empty() ||
-             (update_.matches && task_.state.drawn_version <= update_.replaced_version);
+  Synchronized result{false, live};
+  switch (decision.action) {
+    case Action::kRelabel:
+      PC_TRY(MarkTakeover(live, situation.keeps_edits || rule_.is_volatile));
+      // If its content differs, the watch of downstreams leads to another run.
+      PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_), {.reason = options.reason},
+                            arena_));
+      out_.has_taken_over = true;
+      object.synced.layout = FieldLayout::Of(live);  // an edit may come before the watch's event
+      result = {true, {}};
+      break;
+    case Action::kRestoreMetadata:
+    case Action::kOverwrite: {
+      const bool is_whole = decision.action == Action::kOverwrite;
+      options.applies = options.applies && is_whole;
+      // A later run must not take this write for somebody's edit if its answer is lost.
+      if (situation.history != History::kEdited) out_.uncertain.insert(object.uid);
+      PC_ASSIGN(result,
+                Overwrite(ref, live, is_whole ? wanted : WithMetadataRestored(live, wanted, arena_),
+                          options));
+      out_.uncertain.erase(object.uid);
+      if (!is_own && prediction_.LosesTakenOver(Evidence())) out_.doubtful[object.uid] = true;
+      break;
     }
-    // Kyverno may have handled it during a cut-over, or a leader before it crashed. If they did not
-    // finish, all objects get new values, because they may share them.
-    const auto is_its = [this](const policy::ProducedObject& one) { return rule_.Owns(one.rule); };
-    return std::cmp_greater(std::ranges::count_if(answer_.produced, is_its),
-                            std::max<std::size_t>(downstreams().size(), 1));
-  }
-
-  // What this run says about the downstreams that it has not generated.
-  Result ResultOfRun(bool has_evaluation_failed) const {
-    if (is_excepted_ || is_exempt_) return Result::kUnknown;
-    if (has_evaluation_failed && lookups_.misses_object) return Result::kMissesObject;
-    // A stored object can show that a downstream is obsolete; one request of many cannot.
-    if (out_.error || (!out_.matched && !task_.request.empty()) ||
-        request_.operation == Operation::kDelete || !request_.sub_resource.empty())
-      return Result::kUnknown;
-    if (out_.matched && lookups_.misses_object && !rule_.has_one_target)
-      return Result::kMissesObject;
-    if (out_.matched)
-      return lookups_.has_any || rule_.is_volatile ? Result::kOthersByLookup : Result::kOthers;
-    if (!lookups_.has_any) return rule_.is_volatile ? Result::kNoMatchByTime : Result::kNoMatch;
-    return ShowsOutputOf(evaluator_.memo(), rule_.policy->info->name) ? Result::kNoMatchByOwnOutput
-                                                                      : Result::kNoMatchByLookup;
-  }
-
-  // Null: the watch does not show it with the labels of this rule and trigger.
-  const Downstream* Known(const Value& live) const {
-    return task_.state.Find(MetadataField(live, "uid"));
-  }
-
-  bool IsDoubtful(const Value& live) const {
-    const Downstream* known = Known(live);
-    return (known != nullptr && known->is_doubtful) ||
-           task_.state.marks.doubtful.contains(std::string(MetadataField(live, "uid")));
-  }
-
-  RunEvidence Evidence() const {
-    return {task_, IsCreation(), update_.matches, may_miss_trigger_, is_exempt_};
-  }
-
-  // Whether the removed rule that has generated the object would delete it.
-  bool WouldGoWithItsRule(const Value& live) const {
-    const std::string id = OwnerOf(live).rule;
-    if (task_.removed_rules == nullptr || !task_.removed_rules->contains(id)) return false;
-    Remnant remnant;
-    remnant.is_clone = !GenerateLabel(live, "source-uid").empty();
-    return FateOfRemnant(id, task_.removed_rules->at(id), remnant, view_).action == Action::kDelete;
-  }
-
-  Owner OwnerOf(const Value& object) const { return Owner::Of(object, *view_.catalog); }
-
-  NameOwnership Names() const {
-    return {writer_, view_, task_, lookups_, owner_, only_adopts_, IsCreation()};
-  }
-
-  Ownership OwnershipOfUnwanted(const Downstream& known, const Value& live) const {
-    if (known.is_source) return Ownership::kSource;
-    if (MetadataField(live, "uid") != known.uid || OwnerOf(live) != owner_)
-      return Ownership::kForeign;
-    if (!known.is_confirmed && !IsOriginal(live)) return Ownership::kCopy;
-    if (needs_pairing_ && !known.is_paired) return Ownership::kUnpaired;
-    return known.heir.empty() ? Ownership::kOwn : Ownership::kShared;
-  }
-
-  base::Result<Source> SourceOfUnwanted(const ObjectRef& ref, const Value& live,
-                                        Situation::Event event) const {
-    const std::string_view source = GenerateLabel(live, "source-uid");
-    if (source.empty()) return Source::kNone;
-    if (event == Situation::Event::kGone)
-      return source == owner_.trigger_uid ? Source::kMissing : Source::kPresent;
-    const auto is_read = [&](const ObjectRef& read) {
-      return read.resource->name() == ref.resource->name() &&
-             read.ns == GenerateLabel(live, "source-namespace");
-    };
-    if (out_.matched && !rule_.is_cel() && !IsFresh() &&
-        std::ranges::none_of(out_.sources, is_read))
-      return Source::kOther;
-    PC_ASSIGN(const bool is_missing, LacksSource(writer_, ref, live));
-    return is_missing ? Source::kMissing : Source::kPresent;
-  }
-
-  base::Result<void> Write(const policy::ProducedObject& produced) override {
-    Value wanted = produced.object;
-    PC_ASSIGN(const ResourcePtr resource,
-              writer_.client.ResourceOf(wanted.StringAt("apiVersion"), wanted.StringAt("kind")));
-    const ObjectRef ref = ObjectRef::Of(resource, wanted);
-    if (!ref.is_valid())
-      return base::Error(
-          base::ErrorCode::kInvalid,
-          "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
-    if (!wanted_.insert(ref.Key()).second) return {};
-    const Value source = SourceOf(*view_.catalog, rule_, lookups_, ref, wanted);
-    if (rule_.is_cel())
-      wanted = WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), source, arena_);
-    wanted = Storable(*resource, wanted, arena_);
-    if (!source.is_null()) wanted = WithoutTracking(wanted, source, arena_);
-    PC_ASSIGN(const Value live, writer_.client.Get(ref.Path(), arena_));
-    for (const Downstream& known : downstreams()) {
-      if (known.ref.Key() == ref.Key() && known.uid != MetadataField(live, "uid"))
-        out_.vanished.insert(known.uid);
-    }
-    if (live.is_null()) return Create(ref, wanted, source);
-    if (LeaveToUser(ref, live, source)) {
-      if (Known(live) == nullptr && !only_adopts_) out_.contested.push_back(ref);
-      return {};
-    }
-
-    Situation situation = Described();
-    situation.result = Result::kGenerates;
-    PC_ASSIGN(situation.owner, Names().Of(ref, live, produced.object));
-    const bool is_own = situation.owner == Ownership::kOwn;
-    const SyncHistory history =
-        SyncHistory::Of({task_, prediction_, TriggerObject(), ref, live, wanted, source, is_own});
-    situation.history = Names().IsRestored(live) ? History::kInSync : history.state;
-    situation.keeps_edits = history.is_edit_held;
-    if (rule_.is_volatile) {
-      // A new trigger or rule has no values of its own yet.
-      const bool is_first =
-          !is_own &&
-          (IsCreation() || (Has(kIntroduced) && situation.owner == Ownership::kAbandoned));
-      situation.values = draws_values_ || is_first ? Values::kOutdated : Values::kKept;
-    }
-    prediction_.DescribeWanted(Evidence(), Known(live), situation);
-    situation.is_doubtful = IsDoubtful(live);
-    return SettleWanted(situation, ref, live, wanted, source);
-  }
-
-  bool LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source = {}) {
-    if (!IsTakenByUser(task_, ref, live, source)) return false;
-    if (OwnerOf(live) == owner_) out_.applied.emplace(MetadataField(live, "uid"));
-    is_kept_for_user_ = true;
-    return true;
-  }
-
-  base::Result<void> Create(const ObjectRef& ref, const Value& wanted, const Value& source) {
-    const bool has_existed = std::ranges::any_of(
-        downstreams(), [&](const Downstream& known) { return known.ref.Key() == ref.Key(); });
-    if (only_adopts_ || (keeps_values_ && !has_existed)) return {};
-    if (!IsFresh() && IsLeaving(ref.ns)) return {};
-    if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
-    base::Result<Value> created = writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_);
-    if (!created.ok() && IsTransient(created.error())) out_.maybe_created.insert(ref.Key());
-    if (!created.ok())
-      return !IsTransient(created.error()) && IsLeaving(ref.ns) ? base::Result<void>()
-                                                                : created.TakeError();
-    out_.objects.push_back({.ref = ref,
-                            .uid = std::string(MetadataField(*created, "uid")),
-                            .saw_source = Evidence().FollowsSourceOfCreated(source, has_existed),
-                            .created = CreationOf(*created).seconds,
-                            .synced = Fingerprint::Of(*created)});
-    Written(*created);
-    return {};
-  }
-
-  // What the leader must remember of an object that the rule generates.
-  Downstream Remembered(const ObjectRef& ref, const Value& live, const Value& source) const {
-    const Downstream* known = Known(live);
-    return {.ref = ref,
-            .uid = std::string(MetadataField(live, "uid")),
-            .saw_source = Evidence().FollowsSourceOfFound(source, known),
-            .is_doubtful = known != nullptr && known->is_doubtful && !IsFresh(),
-            .created = CreationOf(live).seconds};
-  }
-
-  base::Result<void> SettleWanted(const Situation& situation, const ObjectRef& ref, Value live,
-                                  Value wanted, const Value& source) {
-    const Decision decision = Decide(situation);
-    wanted = WithEarlierTracking(task_, decision, live, wanted, source, arena_);
-    const bool is_own = situation.owner == Ownership::kOwn;
-    Downstream object = Remembered(ref, live, source);
-    SyncOptions options{.applies = rule_.applies,
-                        .is_resync = situation.event == Situation::Event::kNone &&
-                                     !Has(kSourceChanged | kRuleChanged | kObjectEdited),
-                        .reason = Explain(decision.reason)};
-    if (is_own && Names().IsRestored(live)) {
-      out_.doubtful[object.uid] = prediction_.LosesRestored(rule_);
-    } else if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
-      if (decision.action == Action::kHoldUpdate) {  // after the next write, it looks unedited
-        out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
-        PC_TRY(AwaitMarks(task_.state.marks.held_updates.contains(object.uid)));
-        out_.held_updates.erase(object.uid);
+    case Action::kHoldUpdate: {
+      options.only_compares = true;
+      PC_ASSIGN(result, Synchronize(writer_, ref, live, wanted, options, arena_));
+      if (result.has_differed) {
+        out_.held.push_back({object, decision, is_own && rule_.synchronizes});
+        if (is_own) out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
+        result = {};
       }
-      PC_ASSIGN(live, RestoreLabels(situation, decision, ref, live, wanted));
+      if (is_own) break;
+      [[fallthrough]];
     }
-    Synchronized result{false, live};
-    switch (decision.action) {
-      case Action::kRelabel:
-        PC_TRY(MarkTakeover(live, situation.keeps_edits || rule_.is_volatile));
-        // If its content differs, the watch of downstreams leads to another run.
-        PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_),
-                              {.reason = options.reason}, arena_));
-        out_.has_taken_over = true;
-        object.synced.layout = FieldLayout::Of(live);  // an edit may come before the watch's event
-        result = {true, {}};
-        break;
-      case Action::kRestoreMetadata:
-      case Action::kOverwrite: {
-        const bool is_whole = decision.action == Action::kOverwrite;
-        options.applies = options.applies && is_whole;
-        // A later run must not take this write for somebody's edit if its answer is lost.
-        if (situation.history != History::kEdited) out_.uncertain.insert(object.uid);
-        PC_ASSIGN(result, Overwrite(ref, live,
-                                    is_whole ? wanted : WithMetadataRestored(live, wanted, arena_),
-                                    options));
-        out_.uncertain.erase(object.uid);
-        if (!is_own && prediction_.LosesTakenOver(Evidence())) out_.doubtful[object.uid] = true;
-        break;
-      }
-      case Action::kHoldUpdate: {
-        options.only_compares = true;
-        PC_ASSIGN(result, Synchronize(writer_, ref, live, wanted, options, arena_));
-        if (result.has_differed) {
-          out_.held.push_back({object, decision, is_own && rule_.synchronizes});
-          if (is_own) out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
-          result = {};
-        }
-        if (is_own) break;
-        [[fallthrough]];
-      }
-      case Action::kYield:
-      case Action::kRefuse:
-        if (only_adopts_) return {};
-        out_.contested.push_back(ref);
-        return decision.action == Action::kRefuse ? NameIsTaken(ref, rule_, owner_.trigger_uid)
-                                                  : base::Result<void>();
-      default:
-        if (decision.reason == Reason::kIsSource) return {};
-    }
-    if (!result.stored.is_null()) {
-      object.synced = Fingerprint::Of(result.stored);
-      if (Evidence().RelabelsInKyverno()) out_.doubtful[object.uid] = false;
-    }
-    out_.objects.push_back(std::move(object));
-    if (result.has_differed) Written(live);
-    return {};
+    case Action::kYield:
+    case Action::kRefuse:
+      if (only_adopts_) return {};
+      out_.contested.push_back(ref);
+      return decision.action == Action::kRefuse ? NameIsTaken(ref, rule_, owner_.trigger_uid)
+                                                : base::Result<void>();
+    default:
+      if (decision.reason == Reason::kIsSource) return {};
   }
-
-  base::Result<Synchronized> Overwrite(const ObjectRef& ref, Value live, const Value& wanted,
-                                       const SyncOptions& options) {
-    // Whoever may edit the object may keep it in deletion with a finalizer.
-    if (IsTerminating(live) && Known(live) == nullptr)
-      return Transient(ref.Describe() + " is still being deleted");
-    const std::int64_t newest = lookups_.NewestVersion();
-    if (Has(kObjectEdited) ||
-        (Has(kSourceChanged) && (newest == 0 || newest != task_.checked_source))) {
-      PC_TRY(CheckPolicyIsCurrent());
-      out_.checked_source = newest;
-    }
-    // Server-side apply would leave the annotation.
-    if (IsReleased(live) && rule_.applies) {
-      PC_ASSIGN(live, writer_.Update(ref, live, WithoutRelease(live, arena_), {}, arena_));
-    }
-    return Synchronize(writer_, ref, live, wanted, options, arena_);
+  if (!result.stored.is_null()) {
+    object.synced = Fingerprint::Of(result.stored);
+    if (Evidence().RelabelsInKyverno()) out_.doubtful[object.uid] = false;
   }
+  out_.objects.push_back(std::move(object));
+  if (result.has_differed) Written(live);
+  return {};
+}
 
-  // For an object that has lost the labels of its rule. Without them, no later leader would find
-  // one that is not overwritten. Returns the object as it is stored afterwards.
-  base::Result<Value> RestoreLabels(const Situation& situation, const Decision& decision,
-                                    const ObjectRef& ref, const Value& live, const Value& wanted) {
-    PC_ASSIGN(const bool may_be_missed, MayMissObject(ref, live));
-    if (prediction_.LosesUnlabelled(situation, decision.action, may_be_missed))
-      out_.doubtful[std::string(MetadataField(live, "uid"))] = true;
-    if (decision.action == Action::kOverwrite) return live;
-    return writer_.Update(ref, live, Relabelled(live, wanted, arena_),
-                          {.reason = "it has lost the labels of its rule"}, arena_);
-  }
-
-  // Call it before a write after which the next leader could not derive the marks of the outcome.
-  // The run then fails until they are stored. `are_known`: the task has them already.
-  base::Result<void> AwaitMarks(bool are_known) const {
-    if (!task_.stores_marks || (are_known && task_.state.unsaved_marks.empty())) return {};
-    return Transient("it waits for a write to the journal");
-  }
-
-  // With its new labels the object looks unedited, so its hold must be in the journal first.
-  base::Result<void> MarkTakeover(const Value& live, bool keeps_edits) {
-    const std::string uid(MetadataField(live, "uid"));
-    const SyncMarks& marks = task_.state.marks;
-    const UpdateHold* hold = task_.StoredHoldOf(uid);
-    if (hold != nullptr) out_.held_updates[uid] = *hold;
-    if (!prediction_.HoldsUnfollowedObjects())
-      return hold == nullptr ? base::Result<void>() : AwaitMarks(marks.held_updates.contains(uid));
-    // Only fields of other writers count, because this rule may make more fields than the last.
-    if (hold == nullptr && keeps_edits && CanBeEdited(live, /*wanted=*/live, ObjectPart::kBody))
-      out_.held_updates[uid] = {.is_edit = true};
-    // Kyverno would have generated it anew, or would have run this rule for it.
-    const bool is_doubtful = !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
-    out_.doubtful[uid] = is_doubtful;
-    out_.wants_takeover = true;
-    return AwaitMarks(marks.needs_comparison && (!is_doubtful || marks.doubtful.contains(uid)) &&
-                      (!out_.held_updates.contains(uid) || marks.held_updates.contains(uid)));
-  }
-
-  // Synchronization may just have been switched off, and the watch of policies may lag.
-  base::Result<void> CheckPolicyIsCurrent() {
-    if (!is_current_) PC_TRY(CurrentPolicy(writer_.client, *rule_.policy, arena_));
-    is_current_ = true;
-    return {};
-  }
-
-  // Calls that were repeated may have taken seconds, in which the trigger can match again.
-  base::Result<void> CheckTriggerIsCurrent() {
-    if (stored_trigger_.is_null()) return {};
-    PC_ASSIGN(const Value now, writer_.client.Get(trigger_.Path(), arena_));
-    if (now.is_null() || ContentHash(now) == ContentHash(stored_trigger_)) return {};
-    return Transient("the trigger has changed again");
-  }
-
-  // Goes through the downstreams that the rule has not generated in this run.
-  base::Result<void> SettleUnwanted(const Situation& of_run) {
-    if (of_run.result == Result::kUnknown) return {};  // Decide would leave them all
-    for (const Downstream& known : downstreams()) {
-      if (wanted_.contains(known.ref.Key())) continue;
-      PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
-      if (MetadataField(live, "uid") != known.uid || OwnerOf(live).rule.empty())
-        out_.vanished.insert(known.uid);
-      if (live.is_null() || LeaveToUser(known.ref, live)) continue;
-      if (known.grace && IsAppliedByOthers(live)) {
-        // Its grace period never ends, and it outlives its trigger.
-        NoteIfEdited(known, live);
-        is_kept_for_user_ = true;
-        if (of_run.event != Situation::Event::kGone)
-          out_.obsolete.emplace_back(known, known.grace->reason);
-        continue;
-      }
-      Situation situation = of_run;
-      prediction_.DescribeUnwanted(known, situation);
-      situation.owner = OwnershipOfUnwanted(known, live);
-      PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
-      const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
-      situation.history = HistoryOfUnwanted(task_, known, is_dropped);
-      situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
-      situation.is_doubtful = IsDoubtful(live) && !Has(kDeletedUnderKyverno);
-      if (known.saw_source && situation.source == Source::kMissing) {
-        PC_ASSIGN(const bool may_be_missed, MayMissObject(known.ref, live));
-        situation.saw_source = !may_be_missed;
-      }
-      // The last leader may have begun a grace period for a change of the rule.
-      const bool has_newer_rule =
-          !known.is_confirmed && !is_dropped && task_.rule_version > CreationOf(live).version;
-      if (of_run.event != Situation::Event::kGone && (has_newer_rule || HasNewerNamespace(live))) {
-        if (of_run.result == Result::kNoMatch) situation.result = Result::kNoMatchByNamespace;
-        if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
-      }
-      Decision decision = Decide(situation);
-      if (task_.holds_due_deletions && !known.is_confirmed &&
-          IsAnyOf(decision.action, Action::kDelete, Action::kDeleteAfterGrace)) {
-        situation.history = History::kDeletionHeld;
-        decision = Decide(situation);
-      }
-      if (decision.action == Action::kDeleteAfterGrace && !task_.has_grace_period) {
-        situation.history = History::kGraceOver;
-        decision = Decide(situation);
-      }
-      out_.awaits_source = out_.awaits_source || (decision.reason == Reason::kSourceMissing &&
-                                                  of_run.event != Situation::Event::kGone);
-      NoteIfLeft(situation, decision, known);
-      PC_TRY(CarryOut(decision, known, live));
-    }
-    return {};
-  }
-
-  // The rule may generate the object again after the prediction has ended.
-  void NoteIfEdited(const Downstream& known, const Value& live) {
-    if (prediction_.KeepsEditOfUnwanted(rule_, known, live) &&
-        !task_.state.marks.held_updates.contains(known.uid))
-      out_.held_updates[known.uid] = {.is_edit = true};
-  }
-
-  void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known) {
-    // A random name differs in each run, and "if it does not exist yet" is meant to turn false.
-    if (decision.action != Action::kLeave || (rule_.is_volatile && out_.matched) ||
-        situation.result == Result::kNoMatchByOwnOutput)
-      return;
-    if (decision.reason == Reason::kKeptByRule) out_.left[known.uid] = Reason::kNoLongerGenerated;
-    if (IsAnyOf(decision.reason, Reason::kOtherName, Reason::kOtherSource))
-      out_.left[known.uid] = decision.reason;
-  }
-
-  // Whether the rule has read a Namespace that changed after the downstream was written.
-  bool HasNewerNamespace(const Value& downstream) const {
-    const bool is_trigger = request_.ns == request_.name && request_.kind.kind == "Namespace";
-    return !is_trigger && evaluator_.namespace_version() > CreationOf(downstream).version;
-  }
-
-  base::Result<void> CarryOut(const Decision& decision, const Downstream& known,
-                              const Value& live) {
-    // A hold or a grace period would outlast the change of the trigger that has caused it.
-    if (is_ahead_of_watch_ &&
-        (decision.action == Action::kHoldDeletion || decision.action == Action::kDeleteAfterGrace))
-      return Transient("the watch has not reported the last change of the trigger");
-    if (IsAnyOf(decision.action, Action::kHoldDeletion, Action::kDeleteAfterGrace))
-      NoteIfEdited(known, live);
-    if (decision.action == Action::kHoldDeletion) out_.held.push_back({known, decision});
-    if (decision.action == Action::kDeleteAfterGrace)
-      out_.obsolete.emplace_back(known, Explain(decision.reason));
-    if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};
-    if (!task_.knows_heirs) return Transient("other triggers may need " + known.ref.Describe());
-    if (out_.awaits_source) PC_TRY(AwaitMarks(task_.state.marks.awaits_source));
+base::Result<Synchronized> GenerateRun::Overwrite(const ObjectRef& ref, Value live,
+                                                  const Value& wanted, const SyncOptions& options) {
+  // Whoever may edit the object may keep it in deletion with a finalizer.
+  if (IsTerminating(live) && Known(live) == nullptr)
+    return Transient(ref.Describe() + " is still being deleted");
+  const std::int64_t newest = lookups_.NewestVersion();
+  if (Has(kObjectEdited) ||
+      (Has(kSourceChanged) && (newest == 0 || newest != task_.checked_source))) {
     PC_TRY(CheckPolicyIsCurrent());
-    if (decision.reason == Reason::kTriggerUnmatched) PC_TRY(CheckTriggerIsCurrent());
-    if (decision.action == Action::kDelete) {
-      PC_TRY(DeleteDownstream(writer_, known.ref, live, decision.reason));
-    } else {
-      if (known.heir_lacks_hold) {
-        out_.passing_holds[known.uid] = known.heir;
-        PC_TRY(AwaitMarks(/*are_known=*/false));
-      }
-      const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
-                                          Value::String(known.heir));
-      PC_TRY(writer_.Update(known.ref, live, WithMetadata(live, "labels", labels, arena_),
-                            {.reason = "it passes to another trigger that generates it"}, arena_));
-    }
-    out_.has_written = true;
-    return {};
+    out_.checked_source = newest;
   }
+  // Server-side apply would leave the annotation.
+  if (IsReleased(live) && rule_.applies) {
+    PC_ASSIGN(live, writer_.Update(ref, live, WithoutRelease(live, arena_), {}, arena_));
+  }
+  return Synchronize(writer_, ref, live, wanted, options, arena_);
+}
 
-  const Owner owner_;
-  ObjectRef trigger_;
-  Value stored_trigger_;  // null: it is gone, or the run has only a request
-  RuleLookups lookups_;
-  std::set<std::string> wanted_;  // ObjectRef::Key
-  bool is_current_ = false;
-  bool is_kept_for_user_ = false;  // some object is, because they have applied it
-  RecordedUpdate update_;
-  bool draws_values_ = false;   // the objects get new random values, where Decide allows it
-  bool keeps_values_ = false;   // they have some, and keep them
-  bool needs_pairing_ = false;  // nothing else shows that the trigger has ever existed
-};
+// For an object that has lost the labels of its rule. Without them, no later leader would find
+// one that is not overwritten. Returns the object as it is stored afterwards.
+base::Result<doc::Value> GenerateRun::RestoreLabels(const Situation& situation,
+                                                    const Decision& decision, const ObjectRef& ref,
+                                                    const Value& live, const Value& wanted) {
+  PC_ASSIGN(const bool may_be_missed, MayMissObject(ref, live));
+  if (prediction_.LosesUnlabelled(situation, decision.action, may_be_missed))
+    out_.doubtful[std::string(MetadataField(live, "uid"))] = true;
+  if (decision.action == Action::kOverwrite) return live;
+  return writer_.Update(ref, live, Relabelled(live, wanted, arena_),
+                        {.reason = "it has lost the labels of its rule"}, arena_);
+}
 
-}  // namespace
+// Call it before a write after which the next leader could not derive the marks of the outcome.
+// The run then fails until they are stored. `are_known`: the task has them already.
+base::Result<void> GenerateRun::AwaitMarks(bool are_known) const {
+  if (!task_.stores_marks || (are_known && task_.state.unsaved_marks.empty())) return {};
+  return Transient("it waits for a write to the journal");
+}
+
+// With its new labels the object looks unedited, so its hold must be in the journal first.
+base::Result<void> GenerateRun::MarkTakeover(const Value& live, bool keeps_edits) {
+  const std::string uid(MetadataField(live, "uid"));
+  const SyncMarks& marks = task_.state.marks;
+  const UpdateHold* hold = task_.StoredHoldOf(uid);
+  if (hold != nullptr) out_.held_updates[uid] = *hold;
+  if (!prediction_.HoldsUnfollowedObjects())
+    return hold == nullptr ? base::Result<void>() : AwaitMarks(marks.held_updates.contains(uid));
+  // Only fields of other writers count, because this rule may make more fields than the last.
+  if (hold == nullptr && keeps_edits && CanBeEdited(live, /*wanted=*/live, ObjectPart::kBody))
+    out_.held_updates[uid] = {.is_edit = true};
+  // Kyverno would have generated it anew, or would have run this rule for it.
+  const bool is_doubtful = !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
+  out_.doubtful[uid] = is_doubtful;
+  out_.wants_takeover = true;
+  return AwaitMarks(marks.needs_comparison && (!is_doubtful || marks.doubtful.contains(uid)) &&
+                    (!out_.held_updates.contains(uid) || marks.held_updates.contains(uid)));
+}
+
+// Synchronization may just have been switched off, and the watch of policies may lag.
+base::Result<void> GenerateRun::CheckPolicyIsCurrent() {
+  if (!is_current_) PC_TRY(CurrentPolicy(writer_.client, *rule_.policy, arena_));
+  is_current_ = true;
+  return {};
+}
 
 std::unique_ptr<RuleEvaluation> NewGenerateRun(const RuleEvaluation::Inputs& inputs) {
   return std::make_unique<GenerateRun>(inputs);
