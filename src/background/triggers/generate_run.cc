@@ -14,7 +14,8 @@ namespace portcullis::background {
 using match::Operation;
 
 // The rule, and what has happened to the trigger. The caller adds the result and the object.
-Situation GenerateRun::Described() const {
+Situation GenerateRun::Described(unsigned ignored_causes) const {
+  const auto has = [&](unsigned causes) { return Has(causes & ~ignored_causes); };
   using Event = Situation::Event;
   Situation out = prediction_.NewSituation();
   out.form = rule_.is_cel()         ? Situation::Form::kCel
@@ -25,15 +26,16 @@ Situation GenerateRun::Described() const {
                : rule_.applies && rule_.is_cel() ? Situation::Upkeep::kOnRequest
                                                  : Situation::Upkeep::kNone;
   // A rule that does not synchronize looks at existing triggers only when it is new or edited.
-  if (rule_.synchronizes ? Has(kIntroduced) : Has(kExisting) && !rule_.is_unlisted) {
+  if (rule_.synchronizes ? has(kIntroduced) : has(kExisting) && !rule_.is_unlisted) {
     out.rule_change = Situation::RuleChange::kIntroduced;
-  } else if (Has(kRuleChanged)) {
+  } else if (has(kRuleChanged)) {
     out.rule_change = Situation::RuleChange::kEdited;
   }
   out.matches_every_request = rule_.after_update == Deletes::kAlways;
-  out.event = IsFresh() || (draws_values_ && update_.matches) ? Event::kRequested
-              : Has(kTriggerChanged | kUpdateRecorded)        ? Event::kChanged
-                                                              : Event::kNone;
+  const bool is_fresh = has(kCreated | kUpdated) || !task_.request.empty();
+  out.event = is_fresh || (draws_values_ && update_.matches) ? Event::kRequested
+              : has(kTriggerChanged | kUpdateRecorded)       ? Event::kChanged
+                                                             : Event::kNone;
   out.saw_rule_edit = task_.saw_rule_edit;
   return out;
 }
@@ -58,16 +60,19 @@ base::Result<void> GenerateRun::OnEvaluated() {
   keeps_values_ = rule_.is_volatile && !draws_values_ && !downstreams().empty();
   const bool has_failed = out_.error.has_value();
   WriteProduced();
-  if (rule_.is_volatile && !keeps_values_ && out_.has_written && !out_.error)
+  if (rule_.is_volatile && !keeps_values_ && out_.has_written && !out_.error && refusals_.empty())
     out_.drawn_version = CreationOf(TriggerObject()).version;
-  Situation situation = Described();
+  Situation situation = Described(task_.settled_causes);
   situation.result = ResultOfRun(has_failed);
+  for (const base::Error& refusal : refusals_) NoteFailure(refusal);
   // The names of the objects that it keeps may be random too.
   if (keeps_values_ && out_.matched) situation.event = Situation::Event::kNone;
   // A result shows that `match` still holds, so the preconditions have turned false.
   if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
     may_miss_trigger_ = true;
   PC_TRY(SettleUnwanted(situation));
+  out_.is_settled =
+      rule_.synchronizes && !has_failed && !draws_values_ && situation.result != Result::kUnknown;
   out_.is_conclusive = situation.result != Result::kUnknown && !out_.error;
   return {};
 }
@@ -142,7 +147,10 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
     if (known.ref.Key() == ref.Key() && known.uid != MetadataField(live, "uid"))
       out_.vanished.insert(known.uid);
   }
-  if (live.is_null()) return Create(ref, wanted, source);
+  if (live.is_null()) {
+    NoteIfRefused(Create(ref, wanted, source));
+    return {};
+  }
   if (LeaveToUser(ref, live, source)) {
     if (Known(live) == nullptr && !only_adopts_) out_.contested.push_back(ref);
     return {};
@@ -164,7 +172,16 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
   }
   prediction_.DescribeWanted(Evidence(), Known(live), situation);
   situation.is_doubtful = IsDoubtful(live);
-  return SettleWanted(situation, ref, live, wanted, source);
+  NoteIfRefused(SettleWanted(situation, ref, live, wanted, source));
+  return {};
+}
+
+void GenerateRun::NoteIfRefused(const base::Result<void>& written) {
+  if (written.ok()) return;
+  // The only object of a rule replaces an old one only once it exists. And a recorded request stays
+  // in the queue until it has drawn all its random values.
+  const bool is_needed = rule_.has_one_target || (draws_values_ && !task_.request.empty());
+  is_needed ? NoteFailure(written.error()) : refusals_.push_back(written.error());
 }
 
 bool GenerateRun::LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source) {

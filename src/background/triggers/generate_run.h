@@ -6,6 +6,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 #include "background/triggers/name_ownership.h"
 #include "background/triggers/recorded_update.h"
@@ -27,7 +28,7 @@ class GenerateRun final : public RuleEvaluation {
   using Source = Situation::Source;
   using Values = Situation::Values;
 
-  Situation Described() const;
+  Situation Described(unsigned ignored_causes = 0) const;
   base::Result<void> OnTriggerRead(const ObjectRef& trigger, const Value& stored) override;
   base::Result<void> OnEvaluated() override;
   bool IsCreation() const;
@@ -39,6 +40,7 @@ class GenerateRun final : public RuleEvaluation {
   Owner OwnerOf(const Value& object) const;
   NameOwnership Names() const;
   base::Result<void> Write(const policy::ProducedObject& produced) override;
+  void NoteIfRefused(const base::Result<void>& written);
   bool LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source = {});
   base::Result<void> Create(const ObjectRef& ref, const Value& wanted, const Value& source);
   Downstream Remembered(const ObjectRef& ref, const Value& live, const Value& source) const;
@@ -60,6 +62,7 @@ class GenerateRun final : public RuleEvaluation {
                                         Situation::Event event) const;
   base::Result<void> CheckTriggerIsCurrent();
   base::Result<void> SettleUnwanted(const Situation& of_run);
+  base::Result<void> SettleObject(const Situation& of_run, const Downstream& known);
   void NoteIfEdited(const Downstream& known, const Value& live);
   void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known);
   bool HasNewerNamespace(const Value& downstream) const;
@@ -70,6 +73,8 @@ class GenerateRun final : public RuleEvaluation {
   Value stored_trigger_;  // null: it is gone, or the run has only a request
   RuleLookups lookups_;
   std::set<std::string> wanted_;  // ObjectRef::Key
+  // The writes that have failed. Unlike a failed read, they leave `wanted_` complete.
+  std::vector<base::Error> refusals_;
   bool is_current_ = false;
   bool is_kept_for_user_ = false;  // some object is, because they have applied it
   RecordedUpdate update_;

@@ -40,7 +40,9 @@ void GracePeriods::Learn(const PolicyEntry& policy, const Owner& owner, const Ru
   for (Downstream& object : states_.Edit(owner).objects) {
     const auto due = std::ranges::find_if(
         outcome.obsolete, [&](const auto& one) { return one.first.uid == object.uid; });
-    if (due == outcome.obsolete.end() && is_complete) object.grace.reset();
+    const bool is_generated =
+        object.grace && std::ranges::count(outcome.objects, object.uid, &Downstream::uid) != 0;
+    if (due == outcome.obsolete.end() && (is_complete || is_generated)) object.grace.reset();
     if (due == outcome.obsolete.end() || object.grace) continue;
     object.grace = GracePeriod{due->second};
     GracePeriod& period = *object.grace;

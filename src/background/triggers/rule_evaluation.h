@@ -73,6 +73,7 @@ class RuleEvaluation {
   base::Result<void> RunEngine(const match::AdmissionRequest& request,
                                const policy::Reconciling& reconciling);
   void WriteProduced();
+  void NoteFailure(const base::Error& error);
   void Written(const doc::Value& object);
 
   const Writer& writer_;
@@ -102,7 +103,6 @@ class RuleEvaluation {
   base::Result<bool> Evaluate(const ObjectRef& trigger, const doc::Value& object);
   // Whether `match` holds, whatever the conditions say.
   base::Result<bool> Selects(const match::AdmissionRequest& request);
-  void NoteFailure(const base::Error& error);
 };
 
 std::unique_ptr<RuleEvaluation> NewGenerateRun(const RuleEvaluation::Inputs& inputs);

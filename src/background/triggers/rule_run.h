@@ -53,6 +53,9 @@ using RemovedRuleSet = std::map<std::string, RuleRecord>;
 struct RuleTask {
   const TriggerRule* rule = nullptr;
   unsigned causes = 0;
+  // Some of `causes`, which only a refused write keeps in the queue. An earlier attempt has made
+  // their deletions, so they do not explain why an object is obsolete now.
+  unsigned settled_causes = 0;
   std::string request = {};  // a recorded AdmissionRequest that triggers the rule now, as JSON
   std::string update = {};   // the same for kUpdateRecorded
   // For a synchronized rule. Its objects include those that were just deleted or lost their labels.
@@ -109,6 +112,7 @@ struct RuleTask {
     holds_targets_until = record.holds_targets_until;
   }
   bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
+  bool HasUnsettled(unsigned any_of) const { return Has(any_of & ~settled_causes); }
   // Whether it runs for a request about the trigger.
   bool IsFresh() const { return Has(kCreated | kUpdated) || !request.empty(); }
 };
@@ -126,8 +130,9 @@ struct RuleOutcome {
   std::string_view why_discarded;  // a literal; if it is set, the request is not tried again
   bool awaits_source = false;      // a clone goes, or will go, with its source
   bool is_cut_short = false;       // `obsolete` may be incomplete
-  bool is_conclusive = false;      // `held` is complete
-  bool falls_behind = false;       // the downstreams stay, but were not brought up to date
+  bool is_settled = false;     // all that is left to do is to repeat the writes that were refused
+  bool is_conclusive = false;  // `held` is complete
+  bool falls_behind = false;   // the downstreams stay, but were not brought up to date
   // The resourceVersion of the trigger for which all random values were drawn; 0: they were not.
   std::int64_t drawn_version = 0;
   std::vector<Hold> held;

@@ -113,7 +113,7 @@ bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const Value& live
   const bool awaits_deletion = known->grace || task.state.MayHoldDeletionOf(*known);
   // A new rule or source shows that there was a time without one.
   const bool was_ungenerated =
-      awaits_deletion || task.Has(kIntroduced) || known->is_of_deleted_policy ||
+      awaits_deletion || task.HasUnsettled(kIntroduced) || known->is_of_deleted_policy ||
       (!source.is_null() && MetadataField(source, "uid") != GenerateLabel(live, "source-uid"));
   return was_ungenerated && HasManifestOfOthers(live) && FieldLayout::Of(live) != layout;
 }

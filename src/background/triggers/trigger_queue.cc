@@ -167,7 +167,10 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
     };
   }
   if (!item.request.empty()) return;  // a crash has left it in both parts of the journal
+  const unsigned unsettled =
+      (same->causes & ~same->settled_causes) | (item.causes & ~item.settled_causes);
   same->causes |= item.causes;
+  same->settled_causes = same->causes & ~unsettled;
   same->order = std::max(same->order, item.order);
   if (!item.last_state.empty()) same->last_state = std::move(item.last_state);
   // What is kept no longer holds the checkpoint back.
@@ -363,7 +366,7 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
     if (!outcome.why_discarded.empty()) {
       NoteDiscarded(env_, item.rule->id, run.trigger, run.uid, outcome.why_discarded);
       Release(item);
-    } else if (!outcome.error) {
+    } else if (!outcome.error || (outcome.is_settled && !run.tasks[number].request.empty())) {
       OnSuccess(run, number, item, work);
     } else if (OnFailure(run, number, item, work)) {
       retries = true;
@@ -438,7 +441,11 @@ void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Wor
   });
   const std::string origin = OriginOf(item.request, rule);
   if (origin.empty() || run.uid.empty()) return Release(item);
-  Add(run.uid, run.trigger, {item.rule, kResync});  // the trigger may have changed since
+  // The trigger may have changed since. That run also repeats a refused write, because repeating
+  // this request would bring back what a later one deletes.
+  const unsigned repeated = outcome.error ? kUpdated : 0U;
+  Add(run.uid, run.trigger,
+      {.rule = item.rule, .causes = kResync | repeated, .settled_causes = repeated});
   parts_.store.SetRequest({rule.id, run.uid}, origin,
                           [this, handled = item]() mutable { Release(handled); });
 }
@@ -462,7 +469,9 @@ bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Wor
       if (outcome.vanished.contains(former.uid)) former.uid.clear();
     }
   }
-  if (is_transient && run.trigger.resource != nullptr && task.lost_triggers != nullptr)
+  if (outcome.is_settled) item.settled_causes = item.causes;
+  if (is_transient && !task.has_failed && run.trigger.resource != nullptr &&
+      task.lost_triggers != nullptr)
     last_failure_ = uv_now(env_.loop());
   const bool is_news = !is_transient && item.problem != outcome.error->message;
   if (outcome.has_written || is_news)

@@ -64,6 +64,7 @@ class TriggerQueue {
     std::function<void()> done = {};       // lets the journal forget the recorded request
     bool is_sweep = false;                 // part of a rule's first pass over its triggers
     std::string last_state = {};           // as in RuleTask
+    unsigned settled_causes = 0;           // the same
     Failures failures = {};
     std::string problem = {};
     std::string kept_key = {};  // of its entry in KeptTriggers, if it may have one

@@ -16,6 +16,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   const KyvernoPrediction prediction(*env_.view);
   RuleTask task{.rule = active.rule,
                 .causes = item.causes,
+                .settled_causes = item.settled_causes,
                 .lost_triggers = active.lost_triggers,
                 .removed_rules = parts_.removed_rules,
                 .has_grace_period = env_.grace() != 0,

@@ -71,7 +71,8 @@ base::Result<Situation::Source> GenerateRun::SourceOfUnwanted(const ObjectRef& r
     return read.resource->name() == ref.resource->name() &&
            read.ns == GenerateLabel(live, "source-namespace");
   };
-  if (out_.matched && !rule_.is_cel() && !IsFresh() && std::ranges::none_of(out_.sources, is_read))
+  if (out_.matched && !rule_.is_cel() && event != Situation::Event::kRequested &&
+      std::ranges::none_of(out_.sources, is_read))
     return Source::kOther;
   PC_ASSIGN(const bool is_missing, LacksSource(writer_, ref, live));
   return is_missing ? Source::kMissing : Source::kPresent;
@@ -88,55 +89,61 @@ base::Result<void> GenerateRun::CheckTriggerIsCurrent() {
 // Goes through the downstreams that the rule has not generated in this run.
 base::Result<void> GenerateRun::SettleUnwanted(const Situation& of_run) {
   if (of_run.result == Result::kUnknown) return {};  // Decide would leave them all
+  base::Result<void> result;
   for (const Downstream& known : downstreams()) {
     if (wanted_.contains(known.ref.Key())) continue;
-    PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
-    if (MetadataField(live, "uid") != known.uid || OwnerOf(live).rule.empty())
-      out_.vanished.insert(known.uid);
-    if (live.is_null() || LeaveToUser(known.ref, live)) continue;
-    if (known.grace && IsAppliedByOthers(live)) {
-      // Its grace period never ends, and it outlives its trigger.
-      NoteIfEdited(known, live);
-      is_kept_for_user_ = true;
-      if (of_run.event != Situation::Event::kGone)
-        out_.obsolete.emplace_back(known, known.grace->reason);
-      continue;
-    }
-    Situation situation = of_run;
-    prediction_.DescribeUnwanted(known, situation);
-    situation.owner = OwnershipOfUnwanted(known, live);
-    PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
-    const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
-    situation.history = HistoryOfUnwanted(task_, known, is_dropped);
-    situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
-    situation.is_doubtful = IsDoubtful(live) && !Has(kDeletedUnderKyverno);
-    if (known.saw_source && situation.source == Source::kMissing) {
-      PC_ASSIGN(const bool may_be_missed, MayMissObject(known.ref, live));
-      situation.saw_source = !may_be_missed;
-    }
-    // The last leader may have begun a grace period for a change of the rule.
-    const bool has_newer_rule =
-        !known.is_confirmed && !is_dropped && task_.rule_version > CreationOf(live).version;
-    if (of_run.event != Situation::Event::kGone && (has_newer_rule || HasNewerNamespace(live))) {
-      if (of_run.result == Result::kNoMatch) situation.result = Result::kNoMatchByNamespace;
-      if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
-    }
-    Decision decision = Decide(situation);
-    if (task_.holds_due_deletions && !known.is_confirmed &&
-        IsAnyOf(decision.action, Action::kDelete, Action::kDeleteAfterGrace)) {
-      situation.history = History::kDeletionHeld;
-      decision = Decide(situation);
-    }
-    if (decision.action == Action::kDeleteAfterGrace && !task_.has_grace_period) {
-      situation.history = History::kGraceOver;
-      decision = Decide(situation);
-    }
-    out_.awaits_source = out_.awaits_source || (decision.reason == Reason::kSourceMissing &&
-                                                of_run.event != Situation::Event::kGone);
-    NoteIfLeft(situation, decision, known);
-    PC_TRY(CarryOut(decision, known, live));
+    const base::Result<void> settled = SettleObject(of_run, known);
+    if (!settled.ok() && (result.ok() || IsTransient(settled.error()))) result = settled.error();
   }
-  return {};
+  return result;
+}
+
+base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Downstream& known) {
+  PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
+  if (MetadataField(live, "uid") != known.uid || OwnerOf(live).rule.empty())
+    out_.vanished.insert(known.uid);
+  if (live.is_null() || LeaveToUser(known.ref, live)) return {};
+  if (known.grace && IsAppliedByOthers(live)) {
+    // Its grace period never ends, and it outlives its trigger.
+    NoteIfEdited(known, live);
+    is_kept_for_user_ = true;
+    if (of_run.event != Situation::Event::kGone)
+      out_.obsolete.emplace_back(known, known.grace->reason);
+    return {};
+  }
+  Situation situation = of_run;
+  prediction_.DescribeUnwanted(known, situation);
+  situation.owner = OwnershipOfUnwanted(known, live);
+  PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
+  const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
+  situation.history = HistoryOfUnwanted(task_, known, is_dropped);
+  situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
+  situation.is_doubtful = IsDoubtful(live) && !Has(kDeletedUnderKyverno);
+  if (known.saw_source && situation.source == Source::kMissing) {
+    PC_ASSIGN(const bool may_be_missed, MayMissObject(known.ref, live));
+    situation.saw_source = !may_be_missed;
+  }
+  // The last leader may have begun a grace period for a change of the rule.
+  const bool has_newer_rule =
+      !known.is_confirmed && !is_dropped && task_.rule_version > CreationOf(live).version;
+  if (of_run.event != Situation::Event::kGone && (has_newer_rule || HasNewerNamespace(live))) {
+    if (of_run.result == Result::kNoMatch) situation.result = Result::kNoMatchByNamespace;
+    if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
+  }
+  Decision decision = Decide(situation);
+  if (task_.holds_due_deletions && !known.is_confirmed &&
+      IsAnyOf(decision.action, Action::kDelete, Action::kDeleteAfterGrace)) {
+    situation.history = History::kDeletionHeld;
+    decision = Decide(situation);
+  }
+  if (decision.action == Action::kDeleteAfterGrace && !task_.has_grace_period) {
+    situation.history = History::kGraceOver;
+    decision = Decide(situation);
+  }
+  out_.awaits_source = out_.awaits_source || (decision.reason == Reason::kSourceMissing &&
+                                              of_run.event != Situation::Event::kGone);
+  NoteIfLeft(situation, decision, known);
+  return CarryOut(decision, known, live);
 }
 
 // The rule may generate the object again after the prediction has ended.
