@@ -57,7 +57,7 @@ base::Result<void> GenerateRun::OnEvaluated() {
   }
   draws_values_ = rule_.is_volatile && CallsForNewValues();
   // Random values differ each time, and so may names. Then only what is missing is created.
-  keeps_values_ = rule_.is_volatile && !draws_values_ && !downstreams().empty();
+  keeps_values_ = rule_.is_volatile && !draws_values_ && task_.HasEvidence();
   const bool has_failed = out_.error.has_value();
   WriteProduced();
   if (rule_.is_volatile && !keeps_values_ && out_.has_written && !out_.error && refusals_.empty())

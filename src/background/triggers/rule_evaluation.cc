@@ -30,6 +30,7 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));
     // An exempt object generates nothing, but what Kyverno has generated for it must not go stale.
     if (is_exempt && downstreams().empty()) return {};
+    only_adopts_ = is_exempt && !task_.HasEvidence();
     is_exempt_ = is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace);
     out_.unpairs = is_exempt_;
     if (is_exempt_ && std::ranges::count(view_.excluded_namespaces, request.ns) != 0) {
@@ -129,7 +130,7 @@ void RuleEvaluation::WriteProduced() {
 base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Value& object) {
   if (const std::string& recorded = task_.request.empty() ? task_.state.request : task_.request;
       !recorded.empty()) {
-    only_adopts_ = task_.request.empty() && task_.is_request_inherited;
+    only_adopts_ = only_adopts_ || (task_.request.empty() && task_.is_request_inherited);
     PC_ASSIGN(const Value parsed, json::Parse(recorded, arena_));
     PC_ASSIGN(request_, engine::ReadRequest(parsed));
     out_.is_update = !task_.request.empty() && IsUpdateOfObject(request_);
@@ -147,13 +148,21 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
   const bool has_downstreams = !downstreams().empty();
   if ((rule_.reads_requester || rule_.reads_old_object) && (has_downstreams || !Has(kExisting)))
     return false;
-  bool as_created = has_downstreams || Has(kCreated | kExisting | kOnceCreated);
-  bool as_updated = has_downstreams || Has(kUpdated | kOnceUpdated);
-  if (!as_created && !as_updated) as_created = as_updated = only_adopts_ = true;
-  for (const Operation operation : {Operation::kCreate, Operation::kUpdate}) {
-    if (out_.matched || !(operation == Operation::kCreate ? as_created : as_updated)) continue;
-    request_ = RequestFor(*trigger.resource, object, operation);
-    PC_TRY(EvaluateRequest());
+  const bool as_created = task_.HasEvidence() || Has(kCreated | kExisting | kOnceCreated);
+  const bool as_updated = task_.HasEvidence() || Has(kUpdated | kOnceUpdated);
+  const auto evaluate = [&](bool creates, bool updates) -> base::Result<void> {
+    for (const Operation operation : {Operation::kCreate, Operation::kUpdate}) {
+      if (out_.matched || !(operation == Operation::kCreate ? creates : updates)) continue;
+      request_ = RequestFor(*trigger.resource, object, operation);
+      PC_TRY(EvaluateRequest());
+    }
+    return {};
+  };
+  PC_TRY(evaluate(as_created, as_updated));
+  // A request that is not known to have happened creates nothing, but it explains what exists.
+  if (!out_.matched && (has_downstreams || (!as_created && !as_updated))) {
+    only_adopts_ = true;
+    PC_TRY(evaluate(!as_created, !as_updated));
   }
   // Its downstreams may stem from a request that no stored object stands for.
   return out_.matched || (!rule_.MatchesEvents() && (rule_.on_create || !out_.findings.empty()));

@@ -4,6 +4,7 @@
 // Runs one generate or mutate-existing rule for one trigger. Blocks. Decide (object_decision.h)
 // says what happens to each object that exists, which is read just before.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -106,6 +107,16 @@ struct RuleTask {
     return all_held_updates != nullptr && all_held_updates->contains(uid)
                ? &all_held_updates->at(uid)
                : nullptr;
+  }
+  // Whether the object shows that the rule has applied to the trigger. Anybody may put the rule's
+  // labels on the kinds that it cannot generate, because the webhook does not guard those.
+  bool IsEvidence(const Downstream& object) const {
+    return object.is_confirmed ||
+           rule->CanGenerate(object.ref.resource->group, object.ref.resource->kind);
+  }
+  bool HasEvidence() const {
+    return std::ranges::any_of(state.objects,
+                               [this](const Downstream& one) { return IsEvidence(one); });
   }
   void RecallTargets(const RuleRecord& record) {
     held_targets = record.held_targets;

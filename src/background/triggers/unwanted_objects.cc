@@ -140,8 +140,9 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
     situation.history = History::kGraceOver;
     decision = Decide(situation);
   }
-  out_.awaits_source = out_.awaits_source || (decision.reason == Reason::kSourceMissing &&
-                                              of_run.event != Situation::Event::kGone);
+  out_.awaits_source =
+      out_.awaits_source || (decision.reason == Reason::kSourceMissing && task_.IsEvidence(known) &&
+                             of_run.event != Situation::Event::kGone);
   NoteIfLeft(situation, decision, known);
   return CarryOut(decision, known, live);
 }
