@@ -178,6 +178,15 @@ std::vector<Value> StandingEdits(const Value& object) {
   return out;
 }
 
+// Whether a set of fields has one that `others` lacks.
+bool HasFieldBeyond(const Value& fields, const Value& others) {
+  return std::ranges::any_of(fields.as_map(), [&](const doc::MapEntry& field) {
+    const Value other = FieldAt(others, {field.key.as_string()});
+    return field.key.as_string() != "." &&
+           (other.is_null() || (field.value.is_map() && HasFieldBeyond(field.value, other)));
+  });
+}
+
 }  // namespace
 
 FieldLayout FieldLayout::Of(const Value& object) {
@@ -269,6 +278,26 @@ bool HasManifestOfOthers(const Value& object) {
     return entry.StringAt("operation") == "Apply" ||
            annotations.Find("f:kubectl.kubernetes.io/last-applied-configuration") != nullptr ||
            annotations.Find("f:meta.helm.sh/release-name") != nullptr;
+  });
+}
+
+bool GrantsAccess(const ObjectRef& ref, const Value& object) {
+  return ref.resource->group == "rbac.authorization.k8s.io" ||
+         !GenerateLabel(object, "source-uid").empty();
+}
+
+bool HasOwnContent(const ObjectRef& ref, const Value& object, const Fingerprint& synced) {
+  if (GrantsAccess(ref, object) || !HasManifestOfOthers(object)) return false;
+  if (synced.is_known()) return Fingerprint::Of(object).body != synced.body;
+  // The controllers go on owning a field to which somebody applies the same value.
+  base::Arena arena;
+  Value ours = Value::EmptyMap();
+  for (const Value& entry : doc::Items(MapAt(object, "metadata"), "managedFields")) {
+    if (IsControllersManager(entry.StringAt("manager")))
+      ours = patch::ApplyMergePatch(arena, ours, MapAt(entry, "fieldsV1"));
+  }
+  return std::ranges::any_of(StandingEdits(object), [&](const Value& entry) {
+    return HasFieldBeyond(doc::WithoutEntry(arena, MapAt(entry, "fieldsV1"), "f:metadata"), ours);
   });
 }
 

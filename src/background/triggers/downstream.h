@@ -64,6 +64,7 @@ struct Downstream {
   bool is_paired = false;
   bool is_spared = false;  // it was unpaired on purpose
   bool is_clone = false;
+  bool was_clone = false;  // when the watch first showed it
   bool is_source = false;  // of the rule's other objects, whatever its labels say
   // This leader has seen its source, and Kyverno would notice a change of that source too.
   bool saw_source = false;
@@ -132,6 +133,11 @@ bool HasValueOfOthers(const doc::Value& object);
 bool IsAppliedByOthers(const doc::Value& object);
 // The same, but only for a server-side or client-side apply, or a Helm release.
 bool HasManifestOfOthers(const doc::Value& object);
+// Whether it is an RBAC object or a clone. Those who benefit from it must not be able to keep it.
+bool GrantsAccess(const ObjectRef& ref, const doc::Value& object);
+// Whether a deletion without a grace period spares the object, because somebody has applied a
+// manifest with another body. Unless `synced` is known, it needs only the metadata.
+bool HasOwnContent(const ObjectRef& ref, const doc::Value& object, const Fingerprint& synced = {});
 // Whether a new layout of this part can come from an edit: others have written some of its fields,
 // or it lacks some of those in `wanted`.
 bool CanBeEdited(const doc::Value& live, const doc::Value& wanted, ObjectPart part);

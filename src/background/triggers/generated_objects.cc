@@ -407,6 +407,7 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
   state.passing_holds.erase(after.uid);
   known->is_applied = after.is_applied;
   known->created = after.created.seconds;
+  known->was_clone = after.source != 0;
   const Pairing* stored = StoredPairingOf(ref, after);
   known->is_paired = known->is_paired || stored != nullptr;
   if (former != nullptr) {

@@ -192,7 +192,9 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       const auto seen = known.find(std::string(MetadataField(object, "uid")));
       Remnant remnant = seen == known.end() ? Remnant() : seen->second;
       remnant.is_clone = !GenerateLabel(object, "source-uid").empty();
-      remnant.is_applied = had_grace_period && (remnant.is_applied || IsAppliedByOthers(object));
+      remnant.is_applied = had_grace_period
+                               ? remnant.is_applied || IsAppliedByOthers(object)
+                               : HasOwnContent(ObjectRef::Of(resource, object), object);
       remnant.is_doubtful = remnant.is_doubtful || is_unnoticed || record.lacks_marks;
       const base::Result<void> deleted =
           SettleRemnant(writer, id, ObjectRef::Of(resource, object), object, remnant,

@@ -110,7 +110,13 @@ bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const Value& live
   const Downstream unlisted{ref, uid};
   const Downstream* known = task.state.Find(uid);
   if (known == nullptr) known = &unlisted;
-  const bool awaits_deletion = known->grace || task.state.MayHoldDeletionOf(*known);
+  // A hold that is not listed yet may only wait for the recorded update, which deletes at once.
+  const auto hold = task.state.holds.find(ref.Key());
+  const bool may_be_revoked = hold != task.state.holds.end() && hold->second.announce_at != 0 &&
+                              hold->second.decision.reason != Reason::kSourceMissing &&
+                              GrantsAccess(ref, live);
+  const bool awaits_deletion =
+      known->grace || (task.state.MayHoldDeletionOf(*known) && !may_be_revoked);
   // A new rule or source shows that there was a time without one.
   const bool was_ungenerated =
       awaits_deletion || task.HasUnsettled(kIntroduced) || known->is_of_deleted_policy ||

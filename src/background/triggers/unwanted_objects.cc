@@ -111,6 +111,8 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
       out_.obsolete.emplace_back(known, known.grace->reason);
     return {};
   }
+  // Its name may be random, so the refused object may be the one that replaces it.
+  if (draws_values_ && !refusals_.empty() && !GrantsAccess(known.ref, live)) return {};
   Situation situation = of_run;
   prediction_.DescribeUnwanted(known, situation);
   situation.owner = OwnershipOfUnwanted(known, live);
@@ -183,6 +185,15 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
   if (decision.action == Action::kDeleteAfterGrace)
     out_.obsolete.emplace_back(known, Explain(decision.reason));
   if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};
+  // A manifest can also remove the label that shows a clone.
+  const bool is_clone =
+      known.was_clone || (rule_.has_sources && !rule_.is_cel() && !rule_.has_loops);
+  if (decision.action == Action::kDelete && !is_clone &&
+      HasOwnContent(known.ref, live, known.synced)) {
+    out_.applied.insert(known.uid);
+    is_kept_for_user_ = true;
+    return {};
+  }
   if (!task_.knows_heirs) return Transient("other triggers may need " + known.ref.Describe());
   if (out_.awaits_source) PC_TRY(AwaitMarks(task_.state.marks.awaits_source));
   PC_TRY(CheckPolicyIsCurrent());
