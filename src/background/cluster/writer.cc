@@ -55,6 +55,9 @@ base::Result<Value> Store(const Writer& writer, const Change& change, const Writ
   const std::int64_t version = CreationOf(answer.object).version;
   if (own != nullptr)
     own->End(ref.Key(), version == CreationOf(change.before).version ? 0 : version);
+  // The API server looks at the name last, so nothing else speaks against the object.
+  if (creates && options.is_dry_run && answer.object.StringAt("reason") == "AlreadyExists")
+    return change.after;
   if (!answer.ok()) return ErrorOf((creates ? "create " : "update ") + ref.Describe(), answer);
   if (writer.writes != nullptr && !options.is_dry_run) ++*writer.writes;
   if (writer.log != nullptr && !options.reason.empty() &&

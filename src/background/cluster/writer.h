@@ -88,7 +88,7 @@ struct Writer {
   // Call it after that update, with the object that was stored.
   void Wrote(const controllers::IntendedWrite& write, const doc::Value& stored) const;
 
-  // Both return the stored object.
+  // Both return the stored object. A dry run of Create also succeeds if only the name is taken.
   base::Result<doc::Value> Create(const ObjectRef& ref, const doc::Value& object,
                                   const WriteOptions& options, base::Arena& arena) const;
   // Fails with a transient error if the stored object is no longer `live`.

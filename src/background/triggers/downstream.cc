@@ -37,9 +37,9 @@ bool IsLinkLabel(const Value& key) {
 }
 
 // Replacing the object could destroy data, such as the volume of a claim.
-base::Error WithRemedy(base::Error error) {
+base::Error WithRemedy(base::Error error, bool changes_role) {
   if (error.code == base::ErrorCode::kInvalid &&
-      error.message.find("immutable") != std::string::npos)
+      (changes_role || error.message.find("immutable") != std::string::npos))
     error.message += "; delete the object to have it generated again";
   return error;
 }
@@ -442,7 +442,7 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
     if (is_invalid(tried) && !applies) tried = dry_run(merged);
     if (!tried.ok() && options.only_compares && !IsTransient(tried.error()))
       return Synchronized{true, live};
-    if (!tried.ok()) return WithRemedy(tried.error());
+    if (!tried.ok()) return WithRemedy(tried.error(), ChangesRole(ref, live, wanted));
     if (!differs(*tried)) return Synchronized{false, live};
   }
   if (options.only_compares) return Synchronized{true, live};
@@ -457,9 +457,17 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
   // A controller may have filled in an immutable field, such as the volume of a claim.
   if (is_invalid(stored) && !applies)
     stored = writer.Update(ref, live, merged, {.reason = options.reason}, arena);
-  if (!stored.ok()) return WithRemedy(stored.error());
+  if (!stored.ok()) return WithRemedy(stored.error(), ChangesRole(ref, live, wanted));
   writer.Wrote(write, *stored);
   return Synchronized{differs(*stored), *stored};
+}
+
+bool ChangesRole(const ObjectRef& ref, const Value& live, const Value& wanted) {
+  const auto differs = [&](std::string_view field) {
+    return MapAt(live, "roleRef").StringAt(field) != MapAt(wanted, "roleRef").StringAt(field);
+  };
+  return ref.resource->group == "rbac.authorization.k8s.io" && live.Find("roleRef") != nullptr &&
+         (differs("kind") || differs("name"));
 }
 
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, const Value& live,

@@ -177,6 +177,10 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
                                        const doc::Value& live, const doc::Value& wanted,
                                        const SyncOptions& options, base::Arena& arena);
 
+// Whether it is a RoleBinding or ClusterRoleBinding whose `roleRef` differs, which no update can
+// change.
+bool ChangesRole(const ObjectRef& ref, const doc::Value& live, const doc::Value& wanted);
+
 // Deletes a generated object and, in the background, its dependents. Blocks.
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref,
                                     const doc::Value& live, Reason reason);

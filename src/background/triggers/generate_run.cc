@@ -198,6 +198,11 @@ base::Result<void> GenerateRun::Create(const ObjectRef& ref, const Value& wanted
   if (only_adopts_ || (keeps_values_ && !has_existed)) return {};
   if (!IsFresh() && IsLeaving(ref.ns)) return {};
   if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
+  return Store(ref, wanted, source, has_existed);
+}
+
+base::Result<void> GenerateRun::Store(const ObjectRef& ref, const Value& wanted,
+                                      const Value& source, bool has_existed) {
   base::Result<Value> created = writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_);
   if (!created.ok() && IsTransient(created.error())) out_.maybe_created.insert(ref.Key());
   if (!created.ok())
@@ -210,6 +215,33 @@ base::Result<void> GenerateRun::Create(const ObjectRef& ref, const Value& wanted
                           .synced = Fingerprint::Of(*created)});
   Written(*created);
   return {};
+}
+
+// Deletes a binding once it is sure that `wanted` can take its place. False: admission would give
+// that the same role again, so the binding stays.
+base::Result<bool> GenerateRun::DeleteForNewRole(const ObjectRef& ref, const Value& live,
+                                                 const Value& wanted) {
+  if (IsTerminating(live))
+    return base::Error(base::ErrorCode::kInvalid, "a finalizer delays its deletion");
+  PC_TRY(writer_.Create(ref, wanted, {.is_dry_run = true}, arena_));
+  // Only under a free name does the answer show what mutating policies do.
+  const ObjectRef free{ref.resource, ref.ns, ref.name + "-dry-run"};
+  const base::Result<Value> admitted =
+      writer_.Create(free, WithMetadata(wanted, "name", Value::String(free.name), arena_),
+                     {.is_dry_run = true}, arena_);
+  if (admitted.ok() && !ChangesRole(ref, live, *admitted)) return false;
+  // After a crash, nothing else would tell the next leader that the rule applies to this trigger.
+  if (!Has(kExisting | kOnceCreated) && task_.request.empty() && task_.state.request.empty())
+    out_.awaits_source = true;
+  PC_TRY(AwaitMarks(!out_.awaits_source || task_.state.marks.awaits_source));
+  PC_TRY(CheckPolicyIsCurrent());
+  const controllers::IntendedWrite write{controllers::WriteType::kGenerated, ref.Describe(),
+                                         ContentHash(wanted),
+                                         std::string(MetadataField(live, "resourceVersion"))};
+  if (writer_.BacksOff(write, live)) return Transient("another writer keeps changing it");
+  PC_TRY(DeleteDownstream(writer_, ref, live, Reason::kOtherRole));
+  writer_.Wrote(write, wanted);
+  return true;
 }
 
 // What the leader must remember of an object that the rule generates.
@@ -242,6 +274,17 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
       out_.held_updates.erase(object.uid);
     }
     PC_ASSIGN(live, RestoreLabels(situation, decision, ref, live, wanted));
+  }
+  if (decision.action == Action::kOverwrite && rule_.synchronizes &&
+      (is_own || OwnerOf(live).rule == rule_.id) && ChangesRole(ref, live, wanted)) {
+    const base::Result<bool> deleted = DeleteForNewRole(ref, live, wanted);
+    if (!deleted.ok())
+      return base::Error(deleted.error().code,
+                         ref.Describe() + " still grants the old role " +
+                             std::string(MapAt(live, "roleRef").StringAt("name")) + ": " +
+                             deleted.error().message);
+    if (*deleted) return Store(ref, wanted, source, /*has_existed=*/true);
+    wanted = doc::WithEntry(arena_, wanted, "roleRef", MapAt(live, "roleRef"));
   }
   Synchronized result{false, live};
   switch (decision.action) {

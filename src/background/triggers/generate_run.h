@@ -43,6 +43,9 @@ class GenerateRun final : public RuleEvaluation {
   void NoteIfRefused(const base::Result<void>& written);
   bool LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source = {});
   base::Result<void> Create(const ObjectRef& ref, const Value& wanted, const Value& source);
+  base::Result<void> Store(const ObjectRef& ref, const Value& wanted, const Value& source,
+                           bool has_existed);
+  base::Result<bool> DeleteForNewRole(const ObjectRef& ref, const Value& live, const Value& wanted);
   Downstream Remembered(const ObjectRef& ref, const Value& live, const Value& source) const;
   base::Result<void> SettleWanted(const Situation& situation, const ObjectRef& ref, Value live,
                                   Value wanted, const Value& source);

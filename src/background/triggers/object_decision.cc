@@ -202,6 +202,8 @@ std::string_view Explain(Reason reason) {
       return "its rule now generates another object in its place";
     case Reason::kOtherSource:
       return "its rule now clones another source";
+    case Reason::kOtherRole:
+      return "its rule now binds another role, so it is created again";
     case Reason::kNeedsRequest:
       return "it is out of date, and its rule names operations or users, so only a request "
              "triggers it";

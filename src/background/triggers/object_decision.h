@@ -198,6 +198,7 @@ enum class Reason : std::uint8_t {
   kNeedsRequest,
   kMayBeMissed,
   kUnlisted,
+  kOtherRole,
   kCount
 };
 

@@ -30,7 +30,8 @@ struct UpdateHold {
 // The sync state that a new leader could not derive from the cluster. The journal stores it.
 struct SyncMarks {
   // A clone has gone with its source. It returns with the source, even if the trigger is older than
-  // the rule. It is also set if an object is deleted that the rule cannot make without its request.
+  // the rule. It is also set if an object is deleted that the rule cannot make without its request,
+  // and before a binding is deleted in order to change its role.
   bool awaits_source = false;
   // UIDs of the objects over which somebody has applied a manifest while the rule did not generate
   // them. No rule updates or deletes them.
