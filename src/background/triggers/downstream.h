@@ -4,6 +4,7 @@
 // Generated objects. Kyverno's labels are their only link to policy, trigger and source.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -185,6 +186,9 @@ bool ChangesRole(const ObjectRef& ref, const doc::Value& live, const doc::Value&
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref,
                                     const doc::Value& live, Reason reason);
 
+// The labels that Owner::Of reads, with their values for this rule and trigger. Some may be empty.
+std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,
+                                               const std::string& trigger_uid);
 // The error of a rule whose object has the name of somebody else's. It says how to hand that over.
 base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
                         const std::string& trigger_uid);

@@ -160,6 +160,8 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
   situation.result = Result::kGenerates;
   PC_ASSIGN(situation.owner, Names().Of(ref, live, produced.object));
   const bool is_own = situation.owner == Ownership::kOwn;
+  if (only_adopts_ && situation.owner == Ownership::kForeign && !source.is_null())
+    out_.stale_clones.emplace(MetadataField(live, "uid"), OwnerOf(live));
   const SyncHistory history =
       SyncHistory::Of({task_, prediction_, TriggerObject(), ref, live, wanted, source, is_own});
   situation.history = Names().IsRestored(live) ? History::kInSync : history.state;

@@ -261,6 +261,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   state.maybe_created.insert(outcome.maybe_created.begin(), outcome.maybe_created.end());
   PairCreated(state);
   if (is_repeated) return;
+  state.stale_clones = outcome.stale_clones;
   const std::set<std::string> before = Withdraw(owner);
   for (const ObjectRef& object : outcome.contested) {
     contenders_[object.Key()].insert(owner);
@@ -514,6 +515,7 @@ void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
       return object.expected_for.value_or(0) > kLongestExpected;
     });
     if (!state.contested.empty() && !keep(owner)) Withdraw(owner);
+    if (!state.stale_clones.empty() && !keep(owner)) state.stale_clones.clear();
   }
   for (auto& [name, sources] : sources_) {
     for (auto& [key, owners] : sources.dependents) std::erase_if(owners, std::not_fn(keep));

@@ -30,6 +30,14 @@ std::string DetailOf(const Hold& hold) {
 
 std::string DeleteCommand(const ObjectRef& object) { return KubectlFor("delete", object); }
 
+std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
+                            const std::string& trigger_uid) {
+  std::string out = KubectlFor("label --overwrite", object);
+  for (const auto& [label, value] : OwnerLabels(rule, trigger_uid))
+    out.append(" ").append(label).append(value.empty() ? "-" : "=" + base::ShellWord(value));
+  return out;
+}
+
 std::string CommandFor(const Hold& hold) {
   if (hold.decision.action == Action::kHoldDeletion) return DeleteCommand(hold.object.ref);
   return KubectlFor("annotate", hold.object.ref) + " " + std::string(kOverwriteAnnotation) +

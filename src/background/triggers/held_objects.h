@@ -62,6 +62,9 @@ std::string DetailOf(const Hold& hold);
 // The command that deletes the object, or lets the controllers update it.
 std::string CommandFor(const Hold& hold);
 std::string DeleteCommand(const ObjectRef& object);
+// The command that makes an object of another rule one of this rule and trigger.
+std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
+                            const std::string& trigger_uid);
 // Lists an object that its user has applied, with the command that keeps it.
 void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out);
 void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold);

@@ -163,6 +163,7 @@ struct RuleOutcome {
   std::set<std::string> uncertain;  // UIDs of unedited objects whose update may have been stored
   std::set<std::string> maybe_created;  // for TriggerState
   std::vector<ObjectRef> contested;     // that it would generate, but another trigger or rule has
+  std::map<std::string, Owner> stale_clones;  // for TriggerState
   std::vector<Subject> written;
   std::vector<SourceRef> sources;
   std::int64_t checked_source = 0;  // as in RuleTask; 0: it has checked none

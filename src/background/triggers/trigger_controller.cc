@@ -284,48 +284,6 @@ void TriggerController::ReconcileRule(const std::string& id,
             });
 }
 
-void TriggerController::OfferInheritance(const std::shared_ptr<RuleState>& state) {
-  if (!state->rule->generates) return;
-  for (const auto& [removed, record] : *removed_.confirmed()) {
-    for (const std::string& uid : generated_.TriggersOf(removed)) {
-      ObjectRef trigger;
-      const auto is_its_resource = [&](const std::string& path) {
-        return state->resources.at(path)->name() == trigger.resource->name();
-      };
-      if (triggers_.Find(uid, &trigger) != nullptr && IsInScope(*state->rule, trigger) &&
-          std::ranges::any_of(state->swept, is_its_resource))
-        queue_->Add(uid, trigger, {state, kInherits});
-    }
-  }
-}
-
-std::string TriggerController::ObstacleToDeletion(const std::string& id, bool is_overdue) const {
-  std::string out;
-  const auto waits_for = [&](const std::string& rule) {
-    out = "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";
-  };
-  for (const auto& [other, state] : rules_) {
-    if (!is_overdue && state->rule->generates &&
-        (state->digest != state->rule->digest || state->swept.size() != state->resources.size()))
-      waits_for(other);
-  }
-  const Moment since = checkpoint_.rules.at(id).since;
-  std::set<std::string> triggers;  // by ObjectRef::Key
-  for (const std::string& uid : generated_.TriggersOf(id)) {
-    if (ObjectRef ref; triggers_.Find(uid, &ref) != nullptr) triggers.insert(ref.Key());
-  }
-  queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
-    // What it is still generating would be left behind.
-    if (item.rule->id == id) out = "the rule is still running";
-    const bool is_broken = item.failures.has_failed && item.failures.outages == 0;
-    // A rule that is older than the removed one is not its new name.
-    if ((item.causes & kInherits) != 0 && triggers.contains(trigger.Key()) &&
-        (!is_broken || item.rule->since > since))
-      waits_for(item.rule->id);
-  });
-  return out;
-}
-
 void TriggerController::OnPauseToggled() {
   if (!queue_) return;
   queue_->OnPauseToggled();

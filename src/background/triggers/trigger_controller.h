@@ -71,6 +71,8 @@ class TriggerController {
   // Lets the rule look at the triggers that have downstreams of removed rules.
   void OfferInheritance(const std::shared_ptr<RuleState>& state);
   std::string ObstacleToDeletion(const std::string& id, bool is_overdue) const;
+  // The UIDs of the triggers for which rules that have ended have left clones of its kinds.
+  std::set<std::string> TriggersWithOldClones(const TriggerRule& rule);
   void SweepNew();
   void NoteRecording(RuleState& state);
   void ReplaceLostMarks(RuleState& state);

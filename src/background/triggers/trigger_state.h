@@ -74,6 +74,9 @@ struct TriggerState {
   std::vector<Downstream> objects;  // that have the labels of this rule and trigger
   // By ObjectRef::Key: the objects that the rule would generate, but another trigger or rule has.
   std::set<std::string> contested;
+  // The clones that a removed rule has left under names that this rule would use: their UIDs, and
+  // what their labels say.
+  std::map<std::string, Owner> stale_clones;
   // UIDs of those that are about to pass to this trigger. Their holds are in `marks` already.
   std::set<std::string> passing_holds;
   // By ObjectRef::Key: the creations that got no answer, and that the watch has not shown yet.
@@ -129,7 +132,7 @@ class TriggerStates {
     std::erase_if(records_, [](const auto& item) {
       const TriggerState& state = item.second;
       return !state.has_applied() && !state.has_journal_entries() && state.holds.empty() &&
-             state.unsaved_marks.empty();
+             state.unsaved_marks.empty() && state.stale_clones.empty();
     });
   }
 

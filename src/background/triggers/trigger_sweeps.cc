@@ -127,6 +127,7 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
                 Moment{resumes ? mark->seconds - kAdmissionSlack : 0, 0}});
   const bool on_existing =
       rule.on_existing && !rule.synchronizes && (is_resync ? !rule.generates : state->is_new);
+  const std::set<std::string> with_old_clones = TriggersWithOldClones(rule);
   triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
     if (!IsInScope(rule, ref)) return;
     TriggerQueue::Item item{state};
@@ -142,7 +143,7 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
     if (rule.synchronizes) {
       const bool has_applied = known.has_applied();
       if (has_applied) item.causes &= ~kCreated;  // an earlier leader has seen it
-      if (has_applied || state->lost_triggers != nullptr ||
+      if (has_applied || state->lost_triggers != nullptr || with_old_clones.contains(trigger.uid) ||
           StandingCauses(trigger, rule, state->since) != 0)
         item.causes |=
             state->is_redefined && !state->keeps_values && !is_resync ? kRuleChanged : kResync;

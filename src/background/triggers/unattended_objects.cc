@@ -1,5 +1,6 @@
 #include "background/triggers/unattended_objects.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 
@@ -19,6 +20,7 @@ void UnattendedObjects::List(const std::vector<const TriggerRule*>& rules, Backl
     if (rule->synchronizes && !rule->MatchesEvents()) {
       ListWithoutTrigger(*rule, had_no_trigger, out);
       ListLeftBehind(*rule, out);
+      ListStaleClones(*rule, out);
     }
     if (!DependsOnRequest(*rule)) continue;
     ListWithoutRequest(*rule, had_no_request, out);
@@ -56,6 +58,21 @@ void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) co
                 "it is kept, but not updated: " + std::string(Explain(*object.left_because)),
                 DeleteCommand(object.ref));
       }
+    }
+  }
+}
+
+void UnattendedObjects::ListStaleClones(const TriggerRule& rule, Backlog& out) const {
+  for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) {
+    for (const auto& [uid, former] : state.stale_clones) {
+      const Downstream* clone = parts_.states.Of(former).Find(uid);
+      if (clone == nullptr || !clone->was_clone || parts_.removed_rules->contains(former.rule) ||
+          std::ranges::count(env_.view->catalog->rules(), former.rule, &TriggerRule::id) != 0)
+        continue;
+      out.Add(BacklogState::kUnclaimed, rule.id, clone->ref,
+              "a removed rule has cloned it, so it no longer follows its source; if you hand it "
+              "over, this rule overwrites it, and deletes it with its trigger or source",
+              HandOverCommand(clone->ref, rule, owner.trigger_uid));
     }
   }
 }

@@ -30,6 +30,7 @@ class UnattendedObjects {
   void ListWithoutTrigger(const TriggerRule& rule, const Keys& logged, Backlog& out);
   void ListWithoutRequest(const TriggerRule& rule, const Keys& logged, Backlog& out);
   void ListLeftBehind(const TriggerRule& rule, Backlog& out) const;
+  void ListStaleClones(const TriggerRule& rule, Backlog& out) const;
   void ListUnrestored(const TriggerRule& rule, Backlog& out) const;
 
   Environment& env_;
