@@ -34,7 +34,9 @@ struct RuleRecord {
   bool is_removed = false;
   std::map<std::string, Pairing> paired = {};  // by ApiResource::name
   std::int64_t target_digest = 0;              // that its downstreams were made with; 0: not known
-  bool is_recorded = false;  // its triggers come as recorded requests, and not from a watch
+  // Its triggers come as recorded requests, and not from a watch. A synchronized rule has this only
+  // if it `deletes`, and could not generate its objects again without those requests.
+  bool is_recorded = false;
   bool lacks_marks = false;  // a leader could not store all SyncMarks of the rule
   // When a leader of this release first had the rule, in seconds. Earlier releases drop the field.
   std::int64_t followed_since = 0;

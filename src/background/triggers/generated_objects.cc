@@ -29,6 +29,10 @@ base::Result<std::vector<ResourcePtr>> ResourcesWithDownstreams(ClusterClient& c
   return out;
 }
 
+std::size_t TriggerKindKey(std::string_view group, std::string_view kind) {
+  return kind.empty() ? 0 : std::hash<std::string>()(std::string(kind).append(".").append(group));
+}
+
 std::size_t SourceKey(const std::string& rule, std::string_view uid) {
   return uid.empty() ? 0 : std::hash<std::string>()(std::string(uid) + rule);
 }
@@ -75,7 +79,9 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
                 FieldLayout::Of(object),
                 IsAppliedByOthers(object),
                 HasManifestOfOthers(object),
-                IsOriginal(object)};
+                IsOriginal(object),
+                TriggerKindKey(GenerateLabel(object, "trigger-group"),
+                               GenerateLabel(object, "trigger-kind"))};
   };
   watched.informer.emplace(env_.client.api(), env_.complaints,
                            kube::WatchTarget{.path = resource->Path(),
@@ -91,6 +97,28 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
       [this, &watched](const Key& key, const Seen* before, const Seen* after) {
         OnDownstream({watched.resource, key.first, key.second}, before, after);
       });
+}
+
+void GeneratedObjects::WatchResourcesOf(const RuleRecord& record) {
+  const std::shared_ptr<const ApiResources> served = env_.client.resources();
+  for (const ResourcePtr& resource : served->all()) {
+    if (resource->is_preferred && record.paired.contains(resource->name())) Watch(resource);
+  }
+}
+
+std::map<std::string, std::string> GeneratedObjects::ProblemsOf(const RuleRecord& record) const {
+  std::map<std::string, std::string> out;
+  for (const auto& [name, watched] : downstreams_) {
+    if (record.paired.contains(name) && !watched.informer->is_synced())
+      out[name] = "cannot list " + name + ": " + watched.informer->problem();
+  }
+  return out;
+}
+
+bool GeneratedObjects::MayHaveTriggerOf(const ObjectRef& object, const ApiResource& kind) const {
+  const Seen* seen = Find(object);
+  return seen == nullptr || seen->trigger_kind == 0 ||
+         seen->trigger_kind == TriggerKindKey(kind.group, kind.kind);
 }
 
 void GeneratedObjects::FollowVersions() {
@@ -522,9 +550,12 @@ void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
     std::erase_if(sources.dependents, [](const auto& item) { return item.second.empty(); });
   }
   std::erase_if(sources_, [](const auto& item) { return item.second.dependents.empty(); });
-  // Their CRD is gone.
+  // Their CRD is gone, or the permission was removed after the last object.
   std::erase_if(downstreams_, [](const auto& item) {
-    return item.second.informer->problem_status() == 404 && item.second.informer->entries().empty();
+    const kube::Informer<Seen>& informer = *item.second.informer;
+    return informer.entries().empty() &&
+           (informer.problem_status() == 404 ||
+            (informer.problem_status() == 403 && informer.is_synced()));
   });
 }
 

@@ -40,6 +40,9 @@ class GeneratedObjects {
 
   // Searches the cluster for the resources that have generated objects.
   void Search();
+  // Also watches those in which a rule has had objects. A search misses them once the permission is
+  // gone.
+  void WatchResourcesOf(const RuleRecord& record);
   // Moves the watches of versions that are no longer served.
   void FollowVersions();
   // Whether each resource has been listed or has failed. With `is_complete`, none has failed.
@@ -52,6 +55,10 @@ class GeneratedObjects {
     return has_searched_ ? !is_synced() : is_searching_ || retry_.is_running();
   }
   std::vector<ResourcePtr> resources() const;
+  // By ApiResource::name: why the objects that the record speaks of have not been listed.
+  std::map<std::string, std::string> ProblemsOf(const RuleRecord& record) const;
+  // Whether the labels of the object name a trigger of this kind, or do not name the kind.
+  bool MayHaveTriggerOf(const ObjectRef& object, const ApiResource& kind) const;
   // Also those that a rule has just created, and the watch is about to show.
   std::vector<Downstream> Of(const Owner& owner) const;
   // The object with what the watches know about its sources, clones and other triggers.
@@ -101,6 +108,7 @@ class GeneratedObjects {
     bool is_applied = false;    // IsAppliedByOthers
     bool has_manifest = false;  // HasManifestOfOthers
     bool is_original = false;
+    std::size_t trigger_kind = 0;  // TriggerKindKey
   };
   struct Downstreams {
     ResourcePtr resource;

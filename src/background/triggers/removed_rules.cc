@@ -25,6 +25,14 @@ const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const R
   return twin == catalog.rules().end() ? nullptr : &*twin;
 }
 
+void ListLeftover(const std::string& id, const RuleRecord& record, const ObjectRef& object,
+                  Backlog& out) {
+  std::string detail = "its rule was removed, and no rule has taken it over";
+  if (record.is_recorded)
+    detail += "; it was made for a request, so if you delete it, it does not come back";
+  out.Add(BacklogState::kUnclaimed, id, object, detail, DeleteCommand(object));
+}
+
 }  // namespace
 
 RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
@@ -137,19 +145,23 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
     return queue_.Add(id, left);
   }
   const bool is_overdue = GraceLeft(*removal.since, env_.grace() + kOverdue, now) == 0;
-  if (std::string obstacle = callbacks_.obstacle(id, is_overdue); !obstacle.empty()) {
-    removal.problem = std::move(obstacle);
+  Obstacles obstacles = callbacks_.obstacles(id, is_overdue);
+  Waits& waits = obstacles.by_object;
+  if (record.deletes) waits.merge(generated_.ProblemsOf(record));
+  const TriggerRule* twin = env_.grace() == 0 ? nullptr : TwinOf(*env_.view->catalog, id, record);
+  const bool has_more_to_delete = record.deletes && twin == nullptr && waits != removal.left_out;
+  if (!obstacles.for_all.empty() || (!waits.empty() && !has_more_to_delete)) {
+    removal.problem = obstacles.for_all.empty() ? waits.begin()->second : obstacles.for_all;
     removal.is_busy = !is_overdue;
     return done({true});
   }
   // It could not take over what it cannot evaluate again, such as the downstreams of DELETE
   // requests.
-  if (const TriggerRule* twin = TwinOf(*env_.view->catalog, id, record);
-      twin != nullptr && record.deletes && env_.grace() != 0) {
+  if (twin != nullptr && record.deletes) {
     record.deletes = false;
     record.lists_objects = !twin->MatchesEvents();  // those are meant to outlive their triggers
   }
-  if (record.deletes) return Delete(id, record, done);
+  if (record.deletes) return Delete(id, record, waits, done);
   End(id, /*is_gone=*/true);
   callbacks_.changed();
   done({});
@@ -180,6 +192,7 @@ void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, cons
         } else {
           removed.deletes = (*last)->deletes;
           removed.clones_list = (*last)->clones_list;
+          removed.is_recorded = (*last)->is_recorded;
         }
         removed.is_removed = true;
         *removals_.at(id) = Removal();
@@ -199,17 +212,45 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
   callbacks_.changed();
   std::size_t count = 0;
   for (const auto& [uid, one] : RemnantsOf(id))
-    count += FateOfRemnant(id, record, one, *env_.view).action == Action::kDelete ? 1 : 0;
+    count += !one.is_left_for_successor &&
+                     FateOfRemnant(id, record, one, *env_.view).action == Action::kDelete
+                 ? 1
+                 : 0;
   if (count == 0 || env_.grace() == 0) return;
   env_.log.Write(telemetry::Level::kWarning,
                  "the downstreams of a removed rule will be deleted unless a rule takes them over",
                  {{"rule", id}, {"objects", count}, {"after", removal.end}});
 }
 
+std::vector<std::pair<const TriggerRule*, ResourcePtr>> RemovedRules::SuccessorsOf(
+    const std::string& id) const {
+  std::vector<std::pair<const TriggerRule*, ResourcePtr>> out;
+  const std::string ns = PolicyKey::OfRule(id).ns;
+  for (const TriggerRule& rule : env_.view->catalog->rules()) {
+    const auto record = records_.find(rule.id);
+    const bool is_newer = record == records_.end() || record->second.since > records_.at(id).since;
+    // A tenant's policy must not keep what a cluster-wide one has granted.
+    if (!rule.generates || !is_newer || !IsAnyOf(rule.policy->info->ns, "", ns)) continue;
+    for (const ResourcePtr& resource : env_.client.resources()->Matching(rule.resources))
+      out.emplace_back(&rule, resource);
+  }
+  return out;
+}
+
 std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) const {
   std::map<std::string, Remnant> out;
+  const RuleRecord& record = records_.at(id);
+  std::vector<std::pair<const TriggerRule*, ResourcePtr>> successors;
+  if (record.is_recorded && record.deletes) successors = SuccessorsOf(id);
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
-    out[one.uid] = Remnant::Of(one, states_.Of(owner), records_.at(id));
+    const auto may_want_it = [&](const auto& successor) {
+      return successor.first->CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
+             generated_.MayHaveTriggerOf(one.ref, *successor.second);
+    };
+    Remnant& remnant = out[one.uid] = Remnant::Of(one, states_.Of(owner), record);
+    // Without the request, no rule can be asked about it, and none could generate it again.
+    remnant.is_left_for_successor =
+        states_.Of(owner).request.empty() && std::ranges::any_of(successors, may_want_it);
   });
   return out;
 }
@@ -236,19 +277,29 @@ void RemovedRules::ForgetEnded() {
     records_.erase(unused.begin()->second);
 }
 
-void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const Done& done) {
+void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const Waits& waits,
+                          const Done& done) {
   const std::weak_ptr weak = removals_.at(id);
   Writer writer = jobs_.LeaderWriter(Controller::kGenerate);
   writer.own = &env_.own_writes;
   // The rule may come back while its downstreams are being deleted.
   writer.may_write = [leads = writer.may_write, weak] { return leads() && !weak.expired(); };
+  std::map<std::string, Remnant> known = RemnantsOf(id);
+  for (auto& [uid, one] : known) one.is_left_for_successor |= waits.contains(uid);
+  std::vector<ResourcePtr> resources = generated_.resources();
+  std::erase_if(resources, [&](const ResourcePtr& one) { return waits.contains(one->name()); });
   jobs_.Run(
-      [id, record, writer, known = RemnantsOf(id), view = env_.view,
-       resources = generated_.resources()](Environment& env) {
+      [id, record, writer, known, resources, view = env_.view](Environment& env) {
         return DeleteWithRule(writer, *view, id, record, resources, known, env.grace() != 0);
       },
-      [this, id, done, weak](const base::Result<bool>& deleted) {
+      [this, id, done, weak, waits](const base::Result<bool>& deleted) {
         if (weak.expired()) return done({});
+        if (deleted.value_or(false) && !waits.empty()) {
+          Removal& removal = *removals_.at(id);
+          removal.left_out = waits;
+          removal.errors = removal.attempts = 0;
+          return done({true});
+        }
         if (!deleted.ok()) {
           const bool is_lasting = NoteFailure(id, deleted.error());
           if (!is_lasting || deleted.error().code != base::ErrorCode::kNotFound)
@@ -267,6 +318,8 @@ bool RemovedRules::NoteFailure(const std::string& id, const base::Error& error) 
   Removal& removal = *removals_.at(id);
   if (std::exchange(removal.problem, error.message) != error.message)
     env_.Fail(Controller::kGenerate, "the removed rule " + id, error);
+  removal.left_out.clear();
+  ++removal.errors;
   if (IsTransient(error)) return false;
   removal.is_busy = ++removal.attempts < Failures::kQuickAttempts;
   return !removal.is_busy;
@@ -294,6 +347,19 @@ std::size_t RemovedRules::busy() const {
       std::ranges::count_if(removals_, [](const auto& item) { return item.second->is_busy; }));
 }
 
+// Without a permission, the objects themselves may not be known.
+void RemovedRules::ListFailure(const std::string& id, const Removal& removal, Backlog& out) const {
+  const RuleRecord& record = records_.at(id);
+  const Waits unlisted = removal.since && record.deletes ? generated_.ProblemsOf(record) : Waits();
+  if (unlisted.empty() && removal.errors < Failures::kQuickAttempts) return;
+  const PolicyKey policy = PolicyKey::OfRule(id);
+  const auto resource = std::make_shared<ApiResource>();
+  resource->kind = policy.kind;
+  out.Add(BacklogState::kFailed, id, {resource, policy.ns, policy.name},
+          "the rule was removed, and its objects remain: " +
+              (unlisted.empty() ? removal.problem : unlisted.begin()->second));
+}
+
 void RemovedRules::List(Backlog& out) const {
   for (const auto& [id, record] : records_) {
     if (!record.lists_objects) continue;
@@ -304,25 +370,28 @@ void RemovedRules::List(Backlog& out) const {
       } else if (kept.object.is_applied) {
         ListApplied(id, kept.object.ref, out);
       } else {
-        out.Add(BacklogState::kUnclaimed, id, kept.object.ref,
-                "its rule was removed, and no rule has taken it over",
-                DeleteCommand(kept.object.ref));
+        ListLeftover(id, record, kept.object.ref, out);
       }
     }
   }
   for (const auto& item : removals_) {
     const Removal& removal = *item.second;
     const auto record = records_.find(item.first);
+    if (record != records_.end()) ListFailure(item.first, removal, out);
     if (!removal.since || record == records_.end()) continue;
     const std::string detail =
         std::string(Explain(Reason::kRuleRemoved)) + "; " +
         (removal.problem.empty() ? "it is deleted after " + removal.end : removal.problem);
     for (const auto& [uid, one] : RemnantsOf(item.first)) {
       const Hold fate{one, FateOfRemnant(item.first, record->second, one, *env_.view)};
-      if (fate.decision.action == Action::kDelete && one.is_applied)
+      const bool is_due = fate.decision.action == Action::kDelete;
+      if (is_due && one.is_applied) {
         ListApplied(item.first, one.ref, out);
-      if (fate.decision.action == Action::kDelete && !one.is_applied)
+      } else if (is_due && one.is_left_for_successor) {
+        ListLeftover(item.first, record->second, one.ref, out);
+      } else if (is_due) {
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
+      }
       if (fate.decision.action == Action::kHoldDeletion && !held_.Has(item.first, one.ref))
         out.Add(BacklogState::kHeld, item.first, one.ref, DetailOf(fate), CommandFor(fate));
     }

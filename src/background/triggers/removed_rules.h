@@ -15,6 +15,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "background/triggers/backlog.h"
@@ -28,10 +29,14 @@ namespace portcullis::background {
 
 class RemovedRules {
  public:
+  // Why downstreams cannot be deleted yet.
+  struct Obstacles {
+    std::string for_all;
+    std::map<std::string, std::string> by_object;  // by UID
+  };
   struct Callbacks {
-    // Why the downstreams cannot be deleted yet; empty: they can. `is_overdue`: the grace period
-    // ended a while ago.
-    std::function<std::string(const std::string& id, bool is_overdue)> obstacle;
+    // `is_overdue`: the grace period ended a while ago.
+    std::function<Obstacles(const std::string& id, bool is_overdue)> obstacles;
     // A record or confirmed() has changed.
     std::function<void()> changed;
   };
@@ -62,11 +67,15 @@ class RemovedRules {
   void List(Backlog& out) const;
 
  private:
+  // Reasons, by the UID of an object or the ApiResource::name of several.
+  using Waits = std::map<std::string, std::string>;
   struct Removal {
     std::optional<std::uint64_t> since;  // of the grace period
     std::string end;                     // as a timestamp, for people
     std::string problem;
     unsigned attempts = 0;
+    unsigned errors = 0;  // in a row, with the transient ones
+    Waits left_out;       // by the last deletion, which has dealt with all other objects
     bool is_busy = true;
   };
   using Done = controllers::WorkQueue::Done;
@@ -74,11 +83,15 @@ class RemovedRules {
   void Reconcile(const std::string& id, const Done& done);
   void Confirm(const std::string& id, const RuleRecord& record, const Done& done);
   void BeginGracePeriod(const std::string& id, const RuleRecord& record, Removal& removal);
-  void Delete(const std::string& id, const RuleRecord& record, const Done& done);
+  void Delete(const std::string& id, const RuleRecord& record, const Waits& waits,
+              const Done& done);
+  // The generate rules that are newer than the removed one, each with a kind of its triggers.
+  std::vector<std::pair<const TriggerRule*, ResourcePtr>> SuccessorsOf(const std::string& id) const;
   // The downstreams that the watch shows, by UID.
   std::map<std::string, Remnant> RemnantsOf(const std::string& id) const;
   // Of a removed rule: the downstreams that were meant to go with it, and why they stay.
   std::vector<Hold> LeftoversOf(const std::string& id, RuleRecord record) const;
+  void ListFailure(const std::string& id, const Removal& removal, Backlog& out) const;
   // Returns whether the quick attempts are used up.
   bool NoteFailure(const std::string& id, const base::Error& error);
   // Ends the rule if it `is_gone`, or else forgets that it seemed to be.

@@ -1,5 +1,6 @@
 #include "background/triggers/rule_life.h"
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -28,6 +29,9 @@ bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record
     if (rule.id != id) continue;
     record.deletes = rule.synchronizes && !rule.orphans;
     record.clones_list = rule.clones_list;
+    // What a CEL policy reads is known only while it is loaded.
+    if (!rule.is_cel() && !rule.on_delete && (rule.reads_requester || rule.reads_old_object))
+      record.is_recorded = true;
     return true;
   }
   return false;
@@ -79,7 +83,8 @@ base::Result<void> SettleRemnant(const Writer& writer, const std::string& id, co
   const Decision at_most = Decide(situation);
   if (at_most.action == Action::kHoldDeletion && writer.log != nullptr)
     Announce(*writer.log, PolicyKey::OfRule(id).Describe(), {{ref, known.uid}, at_most});
-  if (at_most.action != Action::kDelete || known.is_applied) return {};
+  if (at_most.action != Action::kDelete || known.is_applied || known.is_left_for_successor)
+    return {};
   if (!known.is_confirmed && !IsOriginal(object)) {
     situation.owner = Situation::Owner::kCopy;
   } else if (!known.is_paired) {
@@ -202,6 +207,13 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       if (!deleted.ok()) failure = deleted.error();
       return !writer.may_write || writer.may_write();
     });
+    const auto is_of_resource = [&](const auto& item) {
+      return item.second.ref.resource->name() == resource->name();
+    };
+    // A kind in which the rule is not known to have objects must not keep it from ending.
+    if (!listed.ok() && !record.paired.contains(resource->name()) &&
+        std::ranges::none_of(known, is_of_resource))
+      continue;
     // Discovery has not caught up with a change of versions yet.
     if (!listed.ok())
       failure = listed.error().code == base::ErrorCode::kNotFound

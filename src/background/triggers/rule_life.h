@@ -36,7 +36,8 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
 
 // A downstream of a removed rule.
 struct Remnant : Downstream {
-  bool is_held = false;  // its deletion was held before
+  bool is_held = false;                // its deletion was held before
+  bool is_left_for_successor = false;  // another rule may want it, but has not been able to tell
 
   static Remnant Of(const Downstream& object, const TriggerState& state, const RuleRecord& record);
 };

@@ -48,6 +48,11 @@ enum Cause : unsigned {
   kUpdateRecorded = 8192,
 };
 
+// Whether a synchronized rule needs a trigger's original request to generate the same again.
+inline bool DependsOnRequest(const TriggerRule& rule) {
+  return rule.FollowsStoredTriggers() && (rule.reads_requester || rule.reads_old_object);
+}
+
 // The rules that are in their grace period, by RuleId.
 using RemovedRuleSet = std::map<std::string, RuleRecord>;
 

@@ -25,29 +25,42 @@ void TriggerController::OfferInheritance(const std::shared_ptr<RuleState>& state
   }
 }
 
-std::string TriggerController::ObstacleToDeletion(const std::string& id, bool is_overdue) const {
-  std::string out;
-  const auto waits_for = [&](const std::string& rule) {
-    out = "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";
+RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string& id,
+                                                               bool is_overdue) const {
+  std::map<std::string, ResourcePtr> kinds;        // by ApiResource::name
+  std::multimap<std::string, Downstream> objects;  // by the ObjectRef::Key of their trigger
+  generated_.ForEach(id, [&](const Owner& owner, const Downstream& object) {
+    kinds.emplace(object.ref.resource->name(), object.ref.resource);
+    if (ObjectRef ref; triggers_.Find(owner.trigger_uid, &ref) != nullptr)
+      objects.emplace(ref.Key(), object);
+  });
+  const auto can_take = [](const ActiveRule& other, const ApiResource& resource) {
+    return other.rule != nullptr && other.rule->CanGenerate(resource.group, resource.kind);
   };
+  const auto waits_for = [](const std::string& rule) {
+    return "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";
+  };
+  RemovedRules::Obstacles out;
   for (const auto& [other, state] : rules_) {
-    if (!is_overdue && state->rule->generates &&
-        (state->digest != state->rule->digest || state->swept.size() != state->resources.size()))
-      waits_for(other);
+    if (is_overdue ||
+        (state->digest == state->rule->digest && state->swept.size() == state->resources.size()))
+      continue;
+    for (const auto& [name, resource] : kinds) {
+      if (can_take(*state, *resource)) out.for_all = waits_for(other);
+    }
   }
   const Moment since = checkpoint_.rules.at(id).since;
-  std::set<std::string> triggers;  // by ObjectRef::Key
-  for (const std::string& uid : generated_.TriggersOf(id)) {
-    if (ObjectRef ref; triggers_.Find(uid, &ref) != nullptr) triggers.insert(ref.Key());
-  }
   queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
     // What it is still generating would be left behind.
-    if (item.rule->id == id) out = "the rule is still running";
+    if (item.rule->id == id) out.for_all = "the rule is still running";
     const bool is_broken = item.failures.has_failed && item.failures.outages == 0;
     // A rule that is older than the removed one is not its new name.
-    if ((item.causes & kInherits) != 0 && triggers.contains(trigger.Key()) &&
-        (!is_broken || item.rule->since > since))
-      waits_for(item.rule->id);
+    if ((item.causes & kInherits) == 0 || (is_broken && item.rule->since <= since)) return;
+    for (auto [at, end] = objects.equal_range(trigger.Key()); at != end; ++at) {
+      if (can_take(*item.rule, *at->second.ref.resource))
+        (item.failures.since ? out.by_object[at->second.uid] : out.for_all) =
+            waits_for(item.rule->id);
+    }
   });
   return out;
 }

@@ -16,9 +16,15 @@ constexpr std::uint64_t kSavePeriod = 15'000;
 constexpr std::uint64_t kPublishPeriod = 2000;
 constexpr std::uint64_t kTidyPeriod = 60'000;
 
+// For RuleRecord::is_recorded.
+bool IsRecorded(const TriggerRule& rule, const RuleRecord& record) {
+  if (rule.synchronizes) return record.deletes && DependsOnRequest(rule);
+  return rule.on_requests && !rule.follows_watch();
+}
+
 // A synchronized rule knows by its downstreams which triggers it has had.
-bool IsRecorded(const TriggerRule& rule) {
-  return rule.on_requests && !rule.follows_watch() && !rule.synchronizes;
+bool KnowsTriggersOnlyAsRequests(const RuleRecord& record) {
+  return record.is_recorded && !record.deletes;
 }
 
 }  // namespace
@@ -33,7 +39,7 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
                  {std::bind_front(&TriggerController::OnGenerated, this),
                   std::bind_front(&TriggerController::OnMoved, this), [this] { SweepNew(); }}),
       removed_(env, checkpoint_.rules, generated_, held_, states_,
-               {std::bind_front(&TriggerController::ObstacleToDeletion, this),
+               {std::bind_front(&TriggerController::ObstaclesToDeletion, this),
                 [this] {
                   save_.StartWithin(0);
                   for (const auto& [id, state] : rules_) OfferInheritance(state);
@@ -174,6 +180,7 @@ void TriggerController::Update() {
         marks.doubtful.insert(object.uid);
         store_->SetMarks(owner, std::move(marks));
       });
+      if (record.deletes && env_.enabled.generate) generated_.WatchResourcesOf(record);
       removed_.OnUnloaded(id);
     }
     synchronizes = synchronizes || record.deletes || record.lists_objects;
@@ -203,7 +210,8 @@ void TriggerController::NoteRecording(RuleState& state) {
       !rule.WorksAs(state.digest != 0 ? state.digest : found->second.digest))
     return;  // ReconcileRule looks at an edit
   RuleRecord& record = found->second;
-  const bool was_recorded = std::exchange(record.is_recorded, IsRecorded(rule));
+  const bool was_recorded = std::exchange(record.is_recorded, IsRecorded(rule, record));
+  if (rule.synchronizes) return;
   // No webhook has recorded what happened between the last leader's watch and now.
   if (!was_recorded && record.is_recorded && rule.could_follow_watch && state.digest == 0)
     WarnOfUnknownTriggers(env_, "a rule now reads the requester", {rule.policy->Describe()});
@@ -229,7 +237,7 @@ void TriggerController::ReconcileRule(const std::string& id,
                    rule.synchronizes && !rule.orphans,
                    rule.clones_list,
                    rule.policy->uid};
-  fresh.is_recorded = IsRecorded(rule);
+  fresh.is_recorded = IsRecorded(rule, fresh);
   jobs_.Run([id, fresh](Environment& env) { return WrittenAt(env.client, id, fresh); },
             [this, id, done, state, fresh, digest = rule.digest](const base::Result<Moment>& at) {
               if (!at.ok()) env_.Fail(Controller::kGenerate, id, at.error());
@@ -245,7 +253,8 @@ void TriggerController::ReconcileRule(const std::string& id,
               // anew.
               const bool is_known = old.since != Moment() && old.policy_uid == fresh.policy_uid;
               const bool has_same_triggers =
-                  old.match_digest == fresh.match_digest && (!old.is_recorded || fresh.is_recorded);
+                  old.match_digest == fresh.match_digest &&
+                  (!KnowsTriggersOnlyAsRequests(old) || KnowsTriggersOnlyAsRequests(fresh));
               record.since = is_known && has_same_triggers ? old.since : *at;
               record.digest = is_known ? old.digest : 0;
               record.content_digest = is_known ? old.content_digest : 0;
@@ -418,7 +427,8 @@ void TriggerController::NoteProgress() {
     record.digest = state->digest;
     record.content_digest = state->content_digest;
     // A resource that is not served now may have objects when it returns.
-    if (!state->rule->synchronizes || (generated_.is_complete() && !state->resources.empty()))
+    if (!state->rule->synchronizes ||
+        (generated_.IsCompleteFor(*state->rule) && !state->resources.empty()))
       state->is_compared = record.is_compared = true;
   }
 }
@@ -488,6 +498,7 @@ void TriggerController::Publish() {
   std::vector<const TriggerRule*> followed;
   for (const auto& [id, state] : rules_) {
     if (state->followed.size() == state->resources.size()) followed.push_back(state->rule);
+    if (!state->has_sought_lost) FindLostTriggers(state);
   }
   unattended_->List(followed, backlog);
   publisher_->Publish(backlog, queued() == 0 || uv_now(env_.loop()) - began_ > kTidyPeriod);

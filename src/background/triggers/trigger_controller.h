@@ -55,6 +55,7 @@ class TriggerController {
     bool is_new = false;             // existing triggers have not seen this version
     bool is_redefined = false;       // but they have seen another
     bool keeps_values = false;       // and that differs only in settings, so random values stay
+    bool has_sought_lost = false;    // FindLostTriggers has queued its work
     std::set<std::string> swept;     // paths whose existing objects this version has seen
     std::set<std::string> followed;  // paths whose changes reach the rule
   };
@@ -70,7 +71,7 @@ class TriggerController {
   void OnKeptLoaded(const std::vector<KeptTrigger>& all);
   // Lets the rule look at the triggers that have downstreams of removed rules.
   void OfferInheritance(const std::shared_ptr<RuleState>& state);
-  std::string ObstacleToDeletion(const std::string& id, bool is_overdue) const;
+  RemovedRules::Obstacles ObstaclesToDeletion(const std::string& id, bool is_overdue) const;
   // The UIDs of the triggers for which rules that have ended have left clones of its kinds.
   std::set<std::string> TriggersWithOldClones(const TriggerRule& rule);
   void SweepNew();

@@ -57,7 +57,7 @@ void TriggerController::ReplaceLostMarks(RuleState& state) {
   RuleRecord& record = checkpoint_.rules[id];
   if (!record.lacks_marks) return;
   // A resource that could not be listed may have more of its objects.
-  record.lacks_marks = state.rule->synchronizes && !generated_.is_complete();
+  record.lacks_marks = state.rule->synchronizes && !generated_.IsCompleteFor(*state.rule);
   if (record.lacks_marks) state.is_compared = false;
   for (const std::string& uid : generated_.TriggersOf(id)) {
     if (!state.swept.empty() &&
@@ -102,16 +102,22 @@ void TriggerController::WarnOfUndoneEdits(const RuleState& state) {
 }
 
 void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state) {
-  if (!state->rule->synchronizes || state->rule->MatchesEvents() ||
-      state->swept.size() != state->resources.size())
+  const auto has_answered = [&](const auto& item) {
+    return state->swept.contains(item.first) || triggers_.CannotList(item.first);
+  };
+  if (!state->rule->synchronizes || state->rule->MatchesEvents() || state->swept.empty() ||
+      !std::ranges::all_of(state->resources, has_answered))
     return;
+  state->has_sought_lost = true;
   auto lost = std::make_shared<std::set<std::string>>();
   for (const std::string& uid : generated_.TriggersOf(state->id)) {
     if (uid.empty() || triggers_.Find(uid) != nullptr) continue;
     lost->insert(uid);
     queue_->Add(uid, {}, {state, kResync});
   }
-  state->lost_triggers = lost->empty() ? nullptr : lost;
+  // Some may be of a kind that cannot be listed. The queued work finds that out.
+  state->lost_triggers =
+      lost->empty() || state->swept.size() != state->resources.size() ? nullptr : lost;
 }
 
 void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std::string& path,
@@ -205,7 +211,7 @@ void TriggerController::NoteEndOfPrediction() {
   for (const auto& [id, state] : rules_) {
     if (!state->holds_due_deletions || state->digest == 0 ||
         state->swept.size() != state->resources.size() ||
-        (state->rule->synchronizes && !generated_.is_complete()) ||
+        (state->rule->synchronizes && !generated_.IsCompleteFor(*state->rule)) ||
         unfinished.contains(state.get()) || store_->HasUnsavedMarks(id))
       continue;
     state->holds_due_deletions = checkpoint_.rules[id].was_predicted = false;

@@ -90,6 +90,11 @@ bool TriggerWatches::IsSynced(const std::string& path) const {
   return found != watched_.end() && found->second.informer->is_synced();
 }
 
+bool TriggerWatches::CannotList(const std::string& path) const {
+  return watched_.contains(path) && !IsSynced(path) &&
+         !watched_.at(path).informer->problem().empty();
+}
+
 void TriggerWatches::ForEach(
     const std::string& path,
     const std::function<void(const ObjectRef&, const Trigger&)>& visit) const {

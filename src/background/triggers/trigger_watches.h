@@ -54,6 +54,7 @@ class TriggerWatches {
   // By the path of the collection.
   void Want(const std::map<std::string, ResourcePtr>& resources);
   bool IsSynced(const std::string& path) const;
+  bool CannotList(const std::string& path) const;
   void ForEach(const std::string& path,
                const std::function<void(const ObjectRef&, const Trigger&)>& visit) const;
   // Null: no watched object has the UID. Sets `ref` otherwise.

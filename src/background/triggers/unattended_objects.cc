@@ -5,13 +5,6 @@
 #include <utility>
 
 namespace portcullis::background {
-namespace {
-
-bool DependsOnRequest(const TriggerRule& rule) {
-  return rule.FollowsStoredTriggers() && (rule.reads_requester || rule.reads_old_object);
-}
-
-}  // namespace
 
 void UnattendedObjects::List(const std::vector<const TriggerRule*>& rules, Backlog& out) {
   const Keys had_no_trigger = std::exchange(without_trigger_, {});
