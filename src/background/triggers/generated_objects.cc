@@ -29,6 +29,10 @@ base::Result<std::vector<ResourcePtr>> ResourcesWithDownstreams(ClusterClient& c
   return out;
 }
 
+std::size_t TriggerKindKey(std::string_view group, std::string_view kind) {
+  return kind.empty() ? 0 : std::hash<std::string>()(std::string(kind).append(".").append(group));
+}
+
 std::size_t SourceKey(const std::string& rule, std::string_view uid) {
   return uid.empty() ? 0 : std::hash<std::string>()(std::string(uid) + rule);
 }
@@ -75,7 +79,9 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
                 FieldLayout::Of(object),
                 IsAppliedByOthers(object),
                 HasManifestOfOthers(object),
-                IsOriginal(object)};
+                IsOriginal(object),
+                TriggerKindKey(GenerateLabel(object, "trigger-group"),
+                               GenerateLabel(object, "trigger-kind"))};
   };
   watched.informer.emplace(env_.client.api(), env_.complaints,
                            kube::WatchTarget{.path = resource->Path(),
@@ -91,6 +97,28 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
       [this, &watched](const Key& key, const Seen* before, const Seen* after) {
         OnDownstream({watched.resource, key.first, key.second}, before, after);
       });
+}
+
+void GeneratedObjects::WatchResourcesOf(const RuleRecord& record) {
+  const std::shared_ptr<const ApiResources> served = env_.client.resources();
+  for (const ResourcePtr& resource : served->all()) {
+    if (resource->is_preferred && record.paired.contains(resource->name())) Watch(resource);
+  }
+}
+
+std::map<std::string, std::string> GeneratedObjects::ProblemsOf(const RuleRecord& record) const {
+  std::map<std::string, std::string> out;
+  for (const auto& [name, watched] : downstreams_) {
+    if (record.paired.contains(name) && !watched.informer->is_synced())
+      out[name] = "cannot list " + name + ": " + watched.informer->problem();
+  }
+  return out;
+}
+
+bool GeneratedObjects::MayHaveTriggerOf(const ObjectRef& object, const ApiResource& kind) const {
+  const Seen* seen = Find(object);
+  return seen == nullptr || seen->trigger_kind == 0 ||
+         seen->trigger_kind == TriggerKindKey(kind.group, kind.kind);
 }
 
 void GeneratedObjects::FollowVersions() {
@@ -121,6 +149,16 @@ bool GeneratedObjects::is_synced() const {
 bool GeneratedObjects::is_complete() const {
   return has_searched_ && std::ranges::all_of(downstreams_, [](const auto& item) {
            return item.second.informer->is_synced();
+         });
+}
+
+bool GeneratedObjects::IsCompleteFor(const TriggerRule& rule) const {
+  const auto record = records_.find(rule.id);
+  return has_searched_ && std::ranges::all_of(downstreams_, [&](const auto& item) {
+           const ApiResource& resource = *item.second.resource;
+           return item.second.informer->is_synced() ||
+                  !(rule.CanGenerate(resource.group, resource.kind) ||
+                    (record != records_.end() && record->second.paired.contains(item.first)));
          });
 }
 
@@ -251,6 +289,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   state.maybe_created.insert(outcome.maybe_created.begin(), outcome.maybe_created.end());
   PairCreated(state);
   if (is_repeated) return;
+  state.stale_clones = outcome.stale_clones;
   const std::set<std::string> before = Withdraw(owner);
   for (const ObjectRef& object : outcome.contested) {
     contenders_[object.Key()].insert(owner);
@@ -397,6 +436,7 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
   state.passing_holds.erase(after.uid);
   known->is_applied = after.is_applied;
   known->created = after.created.seconds;
+  known->was_clone = after.source != 0;
   const Pairing* stored = StoredPairingOf(ref, after);
   known->is_paired = known->is_paired || stored != nullptr;
   if (former != nullptr) {
@@ -503,15 +543,19 @@ void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
       return object.expected_for.value_or(0) > kLongestExpected;
     });
     if (!state.contested.empty() && !keep(owner)) Withdraw(owner);
+    if (!state.stale_clones.empty() && !keep(owner)) state.stale_clones.clear();
   }
   for (auto& [name, sources] : sources_) {
     for (auto& [key, owners] : sources.dependents) std::erase_if(owners, std::not_fn(keep));
     std::erase_if(sources.dependents, [](const auto& item) { return item.second.empty(); });
   }
   std::erase_if(sources_, [](const auto& item) { return item.second.dependents.empty(); });
-  // Their CRD is gone.
+  // Their CRD is gone, or the permission was removed after the last object.
   std::erase_if(downstreams_, [](const auto& item) {
-    return item.second.informer->problem_status() == 404 && item.second.informer->entries().empty();
+    const kube::Informer<Seen>& informer = *item.second.informer;
+    return informer.entries().empty() &&
+           (informer.problem_status() == 404 ||
+            (informer.problem_status() == 403 && informer.is_synced()));
   });
 }
 
