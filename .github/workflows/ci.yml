@@ -40,8 +40,8 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      # The live suites create network namespaces, the real node needs a tap device, and the sanitizers use ptrace and turn off address randomization.
-      options: --init --cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined --shm-size 1g --device /dev/net/tun
+      # The live suites create network namespaces, `neighbours` mounts a file, the real node needs a tap device, and the sanitizers use ptrace and turn off address randomization.
+      options: --init --cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined --shm-size 1g --device /dev/net/tun
     timeout-minutes: ${{ inputs.minutes || 90 }}
     env:
       CCACHE_COMPILERCHECK: content
@@ -77,6 +77,8 @@ jobs:
       - run: bash -ec "$COMMAND"
         env:
           COMMAND: ${{ inputs.command || format('.ci/run {0}', matrix.part) }}
+          # A push may have several commits. A pull request is one merge commit.
+          PORTCULLIS_BASE: ${{ matrix.part == 'tidy' && !github.event.created && !github.event.forced && github.event_name == 'push' && github.event.before || '' }}
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         if: failure() && matrix.part == 'fuzz'
         with: {name: fuzzer-findings, path: build/findings}

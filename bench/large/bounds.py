@@ -13,6 +13,7 @@ PEAK_MIB = {
     "lookups": 50,
     "clones": 38,
     "together": 63,
+    "pause": 60,
 }
 REQUESTS_PER_NAMESPACE = {
     ("clones", ROTATION): 4,

@@ -2,17 +2,14 @@
 
 A test always runs unless it is listed here. Do not list one that is about what Portcullis deletes, overwrites or admits.
 """
-import functools
 import os
-import pathlib
-import subprocess
 import zlib
 
 ROTATING = {
     # Whole scenarios about reading a cluster, monitoring and packaging
     "migration_plan", "cluster_kinds", "versions", "monitoring", "idle", "chart_values", "deploy",
     # Plans of earlier releases whose scripts differ little from today's. The oldest plan always runs.
-    "test_released_plan-44ec7724", "test_released_plan-db249e9d", "test_released_plan-51595222",
+    "test_released_plan-44ec7724", "test_released_plan-db249e9d", "test_released_plan-51595222", "test_released_plan-8c449c8c",
     # Reports
     "test_results_of_admission_go_with_their_scope", "test_reports_are_written_once", "test_scan_writes_current_results_from_pages",
     "test_admission_results_of_any_replica", "test_shutdown_writes_admission_results", "test_report_keeps_a_mutation",
@@ -30,14 +27,9 @@ ROTATING = {
 UNSAMPLED = {"test_slow_request_blocks_nobody", "controller_chaos"}
 
 
-@functools.cache
 def turn():
-    """PORTCULLIS_E2E_TURN, or a number drawn from the last commit that changed code. So a change of the docs cannot fail on other tests."""
-    if given := os.environ.get("PORTCULLIS_E2E_TURN"):
-        return int(given)
-    commit = subprocess.run(["git", "log", "-1", "--format=%H", "--", "src", "tests", "deploy"], cwd=pathlib.Path(__file__).resolve().parents[2],
-                            capture_output=True, check=False).stdout
-    return zlib.crc32(commit) % 1000
+    """Which sample runs. It is always the same one, unless PORTCULLIS_E2E_TURN names another."""
+    return int(os.environ.get("PORTCULLIS_E2E_TURN") or 0)
 
 
 def is_due(name, parts):

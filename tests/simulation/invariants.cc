@@ -93,11 +93,7 @@ class Judge : private Model {
     CheckReports();
   }
 
-  void Break(int invariant, const std::string& problem) {
-    if (verdict.invariant != 0) return;
-    verdict.invariant = invariant;
-    verdict.problem = problem;
-  }
+  void Break(int invariant, const std::string& problem) { verdict.Break(invariant, problem); }
 
   Verdict verdict;
 
@@ -107,11 +103,7 @@ class Judge : private Model {
     unsigned unused = 0;       // causes that have had no draw
     std::vector<Write> draws;  // that have not been repeated
   };
-  // Counts an excuse that applies. Ask only when nothing else allows the outcome.
-  bool Excuse(const std::string& outcome, bool applies) {
-    if (applies) ++verdict.allowances["excuse: " + outcome];
-    return applies;
-  }
+  bool Excuse(const std::string& outcome, bool applies) { return verdict.Excuse(outcome, applies); }
   // `state` is that of the list of triggers. `cause` is empty if the history has none.
   void NeedCause(const std::string& key, const std::string& state, std::string_view cause) {
     if (cause.empty()) return Break(5, key + " is " + state + " without a documented cause");
@@ -244,7 +236,8 @@ class Judge : private Model {
       if (!HasPolicy(PolicyOf(write.after))) late_objects_.insert(UidOf(write.after));
       lost_.erase(write.Key());
       const std::string name(MetadataField(write.after, "name"));
-      if (rule == "budget" && HasPolicy(rule) && !HasBudgetFor(name.substr(rule.size() + 1)))
+      if (rule == "budget" && HasPolicy(rule) && !HasBudgetFor(name.substr(rule.size() + 1)) &&
+          excuses_.MayUseOldPolicy(deletions_[kBudgetKey], now_))
         excluded_objects_.insert(UidOf(write.after));
       if (rule == "tombstone" && !deleted_triggers_.contains(name.substr(rule.size() + 1)))
         Break(4, "a rejected deletion has generated " + write.Key());
@@ -275,6 +268,7 @@ class Judge : private Model {
           (life.is_adopted_unseen || excuses_.MayBeUnrecorded(life.claimed, now_) ||
            (!keeps_trigger &&
             excuses_.MayAdoptUnseen(deletions_[TriggerUidOf(write.before)], now_)));
+      if (life.AwaitsTakeover()) life.adopted = MapAt(write.before, "data");
       life.is_taken_over = true;
       life.claimed = now_;
     }
@@ -307,7 +301,9 @@ class Judge : private Model {
         !unmatched_.contains({rule, uid}))
       Break(2, write.Key() + " is deleted, although it was applied in its grace period");
     if (rule == "budget" && causes_.HasLackedRule(write.Key(), now_)) return;
-    if (excluded_objects_.contains(UidOf(write.before)) && !IsWanted(rule, trigger)) return;
+    if (Excuse("an object of a replaced policy gets no grace period",
+               excluded_objects_.contains(UidOf(write.before)) && !IsWanted(rule, trigger)))
+      return;
     if (rule == "clone" && has_waited(SourceUidOf(write.before)) &&
         (Find(kSourceKey).is_null() || is_recent(source_missing_)))
       return;
@@ -334,15 +330,15 @@ class Judge : private Model {
     return rule == "owner" ? creators_.at(UidOf(trigger)) : std::string(rule);
   }
 
-  bool IsRight(std::string_view rule, const Value& trigger, const Value& object,
-               const Life& life) const {
+  bool IsRight(std::string_view rule, const Value& trigger, const Value& object, const Life& life) {
     const Value data = MapAt(object, "data");
     const std::optional<std::string> wanted = WantedValue(rule, trigger);
     const bool has_right_metadata = FieldAt(object, {"metadata", "annotations"}).is_null() &&
                                     LabelsOf(object).StringAt("tier") == (wanted ? "" : "gold");
     // A restored password may stay as its new trigger has found it.
     if (!wanted && life.is_restored &&
-        (!life.has_edit || life.edited < life.claimed || doc::DataEqual(data, life.saved)))
+        (doc::DataEqual(data, life.saved) ||
+         Excuse("a restored password keeps an early edit", doc::DataEqual(data, life.adopted))))
       return true;
     // With the flag, an edit of a password's metadata stays, and is not listed.
     if (!wanted)
@@ -494,23 +490,6 @@ class Judge : private Model {
   std::map<std::uint64_t, int> holders_;                   // of the Lease, by time
 };
 
-void Summarize(const std::vector<Write>& log, std::uint64_t start, Verdict& verdict) {
-  for (const Write& write : log) {
-    const std::string line =
-        std::to_string(write.time - start) + " " +
-        (IsByControllers(write) ? "replica-" + std::to_string(write.request.replica)
-                                : write.request.user) +
-        " " + write.request.method + " " + write.Key() + " " + write.subresource;
-    verdict.trace = verdict.trace * 31 + std::hash<std::string>()(line);
-    verdict.trace += std::hash<std::string>()(IsInternal(write) ? "" : write.request.body);
-    if (IsInternal(write)) continue;
-    const std::string data = json::ToString(MapAt(write.after, "data"));
-    verdict.trace = verdict.trace * 31 + std::hash<std::string>()(data);
-    verdict.writes +=
-        line + " " + UidOf(write.object()) + " " + TriggerUidOf(write.after) + " " + data + "\n";
-  }
-}
-
 }  // namespace
 
 Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log) {
@@ -588,11 +567,7 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
     play_until_rest(history.later_steps);
   }
   restart("a restart", /*stops_predicting=*/false);
-  Summarize(writes, start, judge.verdict);
-  for (const background::Backlog::Item& item : cluster.Listed())
-    judge.verdict.listed +=
-        "listed at the end: " + item.object + " (" + item.rule + "): " + item.detail + "\n";
-  judge.verdict.trace += std::hash<std::string>()(judge.verdict.listed);
+  Summarize(cluster, start, judge.verdict);
   return judge.verdict;
 }
 

@@ -4,6 +4,7 @@
 // Runs one generate or mutate-existing rule for one trigger. Blocks. Decide (object_decision.h)
 // says what happens to each object that exists, which is read just before.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -47,12 +48,20 @@ enum Cause : unsigned {
   kUpdateRecorded = 8192,
 };
 
+// Whether a synchronized rule needs a trigger's original request to generate the same again.
+inline bool DependsOnRequest(const TriggerRule& rule) {
+  return rule.FollowsStoredTriggers() && (rule.reads_requester || rule.reads_old_object);
+}
+
 // The rules that are in their grace period, by RuleId.
 using RemovedRuleSet = std::map<std::string, RuleRecord>;
 
 struct RuleTask {
   const TriggerRule* rule = nullptr;
   unsigned causes = 0;
+  // Some of `causes`, which only a refused write keeps in the queue. An earlier attempt has made
+  // their deletions, so they do not explain why an object is obsolete now.
+  unsigned settled_causes = 0;
   std::string request = {};  // a recorded AdmissionRequest that triggers the rule now, as JSON
   std::string update = {};   // the same for kUpdateRecorded
   // For a synchronized rule. Its objects include those that were just deleted or lost their labels.
@@ -70,6 +79,7 @@ struct RuleTask {
   bool knows_heirs = true;  // false: other triggers have not been evaluated yet
   // The resourceVersion in which the watch shows the trigger, if it does.
   std::optional<std::int64_t> watched_version = {};
+  std::int64_t queued_at = 0;  // of a request, in seconds
   // When work that has failed or was kept should have run, in seconds. Otherwise 0.
   std::int64_t overdue_since = 0;
   // The resourceVersion of a source that a job has read, and after which it has found the policy
@@ -103,11 +113,22 @@ struct RuleTask {
                ? &all_held_updates->at(uid)
                : nullptr;
   }
+  // Whether the object shows that the rule has applied to the trigger. Anybody may put the rule's
+  // labels on the kinds that it cannot generate, because the webhook does not guard those.
+  bool IsEvidence(const Downstream& object) const {
+    return object.is_confirmed ||
+           rule->CanGenerate(object.ref.resource->group, object.ref.resource->kind);
+  }
+  bool HasEvidence() const {
+    return std::ranges::any_of(state.objects,
+                               [this](const Downstream& one) { return IsEvidence(one); });
+  }
   void RecallTargets(const RuleRecord& record) {
     held_targets = record.held_targets;
     holds_targets_until = record.holds_targets_until;
   }
   bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
+  bool HasUnsettled(unsigned any_of) const { return Has(any_of & ~settled_causes); }
   // Whether it runs for a request about the trigger.
   bool IsFresh() const { return Has(kCreated | kUpdated) || !request.empty(); }
 };
@@ -120,12 +141,12 @@ struct RuleOutcome {
   bool has_trigger = false;  // it was read, and exists
   bool is_update = false;    // the task's request updates the whole trigger
   bool has_taken_over = false;
-  bool wants_takeover = false;  // it has taken an object over, or waits for the journal to do so
-  bool unpairs = false;         // the downstreams must outlive the trigger
-  // The rule keeps failing for a request whose object has been deleted, so stop retrying it.
-  bool discard_request = false;
-  bool awaits_source = false;  // a clone goes, or will go, with its source
-  bool is_cut_short = false;   // `obsolete` may be incomplete
+  bool wants_takeover = false;     // it has taken an object over, or waits for the journal to do so
+  bool unpairs = false;            // the downstreams must outlive the trigger
+  std::string_view why_discarded;  // a literal; if it is set, the request is not tried again
+  bool awaits_source = false;      // a clone goes, or will go, with its source
+  bool is_cut_short = false;       // `obsolete` may be incomplete
+  bool is_settled = false;     // all that is left to do is to repeat the writes that were refused
   bool is_conclusive = false;  // `held` is complete
   bool falls_behind = false;   // the downstreams stay, but were not brought up to date
   // The resourceVersion of the trigger for which all random values were drawn; 0: they were not.
@@ -147,6 +168,7 @@ struct RuleOutcome {
   std::set<std::string> uncertain;  // UIDs of unedited objects whose update may have been stored
   std::set<std::string> maybe_created;  // for TriggerState
   std::vector<ObjectRef> contested;     // that it would generate, but another trigger or rule has
+  std::map<std::string, Owner> stale_clones;  // for TriggerState
   std::vector<Subject> written;
   std::vector<SourceRef> sources;
   std::int64_t checked_source = 0;  // as in RuleTask; 0: it has checked none
