@@ -163,7 +163,8 @@ bool ImageRules::Cover(std::string_view image, RequestContext& context, std::str
     }
     const auto value_of = [&](std::string_view name) {
       Reference reference(name);
-      return cel::Evaluate(*match.expression.program, reference, context.arena, {}).value;
+      const auto result = cel::Evaluate(*match.expression.program, reference, context.arena, {});
+      return CheckedResult(match.expression, result.value, context.arena);
     };
     const auto is_true = [](const doc::Value& value) { return value.is_bool() && value.as_bool(); };
     const doc::Value value = value_of(image);
