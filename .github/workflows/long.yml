@@ -25,7 +25,7 @@ jobs:
           - {name: extreme values of a megabyte, cache: test, command: PORTCULLIS_EXTREME_BYTES=1048576 ./dev test unit/pc_extremes_test}
           - {name: the chain and recorded requests, cache: cluster, command: ./dev test other/ctest && tests/chain/run build/release/bin/chain_simulator 2000 && tests/chain/run build/release/bin/chain_simulator library}
           - {name: long failures of neighbours, cache: cluster, command: "./dev e2e neighbours:--seconds=90"}
-          - {name: a tenth of the largest cluster, cache: cluster, command: ./dev build && export PORTCULLIS_KUBERNETES=1.34 && bench/large_cluster.py --check rbac tenants lookups && bench/large_cluster.py --check --mock clones together}
+          - {name: a tenth of the largest cluster, cache: cluster, command: ./dev build && export PORTCULLIS_KUBERNETES=1.34 && bench/large_cluster.py --check rbac tenants cel_tenants lookups && bench/large_cluster.py --check --mock clones together}
           - {name: 5000 seeds of the controllers' simulation, cache: cluster, command: ./dev test other/ctest && build/release/bin/controller_simulator 5000 1000000}
           - {name: a migration from Kyverno 1.20, cache: cluster, command: "./dev e2e migration:--from-1.20"}
           - {name: a real node, cache: cluster, command: ./dev e2e node && ./dev e2e installers:--from-release}
@@ -33,6 +33,7 @@ jobs:
           - {name: Kubernetes 1.34, cache: cluster, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}
           - {name: clang and libc++, cache: libcxx, command: apt-get install -y libc++-19-dev libc++abi-19-dev make python3-six unicode-data && tools/check_libcxx}
           - {name: ASan and UBSan, cache: sanitized, command: ./dev sanitized}
+          - {name: all hollow reviews, cache: sanitized, command: ./dev sanitized other/fuzz && build/asan/bin/hollow_replay all}
           - {name: arm64 under emulation, cache: arm64, command: ./dev package arm64 --test}
           - {name: each file compiled alone, cache: plain, command: cmake --preset plain && cmake --build build/plain --target portcullis}
           - {name: pip with a Git URL, cache: pip, command: "apt-get install -y python3-venv && python3 -m venv build/pip && build/pip/bin/pip install git+file://$PWD && build/pip/bin/portcullis version"}
