@@ -11,12 +11,14 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "cel/syntax/parser.h"
+#include "doc/accessors.h"
 #include "go/text.h"
 #include "guide/cel_mistakes.h"
 #include "guide/cel_trees.h"
 #include "guide/null_objects.h"
 #include "json/json.h"
 #include "match/match_resources.h"
+#include "mistakes/cron_weekday.h"
 #include "mistakes/debug_containers.h"
 #include "mistakes/look_up_arguments.h"
 #include "mistakes/matched_objects.h"
@@ -156,6 +158,22 @@ class MistakeFinder {
     }
   }
 
+  void CronWeekdays() {
+    std::int64_t number = 0;
+    for (const analysis::Rule& rule : analysis::RulesOf(document_.root)) {
+      const doc::Path path =
+          rule.name.empty() ? doc::Path{"spec"} : doc::Path{"spec", "rules", number++};
+      if (!MaySplitSchedule(rule)) continue;
+      for (const PolicyText& text : TextsAt(path)) {
+        if (text.is_cel() ? CelReadsFifthItem(text.text)
+                          : VariableReadsFifthItem(text.text) ||
+                                (text.name() == "jmesPath" && JmesPathReadsFifthItem(text.text)))
+          Add(text.path, "this seems to read the weekday of a cron schedule, which is always `*`",
+              "get the weekday in CEL, as in `time.now().getDayOfWeek()`");
+      }
+    }
+  }
+
   std::vector<base::Error> Take() { return std::move(found_); }
 
  private:
@@ -183,7 +201,7 @@ class MistakeFinder {
   // Another member of the object that holds a text.
   std::string_view Beside(const PolicyText& text, std::string_view name) const {
     const doc::PathView parent(text.path.data(), text.path.size() - 1);
-    return doc::Lookup(document_.root, parent)->StringAt(name);
+    return doc::ValueAt(document_.root, parent).StringAt(name);
   }
 
   variables::Template Compiled(std::string_view text) {
@@ -528,6 +546,7 @@ std::vector<base::Error> FindMistakes(const input::Document& policy,
   if (spec == nullptr || !spec->is_map()) return {};
   MistakeFinder finder(policy, types);
   finder.UnknownLookUps();
+  finder.CronWeekdays();
   if (kind == nullptr) return finder.Take();
   if (kind->family == policy::Family::kKyvernoClassic) {
     finder.ClassicPolicy();

@@ -14,6 +14,7 @@
 #include "autogen/native.h"
 #include "base/count_text.h"
 #include "base/join.h"
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "functions/crypto.h"
 #include "go/text.h"
@@ -75,7 +76,7 @@ std::string ContainerAt(std::string_view field, const Value& object) {
     if (list != "containers" && list != "initContainers" && list != "ephemeralContainers") continue;
     const Value* container = doc::Lookup(object, {path.data(), i + 1});
     if (container == nullptr ||
-        (list == "containers" && doc::Lookup(object, {path.data(), i})->size() == 1))
+        (list == "containers" && doc::ValueAt(object, {path.data(), i}).size() == 1))
       break;
     const std::string image = policy::kyverno::FullImageOf(container->StringAt("image"));
     return image.empty() ? image : std::string(container->StringAt("name")) + "=" + image;
@@ -120,9 +121,9 @@ class ExceptionWriter final : public FileWriter {
       metadata.Add("name", NameFor(result, results.resource, key));
       if (!ns_.empty()) metadata.Add("namespace", std::string_view(ns_));
       if (ttl_ns_ > 0) {
-        // Kyverno's CLI writes a duration, which never ends for an exception that is only a file.
-        const std::string ttl = for_containers_ ? policy::kyverno::TtlLabelAfter(now_ns_, ttl_ns_)
-                                                : go::GoDuration(ttl_ns_);
+        // Kyverno's CLI writes a duration. That never ends for an exception that is only a file,
+        // and applying it again does not renew it.
+        const std::string ttl = policy::kyverno::TtlLabelAfter(now_ns_, ttl_ns_);
         metadata.Add("labels", Map(policy::kyverno::kTtlLabel, doc::MakeString(arena_, ttl)));
       }
       if (for_containers_) {
@@ -144,6 +145,12 @@ class ExceptionWriter final : public FileWriter {
   }
 
   void Finish(const Summary& summary) override {
+    if (ns_.empty() && !written_.empty()) {
+      std::fputs(
+          "warning: the exceptions have no namespace, and a cluster reads them only in one that it "
+          "trusts; name that with --exception-namespace\n",
+          stderr);
+    }
     if (unsupported_ != 0) {
       std::fprintf(
           stderr,

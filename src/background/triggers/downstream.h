@@ -4,6 +4,7 @@
 // Generated objects. Kyverno's labels are their only link to policy, trigger and source.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -64,6 +65,7 @@ struct Downstream {
   bool is_paired = false;
   bool is_spared = false;  // it was unpaired on purpose
   bool is_clone = false;
+  bool was_clone = false;  // when the watch first showed it
   bool is_source = false;  // of the rule's other objects, whatever its labels say
   // This leader has seen its source, and Kyverno would notice a change of that source too.
   bool saw_source = false;
@@ -132,6 +134,11 @@ bool HasValueOfOthers(const doc::Value& object);
 bool IsAppliedByOthers(const doc::Value& object);
 // The same, but only for a server-side or client-side apply, or a Helm release.
 bool HasManifestOfOthers(const doc::Value& object);
+// Whether it is an RBAC object or a clone. Those who benefit from it must not be able to keep it.
+bool GrantsAccess(const ObjectRef& ref, const doc::Value& object);
+// Whether a deletion without a grace period spares the object, because somebody has applied a
+// manifest with another body. Unless `synced` is known, it needs only the metadata.
+bool HasOwnContent(const ObjectRef& ref, const doc::Value& object, const Fingerprint& synced = {});
 // Whether a new layout of this part can come from an edit: others have written some of its fields,
 // or it lacks some of those in `wanted`.
 bool CanBeEdited(const doc::Value& live, const doc::Value& wanted, ObjectPart part);
@@ -171,10 +178,17 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
                                        const doc::Value& live, const doc::Value& wanted,
                                        const SyncOptions& options, base::Arena& arena);
 
+// Whether it is a RoleBinding or ClusterRoleBinding whose `roleRef` differs, which no update can
+// change.
+bool ChangesRole(const ObjectRef& ref, const doc::Value& live, const doc::Value& wanted);
+
 // Deletes a generated object and, in the background, its dependents. Blocks.
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref,
                                     const doc::Value& live, Reason reason);
 
+// The labels that Owner::Of reads, with their values for this rule and trigger. Some may be empty.
+std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,
+                                               const std::string& trigger_uid);
 // The error of a rule whose object has the name of somebody else's. It says how to hand that over.
 base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
                         const std::string& trigger_uid);

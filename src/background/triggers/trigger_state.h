@@ -30,7 +30,8 @@ struct UpdateHold {
 // The sync state that a new leader could not derive from the cluster. The journal stores it.
 struct SyncMarks {
   // A clone has gone with its source. It returns with the source, even if the trigger is older than
-  // the rule. It is also set if an object is deleted that the rule cannot make without its request.
+  // the rule. It is also set if an object is deleted that the rule cannot make without its request,
+  // and before a binding is deleted in order to change its role.
   bool awaits_source = false;
   // UIDs of the objects over which somebody has applied a manifest while the rule did not generate
   // them. No rule updates or deletes them.
@@ -73,6 +74,9 @@ struct TriggerState {
   std::vector<Downstream> objects;  // that have the labels of this rule and trigger
   // By ObjectRef::Key: the objects that the rule would generate, but another trigger or rule has.
   std::set<std::string> contested;
+  // The clones that a removed rule has left under names that this rule would use: their UIDs, and
+  // what their labels say.
+  std::map<std::string, Owner> stale_clones;
   // UIDs of those that are about to pass to this trigger. Their holds are in `marks` already.
   std::set<std::string> passing_holds;
   // By ObjectRef::Key: the creations that got no answer, and that the watch has not shown yet.
@@ -128,7 +132,7 @@ class TriggerStates {
     std::erase_if(records_, [](const auto& item) {
       const TriggerState& state = item.second;
       return !state.has_applied() && !state.has_journal_entries() && state.holds.empty() &&
-             state.unsaved_marks.empty();
+             state.unsaved_marks.empty() && state.stale_clones.empty();
     });
   }
 

@@ -16,14 +16,15 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   const KyvernoPrediction prediction(*env_.view);
   RuleTask task{.rule = active.rule,
                 .causes = item.causes,
+                .settled_causes = item.settled_causes,
                 .lost_triggers = active.lost_triggers,
                 .removed_rules = parts_.removed_rules,
                 .has_grace_period = env_.grace() != 0,
                 .has_failed = item.failures.has_failed};
   ((item.causes & kUpdateRecorded) != 0 ? task.update : task.request) = item.request;
   if (!active.rule->generates) task.mutated = item.objects;
-  if (item.failures.attempts != 0 || !item.kept_key.empty())
-    task.overdue_since = item.order / 1'000'000;
+  task.queued_at = item.order / 1'000'000;
+  if (item.failures.attempts != 0 || !item.kept_key.empty()) task.overdue_since = task.queued_at;
   if (!prediction.FindsHoldsAgain()) parts_.held.RecallTargets(task);
   task.applied = parts_.store.AppliedObjects();
   if (!active.rule->synchronizes) return task;

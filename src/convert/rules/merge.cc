@@ -125,6 +125,11 @@ class MergeTranslator {
   Resolved Scalar(const Value& patch, const Site& site) {
     const Job::Quote quote(job_, patch.is_string() ? patch.as_string() : "");
     const Shape old = ShapeOf(site.value);
+    if (patch.is_string() && patch.as_string().starts_with("${") &&
+        (old.type == Type::kInt || old.type == Type::kBool || old.type == Type::kList))
+      job_.Decline(
+          "a Flux variable would become a string, which the field cannot hold",
+          "write the value in its place, and put the variable into the new policy by hand");
     const Cases current = Each(site.value, [](const Case& one) {
       return one.state == State::kValue ? Always(one.value, one.shape) : Always(State::kMissing);
     });
@@ -340,10 +345,13 @@ class MergeTranslator {
     Exprs tests;
     for (const std::string_view key : keys) {
       if (item.Find(key) == nullptr) continue;
-      const Expr wanted = ValueOf(scope_.Fill(*item.Find(key)));
-      tests.push_back(Not(IsNull(*item.Find(key))));
+      const Expr wanted = ValueOf(scope_.Fill(doc::FieldAt(item, key)));
+      tests.push_back(Not(IsNull(doc::FieldAt(item, key))));
       tests.push_back(Where(OrNull(Member({other}, key)), [&](const Case& one) {
-        return one.state == State::kValue ? Equal(one.value, wanted) : Bool(key != keys[0]);
+        if (one.state == State::kValue) return Equal(one.value, wanted);
+        if (key != keys[0]) return Bool(true);
+        // The API server drops an empty name, and a second run must still find the added item.
+        return key == "name" ? Equal(wanted, Text("")) : Bool(false);
       }));
     }
     return And(tests);
@@ -411,7 +419,7 @@ class MergeTranslator {
       const Expr other = NewLocal("e");
       const Expr names = Loop("map", list.value, other, Select(other, "name"));
       const Expr first =
-          Method(names, "indexOf", {ValueOf(scope_.Fill(*item.Find("name")))}, Type::kInt);
+          Method(names, "indexOf", {ValueOf(scope_.Fill(doc::FieldAt(item, "name")))}, Type::kInt);
       is_changed = And({Not(HasNullKey(item, site.place)), Equal(each.index, first), one.applies});
     }
     if (!is_ordered && (!one.steps.empty() || is_named))

@@ -8,9 +8,13 @@
 
 namespace portcullis::policy::kyverno {
 
-doc::Value CredentialsFor(const doc::Value& given, RequestContext& context) {
+doc::Value CredentialsFor(const doc::Value& given, RequestContext& context,
+                          std::string_view policy_namespace) {
   constexpr std::size_t kMaxPodSecrets = 16;  // each costs an API call
-  const doc::Value credentials = given.is_map() ? given : doc::Value::EmptyMap();
+  doc::Value credentials = given.is_map() ? given : doc::Value::EmptyMap();
+  if (!policy_namespace.empty())
+    credentials =
+        doc::WithEntry(context.arena, credentials, "tenant", doc::Value::String(policy_namespace));
   doc::Value spec = context.request.object;
   for (const std::string_view step : PodSpecPath(context.request.kind.kind))
     spec = MapAt(spec, step);
@@ -61,11 +65,9 @@ void CheckKeyReference(std::string_view key, const std::string& path, FieldError
       key.substr(0, key.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789"));
   if (scheme == "k8s" || !key.substr(scheme.size()).starts_with(scheme == "pkcs11" ? ":" : "://"))
     return;
-  errors.Refused(
-      path,
-      path + ": " + std::string(scheme) +
-          " keys are not supported: KMS and other external key stores are not contacted",
-      "export the key with `cosign public-key --key URL`, and put it in the policy or a Secret");
+  errors.Refused(path, path + ": " + std::string(scheme) +
+                           " keys are not supported; export the public key with `cosign public-key "
+                           "--key URL`, and put it in the policy or a Secret");
 }
 
 }  // namespace portcullis::policy::kyverno
