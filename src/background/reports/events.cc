@@ -152,10 +152,11 @@ void EventRecorder::RecordFindings(std::string_view component, const Catalog& ca
     const std::string rule = policy.name + (finding.rule.empty() ? "" : "/" + finding.rule);
     if (violates(finding)) {
       const std::string outcome = finding.outcome == Outcome::kError ? "error" : "fail";
-      Record({component, "PolicyViolation", is_blocked ? "Resource Blocked" : "Resource Passed",
-              policy, object,
+      const bool blocks = is_blocked && finding.is_enforced;
+      Record({component, "PolicyViolation", blocks ? "Resource Blocked" : "Resource Passed", policy,
+              object,
               object.Describe() + ": " + (finding.rule.empty() ? "" : "[" + finding.rule + "] ") +
-                  outcome + (is_blocked ? " (blocked)" : "") + "; " + finding.message});
+                  outcome + (blocks ? " (blocked)" : "") + "; " + finding.message});
       if (!is_blocked)
         Record({component,
                 "PolicyViolation",

@@ -46,6 +46,12 @@ Finding Finding::Of(const PolicyEntry& policy, const policy::ResultRow& row,
   out.type = policy.TypeOf(row.rule).value_or(RuleType::kValidate);
   out.rule = row.rule;
   out.outcome = row.outcome;
+  // Mutations have no failure action, so their failurePolicy alone decides.
+  const bool fails_open = policy.info->fails_open;
+  out.is_enforced =
+      out.type == RuleType::kMutate
+          ? !fails_open
+          : policy::Refuses(row.action) && (row.outcome != Outcome::kError || !fails_open);
   out.message = base::Shortened(secrets.Masked(std::string(row.message)), kMaxText);
   std::size_t size = 0;
   for (const auto& [key, value] : row.properties) {

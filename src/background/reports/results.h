@@ -40,6 +40,8 @@ struct Finding {
   std::vector<std::string> exceptions;  // "namespace/name"
   // The mutation works, but the object lacks it. That fails in a report, and passes in metrics.
   bool is_unapplied = false;
+  // At admission: if this result is a violation or an error, it denies the request.
+  bool is_enforced = false;
 
   static Finding Of(const PolicyEntry& policy, const policy::ResultRow& row,
                     const input::SecretMask& secrets);

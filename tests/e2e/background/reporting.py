@@ -131,6 +131,8 @@ def test_admission_results_of_any_replica(site, ns):
         return items(site, ns, "events", "events.k8s.io/v1")
 
     becomes("repeated denials are one event", lambda: [e.get("series", {}).get("count") for e in events() if e["action"] == "Resource Blocked"], [5])
+    becomes("an Audit policy does not claim the denial", lambda: {(e["action"], "(blocked)" in e["note"]) for e in items(site, "default", "events", "events.k8s.io/v1")
+                                                                  if f"Secret {ns}/denied" in e["note"]}, {("Resource Passed", False)})
     for what, text in (("reports", json.dumps(items(site, ns, *kind))), ("events", json.dumps(events()))):
         check(f"{what} mask Secrets", "it is ***" in text and "hunter2" not in text, text)
 
