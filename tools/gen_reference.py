@@ -105,13 +105,14 @@ def metrics() -> str:
     out = head("Metrics and alerts", "the server's sources and deploy/chart/alerts.yaml",
                "`portcullis serve` has these at `/metrics`, over HTTPS on the webhook's port. A feature that is off has no metrics.")
     out += "\n## Metrics\n" + table(["Metric", "Type", "Meaning"], ([f"`{name}`", kind, markdown(text)] for name, (kind, text) in sorted(rows.items())))
-    out += ("\n## Kyverno's metrics\n\nWith `--kyverno-compat` the server also exports these, with the labels and buckets that Kyverno's chart keeps by default.\n"
+    out += ("\n## Kyverno's metrics\n\nWith `--kyverno-compat` the server also exports these, with the labels and buckets of a default installation of Kyverno.\n"
             "With `--observe` it does not, because Kyverno counts the same requests.\n\n")
     out += "".join(f"- `{name}`\n" for name in sorted(set(re.findall(r'"(kyverno_\w+_(?:total|seconds))"', sources("src/background")))))
     out += ("\nA policy's time in a request is divided equally among its rules, and an object's time in a scan among its results. "
             "The time of a generate or mutate-existing rule includes its API calls.\n\n"
-            "A replica keeps at most 4,000 series of results, 600 of durations and 200 of calls; namespaced policies get half of that. From half of a limit on,\n"
-            "new series lack the labels for the rule and the resource. At the limit they also lack the policy's name. Sums stay exact.\n")
+            "A replica keeps at most 4,000 series of results, 600 of their durations, 1,000 of calls and 200 of their durations; namespaced policies get half of that. From half of a limit on,\n"
+            "new series lack the labels for the rule and the resource. At the limit they also lack the policy's name.\n"
+            "The counters keep as many series again with the label `resource_namespace`. Beyond that, new series lack this label. Sums stay exact.\n")
     alerts = [rule for group in yaml.safe_load((ROOT / "deploy/chart/alerts.yaml").read_text())["groups"] for rule in group["rules"]]
     out += "\n## Alerts\n\n`prometheusRule.enabled` installs these. [alerts.yaml](../../deploy/chart/alerts.yaml) has their expressions.\n"
     return out + table(["Alert", "Severity", "After", "Meaning"], (

@@ -120,9 +120,8 @@ bool HasKyvernoMetric(std::string_view name) {
 void KyvernoMetrics::Follow(std::shared_ptr<const Catalog> catalog) {
   std::unordered_set<std::uint64_t> owners;
   for (const PolicyEntry& policy : catalog->policies()) {
-    for (const std::string_view ns : {std::string_view(), PolicyLabels(policy).ns})
-      owners.insert(
-          SeriesTable::HashOf({{"policy_name", policy.info->name}, {"policy_namespace", ns}}));
+    owners.insert(SeriesTable::HashOf(
+        {{"policy_name", policy.info->name}, {"policy_namespace", PolicyLabels(policy).ns}}));
   }
   const auto after = ClassicPolicies(catalog.get());
   auto before = ClassicPolicies(catalog_.get());
@@ -155,23 +154,26 @@ void KyvernoMetrics::CountCall(const Catalog& catalog, const match::AdmissionReq
                                bool is_mutation, bool is_allowed, std::uint64_t nanoseconds,
                                std::span<const policy::ResultRow> rows,
                                std::span<const PolicyTime> times) {
-  const Cause cause{request.kind.kind, request.operation, request.dry_run, false};
+  // The request for a Namespace has its name as the namespace, but the object has none.
+  const Cause cause{request.kind.kind, request.operation, request.dry_run, false,
+                    request.kind.kind == "Namespace" ? std::string_view() : request.ns};
+  const telemetry::MetricsText::Labels call = {
+      {"request_allowed", BoolLabel(is_allowed)},
+      {"request_webhook",
+       is_mutation ? "MutatingWebhookConfiguration" : "ValidatingWebhookConfiguration"},
+      {"resource_request_operation", OperationLabel(request.operation)}};
+  const telemetry::MetricsText::Labels kind = {{"resource_kind", cause.kind}};
   const std::lock_guard lock(mutex_);
-  requests_.Observe({kRequestsMetric,
-                     {{"request_allowed", BoolLabel(is_allowed)},
-                      {"request_webhook", is_mutation ? "MutatingWebhookConfiguration"
-                                                      : "ValidatingWebhookConfiguration"},
-                      {"resource_request_operation", OperationLabel(request.operation)}},
-                     {},
-                     {{"resource_kind", cause.kind}}},
-                    nanoseconds);
+  // Kyverno's chart asks to drop resource_namespace everywhere, but only its histograms do.
+  requests_.Count({kRequestsMetric, call, {}, kind, false, {{"resource_namespace", request.ns}}});
+  reviews_.Observe({kReviewDurationMetric, call, {}, kind}, nanoseconds);
   // An address stands for a policy only while `catalog_` keeps that policy alive.
   const bool is_followed =
       catalog_ != nullptr && catalog_->snapshot().policies == catalog.snapshot().policies;
-  const std::uint64_t of_cause =
-      MixedWith(base::kHashSeed, std::uint64_t{base::HashBytes(cause.kind)} << 32U |
-                                     static_cast<std::uint64_t>(cause.operation) << 1U |
-                                     (cause.is_dry_run ? 1U : 0U));
+  const std::uint64_t of_cause = MixedWith(MixedWith(base::kHashSeed, base::HashBytes(cause.ns)),
+                                           std::uint64_t{base::HashBytes(cause.kind)} << 32U |
+                                               static_cast<std::uint64_t>(cause.operation) << 1U |
+                                               (cause.is_dry_run ? 1U : 0U));
   // Both are in the order of evaluation. The rules of a policy share its time equally.
   for (std::size_t first = 0, end = 0; first < rows.size(); first = end) {
     const policy::PolicyInfo* info = rows[first].policy;
@@ -234,11 +236,12 @@ KyvernoMetrics::ResultSeries KyvernoMetrics::SeriesOf(const PolicyEntry& policy,
   ResultSeries out;
   out.results = &results_.Find({names->results,
                                 fixed,
-                                {{"policy_name", policy.info->name}},
+                                {{"policy_name", policy.info->name}, {"policy_namespace", of.ns}},
                                 {{"resource_kind", cause.kind},
                                  {"resource_request_operation", OperationLabel(cause.operation)},
                                  {"rule_name", rule}},
-                                kind.namespaced});
+                                kind.namespaced,
+                                {{"resource_namespace", cause.ns}}});
   if (!is_timed) return out;
   out.durations =
       &durations_.Find({names->duration,
@@ -254,7 +257,7 @@ void KyvernoMetrics::AddTo(telemetry::MetricsText& out) const {
   out.Begin(kRequestsMetric, "counter", "Calls of the webhooks.");
   requests_.AddCounts(kRequestsMetric, out);
   out.Begin(kReviewDurationMetric, "histogram", "Time to answer a call.");
-  requests_.AddHistograms(kRequestsMetric, out);
+  reviews_.AddHistograms(kReviewDurationMetric, out);
   for (const MetricNames& names : kKyvernoMetricNames) {
     out.Begin(names.results, "counter", "Results of policies and their rules.");
     results_.AddCounts(names.results, out);

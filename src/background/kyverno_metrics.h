@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BACKGROUND_KYVERNO_METRICS_H_
 #define PORTCULLIS_BACKGROUND_KYVERNO_METRICS_H_
 
-// Kyverno's metrics about requests and policies, with the labels that its chart keeps by default
+// Kyverno's metrics about requests and policies, with the labels of a default installation
 // (docs/server-monitoring.md). Counting allocates only for a new series. Thread-safe.
 
 #include <array>
@@ -33,6 +33,7 @@ class KyvernoMetrics {
     match::Operation operation = match::Operation::kCreate;
     bool is_dry_run = false;
     bool is_background = true;
+    std::string_view ns = {};  // of the object
   };
 
   // These policies are in force from now on. The series of others end. One thread calls it.
@@ -67,8 +68,9 @@ class KyvernoMetrics {
 
   mutable std::mutex mutex_;
   std::shared_ptr<const Catalog> catalog_;
+  telemetry::SeriesTable requests_{1000};
   // A histogram takes 18 lines of the page.
-  telemetry::SeriesTable requests_{200};
+  telemetry::SeriesTable reviews_{200};
   telemetry::SeriesTable results_{4000};
   telemetry::SeriesTable durations_{600};
   telemetry::SeriesTable changes_{1000};

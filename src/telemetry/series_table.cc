@@ -29,10 +29,15 @@ SeriesTable::Series& SeriesTable::Find(const Key& key) {
   const std::uint64_t bare = Chained(HashOf(key.fixed), base::HashBytes(key.metric));
   std::uint64_t owner = HashOf(key.owner);
   std::uint64_t optional = HashOf(key.optional);
-  const auto hash = [&] { return Chained(Chained(bare, owner), optional); };
+  std::uint64_t detail = HashOf(key.detail);
+  const auto hash = [&] { return Chained(Chained(Chained(bare, owner), optional), detail); };
   if (const auto known = series_.find(hash()); known != series_.end()) return known->second;
-  if (series_.size() >= room / 2) optional = 0;
-  if (series_.size() >= room && !series_.contains(hash())) owner = 0;
+  if (detailed_ >= room) detail = 0;
+  if (detail == 0) {
+    const std::size_t used = series_.size() - detailed_;
+    if (used >= room / 2 && !series_.contains(hash())) optional = 0;
+    if (used >= room && !series_.contains(hash())) owner = 0;
+  }
   const auto [place, is_new] = series_.try_emplace(hash());
   Series& series = place->second;
   if (!is_new) return series;
@@ -41,6 +46,11 @@ SeriesTable::Series& SeriesTable::Find(const Key& key) {
   series.labels_ = LabelText(key.fixed);
   if (owner != 0) series.labels_ += "," + LabelText(key.owner);
   if (optional != 0) series.labels_ += "," + LabelText(key.optional);
+  if (detail != 0) {
+    series.labels_ += "," + LabelText(key.detail);
+    series.has_detail_ = true;
+    ++detailed_;
+  }
   series.labels_.shrink_to_fit();
   return series;
 }
@@ -56,7 +66,9 @@ void SeriesTable::Series::Observe(std::uint64_t nanoseconds) {
 
 void SeriesTable::KeepOwners(const std::unordered_set<std::uint64_t>& owners) {
   std::erase_if(series_, [&](const auto& item) {
-    return item.second.owner_ != 0 && !owners.contains(item.second.owner_);
+    const bool ends = item.second.owner_ != 0 && !owners.contains(item.second.owner_);
+    if (ends && item.second.has_detail_) --detailed_;
+    return ends;
   });
 }
 

@@ -3,8 +3,10 @@
 
 // A bounded number of series whose labels come from requests and policies. A table that fills up
 // loses detail, never counts: new series lack their optional labels once it is half full, and also
-// the labels of their owner once it is full. Tenants fill at most half as much. One thread at a
-// time.
+// the labels of their owner once it is full. Tenants fill at most half as much.
+//
+// Series with detail labels have a second capacity of the same size, so that they crowd out no
+// others. Once that is used up, new series lack those labels. One thread at a time.
 
 #include <array>
 #include <cstddef>
@@ -28,6 +30,7 @@ class SeriesTable {
     MetricsText::Labels owner;     // these name a policy
     MetricsText::Labels optional;  // these have any number of values
     bool is_tenant = false;
+    MetricsText::Labels detail = {};  // these multiply the series, and are dropped first
   };
   // Upper bounds of a histogram, in milliseconds.
   static constexpr std::array<std::uint64_t, 15> kBounds = {
@@ -47,6 +50,7 @@ class SeriesTable {
     std::string_view metric_;
     std::string labels_;
     std::uint64_t owner_ = 0;  // 0: none
+    bool has_detail_ = false;
   };
 
   explicit SeriesTable(std::size_t capacity) : capacity_(capacity) {}
@@ -66,6 +70,7 @@ class SeriesTable {
 
  private:
   const std::size_t capacity_;
+  std::size_t detailed_ = 0;                          // series that have detail labels
   std::unordered_map<std::uint64_t, Series> series_;  // by a hash of the labels
 };
 

@@ -51,6 +51,19 @@ TEST(SeriesTable, TenantsLeaveRoomAndSeriesEndWithTheirOwner) {
   EXPECT_EQ(page.find("policy=\"0\""), std::string::npos) << page;
 }
 
+TEST(SeriesTable, DetailIsDroppedFirstAndCrowdsOutNothing) {
+  SeriesTable table(10);
+  const auto count = [&](std::string_view policy, std::string_view ns) {
+    table.Count({"m", {{"a", "b"}}, {{"policy", policy}}, {{"kind", "Pod"}}, false, {{"ns", ns}}});
+  };
+  for (int i = 0; i < 100; ++i) count("old", std::to_string(i % 50));
+  for (const char* line : {R"(kind="Pod",ns="9"} 2)", R"(policy="old",kind="Pod"} 80)"})
+    EXPECT_NE(CountsIn(table).find(line), std::string::npos) << CountsIn(table);
+  table.KeepOwners({});
+  count("new", "shop");
+  EXPECT_NE(CountsIn(table).find(R"(ns="shop"} 1)"), std::string::npos) << CountsIn(table);
+}
+
 TEST(SeriesTable, HistogramsAreCumulative) {
   SeriesTable table(4);
   for (const std::uint64_t milliseconds : {5U, 6U, 40'000U})

@@ -109,7 +109,8 @@ base::Result<std::vector<Finding>> ReportSync::Scan(const ApiResource& resource,
     for (const Finding& finding : out)
       metrics_->CountResult(*finding.policy, finding.rule,
                             finding.is_unapplied ? policy::Outcome::kPass : finding.outcome,
-                            {resource.kind}, static_cast<std::uint64_t>(time.count()) / out.size());
+                            {.kind = resource.kind, .ns = MetadataField(object, "namespace")},
+                            static_cast<std::uint64_t>(time.count()) / out.size());
   }
   std::erase_if(out, [&](const Finding& finding) {
     return !IsStored(policy::OutcomeName(finding.outcome), tuning_);

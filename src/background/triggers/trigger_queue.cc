@@ -93,7 +93,8 @@ struct TriggerQueue::Run {
   void CountResults(KyvernoMetrics& metrics, std::chrono::nanoseconds time) const {
     const std::vector<Finding>& findings = outcomes.back().findings;
     for (const Finding& one : findings)
-      metrics.CountResult(*one.policy, one.rule, one.outcome, {trigger.resource->kind},
+      metrics.CountResult(*one.policy, one.rule, one.outcome,
+                          {.kind = trigger.resource->kind, .ns = trigger.ns},
                           static_cast<std::uint64_t>(time.count()) / findings.size());
   }
 

@@ -4,9 +4,10 @@ import collections
 import random
 import re
 
+import yaml
 from safety.installation import eventually
 from safety.objects import NOT_BAD, classic, deny, mutating, thing, validating
-from stage import check, config_map
+from stage import ROOT, check, config_map
 
 CLASSIC = {"policy_background_mode": "false", "policy_name": "classic", "policy_type": "cluster", "policy_validation_mode": "enforce"}
 
@@ -28,19 +29,23 @@ def test_names_labels_and_counts(site):
     for o in (config_map("good"), config_map("bad"), config_map("bad"), config_map("labelled", labels={"bad": ""})):
         site.create(o)
     request = {"resource_kind": "ConfigMap", "resource_request_operation": "create"}
+    place = {"resource_namespace": "default"}
     denied = request | {"request_allowed": "false", "request_webhook": "ValidatingWebhookConfiguration"}
     rule = CLASSIC | {"rule_name": "r", "rule_type": "validate"}
     failed = rule | {"dry_run": "true", "rule_execution_cause": "admission_request", "rule_result": "fail", "resource_kind": "ConfigMap"}
     cel = {"execution_cause": "admission_request", "policy_background_mode": "true"}
     for name, labels, count in [
-        ("kyverno_admission_requests_total", denied, 3), ("kyverno_admission_review_duration_seconds_count", denied, 3),
-        ("kyverno_policy_results_total", failed | request, 2),
+        ("kyverno_admission_requests_total", denied | place, 3), ("kyverno_admission_review_duration_seconds_count", denied, 3),
+        ("kyverno_policy_results_total", failed | request | place | {"policy_namespace": "-"}, 2),
         ("kyverno_policy_execution_duration_seconds_bucket", failed | {"policy_namespace": "-", "le": "30"}, 2),
-        ("kyverno_validating_policy_results_total", cel | request | {"policy_name": "cel", "policy_validation_mode": "Deny", "result": "fail"}, 1),
+        ("kyverno_validating_policy_results_total", cel | request | place | {"policy_name": "cel", "policy_validation_mode": "Deny", "result": "fail"}, 1),
         ("kyverno_policy_rule_info_total", rule | {"status_ready": "true"}, 1),
         ("kyverno_policy_changes_total", CLASSIC | {"policy_namespace": "-", "policy_change_type": "created"}, 1),
     ]:
         check(f"{name} has Kyverno's labels", (labels, count) in samples(replica, name), samples(replica, name))
+    for name, published in yaml.safe_load((ROOT / "tests/data/kyverno-metric-labels.yaml").read_text()).items():
+        lacking = set(published["labels"]).difference(*(labels for labels, _ in samples(replica, name)))
+        check(f"{name} has the labels of a published page", lacking == set(published.get("lacking", [])), lacking)
     check("mutations are counted and timed", total(replica, "kyverno_mutating_policy_results_total", policy_name="label", result="pass") >= 4 and
           total(replica, "kyverno_mutating_policy_execution_duration_seconds_sum") > 0)
     site.remove(policy)
@@ -64,12 +69,21 @@ def test_counts_survive_changes_of_policies(site):
         check(f"{name} counts each result in its own series", found == wanted, (found, wanted))
 
 
+def test_each_namespace_counts_apart(site):
+    replica = site.replica("--kyverno-compat")
+    site.enact(classic("classic"))
+    for namespace in "default", "kube-public", "default":
+        replica.review(config_map("a", namespace), "configmaps")
+    found = {labels["resource_namespace"]: value for labels, value in samples(replica, "kyverno_policy_results_total", dry_run="false")}
+    check("results have their own namespace", found == {"default": 2, "kube-public": 1}, found)
+
+
 def test_series_are_bounded(site):
     replica = site.replica("--kyverno-compat")
     site.enact(classic("classic"))
     for number in range(300):
         replica.review(thing(f"Kind{number}", "a", f"namespace-{number}", "example.com/v1"), f"kind{number}s")
-    found = samples(replica, "kyverno_admission_requests_total", request_allowed="true", resource_request_operation="create")
+    found = samples(replica, "kyverno_admission_review_duration_seconds_count", request_allowed="true", resource_request_operation="create")
     check("many kinds lose their label, and no count", len(found) <= 101 and sum(value for _, value in found) >= 300, len(found))
 
 
