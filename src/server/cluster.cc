@@ -7,6 +7,7 @@
 #include "go/encoding.h"
 #include "json/json.h"
 #include "lookup/role_look_ups.h"
+#include "policy/kyverno/crds/outdated.h"
 #include "world/api_path.h"
 
 namespace portcullis::server {
@@ -26,6 +27,21 @@ std::string DataKey(const lookup::ClusterResource& resource) {
 // The account is not meant to read it, or there is no such resource.
 bool IsUnavailable(const kube::Reflector& informer) {
   return informer.problem_status() == 403 || informer.problem_status() == 404;
+}
+
+// Returns why the CRD is outdated, and logs each change of that.
+std::string CheckInstalledCrd(const doc::Value& crd, const StoredDocument* previous,
+                              telemetry::Log& log) {
+  std::string why = policy::kyverno::WhyCrdIsOutdated(crd);
+  if (previous == nullptr ? why.empty() : why == previous->why_outdated) return why;
+  const std::string_view name = kube::MetadataField(crd, "name");
+  if (why.empty()) {
+    log.Write(telemetry::Level::kInfo, "a CRD is up to date again", {{"crd", name}});
+  } else {
+    log.Write(telemetry::Level::kWarning, "a CRD is outdated",
+              {{"crd", name}, {"problem", why}, {"hint", policy::kyverno::kUpdateCrdsAdvice}});
+  }
+  return why;
 }
 
 }  // namespace
@@ -166,6 +182,8 @@ void ClusterWatch::OnDiscovered() {
     }
     const auto store = [this, &kind](const doc::Value& object, const StoredDocument* previous) {
       StoredDocument stored = StoreDocument(kind.resource, object, previous);
+      if (kind.resource.kind == "CustomResourceDefinition")
+        stored.why_outdated = CheckInstalledCrd(object, previous, log_);
       if (stored.object != nullptr) options_.policy_changed(stored.object->path);
       return stored;
     };

@@ -18,6 +18,7 @@ struct StoredDocument {
   std::shared_ptr<const controllers::ClusterObject> object;  // null: it is not needed
   std::string status;                                        // JSON
   bool defines_policies = false;  // an established CRD of a kind that is evaluated
+  std::string why_outdated = {};  // of such a CRD: the fields that it drops or refuses
 };
 using DocumentInformer = kube::Informer<StoredDocument>;
 using DataInformer = kube::Informer<std::shared_ptr<const lookup::CachedObject>>;

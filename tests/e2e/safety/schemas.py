@@ -3,9 +3,10 @@
 import base64
 import json
 
+from operators import run
 from safety.fault_proxy import FaultProxy
 from safety.installation import eventually
-from safety.objects import classic, mutating, rules, thing
+from safety.objects import CEL, classic, mutating, rules, thing
 from stage import check, definition
 
 GROUP = "parts.example.com"
@@ -118,3 +119,37 @@ def test_newer_cluster(site):
     site.patch(adds, {"spec": mutating("adds", "Object{spec: Object.spec{prats: 1}}", match=rules("pods"))["spec"]})
     site.wait_ready(adds)
     check("a misspelt field is still an error", ".spec.prats: field not declared" in mutated_pod(site, replica, pod))
+
+
+def test_outdated_crds(site):
+    """One CRD prunes a field, as Kyverno's do. The other keeps unknown fields, as our earlier ones do, but requires what a new field replaces."""
+    def make_older(name, change):
+        crd = site.get(thing("CustomResourceDefinition", name, version="apiextensions.k8s.io/v1"))
+        for version in crd["spec"]["versions"]:
+            change(version["schema"]["openAPIV3Schema"]["properties"]["spec"])
+        site.patch(crd, {"spec": crd["spec"]})
+
+    def prune(spec):
+        del spec["properties"]["validations"], spec["x-kubernetes-preserve-unknown-fields"]
+
+    def require_another(spec):
+        del spec["properties"]["apiCall"]
+        spec["required"] = ["kubernetesResource"]
+
+    def warnings():
+        return [json.loads(line) for line in replica.log().splitlines() if "a CRD is outdated" in line]
+
+    def keeps_validations():
+        spec = {"policyRefs": [{"name": "p", "kind": "ValidatingPolicy"}], "validations": [{"expression": "true"}]}
+        return "validations" in site.create(thing("PolicyException", "e", "default", CEL, spec=spec)).document.get("spec", {})
+
+    replica = site.replica()
+    check("our own CRDs are current", not warnings() and keeps_validations(), warnings())
+    make_older("policyexceptions.policies.kyverno.io", prune)
+    make_older("globalcontextentries.kyverno.io", require_another)
+    wanted = ["it drops spec.validations", "it refuses spec.apiCall without kubernetesResource"]
+    check("the log names each field once", eventually(lambda: [one["problem"] for one in warnings()] == wanted), warnings())
+    check("which the API server does drop", eventually(lambda: not keeps_validations()))
+    status, _, errors = run(["bash", "-o", "pipefail", "-c", warnings()[0]["hint"].partition("with: ")[2]], env=site.kubectl.environment)
+    check("the advice works", status == 0 and eventually(keeps_validations), errors)
+    check("and the log says so", eventually(lambda: replica.log().count("a CRD is up to date again") == 2), replica.log())
