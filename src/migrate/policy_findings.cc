@@ -128,7 +128,8 @@ class NameCheck {
 std::string FirstErrorOf(const world::PolicySource& source) {
   if (source.report.errors.empty()) return "its kind or version is not supported";
   const base::Error& error = source.report.errors.front();
-  return (error.path.empty() ? "" : error.path + ": ") +
+  return (error.path.empty() || error.message.starts_with(error.path + ": ") ? ""
+                                                                             : error.path + ": ") +
          error.message.substr(0, error.message.find('\n'));
 }
 

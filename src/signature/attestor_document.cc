@@ -53,7 +53,8 @@ base::Result<Attestor> ReadAttestor(const doc::Value& cosign, bool is_classic) {
     if (attestor.key.empty()) {
       return Invalid(reference.empty() ? "the public key is empty"
                                        : "key " + reference +
-                                             " is not supported here: give the public key as PEM");
+                                             " is not supported here: export the public key with "
+                                             "`cosign public-key --key URL`, and give it as PEM");
     }
   } else if (!At(cosign, "certificate").is_null()) {
     attestor.certificate = AttestorText(cosign, "certificate.cert.value");
