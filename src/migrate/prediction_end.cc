@@ -90,7 +90,8 @@ base::Result<void> AddChanges(background::ClusterClient& client, background::Pol
     out.push_back({"change", change.object.Describe() + " (" + cause + ")",
                    "it will be " + std::string(kVerbs[static_cast<std::size_t>(change.verb)]) +
                        (change.reason.empty() ? "" : ", because " + std::string(change.reason)),
-                   "If it must stay as it is, change its rule or exempt its trigger first."});
+                   "If it must stay as it is, save a copy and change its rule first. A rule with "
+                   "synchronize deletes the objects that it no longer generates."});
   };
   PlanChanges(client, view, enabled, sink);
   if (outage) return *outage;
@@ -115,7 +116,8 @@ void AddRuleEffects(const background::TriggerRule& rule, std::vector<Effect>& ou
     if (rule.is_cel() && !rule.is_volatile)
       add(rule.applies ? "it will no longer update existing objects when the policy is edited"
                        : "it will no longer update objects that exist already",
-          "If they should follow their source and policy, turn synchronize on.");
+          "Usually nothing is needed. With synchronize they would follow the policy, but their "
+          "edits would be undone, and they would be deleted with their trigger or the policy.");
     return;
   }
   if (rule.is_volatile) {
