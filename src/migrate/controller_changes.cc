@@ -14,6 +14,7 @@
 #include "background/reports/results.h"
 #include "background/triggers/downstream.h"
 #include "migrate/policy_findings.h"
+#include "migrate/sleeping_findings.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -38,7 +39,8 @@ std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object)
 
 // At each start and each hour, Kyverno runs synchronized rules again for all their triggers. With
 // generateExisting, a GeneratingPolicy rewrites its objects also if it does not synchronize.
-bool KyvernoRegenerates(const TriggerRule& rule) {
+bool KyvernoRegenerates(const Kyverno& kyverno, const TriggerRule& rule) {
+  if (!rule.is_cel() && kyverno.KnownVersion() >= MinorAndPatch(20, 0)) return false;
   return rule.generates && rule.is_volatile &&
          (rule.synchronizes || (rule.is_cel() && rule.on_existing));
 }
@@ -70,8 +72,9 @@ void ForEachGenerated(const Survey& survey, const GeneratedVisitor& visit,
 }
 
 // `object` is one of the rule's, or empty.
-void NoteRegeneration(const TriggerRule& rule, const std::string& object, Findings& findings) {
-  if (KyvernoRegenerates(rule))
+void NoteRegeneration(const Kyverno& kyverno, const TriggerRule& rule, const std::string& object,
+                      Findings& findings) {
+  if (KyvernoRegenerates(kyverno, rule))
     findings.Attention(
         "rollback-regenerates", rule.policy->Describe(),
         "it uses random values or the time. Kyverno can overwrite its objects with new values "
@@ -103,11 +106,13 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   writers.cleanup = writers.ttl = false;
   sink.change = [&](const std::string& cause, const background::Change& change) {
     constexpr std::string_view kVerbs[] = {"create", "update", "delete"};
-    findings.Attention("controller-change", cause,
-                       "the controllers would " +
-                           std::string(kVerbs[static_cast<std::size_t>(change.verb)]) +
-                           " these objects; scan --plan shows the changes",
-                       change.object.Describe());
+    const std::string verb(kVerbs[static_cast<std::size_t>(change.verb)]);
+    const std::string policy = cause.substr(0, cause.find(", rule "));
+    if (AddSleepingEffect(survey, policy, verb, change.object.Describe(), findings)) return;
+    findings.Attention(
+        "controller-change", cause,
+        "the controllers would " + verb + " these objects; scan --plan shows the changes",
+        change.object.Describe());
   };
   sink.hold = [&](const std::string& cause, const background::Hold& hold) {
     findings.Note("held", cause,
@@ -117,10 +122,11 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   };
   PlanChanges(survey.client, *survey.view, writers, sink);
 
-  // Kyverno would delete the same at its next run.
   controllers::Selection deleters = survey.controllers;
   deleters.generate = deleters.mutate_existing = false;
   sink.change = [&](const std::string& cause, const background::Change& change) {
+    if (AddSleepingEffect(survey, cause, "delete", change.object.Describe(), findings)) return;
+    // Kyverno would delete the same at its next run.
     const background::ApiResource& resource = *change.object.resource;
     if (survey.grants.Allows(Component::kCleanup, {"delete", resource.group, resource.plural,
                                                    change.object.ns, change.object.name}))
@@ -130,12 +136,12 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   PlanChanges(survey.client, *survey.view, deleters, sink);
 
   const std::vector<TriggerRule>& rules = survey.catalog().rules();
-  const auto is_followed = [](const TriggerRule& rule) {
-    return rule.synchronizes || KyvernoRegenerates(rule);
+  const auto is_followed = [&](const TriggerRule& rule) {
+    return rule.synchronizes || KyvernoRegenerates(survey.kyverno, rule);
   };
   if (!writers.generate || std::ranges::none_of(rules, is_followed)) return;
   for (const TriggerRule& rule : rules) {
-    NoteRegeneration(rule, {}, findings);
+    NoteRegeneration(survey.kyverno, rule, {}, findings);
     if (const std::string_view when = WhenKyvernoKeepsEdits(rule); !when.empty())
       findings.Note("edits-undone",
                     rule.policy->Describe() + (rule.is_cel() ? "" : ", rule " + rule.name),
@@ -143,7 +149,7 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
                         std::string(when));
   }
   const auto check = [&](const TriggerRule& rule, const Value& object, std::string description) {
-    NoteRegeneration(rule, description, findings);
+    NoteRegeneration(survey.kyverno, rule, description, findings);
     // The table names the policy, and this adds its objects.
     using analysis::Deletes;
     if (rule.synchronizes && !rule.MatchesEvents() &&
@@ -158,11 +164,12 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
 
 std::vector<std::string> RollbackObstacles(const Survey& survey) {
   std::vector<std::string> out;
-  if (std::ranges::none_of(survey.catalog().rules(), KyvernoRegenerates)) return out;
+  const auto regenerates = std::bind_front(KyvernoRegenerates, std::cref(survey.kyverno));
+  if (std::ranges::none_of(survey.catalog().rules(), regenerates)) return out;
   ForEachGenerated(
       survey,
       [&](const TriggerRule& rule, const Value&, const std::string& description) {
-        if (KyvernoRegenerates(rule))
+        if (regenerates(rule))
           out.push_back("Kyverno can overwrite the random values or times in " + description +
                         " (" + rule.policy->Describe() + ")");
       },

@@ -1,6 +1,7 @@
 # The codes of `migrate plan` and `migrate check`, by their usual level. After an edit, run tools/gen_reference.py.
 attention:
   policy-broken: A policy does not load. This blocks the cut-over
+  policy-asleep: A classic policy or exception that Kyverno 1.20 does not run, and what it would do under Portcullis. This blocks the cut-over until you delete or accept it
   exception-broken: A PolicyException does not load
   exception-expired: The TTL label of a PolicyException has run out, so Portcullis will validate what it exempts
   result-differs: Kyverno's report has another verdict for an object. `pass`, `skip` and no result count as the same verdict
@@ -22,7 +23,9 @@ attention:
   cloud-identity: A cloud identity or registry login of Kyverno that the values cannot carry over completely
   exception-starts: Exceptions that Kyverno ignores, and that Portcullis will apply
   not-carried-over: Objects of Kyverno's chart or release that Portcullis has no counterpart for, such as a FlowSchema
-  monitoring: A scrape configuration needs a look
+  pod-settings: Pull secrets, annotations, labels and other settings of Kyverno's Pods that the values lack. Extra containers alone are a note
+  flux-dependent: A HelmRelease or Kustomization depends on Kyverno or checks its health. This blocks the removal of Kyverno from Git
+  monitoring: A scrape configuration needs a look, or the plan cannot enable the alerts of Portcullis
   metric-missing: A rule or dashboard uses a metric, label or target that Portcullis lacks
   chart-denied: A policy denies an object of our chart, so Helm would fail. The plan assumes a user whom no policy exempts
   chart-triggers: Installing our chart makes Kyverno generate objects in the namespace of Portcullis, such as a second PodDisruptionBudget, which would block evictions
@@ -31,7 +34,7 @@ attention:
   namespace-enforced: Policies will apply in Kyverno's namespace
   namespace-shared: Both engines share a namespace
   synchronized: Argo CD, Flux, Config Sync, Fleet, kapp or an operator manages Kyverno, and would start it again. This is unrelated to `not-synchronized`
-  untested-version: Kyverno is not 1.19
+  untested-version: Kyverno is neither 1.19 nor 1.20. For 1.20, which is tested only with a stand-in, this is a note
 note:
   minor-difference: A documented difference that only unusual requests meet, such as those for which a rule fails, or that only reorders a list
   lookup: The values let policies read this resource
@@ -43,6 +46,7 @@ note:
   chart-unchecked: Helm cannot render the chart, or a policy cannot be evaluated for its objects
   not-compared: Policies whose results could not be compared
   report-outdated: Objects whose report is older than the object or its policy
+  crd-outdated: CRDs that would drop or refuse a field that Portcullis knows
   kept: Objects that the uninstall keeps
   held: Objects that Kyverno has left out of date, and that the controllers will hold
   edits-undone: A rule under which Kyverno keeps some edits of generated objects, and Portcullis undoes them

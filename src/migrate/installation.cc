@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
+#include <limits>
 #include <set>
+#include <system_error>
 #include <utility>
 
 #include "base/join.h"
@@ -78,6 +80,18 @@ base::Result<Kyverno> ReadKyverno(background::ClusterClient& client, const std::
           out.other_namespaces.emplace(MetadataField(one, "namespace"));
       });
   if (!listed.ok() && listed.error().code != base::ErrorCode::kForbidden) return listed.error();
+  return out;
+}
+
+// Reads "v1.19.2-rc.1" if `major` is "1.". A tag such as "v1.19" moves to the newest patch.
+std::optional<MinorAndPatch> ParseMinorAndPatch(std::string_view text, std::string_view major) {
+  if (text.starts_with('v')) text.remove_prefix(1);
+  if (!text.starts_with(major)) return std::nullopt;
+  MinorAndPatch out(0, std::numeric_limits<int>::max());
+  const char* const end = text.data() + text.size();
+  const auto [rest, error] = std::from_chars(text.data() + major.size(), end, out.first);
+  if (error != std::errc()) return std::nullopt;
+  if (rest != end && *rest == '.') std::from_chars(rest + 1, end, out.second);
   return out;
 }
 
@@ -175,6 +189,20 @@ std::string Kyverno::Version() const {
   const std::size_t colon = image.find_last_of(":/");
   if (colon == std::string_view::npos || image[colon] != ':') return "unknown";
   return std::string(image.substr(colon + (image.substr(colon).starts_with(":v") ? 2 : 1)));
+}
+
+std::optional<MinorAndPatch> Kyverno::KnownVersion() const {
+  if (const auto tag = ParseMinorAndPatch(Version(), "1.")) return tag;
+  const std::string_view label = LabelsOf(admission().object).StringAt(kVersionLabel);
+  // Chart 3.9 installs Kyverno 1.19. Their patch numbers need not agree.
+  if (const auto chart = ParseMinorAndPatch(label, "3."); chart && chart->first < 100)
+    return MinorAndPatch(chart->first + 10, std::numeric_limits<int>::max());
+  return ParseMinorAndPatch(label, "1.");
+}
+
+bool Kyverno::HasLabelProtectionOff() const {
+  return !admission().program().Switch("protectGenerationLabels", true,
+                                       "FLAG_PROTECT_GENERATION_LABELS");
 }
 
 std::string Kyverno::ConfigMapName() const {

@@ -73,6 +73,9 @@ inline constexpr std::array kComponents = {Component::kAdmission, Component::kBa
 // "admission-controller".
 std::string_view ComponentName(Component component);
 
+// {19, 2} stands for Kyverno 1.19.2.
+using MinorAndPatch = std::pair<int, int>;
+
 struct Kyverno {
   std::string ns;  // empty: it is not installed
   std::array<std::optional<Deployment>, kComponents.size()> deployments;
@@ -89,6 +92,18 @@ struct Kyverno {
   // The rest needs the admission controller.
   const Deployment& admission() const { return *(*this)[Component::kAdmission]; }
   std::string Version() const;
+  // From the image's tag, or else from the version label. Nullopt: neither tells it.
+  std::optional<MinorAndPatch> KnownVersion() const;
+  // An unknown version counts as the newest, which needs the most care.
+  bool IsOlderThan(MinorAndPatch version) const {
+    return KnownVersion().value_or(version) < version;
+  }
+  // Whether the user has set --protectGenerationLabels=false.
+  bool HasLabelProtectionOff() const;
+  // Whether its webhook lets only its own accounts set the labels of generated objects.
+  bool ProtectsGenerationLabels() const {
+    return !IsOlderThan({19, 2}) && !HasLabelProtectionOff();
+  }
   std::string ConfigMapName() const;
   // Empty: Helm did not install it.
   std::string Release() const;

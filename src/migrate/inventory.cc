@@ -12,12 +12,12 @@
 namespace portcullis::migrate {
 namespace {
 
-// The server reads all but the last, which limits a queue of Kyverno.
+// The server reads all but the last three, which limit a queue of Kyverno.
 constexpr std::string_view kKnownKeys =
     "defaultRegistry, enableDefaultRegistryMutation, excludeClusterRoles, excludeGroups,"
     "excludeRoles, excludeUsernames, generateSuccessEvents, matchConditions, maxContextSize,"
     "resourceFilters, successEventActions, webhookAnnotations, webhookLabels, webhooks,"
-    "updateRequestThreshold";
+    "enableUpdateRequestCleanup, updateRequestCleanupTTL, updateRequestThreshold";
 
 // Whether a key of the ConfigMap for metrics asks for no more than Kyverno's chart does.
 bool IsUsualForMetrics(std::string_view key, std::string_view text) {

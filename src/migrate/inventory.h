@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_INVENTORY_H_
 #define PORTCULLIS_MIGRATE_INVENTORY_H_
 
-// Each flag, ConfigMap key and object of a Kyverno installation is carried over or known to be
-// irrelevant. Anything else is a finding (docs/migrate.md). Blocks.
+// Each flag, ConfigMap key, Pod setting and object of a Kyverno installation is carried over or
+// known to be irrelevant. Anything else is a finding (docs/migrate.md). Blocks.
 
 #include "migrate/findings.h"
 #include "migrate/leftovers.h"
@@ -12,6 +12,7 @@ namespace portcullis::migrate {
 
 void AccountForFlags(const Kyverno& kyverno, Findings& findings);
 base::Result<void> AccountForKeys(const Survey& survey, Findings& findings);
+void AccountForPodSettings(const Survey& survey, Findings& findings);
 void AccountForObjects(const Survey& survey, const Leftovers& leftovers, Findings& findings);
 
 }  // namespace portcullis::migrate

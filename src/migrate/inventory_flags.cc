@@ -17,10 +17,10 @@ constexpr std::string_view kCarriedFlags =
     "imagePullSecrets, imageVerifyCacheEnabled, imageVerifyCacheTTLDuration,"
     "mutatingAdmissionPolicyReports, omitEvents, openreportsEnabled, policyReports,"
     "protectManagedResources, registryCredentialHelpers, tufMirror, tufRoot, tufRootRaw,"
-    "webhookServerPort,"
+    "protectGenerationLabels, webhookServerPort,"
     "FLAG_ENABLE_HTTP_IN_NAMESPACED_POLICIES, FLAG_FORCE_FAILURE_POLICY_IGNORE,"
     "FLAG_GENERATE_MUTATING_ADMISSION_POLICY, FLAG_GENERATE_VALIDATING_ADMISSION_POLICY,"
-    "FLAG_PROTECT_MANAGED_RESOURCES";
+    "FLAG_PROTECT_GENERATION_LABELS, FLAG_PROTECT_MANAGED_RESOURCES";
 
 constexpr std::string_view kIrrelevantFlags =
     // Workers, queues, caches and rates.
@@ -64,6 +64,9 @@ constexpr FixedFlag kFixedFlags[] = {
      "the reports controller of Portcullis always scans existing objects"},
     {"dumpPatches", "FLAG_DUMP_PATCHES", "false", kNoDumps},
     {"dumpPayload", "", "false", kNoDumps},
+    {"enableDecisionTraces", "", "false",
+     "Portcullis does not trace its decisions; portcullis explain shows how a policy judges an "
+     "object"},
     {"enableDeferredLoading", "FLAG_ENABLE_DEFERRED_LOADING", "true",
      "Portcullis loads a context entry only when a rule reads it, so an unused one cannot fail"},
     {"enableTracing", "", "false", "Portcullis sends no traces"},

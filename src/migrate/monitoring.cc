@@ -1,10 +1,12 @@
 #include "migrate/monitoring.h"
 
 #include <algorithm>
-#include <cstddef>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
-#include "background/kyverno_metrics.h"
 #include "base/join.h"
 #include "doc/accessors.h"
 #include "json/json.h"
@@ -14,54 +16,6 @@ namespace portcullis::migrate {
 namespace {
 
 constexpr std::string_view kMonitoringGroup = "monitoring.coreos.com";
-
-bool IsMissingMetric(std::string_view name) {
-  // A colon marks the result of a recording rule.
-  if (!name.starts_with("kyverno_") || Contains(name, ":")) return false;
-  for (const std::string_view suffix : {"_bucket", "_sum", "_count"}) {
-    if (name.ends_with(suffix)) name.remove_suffix(suffix.size());
-  }
-  return !background::HasKyvernoMetric(name);
-}
-
-struct QueryWords {
-  std::vector<std::string_view> names;
-  std::vector<std::string_view> strings;
-
-  bool IsAboutKyverno() const {
-    return std::ranges::any_of(names,
-                               [](std::string_view name) { return name.starts_with("kyverno_"); });
-  }
-};
-
-QueryWords SplitQuery(std::string_view query) {
-  constexpr std::string_view kNameCharacters =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_:";
-  QueryWords out;
-  for (std::size_t at = 0, end = 0; at < query.size(); at = end) {
-    const char first = query[at];
-    end = at + 1;
-    if (first == '#') {
-      end = query.find('\n', at);
-    } else if (first == '"' || first == '\'' || first == '`') {
-      while (end < query.size() && query[end] != first)
-        end += query[end] == '\\' && first != '`' ? 2U : 1U;
-      const std::string_view text = query.substr(at + 1, end - at - 1);
-      const bool is_metric = !out.names.empty() && out.names.back() == "__name__";
-      // Alternatives of a regular expression are names. Any other pattern stays whole.
-      const bool has_names = is_metric && !Contains(text, "(");
-      for (std::size_t from = 0, to = 0; from <= text.size(); from = to + 1) {
-        to = has_names ? std::min(text.find('|', from), text.size()) : text.size();
-        (is_metric ? out.names : out.strings).push_back(text.substr(from, to - from));
-      }
-      ++end;
-    } else if (Contains(kNameCharacters, {&first, 1})) {
-      end = query.find_first_not_of(kNameCharacters, at);
-      out.names.push_back(query.substr(at, end - at));
-    }
-  }
-  return out;
-}
 
 class MonitoringChooser {
  public:
@@ -83,6 +37,7 @@ class MonitoringChooser {
                    [this](const Value& one) { AddMonitor(one, "podMetricsEndpoints", pods_); }));
     PC_TRY(ListAll(survey_.client, kMonitoringGroup, "prometheusrules", {},
                    [this](const Value& rules) { AddRules(rules); }));
+    PC_TRY(ChooseAlerts());
     return ListAll(survey_.client, "", "configmaps",
                    {.label_selector = "grafana_dashboard", .page_size = 10},
                    [this](const Value& dashboards) { CheckDashboards(dashboards); });
@@ -92,7 +47,7 @@ class MonitoringChooser {
     doc::MapBuilder out(values);
     if (!monitor_.is_null()) out.Set("serviceMonitor", monitor_);
     if (!dashboard_.is_null()) out.Set("grafanaDashboard", dashboard_);
-    if (!rules_.empty())
+    if (!rule_labels_.is_null())
       out.Set("prometheusRule",
               MapWithoutUnset(arena_, {{"enabled", Value::Bool(true)},
                                        {"labels", rule_labels_},
@@ -101,6 +56,53 @@ class MonitoringChooser {
   }
 
  private:
+  std::set<std::string> Missing(std::string_view query) const {
+    return MissingIn(query, targets_, {kyverno_.ns, survey_.found.portcullis.ns});
+  }
+
+  // Enables our alerts, with the first labels of the team's that a Prometheus selects.
+  base::Result<void> ChooseAlerts() {
+    const auto tell = [this](const std::string& message) {
+      findings_.Attention("monitoring", "Alerts", message);
+    };
+    if (monitor_.is_null() && !labels_of_kyverno_rules_.empty() &&
+        !doc::BoolAt(survey_.own_values, {"prometheusRule", "enabled"}))
+      tell(
+          "you have rules about Kyverno, but no monitor that the plan could copy. To be alerted "
+          "when Portcullis is down, enable serviceMonitor and prometheusRule in my-values.yaml");
+    if (monitor_.is_null() && rules_.empty()) return {};
+    if (survey_.client.resources()->Find(kMonitoringGroup, {}, "prometheusrules") == nullptr) {
+      tell(
+          "the cluster has no PrometheusRules. To be alerted when Portcullis is down, load "
+          "alerts.yaml of its chart wherever you keep your rules");
+      return {};
+    }
+    std::vector<Value> choices = labels_of_kyverno_rules_;
+    choices.insert(choices.end(), labels_of_other_rules_.begin(), labels_of_other_rules_.end());
+    choices.push_back(MapAt(monitor_, "labels"));
+    bool has_prometheus = false;
+    auto chosen = choices.end();
+    PC_TRY(ListAll(survey_.client, kMonitoringGroup, "prometheuses", {}, [&](const Value& one) {
+      has_prometheus = true;
+      const Value given = FieldAt(one, {"spec", "ruleSelector"});
+      if (!given.is_map()) return;  // it then loads no rules
+      const match::LabelSelector selector = match::LabelSelector::Compile(given);
+      chosen = std::find_if(choices.begin(), chosen,
+                            [&](const Value& labels) { return selector.Matches(labels); });
+    }));
+    rule_labels_ = chosen == choices.end() ? choices.front() : *chosen;
+    if (has_prometheus && chosen == choices.end() &&
+        FieldAt(survey_.own_values, {"prometheusRule", "labels"}).is_null())
+      tell(
+          "no Prometheus would load the alerts of Portcullis; put the labels of its ruleSelector "
+          "into prometheusRule.labels in my-values.yaml");
+    findings_.Note("monitoring-copied", "Alerts",
+                   "values.yaml enables those of Portcullis, such as PortcullisDown. Check that "
+                   "Prometheus loads rules from the namespace " +
+                       survey_.found.portcullis.ns + ", and that they are routed to somebody");
+    return {};
+  }
+
   // `scraped` is the Service itself, or the Pod template.
   void AddTarget(const Value& object, const Value& scraped, std::vector<Value>& labels) {
     targets_.insert(NameOf(object));
@@ -170,10 +172,13 @@ class MonitoringChooser {
         NameOf(object) == "portcullis")
       return;
     const bool is_kyvernos = kyverno_.Owns(object);
+    bool is_about_kyverno = is_kyvernos;
     for (const Value& group : doc::Items(MapAt(object, "spec"), "groups")) {
       for (const Value& rule : doc::Items(group, "rules")) {
         if (is_kyvernos) rules_.push_back(doc::DeepCopy(arena_, rule));
-        const std::set<std::string> missing = MissingIn(rule.StringAt("expr"), targets_);
+        const std::set<std::string> missing = Missing(rule.StringAt("expr"));
+        is_about_kyverno =
+            is_about_kyverno || !missing.empty() || ReadsKyvernoMetric(rule.StringAt("expr"));
         if (missing.empty()) continue;
         findings_.Attention("metric-missing", Describe(object),
                             std::string("the rule ")
@@ -182,10 +187,12 @@ class MonitoringChooser {
                                 .append(", which Portcullis does not have"));
       }
     }
+    // Argo CD may prune whatever has the instance label of one of its Applications.
+    (is_about_kyverno ? labels_of_kyverno_rules_ : labels_of_other_rules_)
+        .push_back(
+            doc::WithoutEntry(arena_, SelectingLabels(object), "app.kubernetes.io/instance"));
     if (!is_kyvernos) return;
-    rule_labels_ = SelectingLabels(object);
-    findings_.Note("monitoring-copied", "PrometheusRules",
-                   "values.yaml has their rules, and enables the alerts of Portcullis",
+    findings_.Note("monitoring-copied", "PrometheusRules", "values.yaml has their rules",
                    Describe(object));
   }
 
@@ -198,8 +205,8 @@ class MonitoringChooser {
           text.is_string() ? json::Parse(text.as_string(), arena).value_or(Value()) : Value();
       ForEachMember(dashboard, [&](std::string_view key, const Value& value) {
         if (key != "expr" || !value.is_string()) return;
-        is_about_kyverno = is_about_kyverno || SplitQuery(value.as_string()).IsAboutKyverno();
-        missing.merge(MissingIn(value.as_string(), targets_));
+        is_about_kyverno = is_about_kyverno || ReadsKyvernoMetric(value.as_string());
+        missing.merge(Missing(value.as_string()));
       });
     }
     if (!missing.empty())
@@ -226,28 +233,13 @@ class MonitoringChooser {
   std::vector<Value> pods_;      // the same
   Value monitor_;
   Value dashboard_;
-  Value rule_labels_;
+  std::vector<Value> labels_of_kyverno_rules_;
+  std::vector<Value> labels_of_other_rules_;
+  Value rule_labels_;  // null: our alerts stay off
   std::vector<Value> rules_;
 };
 
 }  // namespace
-
-std::set<std::string> MissingIn(std::string_view query, const std::set<std::string>& targets) {
-  const QueryWords words = SplitQuery(query);
-  const bool is_about_kyverno = words.IsAboutKyverno();
-  std::set<std::string> out;
-  for (const std::string_view name : words.names) {
-    const bool is_pattern = name.find_first_of(".*+?([") != std::string_view::npos;
-    if (IsMissingMetric(name))
-      out.insert((is_pattern ? "any metric like " : "") + std::string(name));
-    if (is_about_kyverno && name == "resource_namespace")
-      out.emplace("the label resource_namespace");
-  }
-  for (const std::string_view text : words.strings) {
-    if (targets.contains(std::string(text))) out.insert("the target " + std::string(text));
-  }
-  return out;
-}
 
 base::Result<Value> WithMonitoring(const Survey& survey, const Value& values, base::Arena& arena,
                                    Findings& findings) {

@@ -9,6 +9,7 @@
 #include "background/cluster/objects.h"
 #include "base/join.h"
 #include "migrate/policy_findings.h"
+#include "migrate/sleeping_findings.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -70,6 +71,9 @@ base::Result<void> ObjectChecks::AddObject(const ApiResource& resource, const Va
     is_example_final_[finding.policy] = is_best;
     examples_[finding.policy->Describe()] = Describe(object);
   }
+  if (!survey_.sleeping.all().empty() && !IsExempt(object))
+    PC_TRY(TrySleepingPolicies(survey_, evaluator_, background::RequestFor(resource, object),
+                               findings_));
   return mutations_.empty() ? base::Result<void>() : CheckMutations(resource, object);
 }
 
@@ -158,17 +162,20 @@ bool ObjectChecks::IsResultExpected(const ReportComparison::Difference& differen
          (difference.time > changed || background::NowSeconds() - changed > kScanDelay);
 }
 
+bool ObjectChecks::RunsInKyverno(const PolicyEntry& policy) const {
+  return policy.info->type->family != policy::Family::kNative &&
+         !survey_.sleeping.Has(policy.Describe());
+}
+
 void ObjectChecks::Count(const PolicyEntry& policy, bool is_compared) {
-  if (policy.info->type->family == policy::Family::kNative) return;
+  if (!RunsInKyverno(policy)) return;
   ++(is_compared ? coverage_.compared : coverage_.uncompared);
   if (is_compared) compared_.insert(&policy);
 }
 
 bool ObjectChecks::Judge(const ReportComparison::Difference& difference) {
   const PolicyEntry* policy = difference.policy;
-  if (policy == nullptr || difference.object.is_null() ||
-      policy->info->type->family == policy::Family::kNative)
-    return false;
+  if (policy == nullptr || difference.object.is_null() || !RunsInKyverno(*policy)) return false;
   // Results for objects that admission never sees change no verdict.
   if (difference.reported.empty() &&
       (!background::IsStored(*difference.ours.begin(), survey_.tuning) ||
@@ -214,8 +221,7 @@ void ObjectChecks::TellCoverage(const ReportComparison& comparison) {
   for (const PolicyEntry& policy : survey_.catalog().policies()) {
     const bool checks =
         policy.Has(policy::RuleType::kValidate) || policy.Has(policy::RuleType::kVerifyImages);
-    if (policy.info->type->family == policy::Family::kNative || comparison.IsHandedOver(policy) ||
-        !(checks || Needs(policy)))
+    if (!RunsInKyverno(policy) || comparison.IsHandedOver(policy) || !(checks || Needs(policy)))
       continue;
     ++coverage_.policies;
     if (compared_.contains(&policy)) {

@@ -51,6 +51,8 @@ class ObjectChecks {
     bool repeats = false;
   };
 
+  // Otherwise Kyverno has no results to compare.
+  bool RunsInKyverno(const background::PolicyEntry& policy) const;
   void Count(const background::PolicyEntry& policy, bool is_compared);
   void TellCoverage(const ReportComparison& comparison);
   // Whether admission never sees the current object.

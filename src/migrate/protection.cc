@@ -190,10 +190,7 @@ bool IsOwnedInFlux(const Value& object, const std::string& group, const Value& o
 }
 
 bool IsReadyInFlux(const Value& owner) {
-  return std::ranges::any_of(
-      doc::Items(MapAt(owner, "status"), "conditions"), [](const Value& condition) {
-        return condition.StringAt("type") == "Ready" && condition.StringAt("status") == "True";
-      });
+  return ReadyConditionOf(owner).StringAt("status") == "True";
 }
 
 // Flux retries a refused deletion, and is not ready until it has succeeded. `config` is Kyverno's
@@ -216,6 +213,10 @@ base::Result<void> CheckFlux(background::ClusterClient& client, const std::strin
       out.push_back(Describe(owner) + " is being deleted with its policies; suspend it, " +
                     (plural == "helmreleases" ? "delete Helm's Secrets for its release, " : "") +
                     "and restore it in Git");
+    } else if (ReadyConditionOf(owner).StringAt("reason") == "DependencyNotReady") {
+      out.push_back(Describe(owner) +
+                    " has policies and waits for a dependency; if that is Kyverno, point its "
+                    "dependsOn at Portcullis");
     } else if (!IsReadyInFlux(owner)) {
       out.push_back(
           Describe(owner) +

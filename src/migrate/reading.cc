@@ -18,6 +18,13 @@ std::string_view AnnotationOf(const Value& object, std::string_view name) {
   return MapAt(MapAt(object, "metadata"), "annotations").StringAt(name);
 }
 
+Value ReadyConditionOf(const Value& object) {
+  for (const Value& condition : doc::Items(MapAt(object, "status"), "conditions")) {
+    if (condition.StringAt("type") == "Ready") return condition;
+  }
+  return Value::EmptyMap();
+}
+
 std::vector<std::string> CommaItems(std::string_view text) {
   std::vector<std::string> out;
   for (std::size_t at = 0; at < text.size();) {

@@ -29,6 +29,8 @@ std::string NameOf(const Value& object);
 // "Deployment shop/web".
 std::string Describe(const Value& object);
 std::string_view AnnotationOf(const Value& object, std::string_view name);
+// An empty map if its status has no condition of the type Ready.
+Value ReadyConditionOf(const Value& object);
 // The items of "a, b", without empty ones.
 std::vector<std::string> CommaItems(std::string_view text);
 // Whether the item is one of those.

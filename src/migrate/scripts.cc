@@ -43,6 +43,7 @@ Assignments ScriptVariables(const Survey& survey, const Leftovers& leftovers,
   set_list("kyverno_deployments", deployments);
   set_list("kyverno_admission", admission);
   set_list("kyverno_controllers", others);
+  set("kyverno_container", kyverno.admission().program().container().StringAt("name"));
   set("release", kyverno.Release());
   set("release_namespace",
       AnnotationOf(kyverno.admission().object, "meta.helm.sh/release-namespace"));
@@ -68,6 +69,12 @@ std::string WithVariables(std::string_view script, const Assignments& variables)
 
 }  // namespace
 
+std::vector<std::string> OptionalPlanFiles() {
+  std::vector<std::string> out = {"rbac.yaml", std::string(kSleepingFile)};
+  for (const Stage stage : kStages) out.emplace_back(FileOf(stage));
+  return out;
+}
+
 std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,
                                 const Leftovers& leftovers, const ScriptOptions& options) {
   const auto yaml_of = [](const Value& value) { return yaml::ToString(value); };
@@ -79,8 +86,16 @@ std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,
       {"values.yaml", notice + yaml_of(values.values)},
       {"controllers.yaml", notice + yaml_of(values.controllers)},
       {"settings.yaml", yaml_of(MapWithoutUnset(arena, {{"kyvernoSettings", values.settings}}))}};
-  for (const Stage stage : kStages)
-    out.push_back({std::string(FileOf(stage)), yaml_of(StageValues(values, stage, arena))});
+  // No script can stop a commit, so the stages that would wake a policy are withheld.
+  const bool may_enforce = survey.sleeping.Unaccepted().empty();
+  for (const Stage stage : kStages) {
+    if (may_enforce || stage == Stage::kObserve)
+      out.push_back({std::string(FileOf(stage)), yaml_of(StageValues(values, stage, arena))});
+  }
+  if (!survey.sleeping.all().empty())
+    out.push_back(
+        {std::string(kSleepingFile),
+         base::Join(survey.sleeping.all(), "", [](const auto& one) { return one.first + "\n"; })});
   const Assignments variables = ScriptVariables(survey, leftovers, options);
   for (const PlanFile& file : ScriptTemplates())
     out.push_back({file.name, WithVariables(file.text, variables)});

@@ -21,6 +21,9 @@ struct ScriptOptions {
   std::string chart;
 };
 
+// The names of the files that PlanFiles may leave out. Those of an earlier plan must then go.
+std::vector<std::string> OptionalPlanFiles();
+
 std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,
                                 const Leftovers& leftovers, const ScriptOptions& options);
 

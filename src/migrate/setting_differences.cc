@@ -12,8 +12,6 @@
 namespace portcullis::migrate {
 namespace {
 
-constexpr std::string_view kTestedKyverno = "1.19.";
-
 // Variables by which Kyverno's libraries choose whom to trust and how to log in.
 bool IsTrustVariable(std::string_view name) {
   constexpr std::string_view kStarts[] = {"SIGSTORE_",    "COSIGN_", "SSL_CERT_", "DOCKER_CONFIG",
@@ -60,12 +58,29 @@ void CheckSelectors(const Survey& survey, Findings& findings) {
   }
 }
 
+void CheckKyvernoVersion(const Kyverno& kyverno, Findings& findings) {
+  const auto tell = [&](Level level, const char* message) {
+    findings.Add({level, "untested-version", "Kyverno " + kyverno.Version(), message});
+  };
+  if (!kyverno.KnownVersion()) {
+    tell(Level::kAttention,
+         "neither its image nor its labels tell its version, so the plan assumes 1.20, which runs "
+         "no classic policies");
+  } else if (kyverno.IsOlderThan({19, 0})) {
+    tell(Level::kAttention,
+         "the migration from this version is not tested. Rehearse on a staging cluster, or "
+         "upgrade to 1.19, and no further: 1.20 no longer runs classic policies");
+  } else if (!kyverno.IsOlderThan({21, 0})) {
+    tell(Level::kAttention,
+         "the plan knows only Kyverno 1.19 and 1.20; rehearse on a staging cluster");
+  } else if (!kyverno.IsOlderThan({20, 0})) {
+    tell(Level::kNote,
+         "the migration from 1.20 is tested with a stand-in, and not with the real program");
+  }
+}
+
 void CheckFlags(const Survey& survey, Findings& findings) {
   const Kyverno& kyverno = survey.kyverno;
-  if (!kyverno.Version().starts_with(kTestedKyverno))
-    findings.Attention("untested-version", "Kyverno " + kyverno.Version(),
-                       "only the migration from Kyverno " + std::string(kTestedKyverno) +
-                           "x is tested. Upgrade first, or rehearse on a staging cluster");
   if (const std::string_view tool = kyverno.admission().Synchronizer(); !tool.empty())
     findings.Attention("synchronized", Describe(kyverno.admission().object),
                        std::string(tool) +
@@ -73,9 +88,9 @@ void CheckFlags(const Survey& survey, Findings& findings) {
                            "the scripts with KYVERNO_SYNC_SUSPENDED=yes");
   const Program admission = kyverno.admission().program();
   if (kyverno.ProtectsManagedResources(Component::kAdmission))
-    findings.Attention(
-        "setting", "--protectManagedResources",
-        "Portcullis does not deny changes of generated objects; write a policy for that");
+    findings.Attention("setting", "--protectManagedResources",
+                       "Portcullis does not deny changes of generated objects; the policy in "
+                       "examples/generated-objects/protect.yaml does");
   for (const Value& variable : doc::Items(admission.container(), "env")) {
     if (const std::string name(variable.StringAt("name")); IsTrustVariable(name))
       findings.Attention("setting", name,
@@ -178,6 +193,7 @@ void CheckAccounts(const Survey& survey, Findings& findings) {
 }  // namespace
 
 base::Result<void> FindSettingDifferences(const Survey& survey, Findings& findings) {
+  CheckKyvernoVersion(survey.kyverno, findings);
   CheckFlags(survey, findings);
   CheckIgnoredValues(survey, findings);
   CheckSelectors(survey, findings);

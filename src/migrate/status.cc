@@ -26,6 +26,13 @@ bool DeletesWithRule(const Value& request) {
              [](const Value& entry) { return doc::BoolAt(entry, {"deleteDownstream"}); });
 }
 
+// Kyverno registers the protection of its labels whether or not it has loaded a policy.
+bool HasWebhookForPolicies(const Value& configuration) {
+  return std::ranges::any_of(doc::Items(configuration, "webhooks"), [](const Value& webhook) {
+    return webhook.StringAt("name") != "protect-generation-labels.kyverno.svc";
+  });
+}
+
 // Such a server only records work for the controllers' own Deployment.
 bool DelegatesControllers(const Program& program) {
   return program.Flag("controllers-role") == "webhook";
@@ -145,8 +152,8 @@ class StatusReader {
                      has_kyverno_webhooks_ = true;
                      if (NameOf(configuration) != name) return;
                      const std::int64_t created = background::CreationOf(configuration).seconds;
-                     is_registered = !doc::Items(configuration, "webhooks").empty() ||
-                                     own.is_null() || background::NowSeconds() - created > kSettled;
+                     is_registered = HasWebhookForPolicies(configuration) || own.is_null() ||
+                                     background::NowSeconds() - created > kSettled;
                    }));
     if (!is_registered) out_.kyverno_enforces.push_back("Kyverno has not registered " + name);
     return {};
@@ -180,7 +187,14 @@ class StatusReader {
       out_.kyverno_enforces = {"Kyverno's admission controller has no available Pod"};
       out_.kyverno_has_dead_webhooks = has_kyverno_webhooks_;
     }
-    return kyverno_.Uses(Component::kBackground) ? CountPendingRequests() : base::Result<void>();
+    if (!kyverno_.Uses(Component::kBackground)) return {};
+    out_.kyverno_protects_labels =
+        kyverno_[Component::kAdmission] && kyverno_.ProtectsGenerationLabels();
+    out_.kyverno_trusts_portcullis =
+        kyverno_.ProgramOf(Component::kAdmission)
+            .Flag("backgroundServiceAccountName")
+            .starts_with("system:serviceaccount:" + portcullis_.ns + ":portcullis");
+    return CountPendingRequests();
   }
 
   // As `serve` decides it.
@@ -382,6 +396,9 @@ Reasons Status::Problems() const {
                                                    : "neither Kyverno nor Portcullis is installed");
   if (kyverno_runs_controllers && MayRunControllers(*this))
     out.emplace_back("both engines run controllers; run cut-over.sh or rollback.sh");
+  if (kyverno_runs_controllers && kyverno_trusts_portcullis)
+    out.emplace_back(
+        "an unfinished rollback keeps Kyverno from generating objects; run rollback.sh");
   if (is_paused && Phase() == "done")
     out.emplace_back("no engine runs controllers, because those of Portcullis are paused");
   if (lacks_worker)

@@ -49,6 +49,10 @@ struct Status {
   bool kyverno_runs_controllers = false;
   bool kyverno_lacks_controllers = false;  // a cut-over has stopped one
   bool kyverno_has_dead_webhooks = false;
+  // Its webhook would deny what the controllers of Portcullis generate during a rollback.
+  bool kyverno_protects_labels = false;
+  // A rollback has told that webhook to trust them in place of its own background controller.
+  bool kyverno_trusts_portcullis = false;
   std::size_t pending_requests = 0;
   // It is deleting the objects of a removed rule, which Portcullis does not know.
   std::vector<std::string> kyverno_may_stop;

@@ -11,6 +11,7 @@
 #include "controllers/selection.h"
 #include "migrate/grants.h"
 #include "migrate/installation.h"
+#include "migrate/sleeping_policies.h"
 #include "world/builder.h"
 
 namespace portcullis::migrate {
@@ -43,9 +44,10 @@ struct Survey {
   const Kyverno& kyverno;
   base::Arena arena;
   Grants grants;
-  std::string cluster_id;  // the UID of kube-system
-  Value config;            // Kyverno's ConfigMap; null if it is missing
-  Value own_values;        // my-values.yaml of the plan; null without one
+  std::string cluster_id;     // the UID of kube-system
+  Value config;               // Kyverno's ConfigMap; null if it is missing
+  Value own_values;           // my-values.yaml of the plan; null without one
+  SleepingPolicies sleeping;  // none after the cut-over, when Portcullis runs them
   std::vector<Value> accounts;
   std::vector<Value> context_entries;
   std::vector<ExceptionPlace> exceptions;

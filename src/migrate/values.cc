@@ -60,6 +60,8 @@ class ValueChooser {
                  {"kyvernoCompat", Value::Bool(true)},
                  {"predictKyverno", Value::Bool(true)},
                  {"kyvernoConfig", config == "kyverno/kyverno" ? std::string() : config},
+                 {"protectGenerationLabels",
+                  kyverno_.HasLabelProtectionOff() ? Value::Bool(false) : Value()},
                  {"lookUp", doc::MakeStringList(arena_, look_ups.granted)},
                  {"parameters", TextListOrNull(arena_, look_ups.parameters)},
                  {"exceptionNamespaces", doc::MakeStringList(arena_, survey_.exception_namespaces)},

@@ -19,13 +19,17 @@
 #include "doc/literals.h"
 #include "migrate/chart_admission.h"
 #include "migrate/controller_changes.h"
+#include "migrate/flux_dependents.h"
 #include "migrate/inventory.h"
 #include "migrate/monitoring.h"
 #include "migrate/object_checks.h"
+#include "migrate/outdated_crds.h"
 #include "migrate/own_values.h"
 #include "migrate/scripts.h"
+#include "migrate/sleeping_findings.h"
 #include "migrate/stages.h"
 #include "pipeline/cluster/compare_reports.h"
+#include "policy/kyverno/crds/outdated.h"
 #include "project/render/render.h"
 #include "report/output.h"
 #include "yaml/yaml.h"
@@ -45,6 +49,8 @@ class MigrationPlanner {
     Check(surveyed);
     Check(CheckChart());
     Check(migrate::FindSettingDifferences(survey_, findings_));
+    Check(CheckCrds());
+    migrate::DescribeSleepingPolicies(survey_, findings_);
     CheckObjects();
     migrate::FindControllerChanges(
         survey_, findings_,
@@ -69,9 +75,23 @@ class MigrationPlanner {
   base::Result<void> SurveyInstallation() {
     PC_ASSIGN(leftovers_, migrate::FindLeftovers(survey_, findings_));
     PC_ASSIGN(values_.values, migrate::WithMonitoring(survey_, values_.values, arena_, findings_));
+    PC_ASSIGN(flux_,
+              migrate::FindFluxDependents(survey_.client, survey_.kyverno, arena_, findings_));
     migrate::AccountForFlags(survey_.kyverno, findings_);
+    migrate::AccountForPodSettings(survey_, findings_);
     migrate::AccountForObjects(survey_, leftovers_, findings_);
     return migrate::AccountForKeys(survey_, findings_);
+  }
+
+  // Only a note, because no stored policy can have such a field.
+  base::Result<void> CheckCrds() {
+    PC_ASSIGN(const std::vector<std::string> outdated, migrate::OutdatedCrds(survey_.client));
+    for (const std::string& one : outdated)
+      findings_.Note("crd-outdated", "CRDs",
+                     "these cannot store every field that Portcullis knows; " +
+                         std::string(policy::kyverno::kUpdateCrdsAdvice),
+                     one);
+    return {};
   }
 
   // The stage `enforce` has every object that is created while Kyverno enforces.
@@ -104,10 +124,14 @@ class MigrationPlanner {
                             .selects = [](std::string_view, std::string_view) { return true; },
                             .differs = std::bind_front(&migrate::ObjectChecks::Judge, &checks),
                             .agrees = std::bind_front(&migrate::ObjectChecks::Agree, &checks)});
+    const auto needs_objects = [this](const background::PolicyEntry& policy) {
+      return migrate::ObjectChecks::Needs(policy) ||
+             (policy.info->type->has_rules && survey_.sleeping.Has(policy.Describe()));
+    };
     if (ReadReports(cluster_, comparison) != pipeline::StoredReports::kIncomplete) {
-      pipeline::CompareObjects(cluster_, comparison,
-                               {migrate::ObjectChecks::Needs,
-                                std::bind_front(&migrate::ObjectChecks::AddObject, &checks)});
+      pipeline::CompareObjects(
+          cluster_, comparison,
+          {needs_objects, std::bind_front(&migrate::ObjectChecks::AddObject, &checks)});
     }
     checks.Finish(comparison);
     Check(migrate::FindPolicyDifferences(survey_, checks.examples(), findings_));
@@ -130,7 +154,7 @@ class MigrationPlanner {
     const std::string summary = (directory / "plan.json").string();
     // A values.yaml that somebody wrote must not be lost.
     const bool is_plan = fs::exists(summary, error);
-    std::vector<std::string> names = {"rbac.yaml"};
+    std::vector<std::string> names = migrate::OptionalPlanFiles();
     for (const migrate::PlanFile& file : files) names.push_back(file.name);
     for (const std::string& name : names) {
       if (!is_plan && fs::exists(directory / name, error))
@@ -144,7 +168,10 @@ class MigrationPlanner {
       return base::WriteWhole(summary, report::JsonText(Document(), 2) + "\n");
     };
     PC_TRY(write_summary());
-    if (values_.bindings.empty()) fs::remove(directory / "rbac.yaml", error);
+    for (const std::string& name : migrate::OptionalPlanFiles()) {
+      if (std::ranges::count(files_, name) == 0 && !fs::remove(directory / name, error) && error)
+        return base::OutputError((directory / name).string(), "cannot remove it", error.value());
+    }
     for (const migrate::PlanFile& file : files) {
       PC_TRY(base::WriteWhole((directory / file.name).string(), file.text));
       if (file.text.starts_with("#!"))
@@ -182,7 +209,8 @@ class MigrationPlanner {
          {"kyverno", MapWithoutUnset(arena_, {{"namespace", kyverno.ns},
                                               {"release", kyverno.Release()},
                                               {"version", kyverno.Version()},
-                                              {"configMap", kyverno.ConfigMapName()}})},
+                                              {"configMap", kyverno.ConfigMapName()},
+                                              {"flux", flux_}})},
          {"values", values_.values},
          {"controllers", doc::MapAt(values_.controllers, "controllers")},
          {"files", doc::MakeStringList(arena_, files_)},
@@ -221,6 +249,7 @@ class MigrationPlanner {
   migrate::Findings findings_;
   migrate::ChartValues values_;
   migrate::Leftovers leftovers_;
+  doc::Value flux_;
   std::vector<std::string> files_;
   migrate::Coverage coverage_;
   std::size_t equal_ = 0;

@@ -4,12 +4,14 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <cstdio>
 #include <optional>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "background/triggers/backlog.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/migration_site.h"
@@ -18,13 +20,17 @@
 #include "go/time.h"
 #include "go/url.h"
 #include "migrate/controller_changes.h"
+#include "migrate/flux_dependents.h"
 #include "migrate/leftovers.h"
+#include "migrate/outdated_crds.h"
 #include "migrate/own_values.h"
 #include "migrate/prediction_end.h"
 #include "migrate/protection.h"
+#include "migrate/sleeping_policies.h"
 #include "migrate/stages.h"
 #include "migrate/status.h"
 #include "migrate/values.h"
+#include "policy/kyverno/crds/outdated.h"
 #include "report/output.h"
 
 namespace portcullis::cli {
@@ -37,6 +43,9 @@ struct MigrationVerdict {
   std::vector<std::string> obstacles;
   bool lists_effects = false;
   std::vector<migrate::Effect> effects;
+  // The rest is read only without --before.
+  std::optional<base::Result<std::int64_t>> held_objects;  // nullopt: there are no controllers
+  std::vector<std::string> outdated_crds;
 };
 
 // The plan's objects that must stay. Without a plan, only Kyverno's namespace can be known.
@@ -116,11 +125,45 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
             is_last ? migrate::FinishObstacles(client, doc::MapAt(plan, "kyverno"))
                     : migrate::RemovalObstacles(client, KeptObjects(args, plan)));
   out.obstacles.insert(out.obstacles.end(), dangers.begin(), dangers.end());
+  PC_ASSIGN(const std::vector<std::string> dependents,
+            migrate::FluxDependentObstacles(client, doc::MapAt(plan, {"kyverno", "flux"})));
+  out.obstacles.insert(out.obstacles.end(), dependents.begin(), dependents.end());
   // The plans of earlier releases lack the file.
   if (!is_last && !out.status.keeps_policies &&
       std::ranges::count(doc::StringsAt(plan, "files"), "keep-policies.yaml") != 0)
     out.obstacles.emplace_back("policies could be pruned; apply keep-policies.yaml of the plan");
   return out;
+}
+
+base::Result<std::int64_t> CountHeldObjects(background::ClusterClient& client,
+                                            const std::string& ns) {
+  PC_ASSIGN(const background::Backlog backlog, background::Backlog::Read(client, ns, "portcullis"));
+  return static_cast<std::int64_t>(
+      backlog.totals()[static_cast<std::size_t>(background::BacklogState::kHeld)]);
+}
+
+// What only the user can settle, so that --wait does not wait for it.
+base::Result<void> AddOpenDecisions(const Args& args, background::ClusterClient& client,
+                                    MigrationVerdict& verdict) {
+  PC_ASSIGN(
+      const std::vector<std::string> sleeping,
+      migrate::SleepingObstacles(client, verdict.found, verdict.step, args.migrate.directory));
+  verdict.obstacles.insert(verdict.obstacles.end(), sleeping.begin(), sleeping.end());
+  if (!args.migrate.step.empty()) return {};
+  // The journal is in Secrets. A user who may not read them still gets the rest.
+  if (verdict.status.has_controllers)
+    verdict.held_objects = CountHeldObjects(client, verdict.found.portcullis.ns);
+  if (verdict.status.Phase() == "done") {
+    PC_ASSIGN(verdict.outdated_crds, migrate::OutdatedCrds(client));
+  }
+  return {};
+}
+
+std::string HeldObjectsText(const base::Result<std::int64_t>& count) {
+  if (!count.ok()) return "unknown: " + count.error().message;
+  if (*count == 0) return {};
+  return std::to_string(*count) + (*count == 1 ? " generated object" : " generated objects") +
+         "; portcullis triggers list shows how to end each hold";
 }
 
 doc::Value EffectsDocument(const std::vector<migrate::Effect>& effects, base::Arena& arena) {
@@ -156,6 +199,7 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
   const std::string script(migrate::ScriptOf(verdict.step));
   const std::optional<migrate::Deployment>& own = verdict.found.portcullis.webhook;
   const std::string_view synchronizer = own ? own->Synchronizer() : std::string_view();
+  const auto& held = verdict.held_objects;
   if (args.format != "text") {
     base::Arena arena;
     const doc::Value next =
@@ -173,6 +217,10 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
                     {"enforcing", doc::MakeStringList(arena, status.Enforcing())},
                     {"controllers", doc::MakeStringList(arena, status.RunningControllers())},
                     {"pendingUpdateRequests", doc::Value::Int(pending)},
+                    {"heldObjects", held && held->ok() ? doc::Value::Int(**held) : doc::Value()},
+                    {"outdatedCRDs", migrate::TextListOrNull(arena, verdict.outdated_crds)},
+                    {"kyvernoProtectsLabels",
+                     status.kyverno_protects_labels ? doc::Value::Bool(true) : doc::Value()},
                     {"synchronizer", synchronizer},
                     {"next", next},
                     {"effects", verdict.lists_effects ? EffectsDocument(verdict.effects, arena)
@@ -185,6 +233,9 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
   line("Phase:", std::string(status.Phase()));
   line("Enforcing:", base::Join(status.Enforcing()));
   line("Controllers:", base::Join(status.RunningControllers()));
+  if (held) line("Held:", HeldObjectsText(*held));
+  for (const std::string& crd : verdict.outdated_crds) line("Old CRD:", crd);
+  if (!verdict.outdated_crds.empty()) line("", std::string(policy::kyverno::kUpdateCrdsAdvice));
   for (const std::string& problem : status.Problems()) line("Problem:", problem);
   const std::string means = synchronizer.empty() ? script : migrate::CommitOf(verdict.step);
   line(args.migrate.step.empty() ? "Next step:" : "Step:",
@@ -272,6 +323,10 @@ int RunMigrateStatus(const Args& args) {
     const migrate::Survey* survey = site.Survey(found);
     if (survey == nullptr) return kExitInput;
     verdict->obstacles = migrate::RollbackObstacles(*survey);
+  }
+  if (const auto added = AddOpenDecisions(args, site.cluster().client(), *verdict); !added.ok()) {
+    sink.Error(added.error());
+    return kExitInput;
   }
   if (verdict->lists_effects) {
     const background::PolicyView* view = site.LoadInstalled(found.portcullis);

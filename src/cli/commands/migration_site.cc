@@ -40,6 +40,15 @@ const migrate::Survey* MigrationSite::Survey(const migrate::Installation& found)
     sink_.Error(read.error());
     return nullptr;
   }
+  if (!migrate::HasCutOver(found)) {
+    auto sleeping = migrate::SleepingPolicies::Read(survey.client, found.kyverno,
+                                                    args_.migrate.directory, survey.arena);
+    if (!sleeping.ok()) {
+      sink_.Error(sleeping.error());
+      return nullptr;
+    }
+    survey.sleeping = std::move(*sleeping);
+  }
   args_.kyverno_config = found.kyverno.ns + "/" + found.kyverno.ConfigMapName();
   args_.excluded_namespaces = {found.portcullis.ns};
   inputs_.builder().exceptions() =

@@ -8,6 +8,7 @@ namespace=''
 kyverno_namespace=''
 kyverno_deployments=()
 kyverno_admission=()
+kyverno_container=''
 kyverno_controllers=()
 release=''
 release_namespace=''

@@ -11,4 +11,6 @@ back_up
 remove_guard
 observe
 if [[ -f $dir/rbac.yaml ]]; then kubectl apply --filename "$dir/rbac.yaml"; fi
-await enforce
+status --before observe --stage 1 --wait "${MIGRATE_TIMEOUT:-10m}" > /dev/null || fail "Portcullis is not ready; see portcullis migrate status"
+# Observing has begun, even if something must still be decided before the cut-over.
+status --before enforce || (($? == 1))

@@ -5,10 +5,38 @@ dir=$(dirname "$0")
 # shellcheck source-path=SCRIPTDIR source=common.sh
 source "$dir/common.sh"
 
+admission=deployment/${kyverno_admission[0]%=*}
+read_admission() { kubectl --namespace "$kyverno_namespace" get "$admission" --show-managed-fields --output "jsonpath=$1"; }
+# index_in LIST FIELD VALUE: the position of the last such item in a list of that Deployment, or nothing.
+index_in() { read_admission "{range $1[*]}{$2}{\"\\n\"}{end}" | awk -v wanted="$3" '$0 == wanted { found = NR - 1 } END { print found }'; }
+patch_admission() { kubectl --namespace "$kyverno_namespace" patch "$admission" --field-manager portcullis-rollback --type json --patch "[$1]"; }
+# remove_from_admission PATH FIELD VALUE: removes that item, unless it has moved meanwhile.
+remove_from_admission() { patch_admission "{\"op\": \"test\", \"path\": \"$1$2\", \"value\": \"$3\"}, {\"op\": \"remove\", \"path\": \"$1\"}"; }
+
+# From 1.19.2 on, Kyverno denies generated objects unless they come from the account in this flag. A later flag replaces an earlier one.
+trust_flag=--backgroundServiceAccountName=system:serviceaccount:$namespace:
+trust_portcullis() {
+  local account container
+  account=$(kubectl --namespace "$namespace" get deployment portcullis-controllers --ignore-not-found --output 'jsonpath={.metadata.name}')
+  container=$(index_in .spec.template.spec.containers .name "$kyverno_container")
+  patch_admission "{\"op\": \"add\", \"path\": \"/spec/template/spec/containers/$container/args/-\", \"value\": \"$trust_flag${account:-portcullis}\"}"
+}
+stop_trusting_portcullis() {
+  local account container index
+  container=$(index_in .spec.template.spec.containers .name "$kyverno_container")
+  for account in portcullis portcullis-controllers; do
+    index=$(index_in ".spec.template.spec.containers[$container].args" @ "$trust_flag$account")
+    if [[ -n $index ]]; then remove_from_admission "/spec/template/spec/containers/$container/args/$index" '' "$trust_flag$account"; fi
+  done
+  # Otherwise a later server-side apply of Kyverno's chart would conflict with this script.
+  index=$(index_in .metadata.managedFields .manager portcullis-rollback)
+  if [[ -n $index ]]; then remove_from_admission "/metadata/managedFields/$index" /manager portcullis-rollback; fi
+}
+
 # Kyverno draws random values again whenever its background controller starts.
 if [[ ${MIGRATE_ACCEPT_NEW_VALUES:-} != yes ]]; then
   status --before roll-back ||
-    fail "nothing was changed. To keep the values of these objects, turn synchronize off in their rules, and generateExisting in" \
+    fail "nothing was changed. To keep random values or times, turn synchronize off in their rules, and generateExisting in" \
       "GeneratingPolicies. Or save the objects, and set MIGRATE_ACCEPT_NEW_VALUES=yes, which skips this check"
 fi
 
@@ -17,6 +45,17 @@ if is_in_git; then
   kubectl delete validatingadmissionpolicybindings,validatingadmissionpolicies portcullis-migration --ignore-not-found
 else
   remove_guard
+fi
+
+state=$(status --before observe --output json) || (($? == 1)) || fail "cannot read the state of the migration"
+protects_labels() { [[ $state == *'"kyvernoProtectsLabels":'* ]]; }
+# Portcullis does the work of Kyverno's background controller until `observe`. If Kyverno runs, either it was never stopped or this is done.
+if protects_labels; then
+  replicas=$(read_admission '{.spec.replicas}')
+  if ((replicas == 0)); then
+    stop_trusting_portcullis
+    trust_portcullis
+  fi
 fi
 
 # Kyverno enforces beside Portcullis, and collects triggers in UpdateRequests. Portcullis leaves native policies to it, and goes on generating.
@@ -49,5 +88,9 @@ done || echo "warning: Kyverno may not follow some clone sources; see portcullis
 observe
 # No later commit could end a pause that somebody has set with kubectl.
 if is_in_git; then kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers-; fi
+if protects_labels; then
+  stop_trusting_portcullis
+  kubectl --namespace "$kyverno_namespace" rollout status "$admission" --timeout "${MIGRATE_TIMEOUT:-10m}"
+fi
 start_kyverno ${kyverno_controllers[@]+"${kyverno_controllers[@]}"}
 status --wait "${MIGRATE_TIMEOUT:-30s}" || true

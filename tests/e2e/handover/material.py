@@ -56,6 +56,29 @@ def basic() -> tuple[list[Object], list[Generated]]:
                   Generated("shared", maps + "shared", {}), Generated("inventory", "/api/v1/namespaces/inventory/configmaps/{}", {"data": {"team": "{}"}})]
 
 
+def in_cel() -> tuple[list[Object], list[Generated]]:
+    """What the stand-in understands when it plays Kyverno 1.20."""
+    def generating(policy: Object) -> Object:
+        rule = policy["spec"]["rules"][0]
+        target = rule["generate"]
+        fields = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": target["name"]}} | target["data"]
+        members = ", ".join(f'"{key}": dyn({json.dumps(value)})' for key, value in fields.items())
+        expression = f'generator.Apply("{target["namespace"]}", [{{{members}}}])'
+        expression = expression.replace(f'"{NAME}"', "string(object.metadata.name)").replace('"{{request.userInfo.username}}"', "request.userInfo.username")
+        o = thing("GeneratingPolicy", policy["metadata"]["name"], version=CEL, spec={
+            "matchConstraints": rules("namespaces", operations=("CREATE", "UPDATE") if target["synchronize"] else ("CREATE",)),
+            "matchConditions": [{"name": "teams", "expression": "object.metadata.name.startsWith('team-')"}],
+            "evaluation": {"synchronize": {"enabled": target["synchronize"]}}, "generate": [{"expression": expression}]})
+        o["metadata"]["annotations"] = {"example.com/rule": json.dumps(rule)}
+        return o
+
+    names = ("settings", "once", "owner", "inventory")
+    made, generated = basic()
+    return ([validating("guard", NOT_BAD, match=IN_STREAM), validating("cel-guard", NOT_BAD, match=rules("serviceaccounts") | IN_STREAM),
+             mutating("mark", "Object{metadata: Object.metadata{labels: {'marked': 'yes'}}}", match=IN_STREAM),
+             *(generating(o) for o in made if o["metadata"]["name"] in names)], [one for one in generated if one.policy in names])
+
+
 def of_every_kind(kyverno_namespace: str, background_account: str) -> tuple[list[Object], list[Generated]]:
     """The other kinds, for the real Kyverno. Exceptions are in its namespace."""
     admin = {"apiGroup": RBAC, "kind": "ClusterRole", "name": "admin"}

@@ -26,7 +26,8 @@ def binding(name, role, subject, namespace=None, role_kind="ClusterRole"):
 class Kyverno:
     """Named and labelled as the chart does it for a release that is not called `kyverno`."""
 
-    def __init__(self, namespace="sec", release="pol"):
+    def __init__(self, namespace="sec", release="pol", version="v1.19.0"):
+        self.version = version
         self.namespace, self.release, self.name = namespace, release, f"{release}-kyverno"
 
     def selector(self, component):
@@ -41,10 +42,10 @@ class Kyverno:
     def account(self, part):
         return {"kind": "ServiceAccount", "name": f"kyverno-{part}-controller", "namespace": self.namespace}
 
-    def deployment(self, part, *arguments, replicas=1, version="v1.19.0"):
+    def deployment(self, part, *arguments, replicas=1, version=None):
         component = f"{part}-controller"
         variables = {"KYVERNO_NAMESPACE": self.namespace, "INIT_CONFIG": self.name, "METRICS_CONFIG": f"{self.name}-metrics"}
-        container = {"name": "controller", "image": f"registry.example.com:5000/kyverno:{version}", "args": list(arguments),
+        container = {"name": "controller", "image": f"registry.example.com:5000/kyverno:{version or self.version}", "args": list(arguments),
                      "env": [{"name": name, "value": value} for name, value in variables.items()]}
         pod = {"serviceAccountName": f"kyverno-{component}", "containers": [{"name": "sidecar", "image": "proxy:2"}, container]}
         spec = {"replicas": replicas, "selector": {"matchLabels": self.selector(component)},

@@ -73,12 +73,13 @@ spec:
       serviceAccountName: {{ $name }}
       containers:
         - name: controller
-          image: stand-in/{{ $settings.program }}:{{ $.Chart.AppVersion }}
-          args: {{ $settings.args | default list | toJson }}
+          image: stand-in/{{ $settings.program }}:{{ $.Values.version | default $.Chart.AppVersion }}
+          args: {{ tpl ($settings.args | default list | toJson) $ }}
           ports: [{containerPort: 9443}]
           env:
             - {name: KYVERNO_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: KYVERNO_DEPLOYMENT, value: {{ $name }}}
+            - {name: VERSION, value: {{ $.Values.version | default $.Chart.AppVersion }}}
             - {name: INIT_CONFIG, value: {{ $.Release.Name }}}
           {{- if eq $component "admission-controller" }}
           readinessProbe: {httpGet: {path: /health/readiness, port: 9443, scheme: HTTPS}}
