@@ -20,6 +20,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The webhook configurations or the certificate cannot be written. See /readyz?verbose.
+      - alert: PortcullisWebhookUnreachable
+        expr: max(portcullis_webhook_unreachable) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The API server does not reach the webhook, so requests are admitted unchecked or denied. Check firewalls and NetworkPolicies. The log names the port.
       - alert: PortcullisWebhooksWeakened
         expr: max(portcullis_weakened_webhooks) > 0
         for: 5m

@@ -64,6 +64,9 @@ allowHTTP: []
 # Let namespaced policies call those hosts too.
 allowHTTPInNamespacedPolicies: false
 
+# With the generate controller, only the controllers and a policy's editors may add or change the generate.kyverno.io labels of its rules.
+protectGenerationLabels: true
+
 # Each controller is off, and has no RBAC, unless it is enabled here. `rules` are RBAC rules for the resources that your policies touch.
 # controller-rbac.yaml lists what else it is granted.
 controllers:

@@ -45,6 +45,7 @@ struct LoadedState {
     // weakened those that it has.
     std::string unregistered = {};
     std::string weakened = {};
+    std::string not_called = {};  // also set by Registration, from its WebhookProbe
     bool operator==(const Policy&) const = default;
   };
 

@@ -51,6 +51,7 @@ struct Tuning {
   std::string cleanup_account;      // cleanup and TTL delete only what this user may delete
   std::string
       update_requests_from;  // the namespace of Kyverno's UpdateRequests; empty: none are run
+  bool protects_generation_labels = true;
 };
 
 }  // namespace portcullis::controllers

@@ -9,6 +9,7 @@
 #include "doc/accessors.h"
 #include "lookup/outages.h"
 #include "policy/kyverno/common/ttl.h"
+#include "server/label_check.h"
 #include "server/policy_warnings.h"
 #include "webhooks/denied_fields.h"
 
@@ -100,6 +101,9 @@ void Attempt::Comment(const match::AdmissionRequest& request, const engine::Opti
   Stop();
   if (is_waiting() || meter_.overrun() != PolicyMeter::Overrun::kNone || in_.state.observation)
     return;
+  if (const auto* endpoint = in_.endpoint.kyverno();
+      endpoint != nullptr && endpoint->protects_labels())
+    return CheckLabels(request, endpoint->protects_namespaced_labels(), answer);
   if (answer.allowed) return CheckTtl(request, answer);
   // The heavy tier has no memory to spare.
   if (in_.review.tier != Tier::kHeavy && !WillBeRepeated(request, answer))
@@ -131,6 +135,17 @@ void Attempt::NameDeniedFields(const match::AdmissionRequest& request, engine::O
       *in_.generation.snapshot, request, options, answer, secrets, in_.arena);
   if (second.is_waiting() || second.meter_.overrun() != PolicyMeter::Overrun::kNone) return;
   webhooks::AddWarnings(fields, answer, in_.arena);
+}
+
+void Attempt::CheckLabels(const match::AdmissionRequest& request, bool namespaced,
+                          engine::Answer& answer) const {
+  const std::string denial = DenialOfLabels(*in_.generation.catalog, request, namespaced);
+  if (denial.empty()) return;
+  answer.allowed = false;
+  answer.status.code = 403;
+  answer.status.reason = "Forbidden";
+  answer.status.has_details = false;
+  answer.status.message = in_.arena.CopyString(denial);
 }
 
 void Attempt::CheckTtl(const match::AdmissionRequest& request, engine::Answer& answer) {

@@ -66,6 +66,8 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   bool WillBeRepeated(const match::AdmissionRequest& request, const engine::Answer& denial) const;
   void NameDeniedFields(const match::AdmissionRequest& request, engine::Options options,
                         engine::Answer& answer);
+  void CheckLabels(const match::AdmissionRequest& request, bool namespaced,
+                   engine::Answer& answer) const;
   void CheckTtl(const match::AdmissionRequest& request, engine::Answer& answer);
   bool Includes(const policy::PolicyInfo& policy) override;
   void Start(const policy::PolicyInfo& policy) override;

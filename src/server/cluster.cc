@@ -41,6 +41,7 @@ ClusterWatch::ClusterWatch(kube::ApiClient& client, telemetry::Log& log,
       discovery_(client, complaints_, options_.native, [this] { OnDiscovered(); }),
       wakeup_(client.loop(), [this] { OnWakeup(); }),
       next_epoch_(client.loop(), [this] { BeginEpoch(); }) {
+  if (!options_.lease_path.empty()) account_.Ask();  // only a server with webhooks has a Lease
   if (!options_.kyverno_config) return;
   const auto data_of = [](const doc::Value& object, const std::string*) {
     const doc::Value* data = doc::Member(object, "data");
@@ -343,6 +344,7 @@ void ClusterWatch::Publish() {
   if (policies_) out.epoch = std::max(out.epoch, policies_->epoch);
   out.kyverno_config = last_config_.value_or("");
   out.role_look_ups = role_look_ups_;
+  out.account = account_.name();
   {
     const std::lock_guard lock(mutex_);
     policies_ = std::move(out);

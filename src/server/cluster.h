@@ -21,6 +21,7 @@
 #include "controllers/status/status_controller.h"
 #include "server/cluster_source.h"
 #include "server/discovery.h"
+#include "server/own_account.h"
 #include "server/published_schemas.h"
 #include "server/rbac_watch.h"
 #include "server/server_version.h"
@@ -97,6 +98,7 @@ class ClusterWatch final : public ClusterSource {
   Discovery discovery_;
   PublishedSchemas schemas_{client_, log_, cache_budget_};
   ServerVersion version_{client_, log_, [this] { Publish(); }};
+  OwnAccount account_{client_, [this] { Publish(); }};
   net::Wakeup wakeup_;
   net::Timer next_epoch_;
   std::uint64_t epoch_began_ = 0;

@@ -24,6 +24,7 @@ struct ClusterPolicies {
   std::string kyverno_config = {};  // `data` of Kyverno's ConfigMap as JSON; empty: none
   std::uint64_t epoch = 0;          // the last catch-up that they include (ClusterWatch::CatchUp)
   std::vector<lookup::AllowedLookUp> role_look_ups = {};  // lookup/role_look_ups.h
+  std::string account = {};  // the user that this process runs as; empty: not known
 };
 
 class ClusterSource {

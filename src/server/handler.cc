@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "server/status_pages.h"
+#include "webhooks/probe.h"
 
 namespace portcullis::server {
 
@@ -33,6 +34,14 @@ std::shared_ptr<Job> Handler::Answer(const HttpRequest& request, bool keep_alive
 
 std::shared_ptr<Job> Handler::AnswerPost(const HttpRequest& request, std::uint64_t cpu_start,
                                          HttpAnswer& answer) {
+  // The probe is not counted, and is answered under overload and with --observe too.
+  if (request.target.starts_with(webhooks::kProbePath)) {
+    text_ = webhooks::AnswerProbe(request.body).value_or("");
+    answer = text_.empty()
+                 ? PlainAnswer(400, "the AdmissionReview of a probe is expected\n")
+                 : HttpAnswer{.status = 200, .content_type = "application/json", .body = text_};
+    return nullptr;
+  }
   const auto endpoint = webhooks::Endpoint::Parse(request.target);
   if (!endpoint) {
     answer = PlainAnswer(404, "404 page not found\n");

@@ -19,6 +19,7 @@
 #include "policy/common/kinds.h"
 #include "provider/providers.h"
 #include "schema/schema.h"
+#include "server/label_check.h"
 #include "server/policy_paths.h"
 #include "server/published_schemas.h"
 #include "server/stand_in.h"
@@ -408,10 +409,13 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   });
   std::vector<webhooks::PolicyNeed> recordings =
       loaded.catalog->RecordingNeeds(options_.controllers, builder);
-  loaded.routing = std::make_shared<Routing>(
-      builder, loaded.snapshot,
-      options_.target ? std::optional(loaded.settings->Completed(*options_.target)) : std::nullopt,
-      loaded.diagnostics, std::move(recordings), loaded.settings->filter(), attempt.settings_state);
+  std::optional<webhooks::WebhookTarget> target;
+  if (options_.target) target = loaded.settings->Completed(*options_.target);
+  if (target && target->label_protection)
+    target->label_protection->rules = LabelledRulesOf(*loaded.catalog);
+  loaded.routing = std::make_shared<Routing>(builder, loaded.snapshot, target, loaded.diagnostics,
+                                             std::move(recordings), loaded.settings->filter(),
+                                             attempt.settings_state);
   // What is replaced by its last version may be so again.
   for (const auto& [key, version] : attempt.replaced) {
     if (const auto old = good_.find(key); old != good_.end()) good.insert(*old);
@@ -427,7 +431,11 @@ LoadedPolicies PolicyFolder::Load() {
   out.waits = true;
   const std::optional<ClusterPolicies> cluster = cluster_->Policies();
   if (!cluster) return out;
-  const bool is_new = compiled_.snapshot == nullptr || cluster->objects != policies_.objects ||
+  const bool has_new_account =
+      options_.target && !cluster->account.empty() &&
+      std::exchange(options_.target->account, cluster->account) != cluster->account;
+  const bool is_new = compiled_.snapshot == nullptr || has_new_account ||
+                      cluster->objects != policies_.objects ||
                       cluster->kyverno_config != policies_.kyverno_config ||
                       cluster->role_look_ups != policies_.role_look_ups || HasChanged();
   if (is_new) {

@@ -235,6 +235,7 @@ base::Result<void> Server::Run() {
   ClientLimits limits;
   limits.http.body = options_.max_body;
   limits.patience = options_.client_timeout;
+  state_.registration.port = options_.listen.substr(options_.listen.rfind(':') + 1);
   state_.ignores_failures = options_.ignore_failures;
   state_.is_webhook = options_.controllers.role != controllers::Role::kWorker;
   state_.kyverno_compat = options_.kyverno_compat;

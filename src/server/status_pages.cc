@@ -77,7 +77,8 @@ std::string ReadyText(const ServerState& state, const Generation* generation, bo
     out += "the controllers are paused until those of Kyverno have stopped\n";
   if (generation != nullptr) AppendPolicies(*generation, out);
   if (state.background != nullptr) out += state.background->Problems();
-  return out + state.sources.Text() + registration.troubles.Text() + registration.weakened.Text();
+  return out + state.sources.Text() + registration.troubles.Text() + registration.weakened.Text() +
+         registration.not_called.Text();
 }
 
 std::string MetricsPage(const ServerState& state, const Generation* generation) {
@@ -159,6 +160,9 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
     out.Single("portcullis_weakened_webhooks", "gauge",
                "Webhooks that the API server weakens or removes when the leader writes them.",
                static_cast<double>(registration.weakened.count()));
+    out.Single("portcullis_webhook_unreachable", "gauge",
+               "1 on the leader while its probe shows that the API server reaches no replica.",
+               static_cast<double>(registration.not_called.count()));
     out.Begin("portcullis_contested_objects", "gauge",
               "Objects in which another writer keeps undoing what this replica writes, by type.");
     for (std::size_t i = 0; i < controllers::kWriteTypeNames.size(); ++i) {

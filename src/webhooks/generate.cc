@@ -11,12 +11,14 @@
 
 #include "base/join.h"
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "engine/manifest.h"
 #include "go/text.h"
 #include "json/json.h"
 #include "schema/names.h"
 #include "webhooks/housekeeping.h"
 #include "webhooks/merge_rules.h"
+#include "webhooks/probe.h"
 #include "webhooks/protected_requests.h"
 #include "webhooks/recovery.h"
 #include "webhooks/route.h"
@@ -230,6 +232,11 @@ class Generator {
     check_timeout_ = TimeoutUnderIgnore(all, target_.timeout_seconds);
     if (!mutating && target_.checks_policies) hooks.push_back(PolicyCheck());
     if (!mutating && target_.checks_ttl) hooks.push_back(TtlCheck());
+    if (!mutating && target_.label_protection) {
+      for (const bool namespaced : {false, true})
+        AddLabelCheck(*target_.label_protection, namespaced, hooks);
+    }
+    if (!mutating && !target_.account.empty()) hooks.push_back(ProbeWebhook());
     if (hooks.empty()) return {};
     return Document(mutating, hooks);
   }
@@ -326,6 +333,55 @@ class Generator {
                 R"({"matchExpressions":[{"key":"cleanup.kyverno.io/ttl","operator":"Exists"}]})",
                 arena_));
     return out.Build(arena_);
+  }
+
+  // Kyverno's configured selectors do not apply, because a user's labels could satisfy them.
+  void AddLabelCheck(const LabelProtection& protection, bool namespaced,
+                     std::vector<Value>& hooks) {
+    const LabelWebhook plan = PlanLabelWebhook(protection, target_.account, namespaced);
+    const Value rules = MergedRules(plan.rules, types_, /*mutating=*/false, arena_);
+    if (rules.size() == 0) return;
+    std::vector<Value> namespaces = {Requirement(kNameLabel, "NotIn", ExcludedNamespaces(target_))};
+    if (namespaced) namespaces.push_back(Requirement(kNameLabel, "In", plan.namespaces));
+    const Value labelled = doc::MapWithoutUnset(
+        arena_, {{"key", "generate.kyverno.io/policy-name"}, {"operator", "Exists"}});
+    const Value conditions[] = {Condition("portcullis/forbidden-labels", plan.condition)};
+    const std::string name =
+        namespaced ? "protect-generation-labels-namespaced" : "protect-generation-labels";
+    doc::MapBuilder out;
+    out.Set("name", Text(name + "." + target_.name + ".svc"));
+    out.Set("clientConfig", Client("/" + name));
+    out.Set("rules", rules);
+    out.Set("namespaceSelector", Both({}, {}, namespaces));
+    out.Set("objectSelector", Both({}, {}, {labelled}));
+    out.Set("matchConditions", doc::MakeList(arena_, conditions));
+    out.Set("failurePolicy", Value::String("Fail"));
+    out.Set("timeoutSeconds", Value::Int(check_timeout_));
+    hooks.push_back(Completed(out));
+  }
+
+  // It matches only CREATE, so the renewal of a Lease never waits for it.
+  Value ProbeWebhook() {
+    const match::Rule leases[] = {{{"coordination.k8s.io"},
+                                   {"v1"},
+                                   {{"leases", ""}},
+                                   {},
+                                   BitOf(match::Operation::kCreate),
+                                   match::Scope::kNamespaced}};
+    const Value conditions[] = {Condition(
+        "portcullis/own-dry-run",
+        "request.dryRun && request.userInfo.username == " + go::GoJsonString(target_.account))};
+    doc::MapBuilder out;
+    out.Set("name", Text(ProbeWebhookName(target_.name)));
+    out.Set("clientConfig", Client(std::string(kProbePath)));
+    out.Set("rules", MergedRules(leases, types_, /*mutating=*/false, arena_));
+    out.Set("namespaceSelector",
+            Both({}, {}, {Requirement(kNameLabel, "In", {target_.service_namespace})}));
+    out.Set("objectSelector", Both({}, {}, {Requirement(kProbeLabel, "In", {target_.name})}));
+    out.Set("matchConditions", doc::MakeList(arena_, conditions));
+    out.Set("failurePolicy", Value::String("Ignore"));
+    out.Set("timeoutSeconds", Value::Int(kProbeTimeoutSeconds));
+    return Completed(out);
   }
 
   // It fails open, so that these objects can be written while the server is down.

@@ -10,6 +10,7 @@
 // policy changes little of it.
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -19,6 +20,7 @@
 #include "base/arena.h"
 #include "doc/value.h"
 #include "schema/schema.h"
+#include "webhooks/label_protection.h"
 #include "webhooks/plan.h"
 
 namespace portcullis::webhooks {
@@ -39,6 +41,9 @@ struct WebhookTarget {
   HookFilter filter;              // applies to all webhooks; valid
   doc::Value labels;              // of the configurations: maps of strings, or null
   doc::Value annotations;
+  // The user that a server runs as if it registers itself. It adds the webhook of probe.h.
+  std::string account = {};
+  std::optional<LabelProtection> label_protection = {};
 };
 
 // The namespaces that no webhook sees.

@@ -90,10 +90,15 @@ engine::Answer AnswerHeartbeat(const engine::Snapshot& snapshot,
 
 std::optional<KyvernoEndpoint> KyvernoEndpoint::Parse(std::string_view path) {
   constexpr std::pair<std::string_view, Work> kWrites[] = {
-      {"policyvalidate", Work::kPolicyWrites},    {"policymutate", Work::kNothing},
-      {"exceptionvalidate", Work::kPolicyWrites}, {"celexception", Work::kExceptionWrites},
-      {"verifyttl", Work::kTimeToLive},           {"globalcontextvalidate", Work::kPolicyWrites},
+      {"policyvalidate", Work::kPolicyWrites},
+      {"policymutate", Work::kNothing},
+      {"exceptionvalidate", Work::kPolicyWrites},
+      {"celexception", Work::kExceptionWrites},
+      {"verifyttl", Work::kTimeToLive},
+      {"globalcontextvalidate", Work::kPolicyWrites},
       {"verifymutate", Work::kHeartbeat},
+      {"protect-generation-labels", Work::kLabels},
+      {"protect-generation-labels-namespaced", Work::kNamespacedLabels},
   };
   const std::string_view first = TakeSegment(path);
   if (first == "validate" || first == "mutate") return ParseClassic(first == "mutate", path);
@@ -177,6 +182,8 @@ base::Result<engine::Answer> KyvernoEndpoint::Answer(const engine::Snapshot& sna
                                                      base::Arena& arena) const {
   switch (work_) {
     case Work::kNothing:
+    case Work::kLabels:
+    case Work::kNamespacedLabels:
       return engine::Answer();
     case Work::kHeartbeat:
       return AnswerHeartbeat(snapshot, request, arena);

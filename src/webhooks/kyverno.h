@@ -16,6 +16,7 @@
 //   /globalcontextvalidate                       writes of GlobalContextEntries
 //   /verifyttl                                   the label that gives an object a time to live
 //   /verifymutate                                Kyverno's own heartbeat
+//   /protect-generation-labels[-namespaced]      ours: the server decides (label_protection.h)
 //
 // An endpoint chooses policies and a part of admission; the engine does the rest. Pure functions,
 // thread-safe. An endpoint looks into the path that it was made from and owns nothing.
@@ -51,6 +52,8 @@ class KyvernoEndpoint {
   // It is the endpoint that the server registers for writes of policies.
   bool is_detailed() const { return work_ == Work::kDetailedWrites; }
   bool checks_ttl() const { return work_ == Work::kTimeToLive; }
+  bool protects_labels() const { return work_ == Work::kLabels || protects_namespaced_labels(); }
+  bool protects_namespaced_labels() const { return work_ == Work::kNamespacedLabels; }
   // The path should name policies and does not.
   bool names_nothing() const;
 
@@ -64,6 +67,8 @@ class KyvernoEndpoint {
     kNothing,  // allowed as it is
     kHeartbeat,
     kTimeToLive,
+    kLabels,
+    kNamespacedLabels,
   };
 
   static std::optional<KyvernoEndpoint> ParseClassic(bool mutate, std::string_view rest);

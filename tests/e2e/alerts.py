@@ -19,6 +19,7 @@ FAULTS = {
     "PortcullisScansFailing": ("portcullis_controller_scan_problems", "1+0x120"),
     "PortcullisWebhooksOff": ("portcullis_webhooks_off", "1+0x120"),
     "PortcullisRegistrationFailing": ("portcullis_registration_problems", "1+0x120"),
+    "PortcullisWebhookUnreachable": ("portcullis_webhook_unreachable", "1+0x120"),
     "PortcullisWebhooksWeakened": ("portcullis_weakened_webhooks", "1+0x120"),
     "PortcullisBrokenPolicies": ("portcullis_broken_policies", "1+0x120"),
     "PortcullisUnreachablePolicies": ("portcullis_unreachable_policies", "1+0x120"),

@@ -213,6 +213,9 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- if $.Values.controllers.paused }}
 - --pause-controllers
 {{- end }}
+{{- if eq (toString $.Values.protectGenerationLabels) "false" }}
+- --protect-generation-labels=false
+{{- end }}
 {{- $grace := dig "deletionGracePeriod" "" $.Values.controllers | toString }}
 {{- if not (has $grace (list "" "<nil>")) }}
 - --deletion-grace-period={{ $grace }}

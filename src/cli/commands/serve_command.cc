@@ -82,6 +82,17 @@ bool ReadControllers(const ServeArgs& given, server::ServerOptions& options) {
   return options.tuning.resync >= std::chrono::seconds(1) || fail("--resync-interval: at least 1s");
 }
 
+webhooks::LabelProtection LabelProtectionFor(const server::ServerOptions& options,
+                                             const std::string& own_namespace) {
+  webhooks::LabelProtection out;
+  out.trusted_namespaces.insert(own_namespace);
+  // In a cluster that never had Kyverno, a tenant could create a namespace of that name.
+  if (options.kyverno_compat) out.trusted_namespaces.insert(options.kyverno_namespace);
+  if (!options.tuning.controllers_account.empty())
+    out.trusted_users.insert(options.tuning.controllers_account);
+  return out;
+}
+
 }  // namespace
 
 int RunServe(const Args& args) {
@@ -125,6 +136,9 @@ int RunServe(const Args& args) {
     options.service->name = options.service->service_name;
     options.service->excluded_namespaces = args.excluded_namespaces;
     options.service->checks_policies = true;
+    // As in the chart, until the API server has told the real name.
+    options.service->account = "system:serviceaccount:" + options.service->service_namespace + ":" +
+                               options.service->service_name;
     options.service->checks_ttl = options.controllers.ttl;
     options.service->generates_native = options.controllers.native_policies;
     options.service->kyverno_names = args.kyverno_compat;
@@ -161,6 +175,9 @@ int RunServe(const Args& args) {
                  options.kyverno_namespace.c_str());
     return kExitInput;
   }
+  if (options.service && options.controllers.generate && given.tuning.protects_generation_labels)
+    options.service->label_protection =
+        LabelProtectionFor(options, options.service->service_namespace);
   options.memory_limit = given.memory_limit;
   options.native = given.native == "evaluate";
   options.exception_namespaces = args.exception_namespaces;

@@ -66,6 +66,9 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
             "time between full scans and synchronizations");
   flags.Add("--deletion-grace-period DURATION", &serve.deletion_grace_period,
             "how long generated objects stay after their source, rule or policy is missing");
+  flags.Add("--protect-generation-labels", &tuning.protects_generation_labels,
+            "let only the controllers and a policy's editors set the labels of the objects "
+            "that it generates (on unless =false)");
   flags.Add("--controllers-account,--backgroundServiceAccountName USER",
             &tuning.controllers_account,
             "the user that runs the controllers, whose permissions are checked when a policy is "

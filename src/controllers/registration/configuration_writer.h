@@ -75,6 +75,7 @@ class ConfigurationWriter {
   // Takes the next step. The end of a write or of a search hurries the election.
   Progress Keep(const Wish& wish);
   bool is_writing() const { return call_ != 0 && !search_; }
+  bool IsWeakened(const std::string& webhook) const { return weakened_.contains(webhook); }
   // For the last wish, after Keep has returned `progress`.
   Shortfall ShortfallAt(Progress progress) const;
 

@@ -8,6 +8,7 @@
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "json/json.h"
+#include "webhooks/probe.h"
 
 namespace portcullis::controllers {
 namespace {
@@ -42,6 +43,7 @@ Registration::Registration(Manager& manager, RegistrationOptions options, teleme
       started_(uv_now(client_.loop())),
       weakened_(log, status.weakened, "the API server weakens a webhook",
                 "a webhook is no longer weakened"),
+      probe_(manager, log, status.not_called, ProbeOptions()),
       has_identity_(options_.has_certificate) {
   status_.wanted = true;
   manager.OnBeat([this] { OnBeat(); });
@@ -63,6 +65,34 @@ Registration::Registration(Manager& manager, RegistrationOptions options, teleme
   secret_ = std::make_unique<kube::ObjectWatch>(
       client_, complaints_, "/api/v1/namespaces/" + options_.service_namespace + "/secrets",
       options_.service_name + "-certificate", [this] { OnSecret(); });
+}
+
+WebhookProbe::Options Registration::ProbeOptions() {
+  const Configuration* validating = &webhooks_.back();
+  const std::string name = webhooks::ProbeWebhookName(options_.service_name);
+  const auto is_registered = [this, validating, name] {
+    base::Arena arena;
+    const Value stored = json::Parse(validating->watch->text(), arena).value_or(Value::EmptyMap());
+    return IsOurs(stored, service_) &&
+           std::ranges::any_of(doc::Items(stored, "webhooks"),
+                               [&](const Value& hook) { return hook.StringAt("name") == name; });
+  };
+  const auto is_weakened = [validating, name] {
+    return validating->writer && validating->writer->IsWeakened(name);
+  };
+  const auto changed = [this](const std::string& problem) {
+    if (std::exchange(not_called_, problem) == problem) return;
+    // The status must not wait for KeepWebhooks, which stops at an expired certificate.
+    const auto state = std::exchange(registered_from_, {}).lock();
+    if (state != nullptr && manager_.may_write() && !election_.is_off())
+      TellRegistered(state, shortfalls_);
+  };
+  return {options_.service_namespace,
+          options_.service_name,
+          status_.port,
+          is_registered,
+          is_weakened,
+          changed};
 }
 
 // Generations come with each change of an object that policies read; few need other webhooks.
@@ -314,6 +344,7 @@ void Registration::TellRegistered(const std::shared_ptr<const LoadedState>& stat
       const auto waits = [&](const Shortfall& one) { return one.pending.contains(name); };
       if (std::ranges::any_of(shortfalls_, waits)) continue;
       LoadedState::Policy& copy = out->policies[path] = policy;
+      if (!policy.native.is_enforced || policy.native.is_partial) copy.not_called = not_called_;
       for (const Shortfall& one : shortfalls_) {
         if (one.unregistered.contains(name)) copy.unregistered = one.unregistered.at(name);
         if (one.weakened.contains(name)) copy.weakened = one.weakened.at(name);

@@ -36,6 +36,7 @@
 #include "controllers/registration/registration_status.h"
 #include "controllers/registration/shared_certificates.h"
 #include "controllers/registration/webhook_owners.h"
+#include "controllers/registration/webhook_probe.h"
 #include "kube/api_client.h"
 #include "kube/election.h"
 #include "kube/object_watch.h"
@@ -105,6 +106,7 @@ class Registration {
   // Webhooks that they cannot reach would refuse everything.
   bool IsTrusted(const std::string& authorities);
   void Report();
+  WebhookProbe::Options ProbeOptions();
 
   const RegistrationOptions options_;
   const std::string service_;  // NAMESPACE/NAME
@@ -124,6 +126,8 @@ class Registration {
   std::uint64_t write_secret_at_ = 0;          // after a refusal: not before
   std::array<Configuration, std::size(kWebhookKinds)> webhooks_;
   std::optional<WebhookOwners> owners_;
+  WebhookProbe probe_;
+  std::string not_called_;  // the problem that the probe has found
 
   std::shared_ptr<const LoadedState> seen_;
   // Kept until both configurations are written, so that constant changes to one cannot starve the

@@ -4,6 +4,7 @@
 // The state of a Registration, for probes and metrics. Thread-safe.
 
 #include <atomic>
+#include <string>
 
 #include "telemetry/complaints.h"
 
@@ -16,6 +17,8 @@ struct RegistrationStatus {
   std::atomic<bool> is_off{false};  // somebody has switched the webhooks off
   telemetry::Troubles troubles;     // what keeps them from being as they should
   telemetry::Troubles weakened;     // the webhooks that the API server weakens as it stores them
+  telemetry::Troubles not_called;   // has an entry while the API server does not reach the webhook
+  std::string port;                 // on which the server listens; set before any thread starts
 };
 
 }  // namespace portcullis::controllers

@@ -113,6 +113,7 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   policy::kyverno::StatusFacts facts{loaded->second.error, {}, std::time(nullptr)};
   if (facts.error.empty()) facts.error = loaded->second.unregistered;
   facts.weakened = loaded->second.weakened;
+  facts.not_called = loaded->second.not_called;
   facts.unreachable = loaded->second.unreachable;
   facts.generated = loaded->second.native.is_enforced;
   facts.not_generated = loaded->second.native.problem;
@@ -130,8 +131,9 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   if (!OwnsStatus(done, again)) return;
   // The status has timestamps, so its inputs stand for its content.
   const std::string inputs = stored.object->text + facts.error + facts.unreachable +
-                             facts.weakened + facts.unmet + loaded->second.native.problem +
-                             (facts.generated ? "+" : "-") + std::to_string(facts.missing.size());
+                             facts.weakened + facts.not_called + facts.unmet +
+                             loaded->second.native.problem + (facts.generated ? "+" : "-") +
+                             std::to_string(facts.missing.size());
   const IntendedWrite write{WriteType::kStatus, path, std::hash<std::string>()(inputs),
                             stored.resource_version};
   if (const std::uint64_t pause = PauseFor(write); pause != 0) return done({true, pause});

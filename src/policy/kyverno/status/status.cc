@@ -162,6 +162,8 @@ class PolicyStatusBuilder : DocumentLiterals {
       conditions.Add(Condition(stored, "Reachable", false, facts_.unreachable));
     if (!facts_.weakened.empty())
       conditions.Add(Condition(stored, "WebhookIntact", false, facts_.weakened));
+    if (!facts_.not_called.empty())
+      conditions.Add(Condition(stored, "WebhookCalled", false, facts_.not_called));
     AddRequirements(stored, conditions);
     for (const Value& old : doc::Items(stored, "conditions")) {
       if (old.StringAt("type") == kTriggersCondition) conditions.Add(old);

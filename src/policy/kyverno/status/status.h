@@ -51,6 +51,7 @@ struct StatusFacts {
   std::string unmet = {};                       // what the installation lacks for it
   // An access review has no answer, so `unmet` may be incomplete. A stored RequirementsMet stays.
   bool may_lack_more = false;
+  std::string not_called = {};  // set while the API server does not reach the webhook
 };
 
 // Whether WantedStatus gives the document a status.
