@@ -30,7 +30,7 @@ spec:
         # Access reviews, which store nothing.
         - {verbs: [create], apiGroups: [authorization.k8s.io], resources: ["*"], namespaces: ["*"], clusterScope: true}
         - {verbs: [create], apiGroups: [authentication.k8s.io], resources: [selfsubjectreviews], namespaces: ["*"], clusterScope: true}
-        # The journal, the certificate, the Leases and the webhook configurations. The webhook is never asked about these.
+        # The journal, the certificate, the Leases and the webhook configurations. No policy is asked about these.
         - {verbs: ["*"], apiGroups: ["", coordination.k8s.io], resources: [secrets, leases], namespaces: [portcullis]}
         - verbs: ["*"]
           apiGroups: [admissionregistration.k8s.io]
