@@ -93,6 +93,8 @@ def namespaced(policy, ns):
     )
     for rule in policy["spec"].get("rules", []):
         del rule["match"]["any"][0]["resources"]["namespaces"]
+    for entry in policy["spec"].get("generate", []):
+        entry["expression"] = entry["expression"].replace(f"'{ns}', ", "", 1)
     return policy | {"kind": kind, "metadata": policy["metadata"] | {"namespace": ns}}
 
 
