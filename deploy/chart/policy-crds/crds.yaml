@@ -14316,9 +14316,10 @@ spec:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                   required:
-                  - jmesPath
                   - name
                   properties:
+                    expression:
+                      type: string
                     jmesPath:
                       type: string
                     name:
@@ -14427,9 +14428,10 @@ spec:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                   required:
-                  - jmesPath
                   - name
                   properties:
+                    expression:
+                      type: string
                     jmesPath:
                       type: string
                     name:
@@ -14538,9 +14540,10 @@ spec:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                   required:
-                  - jmesPath
                   - name
                   properties:
+                    expression:
+                      type: string
                     jmesPath:
                       type: string
                     name:
@@ -14813,6 +14816,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
                   validatingAdmissionPolicy:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -15063,6 +15068,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
                   validatingAdmissionPolicy:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -15313,6 +15320,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
                   validatingAdmissionPolicy:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -15587,6 +15596,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
                   validatingAdmissionPolicy:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -15837,6 +15848,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
                   validatingAdmissionPolicy:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -16246,6 +16259,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
                   mutatingAdmissionPolicy:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -16631,6 +16646,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
                   mutatingAdmissionPolicy:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -17016,6 +17033,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
                   mutatingAdmissionPolicy:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -17425,6 +17444,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
                   mutatingAdmissionPolicy:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -17810,6 +17831,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
                   mutatingAdmissionPolicy:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -19579,6 +19602,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
           status:
             type: object
             x-kubernetes-preserve-unknown-fields: true
@@ -20050,6 +20075,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
           status:
             type: object
             x-kubernetes-preserve-unknown-fields: true
@@ -20521,6 +20548,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
           status:
             type: object
             x-kubernetes-preserve-unknown-fields: true
@@ -21016,6 +21045,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
           status:
             type: object
             x-kubernetes-preserve-unknown-fields: true
@@ -21487,6 +21518,8 @@ spec:
                         type: array
                         items:
                           type: string
+                      enabled:
+                        type: boolean
           status:
             type: object
             x-kubernetes-preserve-unknown-fields: true
