@@ -36,7 +36,7 @@ bool AnyHoleReadsFifthItem(std::span<const variables::Piece> pieces) {
 }  // namespace
 
 bool MaySplitSchedule(const analysis::Rule& rule) {
-  return (rule.calls.contains("time_to_cron") || rule.calls.contains("time.toCron")) &&
+  return (rule.calls.contains("time_to_cron") || rule.calls.contains("time.tocron")) &&
          rule.calls.contains("split");
 }
 

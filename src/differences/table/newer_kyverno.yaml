@@ -59,7 +59,7 @@
   reason: Cron runs when either the day or the weekday fits, so a cleanup policy with such a schedule could delete weeks too early
   advice: Replace the weekday with `*` in the schedules that were already generated. If a policy reads the weekday from the result, use `getDayOfWeek()` in CEL instead
   directions: [admits-more, denies-more, other-object]
-  policy: "'time_to_cron' in rule.calls || 'time.toCron' in rule.calls"
+  policy: "'time_to_cron' in rule.calls || 'time.tocron' in rule.calls"
   recorded:
     - id: cron-weekday
       kind: jmespath
