@@ -4,6 +4,7 @@
 
 #include "base/work_meter.h"
 #include "lookup/api_target.h"
+#include "policy/common/kinds.h"
 #include "registry/service.h"
 #include "schema/names.h"
 
@@ -150,6 +151,13 @@ provider::Lookup Session::Get(const std::string& target, bool is_context) {
   const kube::ApiAnswer& answer = parsed_[response];
   if (answer.ok()) return provider::Lookup::Found(answer.object);
   if (answer.is_absent()) return provider::Lookup::NotFound();
+  // A CEL policy has no `default` and sees the error, so a violation that it finds anyway stands.
+  if (!is_context && IsOverloaded(*response) && policy_ != nullptr && policy_->fails_open &&
+      policy_->type->family == policy::Family::kKyvernoCel &&
+      policy_->type->verb == policy::Verb::kValidate) {
+    NoteUndecided("GET " + target + ": " + answer.problem);
+    return provider::Lookup::Failed(answer.problem);
+  }
   // Anybody can overload the API server or fill our memory, so neither may choose a `default`.
   const bool voids_result = is_context || IsOverloaded(*response);
   if (voids_result || IsTransient(*response) || answer.status == 403)

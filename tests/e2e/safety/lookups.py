@@ -114,6 +114,17 @@ def test_failing_lookup_stays_with_its_policy(site):
         site.expect(f"{fault}: ... and allows", config_map("c"))
 
 
+def test_ignored_lookup_hides_no_violation(site):
+    replica = site.replica("--look-up=services")
+    checks = [{"expression": "resource.List('v1', 'services', '').items.size() < 0"}, {"expression": NOT_BAD, "message": "guard says no"}]
+    site.enact(validating("guard", failurePolicy="Ignore", validations=checks))
+    replica.proxy.retry_after = 60  # too late for a retry
+    for fault in (429, 403):
+        replica.proxy.fail("/v1/services", fault)
+        site.expect(f"{fault}: the next validation denies", config_map("c", labels={"bad": "1"}), "guard says no")
+        site.expect(f"{fault}: ... and allows", config_map("c"))
+
+
 def test_access_review_is_sent_once(site):
     replica = site.replica("--look-up=secrets")
     site.put(thing("Secret", "hidden", "default", data={"a": "dG9wLXNlY3JldA=="}))
