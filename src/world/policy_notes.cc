@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "input/oci_inputs.h"
@@ -181,8 +182,44 @@ void NoteEmptyLimits(const Value& part, doc::Path& path, std::vector<base::Error
 
 }  // namespace
 
+namespace {
+
+// The tables of fields for Kyverno's kinds describe only `spec`.
+void NoteUnknownMetadata(const input::Document& policy, std::vector<base::Error>& out) {
+  constexpr std::string_view kObjectMeta[] = {"annotations",
+                                              "creationTimestamp",
+                                              "deletionGracePeriodSeconds",
+                                              "deletionTimestamp",
+                                              "finalizers",
+                                              "generateName",
+                                              "generation",
+                                              "labels",
+                                              "managedFields",
+                                              "name",
+                                              "namespace",
+                                              "ownerReferences",
+                                              "resourceVersion",
+                                              "selfLink",
+                                              "uid"};
+  const Value metadata = doc::MapAt(policy.root, "metadata");
+  for (const doc::MapEntry& entry : metadata.as_map()) {
+    if (!entry.key.is_string() || std::ranges::count(kObjectMeta, entry.key.as_string()) != 0)
+      continue;
+    const std::string name(entry.key.as_string());
+    out.emplace_back(base::ErrorCode::kInvalid, "this unknown field is ignored",
+                     doc::RenderPath(doc::Path{"metadata", name}));
+    const std::string_view near = base::ClosestName(name, kObjectMeta);
+    if (!near.empty()) out.back().hint = "did you mean \"" + std::string(near) + "\"?";
+  }
+}
+
+}  // namespace
+
 std::vector<base::Error> PolicyNotes(const input::Document& policy) {
   std::vector<base::Error> out;
+  if (policy.api_version.starts_with("kyverno.io/") ||
+      policy.api_version.starts_with("policies.kyverno.io/"))
+    NoteUnknownMetadata(policy, out);
   if (const Value* spec = doc::Member(policy.root, "spec");
       spec != nullptr && policy.kind == "PolicyException") {
     doc::Path path = {"spec"};
