@@ -503,7 +503,7 @@
   answer: [fail (, '| exception | ']
 - id: golden-controls
   what: An exception with `spec.validations`
-  why: Kyverno's documentation describes the field
+  why: An exception should never exempt more than it says
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -609,6 +609,30 @@
   data: kyverno-golden
   when: {policies.**.patchesJson6902: '*{{*', expect.results.*.message: '*empty mutate rule*'}
   answer: 'patchesJson6902 must resolve to a string, got '
+- id: ignored-errors
+  what: 'A validation that ends in an error under `failurePolicy: Ignore`'
+  why: '`Ignore` asks to admit what cannot be judged, but leaving out a label must not switch off the other checks'
+  permissive: true
+  kind: kyverno-admission
+  data: kyverno-admission
+  when: {policies.*.kind: ValidatingPolicy, policies.*.spec.failurePolicy: Ignore, expect.status.message: '*Policy * error: *'}
+  answer: 'warning: Policy '
+- id: cron-weekday
+  what: The weekday in the result of `time_to_cron` and `time.toCron`
+  why: Cron runs when either the day or the weekday fits, so a cleanup policy with such a schedule could delete weeks too early
+  permissive: true
+  kind: jmespath
+  data: jmespath-kyverno
+  when: {expression: '*time_to_cron(*'}
+  answer: ' *"'
+- id: cel-cron-weekday
+  what: The weekday in the result of `time_to_cron` and `time.toCron`
+  why: Cron runs when either the day or the weekday fits, so a cleanup policy with such a schedule could delete weeks too early
+  permissive: true
+  kind: cel
+  data: cel-kyverno
+  when: {expr: '*time.toCron(*'}
+  answer: ' *"'
 - id: data-is-never-code
   what: The value of a variable contains `{{ }}`, or ends with a backslash
   why: If values were evaluated, anybody who can write an object could inject expressions into a policy

@@ -35,7 +35,7 @@ using podsecurity::Dialect;
 using podsecurity::Level;
 
 // In the dialect of Kyverno all checks apply in all versions, so that restricted is the same only
-// once the last of its checks was there; and it ends with the rules of 1.34.
+// once the last of its checks was there. From 1.35 on, it has another name for the check of /proc.
 constexpr int kFirstOfKyverno = 23;
 constexpr int kLastOfKyverno = 34;
 // The last check of baseline; Kyverno makes it in all versions, too.

@@ -72,15 +72,15 @@
     rule.type == 'verifyImages' && rule.fields.exists(f, f.key in ['cosign', 'keys', 'keyless', 'key', 'roots', 'certificates', 'subject'])
 - id: newest-attestation
   about: Several attestations of one type
-  peer: Kyverno returns the one that the registry lists last
-  what: A registry can list several verified attestations of one type, such as two vulnerability scans, as OCI referrers of an image. In Portcullis, the CEL function `extractPayload` then returns the newest one
+  peer: Kyverno 1.19 returns the one that the registry lists last. Kyverno 1.20 also goes by signed times, but refuses the image if they do not decide
+  what: A registry can list several verified attestations of one type, such as two vulnerability scans, for an image. In Portcullis, the CEL function `extractPayload` then returns the one with the latest [signed time](images.md#where-attestations-come-from). Without signed times it follows the registry's annotations and order, and warns
   reason: Registries list attestations in any order, so an old, clean scan could hide a newer one that failed
   directions: [admits-more, denies-more]
   policy: "'extractPayload' in rule.calls"
 - id: attestations-of-several-attestors
   about: Attestations from several attestors
   peer: Kyverno returns the attestation of the attestor that the policy lists last
-  what: A policy can trust several keys or identities, called attestors. If more than one of them has signed an attestation of the same type, the CEL function `extractPayload` returns the newest attestation in Portcullis. If some of these attestations are in cosign 3's format and others in cosign 2's, only those of cosign 3 count
+  what: A policy can trust several keys or identities, called attestors. If more than one of them has signed an attestation of the same type, the CEL function `extractPayload` returns the newest attestation in Portcullis. If some of these attestations are in cosign 3's format and others in cosign 2's, and they have no signed times, only those of cosign 3 count
   reason: After you rotate a key, an old, clean scan that the retired key signed must not hide a newer one that failed
   directions: [admits-more, denies-more]
   policy: >-

@@ -183,3 +183,9 @@
 - test: tests/e2e/live
   fields:
     ClusterPolicy: [generateExisting, generateExistingOnPolicyUpdate, mutateExistingOnPolicyUpdate]
+- test: tests/e2e/both_generations.py  # Kyverno 1.19 lacks them. It also sets an image extractor's filter
+  fields:
+    GlobalContextEntry.projections: [expression]
+    ImageValidatingPolicy.autogen.podControllers: [enabled]
+    MutatingPolicy.autogen.podControllers: [enabled]
+    ValidatingPolicy.autogen.podControllers: [enabled]
