@@ -28,6 +28,17 @@ base::Result<Value> AfterUpdate(ClusterClient& client, const match::AdmissionReq
   return history.ok() && !history->empty() ? MapAt(history->front(), "object") : stored;
 }
 
+// Whether the update changes `replicas`, but `after` has its number from a write to /scale.
+bool IsScaledInstead(const match::AdmissionRequest& update, const Value& after) {
+  const auto owns_replicas = [](const Value& entry) {
+    return entry.StringAt("subresource") == "scale" &&
+           FieldAt(entry, {"fieldsV1", "f:spec", "f:replicas"}).is_map();
+  };
+  return !doc::DataEqual(FieldAt(update.old_object, {"spec", "replicas"}),
+                         FieldAt(update.object, {"spec", "replicas"})) &&
+         std::ranges::any_of(doc::Items(MapAt(after, "metadata"), "managedFields"), owns_replicas);
+}
+
 base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionRequest& request,
                                 const ObjectRef& ref, const Value& stored) {
   const std::string_view version = MetadataField(request.old_object, "resourceVersion");
@@ -47,10 +58,12 @@ base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionReq
     PC_ASSIGN(const Value scale, client.Get(ref.Path() + "/scale", arena));
     return fate(scale);
   }
-  if (doc::DataEqual(part(stored), part(request.object))) return fate(stored);
+  if (doc::DataEqual(part(stored), part(request.object)) && !IsScaledInstead(request, stored))
+    return fate(stored);
   // It has changed again.
-  PC_ASSIGN(const Value after, AfterUpdate(client, request, ref, stored, arena));
-  return fate(after);
+  PC_ASSIGN(const Value after, AfterUpdate(client, request, ref, {}, arena));
+  if (after.is_null()) return fate(stored);
+  return IsScaledInstead(request, after) ? Fate::kRejected : fate(after);
 }
 
 Value WithoutManagedFields(const Value& object, base::Arena& arena) {

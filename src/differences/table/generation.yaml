@@ -21,6 +21,19 @@
   request: >-
     m.?change.orValue('') == 'not updated' && m.request.role in ['trigger', 'policy', 'restart'] &&
     m.steps.exists(s, s.role == 'target' && s.operation == 'WRITE' && s.object.metadata.name == m.name)
+- id: immutable-generated-objects
+  about: A policy is deleted and created again, and its generated object needs another value in an immutable field
+  peer: Kyverno deletes the object with the old policy, and generates it again
+  what: If a policy returns within the grace period and would change an immutable field of its object, Portcullis keeps the object and reports an error. It replaces only a RoleBinding or ClusterRoleBinding whose role has changed
+  reason: Replacing another kind of object could destroy data, such as the volume of a claim
+  advice: Delete the object to have it generated again
+  directions: [other-object]
+- id: applied-generated-objects
+  about: Somebody applies their own content over a generated object, and its trigger stops matching or is deleted
+  peer: Kyverno deletes the object
+  what: If somebody has applied other content over an object that its rule no longer generates, Portcullis [keeps the object](controllers.md#when-generated-objects-are-deleted) and lists it. Clones and RBAC objects are still deleted
+  reason: One `kubectl apply` can opt out of a rule and supply the team's own object
+  directions: [other-object]
 - id: missing-sources
   about: A generate rule whose source or variable is missing
   peer: Kyverno's CLI reports a pass, and prints an empty object
