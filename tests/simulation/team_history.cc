@@ -72,7 +72,12 @@ TeamHistory TeamHistory::Draw(std::uint64_t seed) {
   std::vector<TeamAction> choices;
   for (std::size_t i = 0; i < actions; ++i)
     choices.insert(choices.end(), kTeamActions[i].second, static_cast<TeamAction>(i));
-  TeamHistory out{{{.team = 0}, {.team = 1}}};
+  // A refusal matters most if it is older than the objects.
+  TeamHistory out{{{.action = TeamAction::kRefuseCreation,
+                    .team = 1,
+                    .prefix = kPrefixes[dice.Below(kPrefixes.size())]},
+                   {.team = 0},
+                   {.team = 1}}};
   for (int i = 0; i < kSteps; ++i) {
     out.steps.push_back({choices[dice.Below(choices.size())],
                          static_cast<int>(dice.Below(dice.Chance(50) ? 1 : kTeams)),
