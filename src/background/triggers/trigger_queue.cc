@@ -305,6 +305,7 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
   for (Item& item : items) {
     const ActiveRule& active = *item.rule;
     const bool went_with_its_kind = is_unserved && item.request.empty() &&
+                                    parts_.states.Of({active.id, uid}).objects.empty() &&
                                     now - item.failures.since.value_or(now) > kLongestUnserved;
     if (active.rule == nullptr || went_with_its_kind ||
         (active.is_sweep_done && item.causes == kExisting)) {
