@@ -80,6 +80,7 @@ class GapFinder {
     missing_.Add(rule);
     std::string problem = MissingPermissionText(rule.permission, user_, verbs);
     if (!rule.permission.field.empty() && out_.refusal.empty()) {
+      out_.problems.erase(problem);
       out_.refusal = std::move(problem);
     } else if (problem != out_.refusal) {
       out_.problems.insert(std::move(problem));

@@ -20,6 +20,7 @@ namespace {
 using doc::Value;
 
 constexpr std::size_t kCommentWidth = 110;
+constexpr yaml::ReadOptions kValuesSyntax{.strict = true, .overrides_merged = true};
 
 // Comment lines. No character of `text` can end them early.
 std::string CommentLines(std::string text, std::size_t indent = 0) {
@@ -192,7 +193,7 @@ base::Result<void> ValuesFile::Read(std::string text) {
   text_ = std::move(text);
   if (text_.starts_with(kByteOrderMark)) text_.erase(0, kByteOrderMark.size());
   if (!text_.empty() && !text_.ends_with('\n')) text_ += '\n';
-  PC_ASSIGN(values_, yaml::Parse(text_, arena_, {.strict = true, .overrides_merged = true}));
+  PC_ASSIGN(values_, yaml::Parse(text_, arena_, kValuesSyntax));
   const bool is_other_file =
       values_.Find("kind") != nullptr || values_.Find("portcullis") != nullptr;
   if (values_.is_null() || (values_.is_map() && !is_other_file)) return {};
@@ -255,7 +256,7 @@ base::Result<Value> ValuesFile::AddGrants(Written& out) {
 }
 
 base::Result<void> ValuesFile::RefreshComments(std::string& text) {
-  PC_ASSIGN(const Value values, yaml::Parse(text, arena_));
+  PC_ASSIGN(const Value values, yaml::Parse(text, arena_, kValuesSyntax));
   // By line, and from the end, so that no edit moves a line that is still to come.
   std::map<std::size_t, UsersOfGrants, std::greater<>> users;
   for (const auto& [name, needed] : needs_) {

@@ -140,7 +140,7 @@ def test_only_own_roles_cause_access_reviews(site, ns):
 
     replica = start(site, "--look-up=example.com/widgets")
     reader = validating(
-        "reader", "resource.List('example.com/v1', 'widgets', '') != null"
+        "reader", "resource.List('example.com/v1', 'widgets', '').size() > 0"
     )
     site.enact(generates("p", ns, {"v": "1"}))
     check(
