@@ -292,3 +292,10 @@
       data: kyverno-golden
       when: {policies.**.generate.foreach: "*", policies.**.preconditions: "*", expect.results.*.result: skip}
       answer: ": nothing"
+- id: ambiguous-cleanup-kinds
+  about: A cleanup policy names a kind that several API groups have
+  peer: Kyverno deletes the objects of one of those groups
+  what: If several CRDs define a kind that a cleanup policy names without a group, Portcullis deletes none of their objects and reports an error. It does the same if one CRD shares its kind with a built-in resource that the cluster does not serve, such as `Workload`
+  reason: Installing a CRD must not turn a policy against other objects
+  advice: Name the group, as in `velero.io/v1/Backup`
+  directions: [other-object]
