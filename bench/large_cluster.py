@@ -35,6 +35,7 @@ SCENES = {
     for scene in (
         Scene(admission_scenes.rbac, []),
         Scene(admission_scenes.tenants, [], 3500),
+        Scene(admission_scenes.cel_tenants, [], 3000),
         Scene(admission_scenes.edits, [], 3500),
         Scene(admission_scenes.exceptions, [EXCEPTIONS], 3000),
         Scene(admission_scenes.lookups, ["lookUp={networking.k8s.io/ingresses}"], 7000),
@@ -46,6 +47,11 @@ SCENES = {
         Scene(controller_scenes.clone_list, [GENERATE]),
         Scene(controller_scenes.journal, [GENERATE]),
         Scene(controller_scenes.together, [REPORTS, GENERATE]),
+        Scene(
+            controller_scenes.pause,
+            [REPORTS, GENERATE, "controllers.ttl.enabled=true", "kyvernoCompat=true"],
+            1000,
+        ),
         Scene(controller_scenes.cleanup, ["controllers.cleanup.enabled=true"]),
         Scene(
             controller_scenes.mutate_existing,
@@ -54,7 +60,15 @@ SCENES = {
     )
 }
 # They send requests to the API server, which does not know the namespaces of mock storage.
-NEED_REAL_STORAGE = {"rbac", "tenants", "edits", "exceptions", "lookups", "journal"}
+NEED_REAL_STORAGE = {
+    "rbac",
+    "tenants",
+    "cel_tenants",
+    "edits",
+    "exceptions",
+    "lookups",
+    "journal",
+}
 
 
 def parse_options() -> argparse.Namespace:
@@ -100,6 +114,8 @@ def parse_options() -> argparse.Namespace:
         parser.error("--kyverno needs --kyverno-crds and real storage")
     if options.mock and (real := NEED_REAL_STORAGE.intersection(options.scenes)):
         parser.error("--mock does not work with " + ", ".join(sorted(real)))
+    if "pause" in options.scenes and not options.mock:
+        parser.error("pause needs --mock")
     if options.check and set(options.scenes) - set(bounds.PEAK_MIB):
         parser.error("--check has bounds only for " + ", ".join(bounds.PEAK_MIB))
     return options

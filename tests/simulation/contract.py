@@ -5,9 +5,14 @@ This runs the checks against the API server in memory. tests/e2e/api_contract ru
 """
 import base64
 import json
+import pathlib
 import subprocess
 import sys
 import time
+
+sys.dont_write_bytecode = True
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
+from finding import find_tests  # noqa: E402
 
 NS = "contract"
 MAPS, SECRETS = (f"/api/v1/namespaces/{NS}/{name}" for name in ("configmaps", "secrets"))
@@ -174,6 +179,20 @@ def test_a_job_orphans_its_dependents_by_default(api):
     assert "ownerReferences" not in api.find(MAPS + "/orphaning")["metadata"]
 
 
+def test_a_namespace_goes_with_its_content(api):
+    spaces, maps = "/api/v1/namespaces", "/api/v1/namespaces/brief/configmaps"
+    first = api.create(spaces, "brief")
+    api.create(maps, "plain")
+    api.create(maps, "slow", metadata={"finalizers": ["example.com/held"]})
+    api.must("DELETE", spaces + "/brief")
+    api.wait("its content is deleted", lambda: not api.find(maps + "/plain"))
+    assert api.find(spaces + "/brief")["metadata"]["deletionTimestamp"]
+    assert api.call("POST", maps, {"metadata": {"name": "late"}})[0] == 403
+    api.must("PATCH", maps + "/slow", {"metadata": {"finalizers": None}})
+    api.wait("it is gone", lambda: api.call("POST", maps, {"metadata": {"name": "late"}})[0] == 404)
+    assert api.create(spaces, "brief")["metadata"]["uid"] != first["metadata"]["uid"]
+
+
 def test_a_secret_holds_one_mebibyte(api):
     made = api.create(SECRETS, "full", stringData={"v": "x"})
     assert (made["data"], made["type"], "stringData" in made) == ({"v": "eA=="}, "Opaque", False)
@@ -185,7 +204,7 @@ def test_a_secret_holds_one_mebibyte(api):
 def results(api):
     """Yields the name of each check, and what is wrong; an empty text if nothing is."""
     api.create("/api/v1/namespaces", NS)
-    for name, test in [item for item in globals().items() if item[0].startswith("test_")]:
+    for name, test in find_tests(globals(), parts=[]):
         try:
             test(api)
             yield name, ""

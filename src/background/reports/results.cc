@@ -46,6 +46,12 @@ Finding Finding::Of(const PolicyEntry& policy, const policy::ResultRow& row,
   out.type = policy.TypeOf(row.rule).value_or(RuleType::kValidate);
   out.rule = row.rule;
   out.outcome = row.outcome;
+  // Mutations have no failure action, so their failurePolicy alone decides.
+  const bool fails_open = policy.info->fails_open;
+  out.is_enforced =
+      out.type == RuleType::kMutate
+          ? !fails_open
+          : policy::Refuses(row.action) && (row.outcome != Outcome::kError || !fails_open);
   out.message = base::Shortened(secrets.Masked(std::string(row.message)), kMaxText);
   std::size_t size = 0;
   for (const auto& [key, value] : row.properties) {
@@ -171,7 +177,9 @@ base::Result<void> ScanObject(Evaluator& evaluator, const controllers::Tuning& t
   };
   PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
   for (const policy::ResultRow& row : answer.rows) {
-    const PolicyEntry& policy = *catalog.Find(*row.policy);
+    const PolicyEntry* entry = catalog.Find(*row.policy);
+    PC_CHECK(entry != nullptr);  // the answer comes from the snapshot of this catalog
+    const PolicyEntry& policy = *entry;
     // As in Kyverno, a ValidatingPolicy has no result where its match conditions do not hold.
     const policy::PolicyKind& kind = *policy.info->type;
     if (kind.family == policy::Family::kKyvernoCel && kind.verb == policy::Verb::kValidate &&

@@ -16,9 +16,15 @@ constexpr std::uint64_t kSavePeriod = 15'000;
 constexpr std::uint64_t kPublishPeriod = 2000;
 constexpr std::uint64_t kTidyPeriod = 60'000;
 
+// For RuleRecord::is_recorded.
+bool IsRecorded(const TriggerRule& rule, const RuleRecord& record) {
+  if (rule.synchronizes) return record.deletes && DependsOnRequest(rule);
+  return rule.on_requests && !rule.follows_watch();
+}
+
 // A synchronized rule knows by its downstreams which triggers it has had.
-bool IsRecorded(const TriggerRule& rule) {
-  return rule.on_requests && !rule.follows_watch() && !rule.synchronizes;
+bool KnowsTriggersOnlyAsRequests(const RuleRecord& record) {
+  return record.is_recorded && !record.deletes;
 }
 
 }  // namespace
@@ -33,7 +39,7 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
                  {std::bind_front(&TriggerController::OnGenerated, this),
                   std::bind_front(&TriggerController::OnMoved, this), [this] { SweepNew(); }}),
       removed_(env, checkpoint_.rules, generated_, held_, states_,
-               {std::bind_front(&TriggerController::ObstacleToDeletion, this),
+               {std::bind_front(&TriggerController::ObstaclesToDeletion, this),
                 [this] {
                   save_.StartWithin(0);
                   for (const auto& [id, state] : rules_) OfferInheritance(state);
@@ -174,6 +180,7 @@ void TriggerController::Update() {
         marks.doubtful.insert(object.uid);
         store_->SetMarks(owner, std::move(marks));
       });
+      if (record.deletes && env_.enabled.generate) generated_.WatchResourcesOf(record);
       removed_.OnUnloaded(id);
     }
     synchronizes = synchronizes || record.deletes || record.lists_objects;
@@ -203,7 +210,8 @@ void TriggerController::NoteRecording(RuleState& state) {
       !rule.WorksAs(state.digest != 0 ? state.digest : found->second.digest))
     return;  // ReconcileRule looks at an edit
   RuleRecord& record = found->second;
-  const bool was_recorded = std::exchange(record.is_recorded, IsRecorded(rule));
+  const bool was_recorded = std::exchange(record.is_recorded, IsRecorded(rule, record));
+  if (rule.synchronizes) return;
   // No webhook has recorded what happened between the last leader's watch and now.
   if (!was_recorded && record.is_recorded && rule.could_follow_watch && state.digest == 0)
     WarnOfUnknownTriggers(env_, "a rule now reads the requester", {rule.policy->Describe()});
@@ -229,7 +237,7 @@ void TriggerController::ReconcileRule(const std::string& id,
                    rule.synchronizes && !rule.orphans,
                    rule.clones_list,
                    rule.policy->uid};
-  fresh.is_recorded = IsRecorded(rule);
+  fresh.is_recorded = IsRecorded(rule, fresh);
   jobs_.Run([id, fresh](Environment& env) { return WrittenAt(env.client, id, fresh); },
             [this, id, done, state, fresh, digest = rule.digest](const base::Result<Moment>& at) {
               if (!at.ok()) env_.Fail(Controller::kGenerate, id, at.error());
@@ -245,7 +253,8 @@ void TriggerController::ReconcileRule(const std::string& id,
               // anew.
               const bool is_known = old.since != Moment() && old.policy_uid == fresh.policy_uid;
               const bool has_same_triggers =
-                  old.match_digest == fresh.match_digest && (!old.is_recorded || fresh.is_recorded);
+                  old.match_digest == fresh.match_digest &&
+                  (!KnowsTriggersOnlyAsRequests(old) || KnowsTriggersOnlyAsRequests(fresh));
               record.since = is_known && has_same_triggers ? old.since : *at;
               record.digest = is_known ? old.digest : 0;
               record.content_digest = is_known ? old.content_digest : 0;
@@ -284,48 +293,6 @@ void TriggerController::ReconcileRule(const std::string& id,
             });
 }
 
-void TriggerController::OfferInheritance(const std::shared_ptr<RuleState>& state) {
-  if (!state->rule->generates) return;
-  for (const auto& [removed, record] : *removed_.confirmed()) {
-    for (const std::string& uid : generated_.TriggersOf(removed)) {
-      ObjectRef trigger;
-      const auto is_its_resource = [&](const std::string& path) {
-        return state->resources.at(path)->name() == trigger.resource->name();
-      };
-      if (triggers_.Find(uid, &trigger) != nullptr && IsInScope(*state->rule, trigger) &&
-          std::ranges::any_of(state->swept, is_its_resource))
-        queue_->Add(uid, trigger, {state, kInherits});
-    }
-  }
-}
-
-std::string TriggerController::ObstacleToDeletion(const std::string& id, bool is_overdue) const {
-  std::string out;
-  const auto waits_for = [&](const std::string& rule) {
-    out = "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";
-  };
-  for (const auto& [other, state] : rules_) {
-    if (!is_overdue && state->rule->generates &&
-        (state->digest != state->rule->digest || state->swept.size() != state->resources.size()))
-      waits_for(other);
-  }
-  const Moment since = checkpoint_.rules.at(id).since;
-  std::set<std::string> triggers;  // by ObjectRef::Key
-  for (const std::string& uid : generated_.TriggersOf(id)) {
-    if (ObjectRef ref; triggers_.Find(uid, &ref) != nullptr) triggers.insert(ref.Key());
-  }
-  queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
-    // What it is still generating would be left behind.
-    if (item.rule->id == id) out = "the rule is still running";
-    const bool is_broken = item.failures.has_failed && item.failures.outages == 0;
-    // A rule that is older than the removed one is not its new name.
-    if ((item.causes & kInherits) != 0 && triggers.contains(trigger.Key()) &&
-        (!is_broken || item.rule->since > since))
-      waits_for(item.rule->id);
-  });
-  return out;
-}
-
 void TriggerController::OnPauseToggled() {
   if (!queue_) return;
   queue_->OnPauseToggled();
@@ -339,6 +306,7 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
   using Type = TriggerWatches::Change::Type;
   const std::string path = change.object.resource->Path();
   const Trigger& trigger = change.trigger;
+  if (change.type == Type::kDeleted) queue_->ForgetDeleted(trigger.uid);
   base::Arena arena;
   for (const auto& [id, state] : rules_) {
     const TriggerRule& rule = *state->rule;
@@ -353,9 +321,10 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
       item.event = {
           change.type == Type::kCreated ? trigger.created.seconds : trigger.written.by_anyone,
           trigger.created.version};
-    } else if (rule.synchronizes && (states_.Of({id, trigger.uid}).has_applied() ||
-                                     // It may be generating for this trigger right now.
-                                     (change.type == Type::kDeleted && queue_->Has(trigger.uid)))) {
+    } else if (rule.synchronizes &&
+               (states_.Of({id, trigger.uid}).has_applied() ||
+                // It may be generating for this trigger right now.
+                (change.type == Type::kDeleted && queue_->Has(trigger.uid, id)))) {
       item.causes = is_skipped ? kResync : kTriggerChanged;
       if (prediction().NeedsEvidence() && !change.last_state.is_null())
         item.last_state = json::ToString(change.object.resource->Typed(change.last_state, arena));
@@ -458,7 +427,8 @@ void TriggerController::NoteProgress() {
     record.digest = state->digest;
     record.content_digest = state->content_digest;
     // A resource that is not served now may have objects when it returns.
-    if (!state->rule->synchronizes || (generated_.is_complete() && !state->resources.empty()))
+    if (!state->rule->synchronizes ||
+        (generated_.IsCompleteFor(*state->rule) && !state->resources.empty()))
       state->is_compared = record.is_compared = true;
   }
 }
@@ -528,6 +498,7 @@ void TriggerController::Publish() {
   std::vector<const TriggerRule*> followed;
   for (const auto& [id, state] : rules_) {
     if (state->followed.size() == state->resources.size()) followed.push_back(state->rule);
+    if (!state->has_sought_lost) FindLostTriggers(state);
   }
   unattended_->List(followed, backlog);
   publisher_->Publish(backlog, queued() == 0 || uv_now(env_.loop()) - began_ > kTidyPeriod);

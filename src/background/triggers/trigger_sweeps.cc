@@ -57,7 +57,7 @@ void TriggerController::ReplaceLostMarks(RuleState& state) {
   RuleRecord& record = checkpoint_.rules[id];
   if (!record.lacks_marks) return;
   // A resource that could not be listed may have more of its objects.
-  record.lacks_marks = state.rule->synchronizes && !generated_.is_complete();
+  record.lacks_marks = state.rule->synchronizes && !generated_.IsCompleteFor(*state.rule);
   if (record.lacks_marks) state.is_compared = false;
   for (const std::string& uid : generated_.TriggersOf(id)) {
     if (!state.swept.empty() &&
@@ -102,16 +102,22 @@ void TriggerController::WarnOfUndoneEdits(const RuleState& state) {
 }
 
 void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state) {
-  if (!state->rule->synchronizes || state->rule->MatchesEvents() ||
-      state->swept.size() != state->resources.size())
+  const auto has_answered = [&](const auto& item) {
+    return state->swept.contains(item.first) || triggers_.CannotList(item.first);
+  };
+  if (!state->rule->synchronizes || state->rule->MatchesEvents() || state->swept.empty() ||
+      !std::ranges::all_of(state->resources, has_answered))
     return;
+  state->has_sought_lost = true;
   auto lost = std::make_shared<std::set<std::string>>();
   for (const std::string& uid : generated_.TriggersOf(state->id)) {
     if (uid.empty() || triggers_.Find(uid) != nullptr) continue;
     lost->insert(uid);
     queue_->Add(uid, {}, {state, kResync});
   }
-  state->lost_triggers = lost->empty() ? nullptr : lost;
+  // Some may be of a kind that cannot be listed. The queued work finds that out.
+  state->lost_triggers =
+      lost->empty() || state->swept.size() != state->resources.size() ? nullptr : lost;
 }
 
 void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std::string& path,
@@ -127,6 +133,7 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
                 Moment{resumes ? mark->seconds - kAdmissionSlack : 0, 0}});
   const bool on_existing =
       rule.on_existing && !rule.synchronizes && (is_resync ? !rule.generates : state->is_new);
+  const std::set<std::string> with_old_clones = TriggersWithOldClones(rule);
   triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
     if (!IsInScope(rule, ref)) return;
     TriggerQueue::Item item{state};
@@ -142,7 +149,7 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
     if (rule.synchronizes) {
       const bool has_applied = known.has_applied();
       if (has_applied) item.causes &= ~kCreated;  // an earlier leader has seen it
-      if (has_applied || state->lost_triggers != nullptr ||
+      if (has_applied || state->lost_triggers != nullptr || with_old_clones.contains(trigger.uid) ||
           StandingCauses(trigger, rule, state->since) != 0)
         item.causes |=
             state->is_redefined && !state->keeps_values && !is_resync ? kRuleChanged : kResync;
@@ -204,7 +211,7 @@ void TriggerController::NoteEndOfPrediction() {
   for (const auto& [id, state] : rules_) {
     if (!state->holds_due_deletions || state->digest == 0 ||
         state->swept.size() != state->resources.size() ||
-        (state->rule->synchronizes && !generated_.is_complete()) ||
+        (state->rule->synchronizes && !generated_.IsCompleteFor(*state->rule)) ||
         unfinished.contains(state.get()) || store_->HasUnsavedMarks(id))
       continue;
     state->holds_due_deletions = checkpoint_.rules[id].was_predicted = false;

@@ -345,8 +345,8 @@ class MergeTranslator {
     Exprs tests;
     for (const std::string_view key : keys) {
       if (item.Find(key) == nullptr) continue;
-      const Expr wanted = ValueOf(scope_.Fill(*item.Find(key)));
-      tests.push_back(Not(IsNull(*item.Find(key))));
+      const Expr wanted = ValueOf(scope_.Fill(doc::FieldAt(item, key)));
+      tests.push_back(Not(IsNull(doc::FieldAt(item, key))));
       tests.push_back(Where(OrNull(Member({other}, key)), [&](const Case& one) {
         if (one.state == State::kValue) return Equal(one.value, wanted);
         if (key != keys[0]) return Bool(true);
@@ -419,7 +419,7 @@ class MergeTranslator {
       const Expr other = NewLocal("e");
       const Expr names = Loop("map", list.value, other, Select(other, "name"));
       const Expr first =
-          Method(names, "indexOf", {ValueOf(scope_.Fill(*item.Find("name")))}, Type::kInt);
+          Method(names, "indexOf", {ValueOf(scope_.Fill(doc::FieldAt(item, "name")))}, Type::kInt);
       is_changed = And({Not(HasNullKey(item, site.place)), Equal(each.index, first), one.applies});
     }
     if (!is_ordered && (!one.steps.empty() || is_named))

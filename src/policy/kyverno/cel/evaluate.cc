@@ -245,6 +245,7 @@ void AddRow(const PolicyCommon& policy, const PolicyInfo& info, const Evaluation
   row.expression = evaluation.expression;
   row.path = evaluation.resource_path;
   row.value = evaluation.value;
+  row.message_error = evaluation.message_error;
   row.exceptions = evaluation.exceptions;
   row.withheld_exceptions = evaluation.withheld;
   row.used_exceptions = evaluation.used;
@@ -437,6 +438,15 @@ std::string_view OneLine(std::string_view text, base::Arena& arena) {
   return {out, text.size()};
 }
 
+// Whether `failurePolicy: Ignore` admits the request after this error.
+bool IsIgnorable(const Evaluation& error, const RequestContext& context) {
+  // Kyverno has no budget: there the webhook call times out, which Ignore covers. But an exception
+  // that used up the budget must not switch the policy off.
+  if (context.IsOverBudget())
+    return std::ranges::count(error.properties, kExceptionErrors, &TextPair::first) == 0;
+  return context.ignore_errors || !error.has_unchecked_image;
+}
+
 }  // namespace
 
 std::string_view KindSet::ConditionsError(std::uint32_t policy, RequestContext& context) const {
@@ -452,16 +462,19 @@ std::string_view KindSet::ConditionsError(std::uint32_t policy, RequestContext& 
 }
 
 void WebhookAnswer::Add(const PolicyCommon& policy, const Evaluation& evaluation) {
+  base::Arena& arena = evaluation.arena();
+  std::string_view message = evaluation.message;
+  for (const auto& [name, value] : evaluation.properties) {
+    if (name == kVerificationErrors) message = arena.Join({message, " (", value, ")"});
+    if (name == kAttestationOrder && (policy.deny || policy.warn))
+      verdict_.warnings.push_back(arena.Join({"Policy ", policy.info.name, ": ", value}));
+  }
   const bool failed = evaluation.outcome == Outcome::kFail;
   if (!failed && evaluation.outcome != Outcome::kError) return;
-  base::Arena& arena = evaluation.arena();
   const std::string_view text =
       arena.Join({"Policy ", policy.info.name, failed ? " failed: " : " error: ",
-                  WithExceptionErrors(evaluation.message, evaluation.properties, arena)});
-  // Kyverno denies on an error whatever the failurePolicy. It has no budget, though: there the
-  // webhook call times out, which Ignore covers.
-  const bool ignored =
-      !failed && !policy.fail && (context_.ignore_errors || context_.IsOverBudget());
+                  WithExceptionErrors(message, evaluation.properties, arena)});
+  const bool ignored = !failed && !policy.fail && IsIgnorable(evaluation, context_);
   if (policy.warn || (policy.deny && ignored)) verdict_.warnings.push_back(OneLine(text, arena));
   if (!policy.deny || ignored) return;
   denied_.push_back(text);
