@@ -74,6 +74,7 @@ spec:
   kubernetesResource: {group: apps, version: v1, resource: deployments}
   projections:
     - {name: names, jmesPath: "[].metadata.name"}
+    - {name: count, expression: size(object)}
 ---
 apiVersion: policies.kyverno.io/v1
 kind: ValidatingPolicy
