@@ -7,6 +7,7 @@
 #include "go/encoding.h"
 #include "json/json.h"
 #include "lookup/role_look_ups.h"
+#include "policy/kyverno/crds/outdated.h"
 #include "world/api_path.h"
 
 namespace portcullis::server {
@@ -28,6 +29,21 @@ bool IsUnavailable(const kube::Reflector& informer) {
   return informer.problem_status() == 403 || informer.problem_status() == 404;
 }
 
+// Returns why the CRD is outdated, and logs each change of that.
+std::string CheckInstalledCrd(const doc::Value& crd, const StoredDocument* previous,
+                              telemetry::Log& log) {
+  std::string why = policy::kyverno::WhyCrdIsOutdated(crd);
+  if (previous == nullptr ? why.empty() : why == previous->why_outdated) return why;
+  const std::string_view name = kube::MetadataField(crd, "name");
+  if (why.empty()) {
+    log.Write(telemetry::Level::kInfo, "a CRD is up to date again", {{"crd", name}});
+  } else {
+    log.Write(telemetry::Level::kWarning, "a CRD is outdated",
+              {{"crd", name}, {"problem", why}, {"hint", policy::kyverno::kUpdateCrdsAdvice}});
+  }
+  return why;
+}
+
 }  // namespace
 
 ClusterWatch::ClusterWatch(kube::ApiClient& client, telemetry::Log& log,
@@ -41,6 +57,7 @@ ClusterWatch::ClusterWatch(kube::ApiClient& client, telemetry::Log& log,
       discovery_(client, complaints_, options_.native, [this] { OnDiscovered(); }),
       wakeup_(client.loop(), [this] { OnWakeup(); }),
       next_epoch_(client.loop(), [this] { BeginEpoch(); }) {
+  if (!options_.lease_path.empty()) account_.Ask();  // only a server with webhooks has a Lease
   if (!options_.kyverno_config) return;
   const auto data_of = [](const doc::Value& object, const std::string*) {
     const doc::Value* data = doc::Member(object, "data");
@@ -166,6 +183,8 @@ void ClusterWatch::OnDiscovered() {
     }
     const auto store = [this, &kind](const doc::Value& object, const StoredDocument* previous) {
       StoredDocument stored = StoreDocument(kind.resource, object, previous);
+      if (kind.resource.kind == "CustomResourceDefinition")
+        stored.why_outdated = CheckInstalledCrd(object, previous, log_);
       if (stored.object != nullptr) options_.policy_changed(stored.object->path);
       return stored;
     };
@@ -343,6 +362,7 @@ void ClusterWatch::Publish() {
   if (policies_) out.epoch = std::max(out.epoch, policies_->epoch);
   out.kyverno_config = last_config_.value_or("");
   out.role_look_ups = role_look_ups_;
+  out.account = account_.name();
   {
     const std::lock_guard lock(mutex_);
     policies_ = std::move(out);

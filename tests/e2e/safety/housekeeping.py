@@ -4,7 +4,7 @@ import stage
 from safety import native_policies
 from safety.installation import eventually
 from safety.objects import classic, mutating, rules, thing, validating
-from stage import check
+from stage import check, config_map
 
 
 def user(name, *groups):
@@ -61,6 +61,13 @@ def set_scene(site):
     site.put(NODE, RUNNING, TERMINATING)
     site.api.req("DELETE", site.api.obj_path(TERMINATING))
     assert "deletionTimestamp" in site.get(TERMINATING)["metadata"]
+
+
+def test_a_warning_with_control_characters_arrives(site):
+    site.replica()
+    site.enact(validating("tabs", validationActions=["Warn"], validations=[{"expression": "false", "messageExpression": "object.data.text"}]))
+    warnings = site.create(config_map("c", text="a\tb\x7fc\x85d")).warnings
+    check("they become spaces", any("a b c d" in warning for warning in warnings), warnings)
 
 
 def test_each_entry_has_its_effect(site):

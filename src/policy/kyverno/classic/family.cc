@@ -13,6 +13,7 @@
 #include "policy/kyverno/classic/exceptions.h"
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/fields.h"
+#include "policy/kyverno/classic/ignored_fields.h"
 #include "policy/kyverno/classic/load.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "policy/kyverno/classic/set.h"
@@ -113,7 +114,9 @@ class ClassicLoader final : public FamilyLoader {
       out->exception = LoadException(object, arena, errors, document.exception_use);
     } else if (cleanup) {
       ValidateCleanup(object, surroundings, errors);
-      out->cleanup = LoadCleanup(object, arena, errors);
+      const std::shared_ptr<CleanupPolicy> policy = LoadCleanup(object, arena, errors);
+      ResolveCleanupKinds(*policy, document.types, report.warnings);
+      out->cleanup = policy;
       report.looks_up_objects = out->cleanup->looks_up_objects;
     } else if (entry) {
       ValidateGlobalEntry(object, errors);
@@ -122,7 +125,7 @@ class ClassicLoader final : public FamilyLoader {
       if (mode == LoadMode::kWebhook && errors.empty())
         ValidateNewSpec(object, document.replaced, errors);
       std::shared_ptr<Policy> policy;
-      if (errors.empty()) policy = LoadPolicy(object, arena, errors);
+      if (errors.empty()) policy = LoadPolicy(object, arena, errors, &report.notes);
       out->policy = policy;
       if (policy != nullptr) {
         policy->self_service = SelfService::Load(object, report.notes);
@@ -138,6 +141,13 @@ class ClassicLoader final : public FamilyLoader {
         base::Arena scratch;
         AddAuthorNotes(document, scratch, report.notes);
         report.user_path = UserVariablePath(document.value, scratch);
+      }
+      for (base::Error& ignored : FindIgnoredFields(object)) {
+        if (mode == LoadMode::kStrict) {
+          report.notes.push_back({std::move(ignored)});
+        } else {
+          report.warnings.push_back(ignored.path + ": " + ignored.message);
+        }
       }
       Take(*out, document.span);
       return out;
