@@ -106,6 +106,11 @@ class MistakeFinder {
       Add({"spec", "matchConstraints", "resourceRules"}, gap->message, gap->hint);
     if (kind.family != policy::Family::kKyvernoCel) return;
     ClassicAnnotation(spec);
+    if (kind.verb == policy::Verb::kValidate && !doc::Items(spec, "auditAnnotations").empty() &&
+        doc::MapAt(spec, "evaluation").StringAt("mode") == "JSON") {
+      Add({"spec", "auditAnnotations"}, "in JSON mode, these are neither compiled nor evaluated",
+          "remove them");
+    }
     const KnownVariables variables = VariablesOf(part);
     for (const PolicyText& text : part.texts) {
       if (!text.is_cel()) continue;

@@ -307,8 +307,8 @@ void Builder::AddContextDocument(const Document& document) {
 void Builder::AddGlobalEntry(const Document& document) {
   const policy::LoadReport report =
       engine::PolicySetBuilder().Add({.value = document.root, .span = {}}, options_.mode);
-  ReportAll(document, report.errors);
-  if (!report.errors.empty()) return;
+  if (!report.errors.empty()) return ReportAll(document, report.errors);
+  for (const auto& note : report.notes) ReportAt(document, Severity::kWarning, note.error);
   reads_.AddGlobalEntry(document.root);
   state_->kyverno.AddGlobalContextEntry(Stored(document.root));
 }

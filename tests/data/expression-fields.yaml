@@ -94,7 +94,6 @@ spec:
   matchConditions: &named [{name: c, expression: "true"}]
   variables: *named
   validations: [{expression: variables.c, messageExpression: "'no'"}]
-  auditAnnotations: [{key: a, valueExpression: "'a'"}]
 ---
 apiVersion: policies.kyverno.io/v1
 kind: PolicyException

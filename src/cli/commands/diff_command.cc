@@ -17,6 +17,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_side.h"
 #include "go/time.h"
+#include "input/oci_inputs.h"
 #include "project/git/revisions.h"
 #include "report/findings.h"
 #include "report/output.h"
@@ -31,6 +32,7 @@ class Revisions {
   // False after a message.
   bool Resolve(std::vector<std::string>& paths, const std::string& revision) {
     for (std::string& path : paths) {
+      if (input::IsOciUrl(path)) continue;  // it is refused when it is read
       std::error_code error;
       std::string name = revision;
       std::string rest = path;

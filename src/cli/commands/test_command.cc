@@ -393,7 +393,7 @@ void AddDeprecationRows(const base::ErrorList& deprecations, report::TestSuite& 
   for (const base::Error& deprecation : deprecations) {
     testfile::Row& row = out.rows.emplace_back();
     row.resource = deprecation.span.file;
-    row.reason = "Deprecated";
+    row.reason = deprecation.message;
     row.message = deprecation.message;
     row.place = deprecation.span;
     row.path = deprecation.path;

@@ -264,8 +264,9 @@ void Inputs::RecordPolicies() {
     } else if (reader_.NoteUncheckedRelease(document, InputUse::kPolicies)) {
       continue;
     } else if (builder_.IsUnused(document)) {
-      state = given == Given::kPolicy || world::IsMeantAsPolicy(document) ? InputState::kError
-                                                                          : InputState::kSkipped;
+      const bool is_meant =
+          document.role != DocumentRole::kToolConfig && world::IsMeantAsPolicy(document);
+      state = given == Given::kPolicy || is_meant ? InputState::kError : InputState::kSkipped;
     }
     record().Add(InputUse::kPolicies, document.input, state,
                  state == InputState::kSkipped ? "not a policy" : "");
