@@ -13,9 +13,9 @@
 - reason: They are only metadata of the webhook configurations
   fields:
     ConfigMap: [webhookAnnotations, webhookLabels]
-- reason: It limits a queue of Kyverno, which Portcullis does not have
+- reason: They limit a queue of Kyverno, which Portcullis does not have
   fields:
-    ConfigMap: [updateRequestThreshold]
+    ConfigMap: [enableUpdateRequestCleanup, updateRequestCleanupTTL, updateRequestThreshold]
 - reason: Portcullis finds generated objects and targets by name and not by UID
   fields:
     ClusterPolicy.rules.generate.foreach: [uid]
