@@ -74,6 +74,7 @@ spec:
   kubernetesResource: {group: apps, version: v1, resource: deployments}
   projections:
     - {name: names, jmesPath: "[].metadata.name"}
+    - {name: count, expression: size(object)}
 ---
 apiVersion: policies.kyverno.io/v1
 kind: ValidatingPolicy
@@ -93,7 +94,6 @@ spec:
   matchConditions: &named [{name: c, expression: "true"}]
   variables: *named
   validations: [{expression: variables.c, messageExpression: "'no'"}]
-  auditAnnotations: [{key: a, valueExpression: "'a'"}]
 ---
 apiVersion: policies.kyverno.io/v1
 kind: PolicyException
