@@ -85,13 +85,19 @@ struct Kind {
     return kind != nullptr && kind->family == policy::Family::kKyvernoCel &&
            kind->verb == loader->verb();
   }
-  // For a set, which attaches exceptions to it.
+  // For a set, which attaches exceptions to it. It shares the variants, unless the document has
+  // moved.
   std::unique_ptr<PolicyCommon> Copy(const PolicyCommon& policy,
                                      const base::SourceSpan& span) const {
     std::unique_ptr<PolicyCommon> out = loader->Copy(policy);
     out->info.span = span;
-    for (std::shared_ptr<PolicyCommon>& variant : out->variants) variant = Copy(*variant, span);
+    if (!out->variants.empty() && out->variants.front()->info.span.ToString() != span.ToString())
+      UnshareVariants(*out);
     return out;
+  }
+  // Call it before changing a variant.
+  void UnshareVariants(PolicyCommon& policy) const {
+    for (auto& variant : policy.variants) variant = Copy(*variant, policy.info.span);
   }
 };
 
@@ -178,7 +184,7 @@ class KyvernoLoader final : public FamilyLoader {
       SortAndReplace(kind.policies, [](const PolicyCommon& item) {
         return std::tie(item.info.ns, item.info.name);
       });
-      for (const auto& policy : kind.policies) Attach(*policy, notes);
+      for (const auto& policy : kind.policies) Attach(kind, *policy, notes);
       std::unique_ptr<KindSet> set = kind.loader->Build(std::move(kind.policies));
       // What concerns no kind in particular is told by the first.
       set->TakeNotes(std::exchange(notes, {}));
@@ -256,7 +262,10 @@ class KyvernoLoader final : public FamilyLoader {
     report.facts = FactsOf(document.value, policy->info.reads);
     AddVariants(*kind.loader, document.value, arena, *policy, report.warnings);
     policy->self_service = SelfService::Load(document.value, report.notes);
-    for (const auto& variant : policy->variants) variant->self_service = policy->self_service;
+    for (const auto& variant : policy->variants) {
+      variant->self_service = policy->self_service;
+      variant->info.span = document.span;
+    }
     NoteOperations(document.value, report);
     return policy;
   }
@@ -382,7 +391,9 @@ class KyvernoLoader final : public FamilyLoader {
     }
   }
 
-  void Attach(PolicyCommon& policy, base::ErrorList& notes) const {
+  void Attach(const Kind& kind, PolicyCommon& policy, base::ErrorList& notes) const {
+    if (!ExceptionsNaming(policy.info.name).empty() || !invalid_exceptions_.empty())
+      kind.UnshareVariants(policy);
     for (const auto& exception : ExceptionsNaming(policy.info.name)) {
       if (!exception->RefersTo(policy.info.kind, policy.info.name)) continue;
       const std::string& tenant = exception->scope.tenant;

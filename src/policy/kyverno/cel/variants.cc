@@ -64,7 +64,10 @@ void AddVariants(const KindLoader& loader, const doc::Value& object, base::Arena
                  PolicyCommon& policy, std::vector<std::string>& warnings) {
   if (policy.mode != Mode::kKubernetes) return;
   LoadSparing(loader, object, policy);
-  autogen::Generated generated = autogen::Generate(object, arena);
+  // A compiled ValidatingPolicy does not point into its document, so the variants' need not stay.
+  base::Arena scratch;
+  base::Arena& documents = loader.verb() == Verb::kValidate ? scratch : arena;
+  autogen::Generated generated = autogen::Generate(object, documents);
   for (std::string& text : generated.warnings) warnings.push_back(std::move(text));
   for (const autogen::Refusal& refusal : generated.refusals) {
     std::string text = Title(policy) + " does not apply to " +
@@ -79,7 +82,7 @@ void AddVariants(const KindLoader& loader, const doc::Value& object, base::Arena
   for (const autogen::Variant& variant : generated.variants) {
     // A Pod rule without operations gives variants that match nothing.
     if (doc::Member(variant.spec, "matchConstraints") == nullptr) continue;
-    policy.variants.push_back(CompileVariant(loader, object, variant, arena));
+    policy.variants.push_back(CompileVariant(loader, object, variant, documents));
   }
 }
 
