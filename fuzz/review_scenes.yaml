@@ -165,7 +165,7 @@ scenes:
         matchConstraints: *pods
         validations:
           - expression: resource.Get('v1', 'configmaps', 'shop', 'shop').data.a == namespaceObject.metadata.labels.a
-          - expression: resource.List('v1', 'configmaps', 'shop').items.all(item, item.data.a == 'b')
+          - expression: dyn(resource.List('v1', 'configmaps', 'shop')).items.all(item, item.data.a == 'b')
           - expression: http.Get('https://x.invalid').body.a == 'b' && globalContext.Get('all', '').kind != ''
           - expression: image.GetMetadata('x.invalid/app').manifest.layers.size() == 1
   classic-follow-up:

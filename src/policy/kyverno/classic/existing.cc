@@ -55,6 +55,8 @@ Lookup FindObject(const ObjectName& name, RequestContext& request) {
   Lookup answer =
       WithText(request.providers.kyverno->GetResource(resource, name.ns, name.name, request.arena),
                name.kind);
+  if (answer.found() && !answer.object.is_map())
+    return Lookup::Failed("the response is not an object");
   if (answer.state == Lookup::State::kNotFound) {
     answer.error = std::string(resource.resource) + " \"" + std::string(name.name) + "\" not found";
   }
@@ -75,6 +77,8 @@ Objects ListObjects(const ObjectName& name, const doc::Value* selector, RequestC
     answer =
         WithText(request.ListExisting(resource, name.ns, exact.Build(request.arena)), name.kind);
   if (!answer.found()) return {{}, request.arena.CopyString(answer.error)};
+  if (!std::ranges::all_of(doc::Items(answer.object, "items"), &doc::Value::is_map))
+    return {{}, "an item of the response is not an object"};
   if (selector == nullptr) return {doc::Items(answer.object, "items"), {}};
   const WildcardSelector labels = WildcardSelector::Compile(wanted);
   doc::ListBuilder selected;

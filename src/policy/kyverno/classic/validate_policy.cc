@@ -147,7 +147,7 @@ std::vector<KeptParts> PartsOf(const model::Policy& policy, bool keeps_match, ba
                                              "orphanDownstreamOnPolicyDelete", "generateExisting"};
   std::vector<KeptParts> out;
   for (const model::Rule& rule : policy.rules) {
-    if (!rule.generate) continue;
+    if (!rule.generate || !rule.generate.value.is_map()) continue;
     doc::MapBuilder kept(rule.written);
     kept.Remove("generate");
     if (!keeps_match) kept.Remove("match");

@@ -227,6 +227,10 @@ void CollectParams(const PolicyCore& policy, const BindingCore& binding, const P
 
   const std::size_t first = out.size();
   const auto add = [&](const doc::Value& param) {
+    if (!param.is_map()) {
+      error = "a parameter is not an object";
+      return;
+    }
     out.push_back({&binding, true, CompleteParam(kind, param, arena), ParamKey(ns, param, arena)});
   };
   const provider::Params* params = context.providers.params;
@@ -253,7 +257,7 @@ void CollectParams(const PolicyCore& policy, const BindingCore& binding, const P
     if (out.size() == first) add_selected(params->ListUncached(kind.api_version, kind.kind, ns));
     if (params->ShowsLists()) AddLists(std::span(out).subspan(first), arena);
   }
-  if (out.size() != first) return;
+  if (out.size() != first || !error.empty()) return;
   if (context.silences != nullptr && context.silences->IsWanted(policy.info)) {
     context.silences->Note(policy.info, Silence::kNoParam, MissingParam(kind, ref, ns, arena));
   }
