@@ -159,16 +159,21 @@ void ExpectFieldsKept(const doc::Value& stored, const doc::Value& written) {
   }
 }
 
-TEST_F(ReleasedJournal, CheckpointOfVersion02LosesNoField) {
-  recording_ = Recording("51595222");
+// The journals from version 0.2 on.
+class RecentJournal : public ReleasedJournal, public testing::WithParamInterface<const char*> {
+ protected:
+  void SetUp() override { recording_ = Recording(GetParam()); }
+};
+INSTANTIATE_TEST_SUITE_P(Releases, RecentJournal, testing::Values("51595222"));
+
+TEST_P(RecentJournal, CheckpointLosesNoField) {
   const std::string stored = Entries(std::vector{kCheckpointShard}).at("checkpoint");
   const std::string written = StoredCheckpoint().ToJson();
   ExpectFieldsKept(*json::Parse(stored, arena_), *json::Parse(written, arena_));
 }
 
 // With another digest of its content, an upgrade could replace a rule's random values.
-TEST_F(ReleasedJournal, RulesOfVersion02KeepTheirDigests) {
-  recording_ = Recording("51595222");
+TEST_P(RecentJournal, RulesKeepTheirDigests) {
   const Checkpoint checkpoint = StoredCheckpoint();
   std::size_t with_content = 0;
   for (const doc::Value& policy : recording_.Find("policies")->as_list()) {
@@ -184,8 +189,7 @@ TEST_F(ReleasedJournal, RulesOfVersion02KeepTheirDigests) {
   EXPECT_GT(with_content, 0U);
 }
 
-TEST_F(ReleasedJournal, UnfinishedWorkOfVersion02IsRead) {
-  recording_ = Recording("51595222");
+TEST_P(RecentJournal, UnfinishedWorkIsRead) {
   const auto requests = Entries(kRequestShards);
   EXPECT_GE(requests.size(), 2U);
   for (const auto& [key, text] : requests) EXPECT_TRUE(ParseEntry(text, arena_).ok()) << key;

@@ -110,6 +110,7 @@ class Example {
 
 void RunDayTwoExamples();
 void RunLeaderChangeExamples();
+void RunWaitingExamples();
 
 }  // namespace portcullis::simulation
 

@@ -366,6 +366,7 @@ int RunExamples() {
   }
   RunDayTwoExamples();
   RunLeaderChangeExamples();
+  RunWaitingExamples();
   AnUpgradeChangesNoObjectAndEndsNoHold();
   ARollbackFindsTheMarksThatItWrote();
   std::printf("%d passed, %d failed\n", Results().passed, Results().failed);

@@ -30,13 +30,13 @@ base::Result<Value> AfterUpdate(ClusterClient& client, const match::AdmissionReq
 
 // Whether the update changes `replicas`, but `after` has its number from a write to /scale.
 bool IsScaledInstead(const match::AdmissionRequest& update, const Value& after) {
-  const auto owns_replicas = [](const Value& entry) {
+  const auto is_of_scaling = [](const Value& entry) {
     return entry.StringAt("subresource") == "scale" &&
            FieldAt(entry, {"fieldsV1", "f:spec", "f:replicas"}).is_map();
   };
   return !doc::DataEqual(FieldAt(update.old_object, {"spec", "replicas"}),
                          FieldAt(update.object, {"spec", "replicas"})) &&
-         std::ranges::any_of(doc::Items(MapAt(after, "metadata"), "managedFields"), owns_replicas);
+         std::ranges::any_of(doc::Items(MapAt(after, "metadata"), "managedFields"), is_of_scaling);
 }
 
 base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionRequest& request,
@@ -60,7 +60,7 @@ base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionReq
   }
   if (doc::DataEqual(part(stored), part(request.object)) && !IsScaledInstead(request, stored))
     return fate(stored);
-  // It has changed again.
+  // It may have changed again.
   PC_ASSIGN(const Value after, AfterUpdate(client, request, ref, {}, arena));
   if (after.is_null()) return fate(stored);
   return IsScaledInstead(request, after) ? Fate::kRejected : fate(after);

@@ -3,7 +3,23 @@
 import json
 import shlex
 
-from background.common import GRACE, LABEL, account, backlog, becomes, data_of, generates, pause, settle, start, stop, stored, triggers_command, uid_of, writes
+from background.common import (
+    GRACE,
+    LABEL,
+    account,
+    backlog,
+    becomes,
+    data_of,
+    generates,
+    pause,
+    settle,
+    start,
+    stop,
+    stored,
+    triggers_command,
+    uid_of,
+    writes,
+)
 from background.taking_over import REQUESTER, as_kyverno
 from safety.objects import RBAC, grant, mutating, rules, thing, validating
 from stage import check, require
@@ -13,11 +29,23 @@ BINDINGS = grant("bindings", RBAC, "*", "create update delete bind")
 
 
 def access(role, *users):
-    return {"roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": role}, "subjects": [{"apiGroup": RBAC, "kind": "User", "name": user} for user in users]}
+    return {
+        "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": role},
+        "subjects": [
+            {"apiGroup": RBAC, "kind": "User", "name": user} for user in users
+        ],
+    }
 
 
 def binds(ns, role, match=None):
-    return generates("access", ns, match=match, apiVersion=RBAC + "/v1", kind="RoleBinding", data=access(role, "ann"))
+    return generates(
+        "access",
+        ns,
+        match=match,
+        apiVersion=RBAC + "/v1",
+        kind="RoleBinding",
+        data=access(role, "ann"),
+    )
 
 
 def binding_of(trigger, ns):
@@ -29,59 +57,111 @@ def role_of(site, ns):
 
 
 def on_bindings(*operations):
-    return {"resourceRules": [rules("rolebindings", operations=operations)["resourceRules"][0] | {"apiGroups": [RBAC]}]}
+    return {
+        "resourceRules": [
+            rules("rolebindings", operations=operations)["resourceRules"][0]
+            | {"apiGroups": [RBAC]}
+        ]
+    }
 
 
 def test_a_binding_gets_its_new_role_despite_a_crash(site, ns):
     site.put(*BINDINGS)
     replica = start(site, GRACE + "1h")
-    guard = validating("guard", "object.roleRef.name != 'view'", match=on_bindings("CREATE"))
+    guard = validating(
+        "guard", "object.roleRef.name != 'view'", match=on_bindings("CREATE")
+    )
     site.enact(binds(ns, "admin"), guard)
     site.put(account("a", ns))
     becomes("the rule binds", lambda: role_of(site, ns), "admin")
-    settle(replica, timers=1)  # the trigger must be older than the next policy, so that only its binding shows that the rule applies
+    settle(
+        replica, timers=1
+    )  # the trigger must be older than the next policy, so that only its binding shows that the rule applies
     first = uid_of(site, binding_of("a", ns))
     site.remove(binds(ns, "admin"))
     site.enact(binds(ns, "view"))
-    becomes("a refusal is listed", lambda: "still grants the old role admin" in triggers_command(site, "list").stdout, True)
+    becomes(
+        "a refusal is listed",
+        lambda: (
+            "still grants the old role admin" in triggers_command(site, "list").stdout
+        ),
+        True,
+    )
     check("and leaves the binding", uid_of(site, binding_of("a", ns)) == first)
 
-    replica.proxy.fault = lambda target: 500 if target.endswith("/rolebindings?fieldManager=portcullis") else None
+    replica.proxy.fault = lambda target: (
+        500 if target.endswith("/rolebindings?fieldManager=portcullis") else None
+    )
     site.remove(guard)
-    require("the binding is deleted", lambda: triggers_command(site, "retry") and not role_of(site, ns))
+    require(
+        "the binding is deleted",
+        lambda: triggers_command(site, "retry") and not role_of(site, ns),
+    )
     replica.kill()
     replica.proxy.heal()
-    site.remove(thing("Lease", "portcullis-controllers", "portcullis", "coordination.k8s.io/v1"))
+    site.remove(
+        thing("Lease", "portcullis-controllers", "portcullis", "coordination.k8s.io/v1")
+    )
     replica.start()
     becomes("the next leader creates it", lambda: role_of(site, ns), "view")
 
     site.patch(binds(ns, "view"), binds(ns, "edit"))
-    becomes("an edit of the rule changes the role too", lambda: role_of(site, ns), "edit")
+    becomes(
+        "an edit of the rule changes the role too", lambda: role_of(site, ns), "edit"
+    )
     last = uid_of(site, binding_of("a", ns))
-    site.enact(mutating("cap", "[JSONPatch{op: 'replace', path: '/roleRef/name', value: 'edit'}]", match=on_bindings("CREATE")))
+    site.enact(
+        mutating(
+            "cap",
+            "[JSONPatch{op: 'replace', path: '/roleRef/name', value: 'edit'}]",
+            match=on_bindings("CREATE"),
+        )
+    )
     site.patch(binds(ns, "edit"), binds(ns, "admin"))
     site.wait_ready(binds(ns, "admin"))
     settle(replica)
-    check("a binding stays if admission would give it the same role again", uid_of(site, binding_of("a", ns)) == last)
+    check(
+        "a binding stays if admission would give it the same role again",
+        uid_of(site, binding_of("a", ns)) == last,
+    )
 
 
 def test_opting_out_keeps_content_but_no_access(site, ns):
     selected = {"selector": {"matchLabels": {"on": "yes"}}}
     site.put(*BINDINGS, thing("ConfigMap", "source", ns, data=V1))
     replica = start(site)
-    site.enact(generates("data", ns, V1, selected), generates("same", ns, V1, selected), binds(ns, "admin", selected),
-               generates("clone", ns, None, selected, clone={"namespace": ns, "name": "source"}))
+    site.enact(
+        generates("data", ns, V1, selected),
+        generates("same", ns, V1, selected),
+        binds(ns, "admin", selected),
+        generates(
+            "clone", ns, None, selected, clone={"namespace": ns, "name": "source"}
+        ),
+    )
     site.put(account("a", ns, on="yes"), account("b", ns, on="yes"))
     settle(replica, timers=1)  # timestamps have whole seconds
 
     def manifests(name):
-        return [thing("ConfigMap", f"data-{name}", ns, data=V2), thing("ConfigMap", f"same-{name}", ns, data=V1),
-                thing("ConfigMap", f"clone-{name}", ns, data=V2), binding_of(name, ns) | access("admin", "ann", "bob")]
+        return [
+            thing("ConfigMap", f"data-{name}", ns, data=V2),
+            thing("ConfigMap", f"same-{name}", ns, data=V1),
+            thing("ConfigMap", f"clone-{name}", ns, data=V2),
+            binding_of(name, ns) | access("admin", "ann", "bob"),
+        ]
 
     def apply(name):
         for o in manifests(name):
             target = site.api.obj_path(o) + "?fieldManager=team&force=true"
-            assert site.api.req("PATCH", target, o, ctype="application/apply-patch+yaml", user={"username": "ann", "groups": ["system:masters"]})[0] == 200
+            assert (
+                site.api.req(
+                    "PATCH",
+                    target,
+                    o,
+                    ctype="application/apply-patch+yaml",
+                    user={"username": "ann", "groups": ["system:masters"]},
+                )[0]
+                == 200
+            )
 
     def left(name):
         return [o["metadata"]["name"] for o in manifests(name) if stored(site, o)]
@@ -96,8 +176,16 @@ def test_opting_out_keeps_content_but_no_access(site, ns):
     apply("b")
     site.remove(account("b", ns))
     replica.start()
-    becomes("also when a new leader finds the trigger deleted", lambda: left("b"), ["data-b"])
-    becomes("both are listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/data-{name}" for name in "ab"])
+    becomes(
+        "also when a new leader finds the trigger deleted",
+        lambda: left("b"),
+        ["data-b"],
+    )
+    becomes(
+        "both are listed",
+        lambda: backlog(site, "unclaimed"),
+        [f"ConfigMap {ns}/data-{name}" for name in "ab"],
+    )
 
 
 def test_an_object_without_its_request_outlives_a_renaming(site, ns):
@@ -108,16 +196,30 @@ def test_an_object_without_its_request_outlives_a_renaming(site, ns):
         as_kyverno(site, name, site.get(account("a", ns)), f"{name}-a", ns, **V1)
     replica = start(site)
     last = generates("last", ns, REQUESTER, {"names": ["a"]})
-    site.enact(last, generates("other-trigger", ns, REQUESTER, {"kinds": ["Service"]}), generates("other-kind", ns, kind="Secret", data={"type": "Opaque"}))
+    site.enact(
+        last,
+        generates("other-trigger", ns, REQUESTER, {"kinds": ["Service"]}),
+        generates("other-kind", ns, kind="Secret", data={"type": "Opaque"}),
+    )
     as_kyverno(site, "last", site.get(account("a", ns)), "last-a", ns, **V1)
     settle(replica)
     for policy in old:
         site.remove(policy)
-    becomes("a rule that needs no request takes its object along", lambda: data_of(site, "plain-a", ns), None)
+    becomes(
+        "a rule that needs no request takes its object along",
+        lambda: data_of(site, "plain-a", ns),
+        None,
+    )
     settle(replica, timers=1)
     site.remove(last)
-    becomes("so does one without a successor", lambda: data_of(site, "last-a", ns), None)
-    becomes("the other object stays", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/owner-a"])
+    becomes(
+        "so does one without a successor", lambda: data_of(site, "last-a", ns), None
+    )
+    becomes(
+        "the other object stays",
+        lambda: backlog(site, "unclaimed"),
+        [f"ConfigMap {ns}/owner-a"],
+    )
 
 
 def test_a_removed_rule_says_that_it_lacks_a_permission(site, ns):
@@ -127,21 +229,36 @@ def test_a_removed_rule_says_that_it_lacks_a_permission(site, ns):
     site.put(account("a", ns))
     settle(replica)
     site.remove(binds(ns, "admin"))
-    becomes("the deletion waits", lambda: backlog(site, "deleting"), [f"RoleBinding {ns}/access-a"])
+    becomes(
+        "the deletion waits",
+        lambda: backlog(site, "deleting"),
+        [f"RoleBinding {ns}/access-a"],
+    )
     stop(replica)
     site.remove(BINDINGS[1])
     replica.proxy.fail("/rolebindings?", 403)  # the tests' role may list every kind
     replica.command[replica.command.index(GRACE + "1h")] = GRACE + "1s"
     replica.start()
-    becomes("the next leader lists a failure", lambda: backlog(site, "failed"), ["ClusterPolicy access"])
+    becomes(
+        "the next leader lists a failure",
+        lambda: backlog(site, "failed"),
+        ["ClusterPolicy access"],
+    )
     site.put(BINDINGS[1])
     replica.proxy.heal()
-    becomes("and finishes when the permission is back", lambda: (role_of(site, ns), backlog(site, "failed")), (None, []))
+    becomes(
+        "and finishes when the permission is back",
+        lambda: (role_of(site, ns), backlog(site, "failed")),
+        (None, []),
+    )
 
 
 def test_a_later_policy_lists_old_clones(site, ns):
     replica, source = start(site), thing("ConfigMap", "source", ns, data=V1)
-    first, second = (generates(name, ns, name="clone", clone={"namespace": ns, "name": "source"}) for name in ("first", "second"))
+    first, second = (
+        generates(name, ns, name="clone", clone={"namespace": ns, "name": "source"})
+        for name in ("first", "second")
+    )
     site.put(source)
     site.enact(first)
     site.put(account("a", ns))
@@ -150,18 +267,42 @@ def test_a_later_policy_lists_old_clones(site, ns):
     settle(replica, timers=2.5)
     site.enact(second)
     site.patch(source, {"data": V2})
-    becomes("the old clone is listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/clone"])
-    site.kubectl(*shlex.split(json.loads(triggers_command(site, "list", "-o", "json").stdout)["items"][0]["command"])[1:])
-    becomes("the listed command makes it follow its source", lambda: (data_of(site, "clone", ns), backlog(site, "unclaimed")), (V2, []))
+    becomes(
+        "the old clone is listed",
+        lambda: backlog(site, "unclaimed"),
+        [f"ConfigMap {ns}/clone"],
+    )
+    site.kubectl(
+        *shlex.split(
+            json.loads(triggers_command(site, "list", "-o", "json").stdout)["items"][0][
+                "command"
+            ]
+        )[1:]
+    )
+    becomes(
+        "the listed command makes it follow its source",
+        lambda: (data_of(site, "clone", ns), backlog(site, "unclaimed")),
+        (V2, []),
+    )
 
 
 def test_labels_on_another_kind_start_no_rule(site, ns):
     site.put(account("a", ns), thing("Secret", "source", ns))
-    site.put(generates("p", ns, kind="Secret", clone={"namespace": ns, "name": "source"}))
+    site.put(
+        generates("p", ns, kind="Secret", clone={"namespace": ns, "name": "source"})
+    )
     labelled = as_kyverno(site, "p", site.get(account("a", ns)), "note", ns)
     replica = start(site)
     site.patch(labelled, {"metadata": {"labels": {LABEL + "source-uid": "gone"}}})
     settle(replica, timers=1)
-    check("nothing is cloned", not writes(replica, f"/namespaces/{ns}/secrets"), replica.log()[-1000:])
+    check(
+        "nothing is cloned",
+        not writes(replica, f"/namespaces/{ns}/secrets"),
+        replica.log()[-1000:],
+    )
     site.patch(account("a", ns), account("a", ns, edit="x"))
-    becomes("until a request matches the rule", lambda: bool(stored(site, thing("Secret", "p-a", ns))), True)
+    becomes(
+        "until a request matches the rule",
+        lambda: bool(stored(site, thing("Secret", "p-a", ns))),
+        True,
+    )

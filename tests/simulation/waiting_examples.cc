@@ -1,0 +1,91 @@
+// Refused writes and waiting requests that the seeded histories do not reach.
+
+#include <string>
+#include <string_view>
+
+#include "example.h"
+#include "model.h"
+
+namespace portcullis::simulation {
+namespace {
+
+// One object for each part of the trigger's label `v`. `value` is CEL.
+std::string GrantsPolicy(std::string_view value) {
+  return Fill(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
+      "metadata":{"name":"grants"},"spec":{"evaluation":{"synchronize":{"enabled":true}},
+      "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
+        "resources":["deployments"],"operations":["CREATE","UPDATE"]}]},
+      "generate":[{"expression":"generator.Apply('shop', object.metadata.labels.v.split('.'))x"
+              R"x(.map(g, {'apiVersion': dyn('v1'), 'kind': dyn('ConfigMap'), )x"
+              R"x('metadata': dyn({'name': g}), 'data': dyn({'v': %1})}))"}]}})x",
+              {value});
+}
+
+void ARefusedWriteKeepsNoRevokedObject(bool predicts, std::string_view value) {
+  Example e;
+  e.BeginAsGiven({.settings = {.kyverno_compat = predicts}});
+  e.cluster().Create(GrantsPolicy(value));
+  e.cluster().Refuse([](const match::AdmissionRequest& request) { return request.name == "bad"; });
+  const auto grant = [&](std::string_view names) {
+    e.cluster().Patch(TriggerKey(0), Fill(R"({"metadata":{"labels":{"v":"%1"}}})", {names}));
+    e.cluster().RunFor(kUntilListed);
+  };
+  const auto has = [&](const std::string& name) {
+    return e.ValueOf("configmaps/shop/" + name) != "gone";
+  };
+  e.cluster().RunFor(kUntilListed);
+  grant("bad.kept.revoked");
+  e.cluster().RunFor(2 * kResyncPeriod);
+  Expect(has("kept") && has("revoked") && !has("bad"));
+  Expect(ListedNames(e.cluster(), BacklogState::kFailed) == Names{"web-0"});
+  grant("bad.kept");
+  Expect(has("kept") && !has("revoked"));
+  e.cluster().Refuse({});
+  e.Restart();
+  Expect(has("kept") && has("bad") && !has("revoked") && e.cluster().Listed().empty());
+}
+
+void ARejectedUpdateIsNotCreditedWithAScaling() {
+  Example e;
+  e.BeginAsGiven({.restart = true});
+  const auto pods = [&] {
+    return FieldAt(e.cluster().server().Find(TriggerKey(0)), {"spec", "template"});
+  };
+  const Value before = pods();
+  e.cluster().Patch(TriggerKey(0), R"({"spec":{"replicas":1}})", {}, kRejectedUser);
+  e.Do(kScale);
+  Expect(doc::DataEqual(pods(), before));
+  // This update is stored, although the last write of its number is a scaling too.
+  e.DoAtOnce({{kToggleReplicas}, {kScale}});
+  e.Do(kScale);
+  Expect(!doc::DataEqual(pods(), before));
+}
+
+void ADeletionDoesNotMutateANamesake() {
+  Example e;
+  e.BeginAsGiven({});
+  e.cluster().Create(
+      R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"p"},
+      "spec":{"rules":[{"name":"r",
+      "match":{"any":[{"resources":{"kinds":["Deployment"],"operations":["DELETE"]}}]},
+      "mutate":{"targets":[{"apiVersion":"apps/v1","kind":"Deployment","namespace":"shop"}],
+      "patchStrategicMerge":{"metadata":{"labels":{"v":"mutated"}}}}}]}})");
+  for (const Action action : {kPause, kDelete, kCreate, kResume}) e.Do(action);
+  const auto label = [&](int trigger) {
+    return LabelsOf(e.cluster().server().Find(TriggerKey(trigger))).StringAt("v");
+  };
+  Expect(label(0) != "mutated" && label(1) == "mutated");
+}
+
+}  // namespace
+
+void RunWaitingExamples() {
+  for (const bool predicts : {false, true}) {
+    for (const std::string_view value : {"'same'", "request.userInfo.username"})
+      ARefusedWriteKeepsNoRevokedObject(predicts, value);
+  }
+  ARejectedUpdateIsNotCreditedWithAScaling();
+  ADeletionDoesNotMutateANamesake();
+}
+
+}  // namespace portcullis::simulation
