@@ -28,9 +28,15 @@ stop_trusting_portcullis() {
     index=$(index_in ".spec.template.spec.containers[$container].args" @ "$trust_flag$account")
     if [[ -n $index ]]; then remove_from_admission "/spec/template/spec/containers/$container/args/$index" '' "$trust_flag$account"; fi
   done
-  # Otherwise a later server-side apply of Kyverno's chart would conflict with this script.
-  index=$(index_in .metadata.managedFields .manager portcullis-rollback)
-  if [[ -n $index ]]; then remove_from_admission "/metadata/managedFields/$index" /manager portcullis-rollback; fi
+}
+# Otherwise a later server-side apply of Kyverno's chart would conflict with this script. Each write of the status can reorder that list.
+forget_field_manager() {
+  local index tries
+  for ((tries = 0; tries < 5; ++tries)); do
+    index=$(index_in .metadata.managedFields .manager portcullis-rollback)
+    if [[ -z $index ]] || remove_from_admission "/metadata/managedFields/$index" /manager portcullis-rollback; then return 0; fi
+  done
+  echo "warning: the next server-side apply of Kyverno may need --force-conflicts" >&2
 }
 
 # Kyverno draws random values again whenever its background controller starts.
@@ -91,6 +97,7 @@ if is_in_git; then kubectl --namespace "$namespace" annotate lease portcullis po
 if protects_labels; then
   stop_trusting_portcullis
   kubectl --namespace "$kyverno_namespace" rollout status "$admission" --timeout "${MIGRATE_TIMEOUT:-10m}"
+  forget_field_manager
 fi
 start_kyverno ${kyverno_controllers[@]+"${kyverno_controllers[@]}"}
 status --wait "${MIGRATE_TIMEOUT:-30s}" || true
