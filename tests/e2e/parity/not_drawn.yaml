@@ -13,9 +13,9 @@
 - reason: They are only metadata of the webhook configurations
   fields:
     ConfigMap: [webhookAnnotations, webhookLabels]
-- reason: It limits a queue of Kyverno, which Portcullis does not have
+- reason: They limit a queue of Kyverno, which Portcullis does not have
   fields:
-    ConfigMap: [updateRequestThreshold]
+    ConfigMap: [enableUpdateRequestCleanup, updateRequestCleanupTTL, updateRequestThreshold]
 - reason: Portcullis finds generated objects and targets by name and not by UID
   fields:
     ClusterPolicy.rules.generate.foreach: [uid]
@@ -183,3 +183,9 @@
 - test: tests/e2e/live
   fields:
     ClusterPolicy: [generateExisting, generateExistingOnPolicyUpdate, mutateExistingOnPolicyUpdate]
+- test: tests/e2e/both_generations.py  # Kyverno 1.19 lacks them. It also sets an image extractor's filter
+  fields:
+    GlobalContextEntry.projections: [expression]
+    ImageValidatingPolicy.autogen.podControllers: [enabled]
+    MutatingPolicy.autogen.podControllers: [enabled]
+    ValidatingPolicy.autogen.podControllers: [enabled]
