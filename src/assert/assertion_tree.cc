@@ -125,11 +125,14 @@ class Evaluator {
     const auto as_cel = [&] { return EvaluateCel(text, subject, bindings_.AsMap(arena_), arena_); };
     if (ReadsCelVariable(text)) return as_cel();
     auto parsed = jmespath::Expression::Parse(text, {.variables = true});
-    if (!parsed.ok()) {
-      auto constant = as_cel();  // such as `(2 * 3)`
+    // A CEL constant reads no variable. JMESPath either rejects it, like `(2 * 3)`, or takes it for
+    // a field, like `("fail")` and `(true)`. A scalar has no fields.
+    const bool is_scalar = subject.is_string() || subject.is_number() || subject.is_bool();
+    if (!parsed.ok() || (is_scalar && !parsed->root_members().empty())) {
+      auto constant = as_cel();
       if (constant.ok()) return constant;
-      return parsed.TakeError();
     }
+    if (!parsed.ok()) return parsed.TakeError();
     const jmespath::Answer answer = parsed->Evaluate(subject, bindings_, arena_);
     if (answer.state == jmespath::Answer::State::kError) {
       return base::Error(base::ErrorCode::kInvalid,
