@@ -87,10 +87,9 @@ class Searcher {
         return std::string();
       }
       // An older storage is asked only for a later signed time. Its failure must not deny the
-      // image, nor hand a failed scan to the failurePolicy. Some registries forbid every tag that
-      // they lack.
+      // image, nor hand a failed scan to the failurePolicy.
       if (had_documents && unread_) {
-        has_unread_storage_ = has_unread_storage_ || unread_->code != base::ErrorCode::kForbidden;
+        has_unread_storage_ = true;
         unread_.reset();
       }
       if (wants_documents() && (unread_ || (has_documents() && !newest_.has_signed_time()))) break;
@@ -241,19 +240,20 @@ class Searcher {
   base::Result<void> VisitTag() {
     const std::string tag =
         search_.tag_prefix + TagOf(search_.digest) + (wants_documents() ? ".att" : ".sig");
-    PC_ASSIGN(const Manifest manifest, OrEmpty(repository_.GetManifest(tag)));
+    PC_ASSIGN(const Manifest manifest,
+              has_documents() ? GetTagIfPresent(tag) : OrEmpty(repository_.GetManifest(tag)));
     if (Counts(Format::kCosignTag)) return VisitLayers(manifest.document, Format::kCosignTag);
     if (manifest.size != 0) others_.insert(Format::kCosignTag);
     return {};
   }
 
   // Some registries answer 401 or 403 for every tag that they do not have. A tag that cannot exist
-  // tells such a registry from one that withholds the fallback tag.
-  base::Result<Manifest> GetFallbackTag() {
+  // tells such a registry from one that withholds this tag.
+  base::Result<Manifest> GetTagIfPresent(const std::string& tag) {
     const auto is_forbidden = [](const base::Result<Manifest>& manifest) {
       return !manifest.ok() && manifest.error().code == base::ErrorCode::kForbidden;
     };
-    base::Result<Manifest> index = OrEmpty(repository_.GetManifest(TagOf(search_.digest)));
+    base::Result<Manifest> index = OrEmpty(repository_.GetManifest(tag));
     if (must_read_all_ && is_forbidden(index) &&
         is_forbidden(repository_.GetManifest(TagOf(DigestOf("")) + ".att")))
       return EmptyManifest();
@@ -262,7 +262,7 @@ class Searcher {
 
   base::Result<std::vector<doc::Value>> ListReferrers(Storage storage) {
     if (storage == Storage::kReferrersTag) {
-      PC_ASSIGN(const Manifest index, GetFallbackTag());
+      PC_ASSIGN(const Manifest index, GetTagIfPresent(TagOf(search_.digest)));
       const auto items = doc::Items(index.document, "manifests");
       return std::vector<doc::Value>(items.begin(), items.end());
     }
