@@ -41,6 +41,7 @@ struct MigrationVerdict {
   migrate::Status status;
   migrate::Step step = migrate::Step::kNone;
   std::vector<std::string> obstacles;
+  bool has_unaccepted_policies = false;  // among the obstacles
   bool lists_effects = false;
   std::vector<migrate::Effect> effects;
   // The rest is read only without --before.
@@ -149,6 +150,7 @@ base::Result<void> AddOpenDecisions(const Args& args, background::ClusterClient&
       const std::vector<std::string> sleeping,
       migrate::SleepingObstacles(client, verdict.found, verdict.step, args.migrate.directory));
   verdict.obstacles.insert(verdict.obstacles.end(), sleeping.begin(), sleeping.end());
+  verdict.has_unaccepted_policies = !sleeping.empty();
   if (!args.migrate.step.empty()) return {};
   // The journal is in Secrets. A user who may not read them still gets the rest.
   if (verdict.status.has_controllers)
@@ -221,6 +223,8 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
                     {"outdatedCRDs", migrate::TextListOrNull(arena, verdict.outdated_crds)},
                     {"kyvernoProtectsLabels",
                      status.kyverno_protects_labels ? doc::Value::Bool(true) : doc::Value()},
+                    {"hasUnacceptedPolicies",
+                     verdict.has_unaccepted_policies ? doc::Value::Bool(true) : doc::Value()},
                     {"synchronizer", synchronizer},
                     {"next", next},
                     {"effects", verdict.lists_effects ? EffectsDocument(verdict.effects, arena)

@@ -39,6 +39,12 @@ forget_field_manager() {
   echo "warning: the next server-side apply of Kyverno may need --force-conflicts" >&2
 }
 
+# Kyverno 1.20 would not run the classic policies that were added since the cut-over.
+state=$(status --before roll-back --output json) || (($? == 1)) || echo "warning: cannot tell whether the rollback stops classic policies" >&2
+if [[ $state == *'"hasUnacceptedPolicies":'* ]]; then
+  status --before roll-back || fail "nothing was changed"
+fi
+
 # Kyverno draws random values again whenever its background controller starts.
 if [[ ${MIGRATE_ACCEPT_NEW_VALUES:-} != yes ]]; then
   status --before roll-back ||
