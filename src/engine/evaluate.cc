@@ -14,6 +14,7 @@
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "doc/value.h"
+#include "engine/audit_action.h"
 #include "engine/cluster_before.h"
 #include "engine/validate_object.h"
 #include "engine/versions.h"
@@ -115,6 +116,7 @@ class Run {
 
   // What the server adds between the mutating and the validating phase.
   void Complete() {
+    misread_in_mutation_ = !watch_.misread_by().empty();
     if (mutated_.is_null()) mutated_ = request_.object;
     if (Ended()) return;
     if (options_.server != nullptr) {
@@ -215,12 +217,14 @@ class Run {
   // nor anything that was changed can be trusted. `info` is null for the work between policies.
   void FailForMisread(const policy::PolicyInfo* info) {
     std::string_view text = "a value was read as the wrong type, which is a bug in Portcullis";
+    verdict_.produced.clear();
     if (info == nullptr) {
       for (policy::ResultRow& row : verdict_.rows) {
         row.outcome = policy::Outcome::kError;
         row.message = text;
       }
     } else {
+      const std::string_view audit = ProvenAuditAction(set_, *info, verdict_.rows);
       std::erase_if(verdict_.rows,
                     [&](const policy::ResultRow& row) { return row.policy == info; });
       if (verdict_.want_rows) {
@@ -228,12 +232,15 @@ class Run {
         row.policy = info;
         row.outcome = policy::Outcome::kError;
         row.message = text;
+        row.action = audit;
       }
+      if (!audit.empty() && !misread_in_mutation_ &&
+          options_.purpose != policy::Purpose::kBackground)
+        return;
       text = context_.arena.Join(
           {info->kind, " ", info->ns, info->ns.empty() ? "" : "/", info->name, ": ", text});
     }
     verdict_.refusal = policy::InternalErrorStatus(text, context_.arena);
-    verdict_.produced.clear();
     mutated_ = original_;
   }
 
@@ -476,6 +483,7 @@ class Run {
   doc::Value defaulted_;  // the last object that is known to have its defaults
   std::optional<bool> may_convert_;
   bool ends_with_rules_ = false;
+  bool misread_in_mutation_ = false;
   std::uint64_t refused_ = 0;  // where all are heard: the families that refused, a bit for each
   // Policies that cannot be about the request are asked, so that they say why.
   bool asks_all_ = false;

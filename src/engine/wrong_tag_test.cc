@@ -50,7 +50,7 @@ class MisreadingTimer final : public policy::PolicyTimer {
 
 // The policies `faulty` and `sound` both have these members in their spec, and admit the request.
 void ExpectMisreadFails(const std::string& version, const std::string& kind,
-                        const std::string& spec) {
+                        const std::string& spec, bool is_admitted = false) {
   SCOPED_TRACE(kind + spec);
   base::Arena arena;
   PolicySetBuilder builder;
@@ -75,8 +75,8 @@ void ExpectMisreadFails(const std::string& version, const std::string& kind,
   options.limits.timer = &timer;
 
   const Answer answer = Evaluate(snapshot, *request, options, arena);
-  EXPECT_FALSE(answer.allowed);
-  EXPECT_NE(answer.status.message.find(kind + " faulty"), std::string_view::npos);
+  EXPECT_EQ(answer.allowed, is_admitted);
+  EXPECT_EQ(answer.status.message.find(kind + " faulty") == std::string_view::npos, is_admitted);
   EXPECT_FALSE(answer.mutated);
   EXPECT_TRUE(answer.produced.empty());
   EXPECT_EQ(answer.rows.size(), 2U);
@@ -109,9 +109,19 @@ TEST(WrongTag, FailsThePolicyInEveryFamily) {
         R"("mutate": {"patchStrategicMerge": {"metadata": {"labels": {"a": "b"}}}})",
         R"("generate": {"apiVersion": "v1", "kind": "ConfigMap", "name": "a", "namespace": "b",
                         "data": {"data": {"a": "b"}}})"}) {
-    ExpectMisreadFails("kyverno.io/v1", "ClusterPolicy",
-                       R"("rules": [{"name": "r", )" + match + rule + "}]");
+    ExpectMisreadFails(
+        "kyverno.io/v1", "ClusterPolicy",
+        R"("validationFailureAction": "Enforce", "rules": [{"name": "r", )" + match + rule + "}]");
   }
+
+  // The error of a policy that only audits denies nothing, unless the policy also mutates.
+  ExpectMisreadFails("policies.kyverno.io/v1", "ValidatingPolicy",
+                     validates + R"(, "validationActions": ["Audit", "Warn"])", true);
+  const std::string audits = R"("rules": [{"name": "r", )" + match;
+  ExpectMisreadFails("kyverno.io/v1", "ClusterPolicy",
+                     audits + R"("validate": {"pattern": {"kind": "Node"}}}])", true);
+  ExpectMisreadFails("kyverno.io/v1", "ClusterPolicy",
+                     audits + R"("mutate": {"patchStrategicMerge": {"spec": {"podCIDR": "a"}}}}])");
 }
 
 #endif

@@ -1,0 +1,50 @@
+#ifndef PORTCULLIS_ENGINE_AUDIT_ACTION_H_
+#define PORTCULLIS_ENGINE_AUDIT_ACTION_H_
+
+// Tells from a policy's results that it could not have denied a request. Pure functions.
+
+#include <algorithm>
+#include <cstddef>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "engine/policy_set.h"
+#include "policy/common/verdict.h"
+
+namespace portcullis::engine {
+
+inline std::vector<std::string_view> RuleNamesInSet(const PolicySet& set,
+                                                    const policy::PolicyInfo& info) {
+  for (const PolicySet::Member& member : set.families()) {
+    for (std::size_t i = 0; i < member.set->size(); ++i) {
+      if (&member.set->info(i) == &info) return member.set->rule_names(i);
+    }
+  }
+  return {};
+}
+
+// The policy's action, if `rows` prove that it only audits or warns. Otherwise nothing: a rule or a
+// binding that has no result may enforce.
+inline std::string_view ProvenAuditAction(const PolicySet& set, const policy::PolicyInfo& info,
+                                          std::span<const policy::ResultRow> rows) {
+  if (info.type == nullptr || info.type->family == policy::Family::kNative) return {};
+  constexpr std::string_view kGenerated = "autogen-";
+  std::vector<std::string_view> unheard;
+  if (info.type->has_rules) unheard = RuleNamesInSet(set, info);
+  std::erase_if(unheard, [&](std::string_view name) { return name.starts_with(kGenerated); });
+  std::string_view action;
+  for (const policy::ResultRow& row : rows) {
+    if (row.policy != &info) continue;
+    if (policy::Refuses(row.action)) return {};
+    action = row.action;
+    for (const std::string_view prefix : {"", "autogen-", "autogen-cronjob-"}) {
+      if (row.rule.starts_with(prefix)) std::erase(unheard, row.rule.substr(prefix.size()));
+    }
+  }
+  return unheard.empty() ? action : std::string_view();
+}
+
+}  // namespace portcullis::engine
+
+#endif  // PORTCULLIS_ENGINE_AUDIT_ACTION_H_
