@@ -5,8 +5,40 @@
 
 #include "base/join.h"
 #include "cli/commands/convert_remaining.h"
+#include "doc/accessors.h"
 
 namespace portcullis::cli {
+namespace {
+
+// Exceptions are matched with policies as they are written, but a kustomization may deploy them
+// apart, or give the policy a namespace, a prefix or a suffix.
+void NoteUncertainExceptions(const ConvertInputs& inputs, const input::Document& policy,
+                             bool is_native, std::vector<std::string>& remaining) {
+  for (const input::Document& exception : inputs.exceptions()) {
+    const std::string review = "Review the PolicyException " + KeyOfClassic(exception) + " in " +
+                               std::string(exception.file) + ". ";
+    if (is_native && inputs.WasRead(exception.input) && convert::RefersTo(exception, policy) &&
+        inputs.PlaceOf(exception).parent_path() != inputs.PlaceOf(policy).parent_path())
+      remaining.push_back(review + "Built into " + KeyOfClassic(policy) +
+                          ", it applies wherever that policy is deployed. If it is meant for one "
+                          "cluster or a test, convert without it.");
+    const doc::Value spec = doc::MapAt(exception.root, "spec");
+    for (const doc::Value& entry : doc::Items(spec, "exceptions")) {
+      const std::string name(entry.StringAt("policyName"));
+      const auto is_meant = [&](const input::Document& other) {
+        return convert::NameInException(exception, other) == name;
+      };
+      if (name.find(policy.name()) != name.npos &&
+          std::ranges::none_of(inputs.policies(), is_meant))
+        remaining.push_back(review + "If " + name + " is the deployed name of " +
+                            KeyOfClassic(policy) +
+                            ", the new policy lacks this exception, so convert the output of "
+                            "`kustomize build` instead.");
+    }
+  }
+}
+
+}  // namespace
 
 void DeclineConversion(const input::Document& place, convert::Conversion& result,
                        std::string reason, base::ErrorCode code) {
@@ -21,8 +53,11 @@ void ConversionConflicts::Check(const input::Document& policy, convert::Conversi
   if (result.is_converted() && writes_files) CheckNamesakes(policy, result);
   if (result.is_converted()) CheckExisting(policy, result);
   if (result.is_converted()) CheckNames(policy, result);
-  if (result.is_converted())
-    converted_[KeyOfClassic(policy)] = {std::string(policy.file), result.exceptions};
+  if (!result.is_converted()) return;
+  const bool is_native =
+      !result.policies.empty() && result.policies[0].kind.ends_with("AdmissionPolicy");
+  NoteUncertainExceptions(inputs_, policy, is_native, remaining_);
+  converted_[KeyOfClassic(policy)] = {std::string(policy.file), result.exceptions};
 }
 
 // A patched policy stays beside its new version, which is only safe if both merely validate.

@@ -55,7 +55,8 @@ bool OnlyLabelsPolicy(const project::PatchedField& field) {
   const std::string& path = field.pointer;
   return path == "/apiVersion" || path == "/kind" || path == "/metadata/name" ||
          ((path.starts_with("/metadata/labels") || path.starts_with("/metadata/annotations/")) &&
-          !path.ends_with("autogen-controllers"));
+          !path.ends_with("autogen-controllers") && !path.ends_with("substitute") &&
+          path.find("/portcullis") == path.npos && path.find("/cleanup.kyverno.io") == path.npos);
 }
 
 // A patch that sets every policy to Enforce changes nothing in one that only mutates or generates.
@@ -160,6 +161,15 @@ class ClassicPatchFinder {
                                              "replacements", "transformers"};
       std::string_view key = entry.key.as_string();
       const std::string inner = (field.empty() ? "" : field + ".").append(key);
+      const doc::Value annotations =
+          key == "commonMetadata" ? doc::MapAt(entry.value, "annotations") : entry.value;
+      if (key.starts_with("common") &&
+          annotations.Find("pod-policies.kyverno.io/autogen-controllers") != nullptr) {
+        project::PatchFields all;  // only classic policies read that annotation
+        all.target = doc::WithEntry(arena_, doc::Value::EmptyMap(), "group",
+                                    doc::Value::String("kyverno.io"));
+        AddPatch(all, inner, deployed);
+      }
       if (key == "paths" && value.StringAt("kind") == "PatchStrategicMergeTransformer")
         key = "patches";
       if (entry.value.is_list() && std::ranges::count(kLists, key) != 0) {

@@ -93,7 +93,8 @@ bool MayChangePolicies(const input::Document& document) {
   };
   return !IsDefinition(document.root) && !IsOfClassicApi(document.root) &&
          (project::IsKustomizationName(document.input) || document.kind == "ConfigMap" ||
-          document.api_version == "builtin" || mentions("patch") || mentions("postBuild"));
+          document.api_version == "builtin" || mentions("patch") || mentions("postBuild") ||
+          mentions("autogen-controllers"));
 }
 
 bool LiesIn(const fs::path& path, const fs::path& directory) {
