@@ -13,4 +13,4 @@ kyverno_policy_changes_total:
 kyverno_policy_rule_info_total:
   source: *datadog
   labels: [policy_background_mode, policy_name, policy_namespace, policy_type, policy_validation_mode, rule_name, rule_type, status_ready]
-  lacking: [policy_namespace] # Portcullis leaves it out, so that tenants' policies of one name share their series
+  lacking: [policy_namespace] # the chart of Kyverno 1.19 turns it off
