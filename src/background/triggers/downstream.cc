@@ -270,7 +270,15 @@ bool HasValueOfOthers(const Value& object) {
   });
 }
 
-bool IsAppliedByOthers(const Value& object) { return !StandingEdits(object).empty(); }
+bool IsAppliedByOthers(const Value& object) {
+  // A mere edit keeps no access. An object that was listed has no type, but its managedFields do.
+  const auto is_of_rbac = [](const Value& entry) {
+    return schema::ParseApiVersion(entry.StringAt("apiVersion")).group ==
+           "rbac.authorization.k8s.io";
+  };
+  const std::vector<Value> edits = StandingEdits(object);
+  return std::ranges::any_of(edits, is_of_rbac) ? HasManifestOfOthers(object) : !edits.empty();
+}
 
 bool HasManifestOfOthers(const Value& object) {
   return std::ranges::any_of(StandingEdits(object), [](const Value& entry) {

@@ -192,6 +192,7 @@ void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, cons
         } else {
           removed.deletes = (*last)->deletes;
           removed.clones_list = (*last)->clones_list;
+          removed.lists_objects = (*last)->lists_objects;
           removed.is_recorded = (*last)->is_recorded;
         }
         removed.is_removed = true;

@@ -29,6 +29,11 @@ bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record
     if (rule.id != id) continue;
     record.deletes = rule.synchronizes && !rule.orphans;
     record.clones_list = rule.clones_list;
+    // The objects of a `clone` stay, so its end needs no permission. If the rule has made others
+    // before an edit, they are listed.
+    record.lists_objects =
+        record.deletes && !rule.is_cel() && rule.has_sources && rule.has_one_target;
+    record.deletes = record.deletes && !record.lists_objects;
     // What a CEL policy reads is known only while it is loaded.
     if (!rule.is_cel() && !rule.on_delete && (rule.reads_requester || rule.reads_old_object))
       record.is_recorded = true;

@@ -34,9 +34,14 @@ base::Result<Presence> PresenceOf(ClusterClient& client, const std::string& requ
             client.Get("/api/v1/namespaces/" + go::PathEscape(recorded.ns), arena));
   if (space.is_null()) return Presence::kGone;
   // A request does not have the UID of its namespace, but no object is older than its namespace.
-  const std::int64_t created =
-      CreationOf(recorded.old_object.is_null() ? recorded.object : recorded.old_object).seconds;
-  return CreationOf(space).seconds > (created != 0 ? created : queued) ? Presence::kReplaced : out;
+  const Moment object =
+      CreationOf(recorded.old_object.is_null() ? recorded.object : recorded.old_object);
+  const std::int64_t younger_by =
+      CreationOf(space).seconds - (object.seconds != 0 ? object.seconds : queued);
+  // The clocks of API servers differ. A namespace that was stored before the object is its own.
+  constexpr std::int64_t kMaxSkew = 5;
+  const bool is_skew = younger_by <= kMaxSkew && CreationOf(space).version < object.version;
+  return younger_by > 0 && !is_skew ? Presence::kReplaced : out;
 }
 
 }  // namespace portcullis::background

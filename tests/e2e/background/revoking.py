@@ -234,6 +234,9 @@ def test_a_removed_rule_says_that_it_lacks_a_permission(site, ns):
         lambda: backlog(site, "deleting"),
         [f"RoleBinding {ns}/access-a"],
     )
+    settle(replica, timers=1)  # timestamps have whole seconds
+    # An edit in the grace period must not keep the binding.
+    assert site.patch(binding_of("a", ns), access("admin", "ann", "bob")).allowed
     stop(replica)
     site.remove(BINDINGS[1])
     replica.proxy.fail("/rolebindings?", 403)  # the tests' role may list every kind
@@ -263,8 +266,11 @@ def test_a_later_policy_lists_old_clones(site, ns):
     site.enact(first)
     site.put(account("a", ns))
     becomes("the rule clones", lambda: data_of(site, "clone", ns), V1)
+    replica.proxy.fail("/configmaps?", 403)
     site.remove(first)
     settle(replica, timers=2.5)
+    check("its end needs no permission", "the removed rule" not in replica.log())
+    replica.proxy.heal()
     site.enact(second)
     site.patch(source, {"data": V2})
     becomes(
