@@ -337,7 +337,7 @@ void CheckUpgradeFrom(const std::string& release) {
 }
 
 void AnUpgradeChangesNoObjectAndEndsNoHold() {
-  for (const char* release : {"44ec7724", "51595222"}) CheckUpgradeFrom(release);
+  for (const char* release : {"44ec7724", "51595222", "8c449c8c"}) CheckUpgradeFrom(release);
 }
 
 int RunExamples() {
