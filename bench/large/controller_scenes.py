@@ -199,6 +199,7 @@ def pause(site: Site, teams: int) -> None:
             objects.thing("v1", "ServiceAccount", f"a{number}", "default")
         )[0]
 
+    site.create(objects.namespace("default"))
     fill_policies(site, policies.registry_policy(), teams)
     site.create(policies.label_accounts(), policies.config_for_labelled_pods())
     pod = site.as_stored(objects.pod())

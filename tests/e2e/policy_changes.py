@@ -82,12 +82,6 @@ def rename(cluster, policies):
 def remove(cluster, policies):
     for name in ("cleanup", "cel-generate", "clone", "cel-clone"):
         cluster.call("DELETE", path(cluster, renamed(policies[name])))
-    soon(
-        cluster,
-        "a synchronized object goes with its policy",
-        lambda: not metadata(cluster, CLONE),
-    )
-    check("the others stay", all(metadata(cluster, o) for o in UNSYNCHRONIZED))
 
 
 def remove_with_its_grant(cluster, policy):
@@ -188,4 +182,9 @@ def play(cluster, policies):
     refused = refused_requests(cluster, start)
     check("RBAC has refused nothing of that", not refused, refused)
     remove_with_its_grant(cluster, renamed(policies["generate"]))
+    # The grace periods of the policies that were removed earlier are over too.
+    check(
+        "clones and objects without synchronize outlive their policies",
+        all(metadata(cluster, o) for o in (CLONE, *UNSYNCHRONIZED)),
+    )
     add_with_a_role(cluster)
