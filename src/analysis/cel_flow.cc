@@ -88,12 +88,21 @@ class CelReader {
     return out;
   }
 
+  // Before two flows are combined: if only one has known objects, the other may hold any.
+  static void AddOpaqueObjects(Flow& into, const Flow& other) {
+    if (into.objects.empty() == other.objects.empty()) return;
+    const Flow& opaque = into.objects.empty() ? into : other;
+    if (opaque.is_computed || !opaque.reads.empty())
+      into.objects.push_back({std::string(kUnknown), std::string(kUnknown)});
+  }
+
   Flow Collection(const cel::Expr& expr) {
     Flow out;
     Tracker::Scope members;  // of a map
     std::optional<std::string> key;
     for (const cel::Child& child : ast_.children(expr)) {
       Flow part = Visit(child.expr);
+      if (expr.kind == cel::ExprKind::kList) AddOpaqueObjects(out, part);
       out.Add(part);
       if (key) {
         members[*key] = std::move(part);
@@ -289,10 +298,12 @@ class CelReader {
     if (args.size() == 2 && (name == "_?._" || name == "_[_]" || name == "_[?_]"))
       return Index(expr, args[0], args[1]);
     if (args.size() == 3 && name == "_?_:_") {
+      AddOpaqueObjects(args[1], args[2]);
       args[1].Join(args[2]);
       return args[1];
     }
     if (args.size() == 2 && name == "_+_") {
+      AddOpaqueObjects(args[0], args[1]);
       args[0].Append(args[1]);
       return args[0];
     }

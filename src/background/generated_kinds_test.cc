@@ -52,6 +52,11 @@ TEST(GeneratedKinds, OfAGeneratingPolicy) {
   EXPECT_EQ(applying("resource.List('batch/v1', 'jobs', 'a').items"), "batch/Job/jobs");
   EXPECT_EQ(applying("[{'apiVersion': dyn('v1'), 'kind': dyn(object.kind)}]"), "/*/*");
   EXPECT_EQ(applying("[object]"), "*/*/*");
+  const std::string pod = "dyn({'apiVersion': 'v1', 'kind': 'Pod'})";
+  EXPECT_EQ(applying("[object, " + pod + "]"), "/Pod/pods */*/*");
+  EXPECT_EQ(applying("[" + pod + "] + object.spec.more"), "/Pod/pods */*/*");
+  EXPECT_EQ(applying("object.spec.on ? [" + pod + "] : []"), "/Pod/pods");
+  EXPECT_EQ(applying("object.spec.all.map(one, " + pod + ")"), "/Pod/pods");
   EXPECT_EQ(of("template: {value: '{apiVersion: v1, kind: Pod}'}"), "/Pod/pods");
   EXPECT_EQ(of("template: {interpolate: cel, value: '{apiVersion: v1, kind: (( object.kind ))}'}"),
             "/*/*");

@@ -14,6 +14,19 @@
 #include "webhooks/denied_fields.h"
 
 namespace portcullis::server {
+namespace {
+
+// The match condition leaves these users out, but a platform may have removed it.
+bool MayAlwaysSetLabels(const std::string& user, const webhooks::WebhookTarget& target) {
+  if (!target.label_protection) return false;
+  const webhooks::LabelProtection& protection = *target.label_protection;
+  return user == target.account || protection.trusted_users.contains(user) ||
+         std::ranges::any_of(protection.trusted_namespaces, [&](const std::string& ns) {
+           return user.starts_with("system:serviceaccount:" + ns + ":");
+         });
+}
+
+}  // namespace
 
 webhooks::Reply Attempt::Run(std::string_view body) {
   webhooks::PostOptions options;
@@ -139,6 +152,10 @@ void Attempt::NameDeniedFields(const match::AdmissionRequest& request, engine::O
 
 void Attempt::CheckLabels(const match::AdmissionRequest& request, bool namespaced,
                           engine::Answer& answer) const {
+  const webhooks::WebhookTarget* target = in_.generation.routing->target();
+  if (target != nullptr && request.user_info.is_map() &&
+      MayAlwaysSetLabels(std::string(request.user_info.StringAt("username")), *target))
+    return;
   const std::string denial = DenialOfLabels(*in_.generation.catalog, request, namespaced);
   if (denial.empty()) return;
   answer.allowed = false;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <string_view>
 #include <utility>
 
 #include "background/cluster/objects.h"
@@ -10,6 +11,27 @@
 #include "doc/value.h"
 
 namespace portcullis::server {
+namespace {
+
+// The controllers ignore the labels of an object that has an owner, but it may lose that owner.
+std::string RuleNamedByLabels(const doc::Value& object, const background::Catalog& catalog) {
+  if (!object.is_map()) return {};
+  base::Arena arena;
+  const doc::Value unowned = background::WithMetadata(object, "ownerReferences", {}, arena);
+  return background::Owner::Of(unowned, catalog).rule;
+}
+
+bool SetsGenerationLabel(const match::AdmissionRequest& request) {
+  const doc::Value before = background::LabelsOf(request.old_object);
+  const doc::Value after = background::LabelsOf(request.object);
+  return std::ranges::any_of(after.as_map(), [&](const doc::MapEntry& label) {
+    const std::string_view key = label.key.as_string();
+    return key.starts_with("generate.kyverno.io/") && key != "generate.kyverno.io/clone-source" &&
+           (before.Find(key) == nullptr || before.StringAt(key) != after.StringAt(key));
+  });
+}
+
+}  // namespace
 
 std::vector<webhooks::LabelledRule> LabelledRulesOf(const background::Catalog& catalog) {
   const auto writes = static_cast<std::uint8_t>(BitOf(match::Operation::kCreate) |
@@ -33,11 +55,10 @@ std::vector<webhooks::LabelledRule> LabelledRulesOf(const background::Catalog& c
 
 std::string DenialOfLabels(const background::Catalog& catalog,
                            const match::AdmissionRequest& request, bool namespaced) {
-  if (!request.object.is_map()) return {};
-  // The controllers ignore the labels of an object that has an owner, but it may lose that owner.
-  base::Arena arena;
-  const doc::Value object = background::WithMetadata(request.object, "ownerReferences", {}, arena);
-  const std::string id = background::Owner::Of(object, catalog).rule;
+  const std::string id = RuleNamedByLabels(request.object, catalog);
+  // The match condition has checked this too, but a platform may have removed it.
+  if (id == RuleNamedByLabels(request.old_object, catalog) && !SetsGenerationLabel(request))
+    return {};
   const auto rule = std::ranges::find_if(catalog.rules(), [&](const background::TriggerRule& one) {
     return one.id == id && one.CanGenerate(request.kind.group, request.kind.kind);
   });

@@ -18,6 +18,7 @@ from background.common import (
     stop,
     uid_of,
 )
+from interference import Platform
 from operators import Account, run
 from safety.installation import CONFIGURATIONS
 from safety.objects import RBAC, binding, thing
@@ -351,6 +352,26 @@ def test_labels_of_very_many_rules(site, ns):
             text,
             user=DEVELOPER,
         )
+
+
+def test_labels_without_match_conditions(site, ns):
+    """A platform removes them, so the server gets every write of a labelled object."""
+    permit_writers(site, ns)
+    platform = Platform(site.work)
+    platform.edit = lambda hook: hook.pop("matchConditions", None)
+    site.replica("--controllers=generate", proxy=platform)
+    site.enact(generates("p", ns, {"v": "1"}))
+    check("the condition is gone", "matchConditions" not in guards(site)[0])
+    site.put(account("a", ns))
+    becomes("the rule generates", lambda: data_of(site, "p-a", ns), {"v": "1"})
+    made = thing("ConfigMap", "p-a", ns)
+    for edit in (
+        {"team": "a"},
+        {LABEL + "trigger-uid": None},
+        dict.fromkeys(labels("p")),
+    ):
+        check(f"{edit} is admitted", relabel(site, made, edit).allowed)
+    check("other labels are not", DENIED in relabel(site, made, labels("p")).message)
 
 
 def test_labels_in_a_hand_over_and_a_restore(site, ns):
