@@ -91,7 +91,8 @@ void WritePatch(std::string& out, const Value& before, const Value& after, base:
   out += '"';
 }
 
-// The API server drops a warning that has a control character, so each becomes a space.
+// The API server drops a warning that has a control character, so each becomes a space. The only
+// warnings that still have a line break repeat a policy's compile error, and may be dropped.
 void AppendWarning(std::string& out, std::string_view warning) {
   std::string line;
   for (const char c : warning) {
@@ -99,7 +100,7 @@ void AppendWarning(std::string& out, std::string_view warning) {
     if (line.ends_with('\xc2') && byte >= 0x80 && byte < 0xa0) {  // U+0080 to U+009F
       line.back() = ' ';
     } else {
-      line += byte < ' ' || byte == 0x7f ? ' ' : c;
+      line += (byte < ' ' && c != '\n') || byte == 0x7f ? ' ' : c;
     }
   }
   go::AppendGoJsonString(out, line, false);
