@@ -71,6 +71,8 @@ WebhookProbe::Options Registration::ProbeOptions() {
   const Configuration* validating = &webhooks_.back();
   const std::string name = webhooks::ProbeWebhookName(options_.service_name);
   const auto is_registered = [this, validating, name] {
+    // A replica can lead before it has read the configuration, and must keep a known failure.
+    if (!validating->watch->is_known()) return !not_called_.empty();
     base::Arena arena;
     const Value stored = json::Parse(validating->watch->text(), arena).value_or(Value::EmptyMap());
     return IsOurs(stored, service_) &&

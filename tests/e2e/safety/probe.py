@@ -68,6 +68,7 @@ def blocked_leader(site):
 
 def test_a_blocked_webhook_is_reported(site):
     leader = blocked_leader(site)
+    stage.require("the log line", lambda: "does not reach" in leader.log())
     for place, text in (
         ("the status", complaints(site)[0]),
         ("the log", leader.log()),
@@ -154,9 +155,12 @@ def test_a_refused_probe_blames_no_firewall(site):
     replica = site.replica(QUICK, proxy=proxy)
     check(
         "the log says that nothing is known",
-        eventually(lambda: "cannot check whether" in replica.log())
-        and replica.metric(METRIC) == 0
-        and verdict(site) == "unknown",
+        eventually(
+            lambda: (
+                "cannot check whether" in replica.log() and verdict(site) == "unknown"
+            )
+        )
+        and replica.metric(METRIC) == 0,
     )
     stop(replica)
     site.replica("--observe")
