@@ -65,7 +65,7 @@ def set_scene(site):
 
 def test_a_warning_with_control_characters_arrives(site):
     site.replica()
-    site.enact(validating("tabs", validationActions=["Warn"], validations=[{"expression": "false", "messageExpression": "object.data.text"}]))
+    site.enact(validating("tabs", validationActions=["Warn"], validations=[{"expression": "false", "messageExpression": "string(object.data.text)"}]))
     warnings = site.create(config_map("c", text="a\tb\x7fc\x85d")).warnings
     check("they become spaces", any("a b c d" in warning for warning in warnings), warnings)
 
@@ -113,7 +113,6 @@ def test_controllers_finish_the_deletion_of_any_kind(site):
         assert eventually(lambda denial=denial: denial in send(site, *misses[0]).message), send(site, *misses[0])
         expect(site, tidying, None, f"tidying up under {policy['metadata']['name']}")
         expect(site, misses, denial, "a near miss")
-    native_policies.remove_later(site, policy)
     for o in (owned, ending):
         site.remove(o)
         check("the object goes with its finalizer", site.patch(o, released, user=collector).allowed and site.api.req("GET", site.api.obj_path(o))[0] == 404)
@@ -143,7 +142,6 @@ def test_generated_native_policies_spare_housekeeping(site):
     match = {"resourceRules": POD_REQUESTS["resourceRules"] + NODE_UPDATES["resourceRules"]}
     policy = validating("tidy", match=match, autogen=native_policies.autogen()["autogen"] | NO_CONTROLLERS)
     site.enact(policy)
-    native_policies.remove_later(site, policy)
     assert eventually(lambda: native_policies.outcome(site, policy) is True), native_policies.outcome(site, policy)
     replica.kill()
     assert eventually(lambda: "vpol-tidy" in send(site, *JUDGED[0]).message)

@@ -16,6 +16,7 @@ from stage import eventually
 
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/%swebhookconfigurations/portcullis"
 LEASE = "/apis/coordination.k8s.io/v1/namespaces/portcullis/leases/portcullis"
+NATIVE = {b"validatingadmissionpolicies": "vap", b"mutatingadmissionpolicies": "map"}
 PROBE_TRUST = stage.probe_trust()
 
 
@@ -116,9 +117,14 @@ class Site(stage.Stage):
                 stage.check("the replica stops cleanly", replica.process.wait(stage.PATIENCE) == 0, replica.log()[-3000:])
             elif replica.process.returncode not in (0, -stage.signal.SIGKILL):
                 stage.check("the replica has not crashed", False, replica.log()[-3000:])
-        storage.remove(storage.keys() - self.kept)
+        storage.remove(added := storage.keys() - self.kept)
         for path in (CONFIGURATIONS % "validating", CONFIGURATIONS % "mutating", LEASE):
             self.api.req("DELETE", path)
+        # The API server notices a little later that webhooks and native policies are gone.
+        self.stale = {"vwc", "mwc"} | {NATIVE[resource] for key in added if (resource := key.split(b"/")[2]) in NATIVE}
+        self.namespace("oracle-probe")
+        self.settle()
+        storage.remove(storage.keys() - self.kept)
 
 
 @contextlib.contextmanager
