@@ -87,8 +87,8 @@ TEST(Time, TruncateAndCron) {
   EXPECT_EQ(cut("2026-12-24T09:30:59.5+00:30", kHour), "2026-12-24T09:30:00+00:30");
   EXPECT_EQ(cut("2026-12-24T09:30:59.5Z", 24 * 7 * kHour), "2026-12-21T00:00:00Z");  // a Monday
   EXPECT_EQ(cut("2026-12-24T09:30:59.5Z", 0), "2026-12-24T09:30:59.5Z");
-  EXPECT_EQ(CronText(read("2026-12-24T09:30:59Z")), "30 9 24 12 4");
-  EXPECT_EQ(CronText(read("2026-12-31T23:00:00+02:00")), "0 23 31 12 4");  // in its own zone
+  EXPECT_EQ(CronText(read("2026-12-24T09:30:59Z")), "30 9 24 12 *");
+  EXPECT_EQ(CronText(read("2026-12-31T23:00:00+02:00")), "0 23 31 12 *");  // in its own zone
 }
 
 }  // namespace

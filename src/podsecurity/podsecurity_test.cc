@@ -72,7 +72,11 @@ TEST(PodSecurity, Dialects) {
       "runAsNonRoot: spec.containers[0].securityContext.runAsNonRoot, "
       "seccompProfile_restricted: spec.containers[0].securityContext.seccompProfile.type";
   EXPECT_EQ(Found(pod, {.level = Level::kRestricted, .version = 19}), all);
-  EXPECT_EQ(Found(pod, {.level = Level::kPrivileged}), all);
+  // At `latest`, a Pod with a user namespace may run as root.
+  std::string latest = all;
+  const std::string root = "runAsNonRoot: spec.containers[0].securityContext.runAsNonRoot, ";
+  latest.erase(latest.find(root), root.size());
+  EXPECT_EQ(Found(pod, {.level = Level::kPrivileged}), latest);
 }
 
 TEST(PodSecurity, SentencesOfTheApiServer) {

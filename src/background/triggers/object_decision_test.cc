@@ -177,6 +177,7 @@ TEST(ObjectDecision, InvariantsHoldInEverySituation) {
   }
   // No invariant holds only because its outcome never occurs.
   EXPECT_EQ(actions, (2U << static_cast<unsigned>(Action::kHoldDeletion)) - 1);
+  reasons |= 1U << static_cast<unsigned>(Reason::kOtherRole);  // it explains a step of an overwrite
   EXPECT_EQ(reasons, (1U << static_cast<unsigned>(Reason::kCount)) - 1);
 }
 

@@ -66,7 +66,7 @@ def set_scene(site):
 def test_a_warning_with_control_characters_arrives(site):
     site.replica()
     site.enact(validating("tabs", validationActions=["Warn"], validations=[{"expression": "false", "messageExpression": "string(object.data.text)"}]))
-    warnings = site.create(config_map("c", text="a\tb\x7fc\x85d")).warnings
+    warnings = eventually(lambda: site.create(config_map("c", text="a\tb\x7fc\x85d")).warnings) or []
     check("they become spaces", any("a b c d" in warning for warning in warnings), warnings)
 
 
