@@ -91,21 +91,6 @@ void WritePatch(std::string& out, const Value& before, const Value& after, base:
   out += '"';
 }
 
-// The API server drops a warning that has a control character, so each becomes a space. The only
-// warnings that still have a line break repeat a policy's compile error, and may be dropped.
-void AppendWarning(std::string& out, std::string_view warning) {
-  std::string line;
-  for (const char c : warning) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (line.ends_with('\xc2') && byte >= 0x80 && byte < 0xa0) {  // U+0080 to U+009F
-      line.back() = ' ';
-    } else {
-      line += (byte < ' ' && c != '\n') || byte == 0x7f ? ' ' : c;
-    }
-  }
-  go::AppendGoJsonString(out, line, false);
-}
-
 void WriteResponse(std::string& out, std::string_view uid, const Value& posted,
                    const engine::Answer& answer, base::Arena& arena) {
   MemberWriter members(out);
@@ -127,7 +112,7 @@ void WriteResponse(std::string& out, std::string_view uid, const Value& posted,
     members.Name("warnings") += '[';
     for (const std::string_view& warning : answer.warnings) {
       if (&warning != answer.warnings.data()) out += ',';
-      AppendWarning(out, warning);
+      go::AppendGoJsonString(out, warning, false);
     }
     out += ']';
   }

@@ -16,6 +16,7 @@
 #include "policy/kyverno/common/exempt_containers.h"
 #include "policy/kyverno/common/objects.h"
 #include "policy/kyverno/common/report.h"
+#include "policy/kyverno/common/warning_line.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -430,14 +431,6 @@ void ExpressionDisplay::ShowCommon(std::string_view conditions) {
 
 namespace {
 
-// The API server drops warnings of several lines.
-std::string_view OneLine(std::string_view text, base::Arena& arena) {
-  if (text.find('\n') == std::string_view::npos) return text;
-  char* out = arena.AllocateArray<char>(text.size());
-  std::replace_copy(text.begin(), text.end(), out, '\n', ' ');
-  return {out, text.size()};
-}
-
 // Whether `failurePolicy: Ignore` admits the request after this error.
 bool IsIgnorable(const Evaluation& error, const RequestContext& context) {
   // Kyverno has no budget: there the webhook call times out, which Ignore covers. But an exception
@@ -475,7 +468,8 @@ void WebhookAnswer::Add(const PolicyCommon& policy, const Evaluation& evaluation
       arena.Join({"Policy ", policy.info.name, failed ? " failed: " : " error: ",
                   WithExceptionErrors(message, evaluation.properties, arena)});
   const bool ignored = !failed && !policy.fail && IsIgnorable(evaluation, context_);
-  if (policy.warn || (policy.deny && ignored)) verdict_.warnings.push_back(OneLine(text, arena));
+  if (policy.warn || (policy.deny && ignored))
+    verdict_.warnings.push_back(WarningLine(text, arena));
   if (!policy.deny || ignored) return;
   denied_.push_back(text);
   if (failed && reason_.empty()) reason_ = evaluation.reason;

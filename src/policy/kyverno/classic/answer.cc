@@ -4,6 +4,7 @@
 
 #include "doc/edit.h"
 #include "policy/kyverno/common/report.h"
+#include "policy/kyverno/common/warning_line.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -40,14 +41,6 @@ bool NaturalLess(std::string_view a, std::string_view b) {
 
 std::string_view ActionName(Action action) {
   return action == Action::kEnforce ? "Enforce" : "Audit";
-}
-
-// The API server drops warnings of several lines.
-std::string_view OneLine(std::string_view text, base::Arena& arena) {
-  if (text.find('\n') == std::string_view::npos) return text;
-  char* out = arena.AllocateArray<char>(text.size());
-  std::replace_copy(text.begin(), text.end(), out, '\n', ' ');
-  return {out, text.size()};
 }
 
 // The place of a member of the rule in the text of its author, who wrote no generated rules.
@@ -112,7 +105,7 @@ void AnswerMutation(const Policy& policy, const RuleAnswers& answers, base::Aren
     }
     if (failed || (policy.emit_warning && result.outcome == Outcome::kPass)) {
       verdict.warnings.push_back(arena.Join(
-          {"policy ", name, ".", answer.rule->name, ": ", OneLine(result.message, arena)}));
+          {"policy ", name, ".", answer.rule->name, ": ", WarningLine(result.message, arena)}));
     }
   }
 }
@@ -132,7 +125,7 @@ void WebhookAnswer::Add(const Policy& policy, const RuleAnswer& answer, Action a
   const bool tolerated = enforced && !failed && !policy.fail;
   if (policy.emit_warning || tolerated) {
     warnings_.push_back(request_.arena.Join({"policy ", policy.info.name, ".", answer.rule->name,
-                                             ": ", OneLine(message, request_.arena)}));
+                                             ": ", WarningLine(message, request_.arena)}));
   }
 }
 

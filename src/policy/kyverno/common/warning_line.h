@@ -1,0 +1,30 @@
+#ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_WARNING_LINE_H_
+#define PORTCULLIS_POLICY_KYVERNO_COMMON_WARNING_LINE_H_
+
+// The API server drops a warning that has a control character, such as a tab or a line break.
+
+#include <cstddef>
+#include <string_view>
+
+#include "base/arena.h"
+
+namespace portcullis::policy {
+
+// A copy of `text` in `arena`, with a space in place of each control character.
+inline std::string_view WarningLine(std::string_view text, base::Arena& arena) {
+  char* out = arena.AllocateArray<char>(text.size());
+  std::size_t size = 0;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (size != 0 && out[size - 1] == '\xc2' && byte >= 0x80 && byte < 0xa0) {  // U+0080 to U+009F
+      out[size - 1] = ' ';
+    } else {
+      out[size++] = byte < ' ' || byte == 0x7f ? ' ' : c;
+    }
+  }
+  return {out, size};
+}
+
+}  // namespace portcullis::policy
+
+#endif  // PORTCULLIS_POLICY_KYVERNO_COMMON_WARNING_LINE_H_
