@@ -40,6 +40,16 @@ def user(name):
 DEVELOPER = user("developer")
 
 
+def await_access(site, subject, **attributes):
+    """The API server learns of roles and bindings through watches."""
+    review = {"spec": subject | {"resourceAttributes": attributes}}
+    path = "/apis/authorization.k8s.io/v1/subjectaccessreviews"
+    stage.require(
+        f"the grant to {subject}",
+        lambda: site.api.req("POST", path, review)[2]["status"]["allowed"],
+    )
+
+
 def permit(site, name, resources, verbs, ns=None, kind="User", **more):
     rule = {
         "apiGroups": ["*"],
@@ -50,6 +60,15 @@ def permit(site, name, resources, verbs, ns=None, kind="User", **more):
     if ns:
         granted |= {"kind": "RoleBinding", "metadata": {"name": name, "namespace": ns}}
     site.put(thing("ClusterRole", name, version=RBAC + "/v1", rules=[rule]), granted)
+    subject = {"user": name} if kind == "User" else {"groups": [name]}
+    await_access(
+        site,
+        subject,
+        verb=rule["verbs"][0],
+        resource=rule["resources"][0],
+        namespace=ns or "",
+        name=rule.get("resourceNames", [""])[0],
+    )
 
 
 def permit_writers(site, ns):
@@ -386,6 +405,12 @@ def test_labels_in_a_hand_over_and_a_restore(site, ns):
             for role in ("portcullis", "controllers")
         ),
     )
+    engine = {"user": ACCOUNT + "default:engine"}
+    for group, resource in (
+        ("", "configmaps"),
+        ("authorization.k8s.io", "subjectaccessreviews"),
+    ):
+        await_access(site, engine, verb="create", group=group, resource=resource)
     config = json.loads(site.account.config.read_text())
     config["users"][0]["user"] = {
         "token": site.kubectl("create", "token", "engine", "-n", "default")[1].strip()
