@@ -1,6 +1,7 @@
 """Cleanup and TTL delete only what was meant, and the warnings say what the controllers do."""
 
 from safety.objects import grant, thing, validating
+from safety.permissions import warns
 from stage import check, definition, eventually, require
 
 from background.common import becomes, generates, settle, start, stored
@@ -59,12 +60,7 @@ def test_cleanup_leaves_namesake_kinds(site, ns):
             for line in replica.log().splitlines()
         ),
     )
-    answer = site.create(cleans("default", "Backup"))
-    check(
-        "so does kubectl apply",
-        answer.allowed and question in str(answer.warnings),
-        (answer, answer.warnings),
-    )
+    warns(site, cleans("default", "Backup"), question)
     site.put(backup, other, secret)
     runs = replica.log().count("a cleanup policy ran")
     require(
