@@ -131,8 +131,14 @@ def test_admission_results_of_any_replica(site, ns):
         return items(site, ns, "events", "events.k8s.io/v1")
 
     becomes("repeated denials are one event", lambda: [e.get("series", {}).get("count") for e in events() if e["action"] == "Resource Blocked"], [5])
-    becomes("an Audit policy does not claim the denial", lambda: {(e["action"], "(blocked)" in e["note"]) for e in items(site, "default", "events", "events.k8s.io/v1")
-                                                                  if f"Secret {ns}/denied" in e["note"]}, {("Resource Passed", False)})
+    site.enact(classic("refuses", match=here | {"names": ["refused"]}))
+
+    def blockers():
+        site.create(thing("Secret", "refused", ns, stringData={"key": "other"}), dry=False)
+        found = [e for e in items(site, "default", "events", "events.k8s.io/v1") if f"Secret {ns}/refused" in e.get("note", "")]
+        return {e["regarding"]["name"] for e in found if e["action"] == "Resource Blocked" or "(blocked)" in e["note"]}
+
+    becomes("no Audit policy claims a denial", blockers, {"refuses"})
     for what, text in (("reports", json.dumps(items(site, ns, *kind))), ("events", json.dumps(events()))):
         check(f"{what} mask Secrets", "it is ***" in text and "hunter2" not in text, text)
 

@@ -144,7 +144,7 @@ def test_outdated_crds(site):
         return "validations" in site.create(thing("PolicyException", "e", "default", CEL, spec=spec)).document.get("spec", {})
 
     replica = site.replica()
-    check("our own CRDs are current", not warnings() and keeps_validations(), warnings())
+    check("our own CRDs are current", eventually(keeps_validations) and not warnings(), warnings())
     make_older("policyexceptions.policies.kyverno.io", prune)
     make_older("globalcontextentries.kyverno.io", require_another)
     wanted = ["it drops spec.validations", "it refuses spec.apiCall without kubernetesResource"]
