@@ -31,6 +31,8 @@ def test_shared_downstream(site, ns):
         assert (site.remove(owner) if deletes else site.patch(owner, {"metadata": {"labels": None}})).allowed
         if is_down:
             replica.start()
+        # A new leader may first wait for the grace period, which `settle` does not cover.
+        becomes("it names a trigger that is left", lambda: site.get(shared)["metadata"].get("labels", {}).get(LABEL + "trigger-uid") in by_uid, True)
         settle(replica)
         check(f"another trigger takes it over (down: {is_down}, deleted: {deletes})", "DELETE" not in verbs(replica, ns))
     site.remove(*by_uid.values())

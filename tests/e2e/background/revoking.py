@@ -1,5 +1,7 @@
 """Access that a rule no longer grants goes away, and nothing else does."""
 
+import base64
+import gzip
 import json
 import shlex
 
@@ -11,6 +13,7 @@ from background.common import (
     becomes,
     data_of,
     generates,
+    journal,
     pause,
     settle,
     start,
@@ -54,6 +57,13 @@ def binding_of(trigger, ns):
 
 def role_of(site, ns):
     return (stored(site, binding_of("a", ns)) or {}).get("roleRef", {}).get("name")
+
+
+def has_ended(site, policy):
+    """Whether the checkpoint says that the grace period of the removed rule is over."""
+    packed = base64.b64decode(stored(site, journal(0))["data"]["checkpoint"])
+    records = json.loads(gzip.decompress(packed))["rules"]
+    return records.get(f"ClusterPolicy//{policy}/r", {}).get("ended")
 
 
 def on_bindings(*operations):
@@ -116,6 +126,15 @@ def test_a_binding_gets_its_new_role_despite_a_crash(site, ns):
             "[JSONPatch{op: 'replace', path: '/roleRef/name', value: 'edit'}]",
             match=on_bindings("CREATE"),
         )
+    )
+    probe = binding_of("probe", ns) | access("admin", "ann")
+    target = site.api.obj_path(probe, False) + "?dryRun=All"
+    require(
+        "the API server calls the new webhook",
+        lambda: (
+            site.api.req("POST", target, probe)[2].get("roleRef", {}).get("name")
+            == "edit"
+        ),
     )
     site.patch(binds(ns, "edit"), binds(ns, "admin"))
     site.wait_ready(binds(ns, "admin"))
@@ -210,7 +229,7 @@ def test_an_object_without_its_request_outlives_a_renaming(site, ns):
         lambda: data_of(site, "plain-a", ns),
         None,
     )
-    settle(replica, timers=1)
+    require("the other rule ends", lambda: has_ended(site, "owner"))
     site.remove(last)
     becomes(
         "so does one without a successor", lambda: data_of(site, "last-a", ns), None
@@ -266,9 +285,10 @@ def test_a_later_policy_lists_old_clones(site, ns):
     site.enact(first)
     site.put(account("a", ns))
     becomes("the rule clones", lambda: data_of(site, "clone", ns), V1)
+    settle(replica)
     replica.proxy.fail("/configmaps?", 403)
     site.remove(first)
-    settle(replica, timers=2.5)
+    require("the rule ends", lambda: has_ended(site, "first"))
     check("its end needs no permission", "the removed rule" not in replica.log())
     replica.proxy.heal()
     site.enact(second)
