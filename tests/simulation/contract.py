@@ -187,7 +187,8 @@ def test_a_namespace_goes_with_its_content(api):
     api.must("DELETE", spaces + "/brief")
     api.wait("its content is deleted", lambda: not api.find(maps + "/plain"))
     assert api.find(spaces + "/brief")["metadata"]["deletionTimestamp"]
-    assert api.call("POST", maps, {"metadata": {"name": "late"}})[0] == 403
+    status, answer = api.call("POST", maps, {"metadata": {"name": "late"}})
+    assert status == 403, (status, answer)
     api.must("PATCH", maps + "/slow", {"metadata": {"finalizers": None}})
     api.wait("it is gone", lambda: api.call("POST", maps, {"metadata": {"name": "late"}})[0] == 404)
     assert api.create(spaces, "brief")["metadata"]["uid"] != first["metadata"]["uid"]
