@@ -231,7 +231,8 @@ std::vector<std::pair<const TriggerRule*, ResourcePtr>> RemovedRules::Successors
     const auto record = records_.find(rule.id);
     const bool is_newer = record == records_.end() || record->second.since > records_.at(id).since;
     // A tenant's policy must not keep what a cluster-wide one has granted.
-    if (!rule.generates || !is_newer || !IsAnyOf(rule.policy->info->ns, "", ns)) continue;
+    const std::string& own = rule.policy->info->ns;
+    if (!rule.generates || !is_newer || !(own.empty() || own == ns)) continue;
     for (const ResourcePtr& resource : env_.client.resources()->Matching(rule.resources))
       out.emplace_back(&rule, resource);
   }
