@@ -69,6 +69,10 @@ Deployment has them as an annotation too.
 {{ $path }} has no effect, because {{ $reason }}.
 {{- end }}
 {{- end }}
+{{- /* While it observes, a migration already has the settings that its controllers will need. */}}
+{{- if and (eq (toString .Values.protectGenerationLabels) "false") (not (has "generate" $running)) (not .Values.observe) }}
+protectGenerationLabels has no effect, because controllers.generate.enabled is false.
+{{- end }}
 {{- if eq (toString .Values.enabled) "false" }}
 enabled=false has no effect, because only the `condition` of a parent chart reads it.
 {{- end }}
