@@ -42,7 +42,7 @@ CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/{}webhookconfigurations"
 LABEL = "generate.kyverno.io/"
 REGISTRATION_DELAY = 1.5  # seconds; Kyverno takes 10 to 25
 REQUEST_DELAY = 1.5  # between its looks at UpdateRequests, so that some are pending when it stops
-DRAIN = 2  # seconds for which a replaced Pod still answers
+DRAIN = 8  # seconds for which a replaced Pod still answers. Kyverno may stop sooner, and then fails requests in a rollout
 TLS = pathlib.Path("../../stand-in-tls")  # all Pods share it
 CONFIG = json.loads(pathlib.Path(FLAGS["kubeconfig"]).read_text())
 TRUST = ssl.create_default_context(cadata=base64.b64decode(CONFIG["clusters"][0]["cluster"]["certificate-authority-data"]).decode())
