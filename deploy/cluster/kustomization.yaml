@@ -23,10 +23,10 @@ patches:
         value:
           - ports: [{port: 443}, {port: 6443}, {port: 8443}] # the API server
           - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}, {port: 5353, protocol: UDP}, {port: 5353, protocol: TCP}] # OpenShift's DNS Pods use 5353
-          - ports: [{port: 8053, protocol: UDP}, {port: 8053, protocol: TCP}, {port: 1053, protocol: UDP}, {port: 1053, protocol: TCP}] # the DNS Pods of Gardener and vcluster
-            to: [{namespaceSelector: {}}]
           - ports: [{port: 443}] # registries, TUF and Rekor
           - ports: [{port: 80}] # OCSP and CRLs, but no metadata service
             to:
               - ipBlock: {cidr: 0.0.0.0/0, except: [169.254.0.0/16, 168.63.129.16/32, 100.100.100.200/32]}
               - ipBlock: {cidr: "2000::/3"}
+          - ports: [{port: 8053, protocol: UDP}, {port: 8053, protocol: TCP}, {port: 1053, protocol: UDP}, {port: 1053, protocol: TCP}] # the DNS Pods of Gardener and vcluster
+            to: [{namespaceSelector: {}}]

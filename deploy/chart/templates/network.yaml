@@ -23,11 +23,11 @@ spec:
         - port: {{ . }}
         {{- end }}
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}, {port: 5353, protocol: UDP}, {port: 5353, protocol: TCP}] # OpenShift's DNS Pods use 5353
-    - ports: [{port: 8053, protocol: UDP}, {port: 8053, protocol: TCP}, {port: 1053, protocol: UDP}, {port: 1053, protocol: TCP}] # the DNS Pods of Gardener and vcluster
-      to: [{namespaceSelector: {}}]
     {{- with $settings.extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
     {{- include "portcullis.egress" $ | trim | nindent 4 }}
+    - ports: [{port: 8053, protocol: UDP}, {port: 8053, protocol: TCP}, {port: 1053, protocol: UDP}, {port: 1053, protocol: TCP}] # the DNS Pods of Gardener and vcluster
+      to: [{namespaceSelector: {}}]
 {{- end }}
 {{- end }}
