@@ -1,5 +1,6 @@
 // Refused writes and waiting requests that the seeded histories do not reach.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -77,6 +78,72 @@ void ADeletionDoesNotMutateANamesake() {
   Expect(label(0) != "mutated" && label(1) == "mutated");
 }
 
+void ASourceThatReturnsDuringADeletionKeepsItsClone() {
+  Example e;
+  e.BeginAsGiven({});
+  const auto create = [&](const std::string& name) {
+    e.cluster().Create(Fill(R"({"apiVersion":"v1","kind":"Secret",
+        "metadata":{"name":"%1","namespace":"vault","labels":{"share":"yes"}}})",
+                            {name}));
+  };
+  const auto uid = [&](const std::string& name) {
+    return std::string(MetadataField(e.cluster().server().Find("secrets/shop/" + name), "uid"));
+  };
+  const Names all = {"a", "b", "c", "d", "e", "f"};
+  for (const std::string& name : all) create(name);
+  e.cluster().Create(
+      R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"p"},
+      "spec":{"rules":[{"name":"r",
+      "match":{"any":[{"resources":{"kinds":["Deployment"],"names":["web-0"]}}]},
+      "generate":{"generateExisting":true,"synchronize":true,"namespace":"shop","cloneList":{
+        "namespace":"vault","kinds":["v1/Secret"],"selector":{"matchLabels":{"share":"yes"}}}}}]}})");
+  e.cluster().RunFor(kUntilListed);
+  const std::string before = uid("f");
+  e.Do(kPause);  // all grace periods then end together
+  for (const std::string& name : all) e.cluster().Delete("secrets/vault/" + name);
+  e.Do(kResume);
+  for (std::uint64_t i = 0; i < kGracePeriod && !uid("a").empty(); ++i) e.cluster().RunFor(1);
+  create("f");
+  Expect(uid("a").empty() && !uid("e").empty());
+  e.cluster().RunFor(kUntilListed);
+  Expect(uid("e").empty() && !before.empty() && uid("f") == before);
+}
+
+// The leader of a cut-over has run no rule yet, and the deletion first waits for the other trigger.
+void ATriggerThatGoesInTheFirstPauseTakesItsObject(Form form) {
+  Example e;
+  e.Begin({.data = form});
+  e.Do(kPause);
+  e.cluster().StopReplicas();
+  e.cluster().Delete("secrets/portcullis/portcullis-journal-0");
+  e.Start();
+  e.Do(kDelete, 0);
+  e.Do(kResume);
+  Expect(e.ValueOf("data", 0) == "gone" && e.ValueOf("data", 1) != "gone");
+  Expect(e.Held().empty());
+}
+
+void ARequestOfADeletedObjectIsNeverListedAsFailed() {
+  Example e;
+  e.BeginAsGiven({});
+  e.cluster().Create(
+      R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"p"},
+      "spec":{"background":false,"rules":[{"name":"r",
+      "match":{"any":[{"resources":{"kinds":["Deployment"]}}]},
+      "generate":{"apiVersion":"v1","kind":"ConfigMap","name":"bad","namespace":"shop",
+      "data":{"data":{"v":"{{request.userInfo.username}}"}}}}]}})");
+  e.cluster().Refuse([](const match::AdmissionRequest& request) { return request.name == "bad"; });
+  e.cluster().RunFor(kUntilListed);
+  for (const int trigger : {0, 1}) e.Do(kUpdate, trigger);
+  e.Do(kDelete, 0);
+  Names failed;
+  for (int second = 0; second < 90; ++second) {
+    e.cluster().RunFor(1000);
+    failed.merge(ListedNames(e.cluster(), BacklogState::kFailed));
+  }
+  Expect(failed == Names{"web-1"} && !e.cluster().HasQueuedWork());
+}
+
 }  // namespace
 
 void RunWaitingExamples() {
@@ -86,6 +153,10 @@ void RunWaitingExamples() {
   }
   ARejectedUpdateIsNotCreditedWithAScaling();
   ADeletionDoesNotMutateANamesake();
+  ASourceThatReturnsDuringADeletionKeepsItsClone();
+  for (const Form form : {Form::kClassic, Form::kCel})
+    ATriggerThatGoesInTheFirstPauseTakesItsObject(form);
+  ARequestOfADeletedObjectIsNeverListedAsFailed();
 }
 
 }  // namespace portcullis::simulation

@@ -103,4 +103,25 @@ base::Result<bool> LacksSource(const Writer& writer, const ObjectRef& ref,
   return name.empty();
 }
 
+base::Result<bool> HasSourceReturned(ClusterClient& client, const RuleLookups& lookups,
+                                     const ObjectRef& ref, const doc::Value& clone) {
+  for (const SourceRef& read : lookups.sources) {
+    const bool is_list = read.name.empty();
+    const bool has_lacked_it =
+        is_list ? read.version != 0 : read.version == 0 && lookups.misses_object;
+    if (!has_lacked_it || read.resource->name() != ref.resource->name()) continue;
+    const ObjectRef source{
+        read.resource,
+        read.ns.empty() ? std::string(GenerateLabel(clone, "source-namespace")) : read.ns,
+        is_list ? ref.name : read.name};
+    if (!source.is_valid()) continue;
+    base::Arena arena;
+    const base::Result<Value> now = client.Get(source.Path(), arena);
+    // The controllers may be allowed only to list the sources.
+    if (!now.ok() && IsTransient(now.error())) return now.error();
+    if (now.ok() && !now->is_null() && CreationOf(*now).version > read.version) return true;
+  }
+  return false;
+}
+
 }  // namespace portcullis::background

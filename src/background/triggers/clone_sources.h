@@ -38,6 +38,10 @@ base::Result<bool> IsCloneSource(ClusterClient& client, const Catalog& catalog,
 // Whether the source that the labels of a clone name is gone.
 base::Result<bool> LacksSource(const Writer& writer, const ObjectRef& ref, const doc::Value& clone);
 
+// Whether an object that could be the clone's source has been written since the lookups.
+base::Result<bool> HasSourceReturned(ClusterClient& client, const RuleLookups& lookups,
+                                     const ObjectRef& ref, const doc::Value& clone);
+
 }  // namespace portcullis::background
 
 #endif  // PORTCULLIS_BACKGROUND_TRIGGERS_CLONE_SOURCES_H_

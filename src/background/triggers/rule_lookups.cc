@@ -70,6 +70,7 @@ RuleLookups RuleLookups::Of(const lookup::Memo& memo, const TriggerRule& rule, s
     out.misses_object = out.misses_object || fetch->response.status == 404;
     if (fetch->response.status != 200) continue;
     const Value read = fetch->Read(arena).object;
+    out.sources.back().version = CreationOf(read).version;
     for (const Value& item : name.name.empty() ? doc::Items(read, "items") : std::span(&read, 1))
       out.objects.push_back({resource, item, !name.name.empty()});
   }

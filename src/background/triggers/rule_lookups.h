@@ -18,6 +18,7 @@ namespace portcullis::background {
 struct SourceRef : ObjectRef {
   // For a collection: a LabelSelector as JSON. Other objects do not matter. Empty: all do.
   std::string selector = {};
+  std::int64_t version = 0;  // the resourceVersion of the answer; 0: it had none
 };
 
 struct RuleLookups {

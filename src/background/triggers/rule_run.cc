@@ -62,7 +62,8 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
   const auto is_uncompared = [&](const Downstream& object) {
     return !object.synced.is_known() && !out.held_updates.contains(object.uid);
   };
-  const bool is_trigger_gone = !outcome.has_trigger && !outcome.error && task.request.empty();
+  const bool is_trigger_gone = outcome.takes_trigger_for_deleted ||
+                               (!outcome.has_trigger && !outcome.error && task.request.empty());
   if (!is_trigger_gone) {
     const bool has_compared_all = (outcome.is_conclusive && outcome.matched) ||
                                   std::ranges::none_of(state.objects, is_uncompared);

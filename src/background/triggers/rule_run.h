@@ -76,6 +76,7 @@ struct RuleTask {
   std::shared_ptr<const RemovedRuleSet> removed_rules = {};
   bool has_grace_period = false;
   bool has_failed = false;  // the quick attempts did not help
+  bool is_last_quick_attempt = false;
   bool knows_heirs = true;  // false: other triggers have not been evaluated yet
   // The resourceVersion in which the watch shows the trigger, if it does.
   std::optional<std::int64_t> watched_version = {};
@@ -137,9 +138,10 @@ struct RuleOutcome {
   std::optional<base::Error> error;
   bool matched = false;
   bool has_written = false;
-  bool has_listed = false;   // it got as far as listing targets
-  bool has_trigger = false;  // it was read, and exists
-  bool is_update = false;    // the task's request updates the whole trigger
+  bool has_listed = false;                 // it got as far as listing targets
+  bool has_trigger = false;                // it was read, and exists
+  bool takes_trigger_for_deleted = false;  // even if the run has failed afterwards
+  bool is_update = false;                  // the task's request updates the whole trigger
   bool has_taken_over = false;
   bool wants_takeover = false;     // it has taken an object over, or waits for the journal to do so
   bool unpairs = false;            // the downstreams must outlive the trigger

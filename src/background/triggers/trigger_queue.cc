@@ -136,7 +136,8 @@ struct TriggerQueue::Run {
     // A target may have gone with the trigger, and later requests would wait for each attempt.
     const bool may_lack_target =
         !task.rule->generates && out.error->code == base::ErrorCode::kInvalid;
-    if (task.has_failed || (may_lack_target && presence == Presence::kGone))
+    if (task.has_failed || task.is_last_quick_attempt ||
+        (may_lack_target && presence == Presence::kGone))
       out.why_discarded = WhyRetriesEnd(presence, out.error->code, NowSeconds() - task.queued_at);
     return out;
   }

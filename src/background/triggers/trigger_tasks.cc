@@ -20,7 +20,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
                 .lost_triggers = active.lost_triggers,
                 .removed_rules = parts_.removed_rules,
                 .has_grace_period = env_.grace() != 0,
-                .has_failed = item.failures.has_failed};
+                .has_failed = item.failures.has_failed,
+                .is_last_quick_attempt = item.failures.attempts + 1 == Failures::kQuickAttempts};
   ((item.causes & kUpdateRecorded) != 0 ? task.update : task.request) = item.request;
   if (!active.rule->generates) task.mutated = item.objects;
   task.queued_at = item.order / 1'000'000;

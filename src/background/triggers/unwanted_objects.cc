@@ -15,6 +15,7 @@ base::Result<void> GenerateRun::OnTriggerDeleted(const ObjectRef& trigger, const
   if (!rule_.synchronizes || rule_.MatchesEvents() || downstreams().empty()) return {};
   // The watch is about to tell what the trigger was like at its end.
   if (prediction_.NeedsEvidence() && stored.is_null() && task_.watched_version) return {};
+  out_.takes_trigger_for_deleted = true;
   needs_pairing_ = stored.is_null();
   Situation situation = Described();
   situation.event = Situation::Event::kGone;
@@ -198,6 +199,12 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
   if (out_.awaits_source) PC_TRY(AwaitMarks(task_.state.marks.awaits_source));
   PC_TRY(CheckPolicyIsCurrent());
   if (decision.reason == Reason::kTriggerUnmatched) PC_TRY(CheckTriggerIsCurrent());
+  // A source can also return while the run deletes the other clones.
+  if (known.grace && is_clone) {
+    PC_ASSIGN(const bool has_returned,
+              HasSourceReturned(writer_.client, lookups_, known.ref, live));
+    if (has_returned) return Transient("the source of " + known.ref.Describe() + " has returned");
+  }
   if (decision.action == Action::kDelete) {
     PC_TRY(DeleteDownstream(writer_, known.ref, live, decision.reason));
   } else {
