@@ -4,10 +4,10 @@ import collections
 import random
 import re
 
-import yaml
+from safety import metrics_scene
 from safety.installation import eventually
-from safety.objects import NOT_BAD, classic, deny, mutating, thing, validating
-from stage import ROOT, check, config_map
+from safety.objects import NOT_BAD, classic, deny, grant, mutating, thing, validating
+from stage import check, config_map, require
 
 CLASSIC = {"policy_background_mode": "false", "policy_name": "classic", "policy_type": "cluster", "policy_validation_mode": "enforce"}
 
@@ -43,14 +43,28 @@ def test_names_labels_and_counts(site):
         ("kyverno_policy_changes_total", CLASSIC | {"policy_namespace": "-", "policy_change_type": "created"}, 1),
     ]:
         check(f"{name} has Kyverno's labels", (labels, count) in samples(replica, name), samples(replica, name))
-    for name, published in yaml.safe_load((ROOT / "tests/data/kyverno-metric-labels.yaml").read_text()).items():
-        lacking = set(published["labels"]).difference(*(labels for labels, _ in samples(replica, name)))
-        check(f"{name} has the labels of a published page", lacking == set(published.get("lacking", [])), lacking)
     check("mutations are counted and timed", total(replica, "kyverno_mutating_policy_results_total", policy_name="label", result="pass") >= 4 and
           total(replica, "kyverno_mutating_policy_execution_duration_seconds_sum") > 0)
     site.remove(policy)
     check("a deleted policy is counted", eventually(lambda: total(replica, "kyverno_policy_changes_total", policy_change_type="deleted") == 1))
     check("... and its series end", not samples(replica, "kyverno_policy_results_total") + samples(replica, "kyverno_policy_rule_info_total"))
+
+
+def test_the_page_of_the_real_kyverno(site):
+    site.namespace(metrics_scene.NAMESPACE)
+    site.put(*grant("generating", "*", "*", "get list watch create update patch"))
+    replica = site.replica("--kyverno-compat", "--controllers=generate")
+    site.enact(*metrics_scene.POLICIES)
+    for o, is_allowed in metrics_scene.REQUESTS:
+        check(f"{o['kind']} {o['metadata']['name']} gets Kyverno's verdict", site.create(o, dry=False).allowed == is_allowed)
+    require("the generated object", lambda: samples(replica, "kyverno_generating_policy_results_total"))
+    recorded, ours = map(metrics_scene.series_of, (metrics_scene.PAGE.read_text(), replica.get("/metrics")[1]))
+    check("the same metrics exist", {name for name, _ in recorded} == {name for name, _ in ours if not name.endswith("_sum")})
+    for (name, labels), value in recorded.items():
+        # The number of calls depends on how an engine groups its webhooks, and a bucket's count on its speed.
+        may_differ = name.startswith("kyverno_admission_") or name.endswith("_bucket")
+        found = ours.get((name, labels))
+        check(f"{name} {sorted(labels)} is {value}", found is not None if may_differ else found == value, samples(replica, name))
 
 
 def test_counts_survive_changes_of_policies(site):
