@@ -65,6 +65,13 @@ bool MayHaveAnyType(Cases value, std::string_view path) {
   return false;
 }
 
+// No guard can rule out an error here: a duration may overflow, and a parsed value has any type.
+bool ParsesUncheckedText(const Expr& e) {
+  const bool parses = Is(e, Op::kCall, "duration") || Is(e, Op::kCall, "json.unmarshal") ||
+                      Is(e, Op::kCall, "yaml.parse");
+  return parses && !IsConstant(e->args[0]);
+}
+
 class ValidateConverter {
  public:
   ValidateConverter(const Rule& rule, const Source& source, Job& job)
@@ -81,7 +88,7 @@ class ValidateConverter {
     if (actions.size() > 1 && Tolerates()) job_.Differs(difference::kAuditOverrides);
     if (!Tolerates() && ToleratesIfEnforced()) job_.Differs(difference::kLaterDeny);
     if (source_.settings.ignores_errors && std::ranges::any_of(actions, &ActionChoice::enforces))
-      DeclineIfErrorsDeny();
+      DeclineIfErrorsDeny(when.preconditions);
     for (const ActionChoice& action : actions) {
       SpecWriter writer(rule_.selection, source_, job_);
       const Verdict& preconditions = when.preconditions;
@@ -113,13 +120,14 @@ class ValidateConverter {
 
  private:
   // Under failurePolicy Ignore, the new policy admits what it cannot evaluate.
-  void DeclineIfErrorsDeny() const {
+  void DeclineIfErrorsDeny(const Verdict& preconditions) const {
     if (validate_.cel) {
       const Job::Place place(job_, "validate.cel");
       job_.Decline(
           "an expression that cannot be evaluated denies here, but would not in a CEL policy with "
           "failurePolicy Ignore",
           "set failurePolicy: Fail");
+      return;
     }
     const analysis::Rule facts = analysis::ClassicRule(source_.document, rule_.body);
     for (const Resource& resource : rule_.selection.resources) {
@@ -133,6 +141,13 @@ class ValidateConverter {
                        "pass a CRD that gives its type with --crd, or set failurePolicy: Fail");
       }
     }
+    const auto parses = [](const Expr& e) { return Contains(e, ParsesUncheckedText); };
+    if (parses(preconditions.holds) ||
+        std::ranges::any_of(ChecksFor(validate_, scope_, View::kRequest), parses, &Check::fails))
+      job_.Decline(
+          "a value may be read as a duration, JSON or YAML, and an unusual one would be an error "
+          "that failurePolicy Ignore admits",
+          "set failurePolicy: Fail");
   }
 
   bool NamesDelete() const {
