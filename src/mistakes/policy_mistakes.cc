@@ -174,7 +174,9 @@ class MistakeFinder {
                           : VariableReadsFifthItem(text.text) ||
                                 (text.name() == "jmesPath" && JmesPathReadsFifthItem(text.text)))
           Add(text.path, "this seems to read the weekday of a cron schedule, which is always `*`",
-              "get the weekday in CEL, as in `time.now().getDayOfWeek()`");
+              text.is_cel() ? "use `time.now().getDayOfWeek()`"
+                            : "for a time t, `time_diff(time_truncate(t, '168h'), time_truncate(t, "
+                              "'24h'))` is 0s on a Monday, 24h0m0s on a Tuesday, and so on");
       }
     }
   }

@@ -164,7 +164,7 @@
 - id: ignored-failures
   about: "`--ignore-failures`, and policies that exceed a limit"
   peer: Kyverno 1.19 denies a request after an error in a ValidatingPolicy, and does not have these limits
-  what: "Portcullis admits a request that it cannot judge in two cases. One is that a ValidatingPolicy ends in an error, and you have started the server with `--ignore-failures`. The other is that a policy with `failurePolicy: Ignore` exceeds its [limits on time and memory](server-guarantees.md#5-bounded)"
+  what: "Apart from the errors that `failurePolicy: Ignore` covers, Portcullis admits a request that it cannot judge in two cases. One is that a ValidatingPolicy ends in an error, and you have started the server with `--ignore-failures`. The other is that a policy with `failurePolicy: Ignore` exceeds its [limits on time and memory](server-guarantees.md#5-bounded)"
   reason: "Both `--ignore-failures` and `failurePolicy: Ignore` ask to admit a request that cannot be judged"
   advice: "If nobody may bypass a policy, give it `failurePolicy: Fail`, and do not pass `--ignore-failures`"
   directions: [admits-more]

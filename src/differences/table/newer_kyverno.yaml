@@ -57,7 +57,7 @@
   what: The functions `time_to_cron` and `time.toCron` write `*` as the weekday of a schedule in Portcullis, as in `0 10 30 3 *`
   peer: Kyverno 1.19 writes the number of the weekday, and Kyverno 1.20 has corrected that in `time_to_cron`
   reason: Cron runs when either the day or the weekday fits, so a cleanup policy with such a schedule could delete weeks too early
-  advice: Replace the weekday with `*` in the schedules that were already generated. If a policy reads the weekday from the result, use `getDayOfWeek()` in CEL instead
+  advice: Replace the weekday with `*` in the schedules that were already generated. If a policy reads the weekday from the result, `portcullis check` shows what to write instead
   directions: [admits-more, denies-more, other-object]
   policy: "'time_to_cron' in rule.calls || 'time.tocron' in rule.calls"
   recorded:

@@ -61,6 +61,16 @@ doc::Value Activation::ValueOf(const Expression& expression) {
   return CheckedResult(expression, value, context_.arena);
 }
 
+bool Activation::IsFalseWithoutGrants(const Expression& expression) const {
+  if (!has_grants_) return false;
+  Activation unaided(policy_, context_);
+  unaided.BindAs(*this);
+  unaided.BindExceptions({}, {});
+  unaided.BindVariables();
+  const doc::Value value = unaided.ValueOf(expression);
+  return value.is_bool() && !value.as_bool();
+}
+
 Evaluated Activation::Evaluate(const Expression& expression) {
   const doc::Value value = ValueOf(expression);
   if (!value.is_error()) return {Evaluated::State::kValue, value, {}};
@@ -76,6 +86,7 @@ void Activation::BindExceptions(std::span<const std::string_view> images,
   exceptions_ = cel::MakeKyvernoException(context_.arena, StringList(images, context_.arena),
                                           StringList(allowed_values, context_.arena));
   exceptions_bound_ = true;
+  has_grants_ = !images.empty() || !allowed_values.empty();
 }
 
 void Activation::BindAs(const Activation& other) {

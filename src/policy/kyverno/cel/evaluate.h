@@ -67,6 +67,8 @@ class Activation final : public PolicyActivation {
 
   // The value of an expression that compiled, or the error of its evaluation.
   doc::Value ValueOf(const Expression& expression);
+  // Whether exceptions have granted images or values, and the expression is false without those.
+  bool IsFalseWithoutGrants(const Expression& expression) const;
   Evaluated Evaluate(const Expression& expression) override;
 
   bool Resolve(std::string_view name, doc::Value& out) override;
@@ -82,6 +84,7 @@ class Activation final : public PolicyActivation {
   TextList unbound_;
   bool variables_bound_ = false;
   bool exceptions_bound_ = false;
+  bool has_grants_ = false;
   doc::Value exceptions_;
   std::optional<doc::Value> request_object_;
   doc::Value request_;  // null: not made yet

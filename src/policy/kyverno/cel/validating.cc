@@ -192,7 +192,10 @@ ValidationResult EvaluateValidations(const std::vector<Validation>& validations,
   for (std::size_t i = first; i < validations.size(); ++i) {
     const doc::Value value = activation.ValueOf(validations[i].expression);
     if (value.is_bool() && value.as_bool()) continue;
-    if (!value.is_error()) return ViolationOf(validations[i], i, activation, arena);
+    // An exception's unusable value must not turn a violation into an error that is ignored.
+    if (!value.is_error() ||
+        (ignores_errors && activation.IsFalseWithoutGrants(validations[i].expression)))
+      return ViolationOf(validations[i], i, activation, arena);
     if (!out.value.is_error()) out = {i, value, {}};
     if (!ignores_errors) break;
   }
