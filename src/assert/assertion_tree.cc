@@ -126,9 +126,9 @@ class Evaluator {
     if (ReadsCelVariable(text)) return as_cel();
     auto parsed = jmespath::Expression::Parse(text, {.variables = true});
     // A CEL constant reads no variable. JMESPath either rejects it, like `(2 * 3)`, or takes it for
-    // a field, like `("fail")` and `(true)`. A scalar has no fields.
-    const bool is_scalar = subject.is_string() || subject.is_number() || subject.is_bool();
-    if (!parsed.ok() || (is_scalar && !parsed->root_members().empty())) {
+    // a field, like `("fail")` and `(true)`. Scalars and lists have no fields.
+    const bool lacks_fields = !subject.is_map() && !subject.is_null();
+    if (!parsed.ok() || (lacks_fields && !parsed->root_members().empty())) {
       auto constant = as_cel();
       if (constant.ok()) return constant;
     }
