@@ -3,7 +3,11 @@
 #include <gtest/gtest.h>
 #include <openssl/ocsp.h>
 
+#include <tuple>
+
 #include "signature/cbor.h"
+#include "signature/notary_envelope.h"
+#include "signature/revocation.h"
 #include "signature/signing_fixture.h"
 
 namespace portcullis::signature {
@@ -27,6 +31,8 @@ struct Notary : testing::TestWithParam<bool> {
   std::int64_t now = kSignedAt;
   Descriptor target = {"manifest", "sha256:ab", 7};
   std::function<std::string(const std::string&)> stamp = [](const std::string&) { return ""; };
+  StringMap extra_headers;             // protected
+  std::vector<Party> protected_chain;  // only in COSE
   StringMap served;
   std::string damage;
   std::mt19937 random{2};
@@ -57,7 +63,8 @@ struct Notary : testing::TestWithParam<bool> {
     const auto url = [](const std::string& bytes) {
       return go::Base64Encode(bytes, go::Base64::kRawUrl);
     };
-    std::string names, certificates;
+    std::string names, certificates, extra;
+    for (const auto& [name, value] : extra_headers) extra += Fill(",'$':'$'", {name, value});
     for (const std::string& name : critical) names += "," + Quoted(name);
     for (const Party& party : chain) {
       certificates += "," + Quoted(go::Base64Encode(Part("chain", party.der())));
@@ -65,8 +72,8 @@ struct Notary : testing::TestWithParam<bool> {
     const std::string header = Fill(
         "{'alg':'$','crit':[$],'cty':'application/vnd.cncf.notary.payload.v1+json',"
         "'io.cncf.notary.signingScheme':'$','io.cncf.notary.signingTime':'$',"
-        "'io.cncf.notary.expiry':'$'}",
-        {algorithm.first, names.substr(1), scheme, TimeText(kSignedAt), TimeText(expiry)});
+        "'io.cncf.notary.expiry':'$'$}",
+        {algorithm.first, names.substr(1), scheme, TimeText(kSignedAt), TimeText(expiry), extra});
     const std::string signature = Signature(url(header) + "." + url(payload));
     return Fill(
         "{'protected':'$','payload':'$','signature':'$',"
@@ -83,13 +90,17 @@ struct Notary : testing::TestWithParam<bool> {
     const auto time = [](std::int64_t t) {
       return "\xc1" + CborHead(kUnsigned, static_cast<std::uint64_t>(t));
     };
-    std::string header = "\xa6\1" + CborHead(kNegative, algorithm.second - 1) + "\2" +
-                         CborHead(kArray, critical.size());
+    const std::size_t labels = (protected_chain.empty() ? 6U : 7U) + extra_headers.size();
+    std::string header = CborHead(kMap, labels) + "\1" + CborHead(kNegative, algorithm.second - 1) +
+                         "\2" + CborHead(kArray, critical.size());
     for (const std::string& name : critical) header += text(name);
     header += "\3" + text("application/vnd.cncf.notary.payload.v1+json") +
               text("io.cncf.notary.signingScheme") + text(scheme) +
               text("io.cncf.notary.signingTime") + time(kSignedAt) + text("io.cncf.notary.expiry") +
               time(expiry);
+    for (const auto& [name, value] : extra_headers) header += text(name) + text(value);
+    if (!protected_chain.empty()) header += "\x18\x21" + CborHead(kArray, protected_chain.size());
+    for (const Party& party : protected_chain) header += bytes(party.der());
     const std::string signature =
         Signature("\x84" + text("Signature1") + bytes(header) + bytes("") + bytes(payload));
     std::string out = "\xd2\x84" + bytes(Part("header", header)) + "\xa2\x18\x21" +
@@ -263,6 +274,142 @@ TEST_P(Notary, Revocation) {
     now += 61;
     EXPECT_FALSE(Verify().ok()) << "stale case " << &test - cases;
   }
+}
+
+TEST_P(Notary, OnlyTheIssuerMayAnswerOcspAfterItHasExpired) {
+  trusted_tsa = root.pem();
+  stamp = [&](const std::string& signature) { return Stamp(IssueTsa(root), signature, kSignedAt); };
+  now += 2 * kDay;
+  const StringMap authority = {{"basicConstraints", "critical,CA:TRUE"},
+                               {"keyUsage", "critical,keyCertSign,digitalSignature"}};
+  const StringMap delegate = {{"extendedKeyUsage", "OCSPSigning"}};
+  StringMap delegate_ca = authority;
+  delegate_ca.insert(delegate.begin(), delegate.end());
+  for (const bool is_root : {false, true}) {
+    ca = Issue("ca", is_root ? nullptr : &root, authority, kDay);
+    trusted = ca.pem();
+    chain = {Leaf({{"authorityInfoAccess", "OCSP;URI:https://127.0.0.1/ocsp"}}), ca};
+    if (!is_root) chain.push_back(root);
+    const std::pair<const char*, Party> cases[] = {
+        {"accepted", ca},
+        {"accepted", Issue("current", &ca, delegate)},
+        {"not signed for the issuer", Issue("expired", &ca, delegate, kDay)},
+        {"not signed for the issuer", Issue("expired CA", &ca, delegate_ca, kDay)},
+        {"not signed for the issuer", Issue("ca", nullptr, authority, kDay)},
+    };
+    for (const auto& [outcome, responder] : cases) {
+      served["ocsp"] = Ocsp(responder, chain[0], V_OCSP_CERTSTATUS_GOOD);
+      EXPECT_OUTCOME(Verify(), outcome) << SubjectOf(responder.certificate);
+    }
+    served["ocsp"] = Ocsp(ca, chain[0], V_OCSP_CERTSTATUS_REVOKED);
+    EXPECT_OUTCOME(Verify(), "is revoked");
+  }
+}
+
+TEST_P(Notary, AnUnusableRevocationSourceIsNoGoodAnswer) {
+  chain[0] = Leaf({{"authorityInfoAccess", "OCSP;URI:http://127.0.0.1/ocsp"}});
+  served["ocsp"] = FromHex("30030a0103");  // tryLater
+  EXPECT_OUTCOME(Verify(), "unknown: the OCSP request was not successful");
+  EXPECT_OUTCOME(CheckRevocation({chain[0].certificate, ca.certificate}, {}),
+                 "unknown: network access is disabled");
+  chain[0] = Leaf({{"crlDistributionPoints", "URI:ldap://127.0.0.1/crl"}});
+  served["crl"] = Crl(ca, Leaf());
+  EXPECT_OUTCOME(Verify(), "unknown: unsupported URL");
+}
+
+TEST_P(Notary, DistributionPointsWithoutAUrlAreSkipped) {
+  const std::string only_issuer = "3005a203820178";
+  const std::string relative_name = "300ea00ca10a300806035504030c0178";
+  const std::string url = "301aa018a0168614" + ToHex("http://127.0.0.1/crl");
+  chain[0] = Leaf({{"crlDistributionPoints", "DER:3033" + only_issuer + relative_name + url}});
+  served["crl"] = Crl(ca, Leaf());
+  EXPECT_OUTCOME(Verify(), "accepted");
+  served["crl"] = Crl(ca, chain[0]);
+  EXPECT_OUTCOME(Verify(), "is revoked");
+}
+
+TEST_P(Notary, OnlyTheSpecifiedKeySizesAndCurvesMaySign) {
+  static const std::tuple<const char*, Key, decltype(algorithm)> cases[] = {
+      {"accepted", NewRsaKey(4096), {"PS512", 39}},
+      {"the signing key must be", NewRsaKey(1024), {"PS256", 37}},
+      {"the signing key must be", NewKey("P-224"), {"ES256", 7}},
+      {"the signing key must be", NewKey("secp256k1"), {"ES256", 7}},
+  };
+  for (const auto& [outcome, key, declared] : cases) {
+    chain[0] = Issue("leaf", &ca, {{"keyUsage", "critical,digitalSignature"}}, kDay, key);
+    algorithm = declared;
+    EXPECT_OUTCOME(Verify(), outcome) << EVP_PKEY_get_bits(key.get());
+  }
+}
+
+TEST_P(Notary, AnUnknownHeaderIsIgnoredButAPluginIsNot) {
+  extra_headers["#1"] = "differs from the COSE label 1";
+  EXPECT_OUTCOME(Verify(), "accepted");
+  extra_headers["io.cncf.notary.verificationPlugin"] = "plugin";
+  EXPECT_OUTCOME(Verify(), "plugins are not supported");
+}
+
+TEST_P(Notary, TheExpiryMustFollowTheSigningTime) {
+  now = kSignedAt - 1;
+  expiry = kSignedAt;
+  EXPECT_OUTCOME(Verify(), "not after the signing time");
+  ++expiry;
+  EXPECT_OUTCOME(Verify(), "accepted");
+}
+
+TEST_P(Notary, TheChainIsShortAndItsIssuersAreCas) {
+  ca = Issue("ca", &root, {{"keyUsage", "critical,keyCertSign"}});
+  chain = {Leaf(), ca, root};
+  EXPECT_OUTCOME(Verify(), "must be a CA");
+  chain.resize(kLongestChain + 1, root);
+  EXPECT_OUTCOME(Verify(), "missing or too long");
+}
+
+TEST_P(Notary, ATimestampMustNameItsSigner) {
+  trusted_tsa = root.pem();
+  unsigned flags = CMS_CADES;
+  stamp = [&](const std::string& signature) {
+    return SignToken(IssueTsa(root), TokenInfo(signature), flags);
+  };
+  EXPECT_OUTCOME(Verify(), "accepted");
+  flags = 0;
+  EXPECT_OUTCOME(Verify(), "does not identify its signing certificate");
+}
+
+struct NotaryCose : Notary {};
+INSTANTIATE_TEST_SUITE_P(Envelopes, NotaryCose, testing::Values(true));
+
+TEST_P(NotaryCose, AProtectedChainOverridesAnUnprotectedOne) {
+  protected_chain = chain;
+  chain = {Issue("untrusted", nullptr, {}, kDay, chain[0].key)};
+  EXPECT_OUTCOME(Verify(), "accepted");
+  std::swap(chain, protected_chain);
+  EXPECT_OUTCOME(Verify(), "does not contain any trusted certificate");
+}
+
+TEST(NotaryEnvelopes, MalformedCoseIsRejected) {
+  const auto with_header = [](const std::string& hex) {
+    return "d284" + ToHex(CborHead(Cbor::Type::kBytes, hex.size() / 2)) + hex + "a04040";
+  };
+  const std::string expiry = "a175" + ToHex("io.cncf.notary.expiry");
+  const std::pair<const char*, std::string> cases[] = {
+      {"malformed CBOR", "d2"},                       // a tag without content
+      {"malformed CBOR", "e0"},                       // an unassigned simple value
+      {"not a COSE_Sign1_Tagged", "8441a0a04040"},    // no tag
+      {"not a COSE_Sign1_Tagged", "d18441a0a04040"},  // COSE_Mac0
+      {"malformed COSE_Sign1", "d28341a0a040"},       // no signature
+      {"malformed COSE_Sign1", "d28441a0a0f640"},     // a detached payload
+      {"not a map", with_header("80")},
+      {"duplicate label", with_header("a20126180126")},    // 1, in two encodings
+      {"duplicate label", with_header("a1410126")},        // bytes as a label
+      {"epoch-based time", with_header(expiry + "01")},    // no tag
+      {"epoch-based time", with_header(expiry + "c120")},  // -1
+      {"epoch-based time", with_header(expiry + "c11bffffffffffffffff")},
+  };
+  for (const auto& [outcome, hex] : cases) {
+    EXPECT_OUTCOME(ReadNotaryEnvelope(FromHex(hex), "application/cose"), outcome) << hex;
+  }
+  EXPECT_OUTCOME(ReadNotaryEnvelope("{}", "application/json"), "unsupported envelope media type");
 }
 
 }  // namespace

@@ -29,8 +29,10 @@ bool IsCurrent(const ASN1_TIME* next_update, std::int64_t now) {
 
 // A timestamped signature outlives its certificates, so only a delegated responder must be current.
 int IgnoreExpiredIssuer(int ok, X509_STORE_CTX* context) {
-  return ok == 1 || (X509_STORE_CTX_get_error(context) == X509_V_ERR_CERT_HAS_EXPIRED &&
-                     X509_check_ca(X509_STORE_CTX_get_current_cert(context)) == 1);
+  // The store trusts only the issuer. A delegated responder is untrusted, even if it is a CA.
+  const bool is_issuer =
+      X509_STORE_CTX_get_error_depth(context) >= X509_STORE_CTX_get_num_untrusted(context);
+  return ok == 1 || (X509_STORE_CTX_get_error(context) == X509_V_ERR_CERT_HAS_EXPIRED && is_issuer);
 }
 
 base::Result<Revocation> AskOcsp(const std::string& url, const Certificate& certificate,

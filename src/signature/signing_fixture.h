@@ -3,6 +3,7 @@
 
 // For tests and fuzzers: keys, certificates and timestamps that are made on the spot.
 
+#include <openssl/cms.h>
 #include <openssl/ec.h>
 #include <openssl/rsa.h>
 #include <openssl/ts.h>
@@ -72,6 +73,17 @@ inline Key NewKey(const std::string& kind = "P-256") {
   }
   return {EVP_PKEY_Q_keygen(nullptr, nullptr, kind == "ED25519" ? "ED25519" : "EC", kind.c_str()),
           EVP_PKEY_free};
+}
+
+// Uses as many primes as OpenSSL allows, because smaller ones are found much sooner.
+inline Key NewRsaKey(int bits) {
+  const Owned<EVP_PKEY_CTX> context(EVP_PKEY_CTX_new_id(EVP_PKEY_RSA, nullptr), EVP_PKEY_CTX_free);
+  EVP_PKEY_keygen_init(context.get());
+  EVP_PKEY_CTX_set_rsa_keygen_bits(context.get(), bits);
+  EVP_PKEY_CTX_set_rsa_keygen_primes(context.get(), bits < 1024 ? 2 : bits < 4096 ? 3 : 4);
+  EVP_PKEY* key = nullptr;
+  PC_CHECK(EVP_PKEY_keygen(context.get(), &key) == 1);
+  return {key, EVP_PKEY_free};
 }
 
 inline std::string DerOf(const Key& key) { return ToDer(key.get(), i2d_PUBKEY); }
@@ -167,6 +179,32 @@ inline std::string Stamp(const Party& tsa, std::string_view message, std::int64_
   PC_CHECK(response && TS_RESP_get_token(response.get()) != nullptr);
   return token_only ? ToDer(TS_RESP_get_token(response.get()), i2d_PKCS7)
                     : ToDer(response.get(), i2d_TS_RESP);
+}
+
+// A TSTInfo for `message` at kSignedAt. `accuracy` is the DER of that field.
+inline std::string TokenInfo(std::string_view message, const std::string& accuracy = "",
+                             char version = 1) {
+  const std::string policy = FromHex("06022a03");
+  const std::string imprint = FromHex("3031300d060960864801650304020105000420") + Digest(message);
+  const std::string serial = FromHex("020101");
+  const std::string time = FromHex("180f") + "20250615150640Z";
+  const std::string fields =
+      FromHex("0201") + version + policy + imprint + serial + time + accuracy;
+  return FromHex("30") + static_cast<char>(fields.size()) + fields;
+}
+
+// A TimeStampToken, even one that Stamp would refuse to make. CMS_CADES names the signer.
+inline std::string SignToken(const Party& tsa, std::string_view info, unsigned flags = CMS_CADES,
+                             const EVP_MD* hash = EVP_sha256(),
+                             int type = NID_id_smime_ct_TSTInfo) {
+  flags |= CMS_BINARY | CMS_PARTIAL;
+  const Owned<BIO> input(BIO_new_mem_buf(info.data(), static_cast<int>(info.size())), BIO_vfree);
+  const Owned<CMS_ContentInfo> token(CMS_sign(nullptr, nullptr, nullptr, nullptr, flags),
+                                     CMS_ContentInfo_free);
+  CMS_set1_eContentType(token.get(), OBJ_nid2obj(type));
+  CMS_add1_signer(token.get(), tsa.certificate.get(), tsa.key.get(), hash, flags);
+  PC_CHECK(CMS_final(token.get(), input.get(), nullptr, flags) == 1);
+  return ToDer(token.get(), i2d_CMS_ContentInfo);
 }
 
 // TUF metadata with these fields, signed by keys under their IDs.

@@ -3,10 +3,12 @@
 #include <gtest/gtest.h>
 
 #include <set>
+#include <tuple>
 
 #include "signature/signing_fixture.h"
 #include "signature/trust.h"
 #include "signature/trusted_root.h"
+#include "signature/tuf_metadata.h"
 
 namespace portcullis::signature {
 namespace {
@@ -42,7 +44,7 @@ struct Tuf : testing::Test {
   void Publish(int timestamp, int snapshot, int targets) {
     const auto add = [&](const std::string& role, int version, const std::string& rest) {
       files[(role == "timestamp" ? "" : std::to_string(version) + ".") + role + ".json"] =
-          SignTuf(Fields(role, version, rest), {{"online", online}});
+          SignOnline(role, version, rest);
     };
     std::string listed;
     for (const auto& [name, content] : contents) {
@@ -57,6 +59,9 @@ struct Tuf : testing::Test {
         Fill("'meta':{'targets.json':{'version':$}}", {std::to_string(targets)}));
     add("timestamp", timestamp,
         Fill("'meta':{'snapshot.json':{'version':$}}", {std::to_string(snapshot)}));
+  }
+  std::string SignOnline(const std::string& role, int version, const std::string& rest) const {
+    return SignTuf(Fields(role, version, rest), {{"online", online}});
   }
   base::Result<TufTarget> Update() const {
     return FetchTufTarget("/", state, kTrustedRootTarget, kSignedAt, fetch);
@@ -169,6 +174,89 @@ TEST_F(Tuf, TheMirrorCannotCutOffThePath) {
 TEST_F(Tuf, TheBuiltInRootSignsItself) {
   state.root = SigstoreTufRoot();
   EXPECT_OUTCOME(Update(), "timestamp.json has 0 of the 1");
+}
+
+TEST_F(Tuf, ATargetMustMatchItsLengthAndEveryHash) {
+  const std::string sha256 = ToHex(Digest("content"));
+  const std::string sha512 = ToHex(Digest("content", EVP_sha512()));
+  const std::string wrong = ToHex(Digest("altered", EVP_sha512()));
+  for (const std::string& hash : {sha512, wrong})
+    files[Fill("targets/$.trusted_root.json", {hash})] = "content";
+  const std::tuple<const char*, const char*, std::string> cases[] = {
+      {"accepted", "7", Fill("'sha512':'$'", {sha512})},
+      {"wrong hash", "7", Fill("'sha512':'$'", {wrong})},
+      {"wrong hash", "7", Fill("'sha256':'$','sha512':'$'", {sha256, wrong})},
+      {"unsupported hash", "7", Fill("'sha256':'$','md5':'00'", {sha256})},
+      {"wrong length", "0", Fill("'sha256':'$'", {sha256})},
+      {"wrong length", "8", Fill("'sha256':'$'", {sha256})},
+      {"lacks the length or hash", "null", Fill("'sha256':'$'", {sha256})},
+      {"lacks the length or hash", "7", ""},
+  };
+  for (const auto& [outcome, length, hashes] : cases) {
+    files["5.targets.json"] = SignOnline(
+        "targets", 5,
+        Fill("'targets':{'trusted_root.json':{'length':$,'hashes':{$}}}", {length, hashes}));
+    EXPECT_OUTCOME(Update(), outcome) << length << " " << hashes;
+  }
+  files["timestamp.json"] =
+      SignOnline("timestamp", 5, Fill("'meta':{'snapshot.json':{'version':5,'hashes':[]}}"));
+  EXPECT_OUTCOME(Update(), "hashes must be an object");
+}
+
+TEST_F(Tuf, WithoutTargetsNothingIsTrusted) {
+  files["5.targets.json"] = SignOnline("targets", 5, Fill("'targets':null"));
+  const PemTargets pem = Update()->pem.value_or(PemTargets{"no PEM targets"});
+  EXPECT_EQ(pem.certificate_authorities + pem.rekor_logs + pem.ct_logs, "");
+}
+
+TEST_F(Tuf, AStoredSnapshotWithoutFilesStillPreventsARollback) {
+  state = Update()->state;
+  for (const int version : {5, 6}) {
+    state.snapshot = SignOnline("snapshot", version, Fill("'meta':null"));
+    EXPECT_OUTCOME(Update(), version == 5 ? "accepted" : "snapshot.json was rolled back");
+  }
+}
+
+TEST_F(Tuf, TheSchemeAndThresholdDecideWhetherASignatureSuffices) {
+  using enum RsaPadding;
+  const Key key = NewRsaKey(2048);
+  const std::tuple<const char*, const char*, const char*, RsaPadding, int> cases[] = {
+      {"accepted", "rsassa-pss-sha256", "sha256", kPss, 1},
+      {"accepted", "rsassa-pss-sha512", "sha512", kPss, 1},
+      {"accepted", "rsa-pkcs1v15-sha384", "sha384", kPkcs1, 1},
+      {"0 of the 1", "rsassa-pss-sha256", "sha256", kPkcs1, 1},
+      {"0 of the 1", "rsassa-pss-sha512", "sha256", kPss, 1},
+      {"0 of the 1", "rsa-pkcs1v15-sha384", "sha384", kPss, 1},
+      {"0 of the 1", "rsa-pkcs1v15-sha1", "sha1", kPkcs1, 1},
+      {"0 of the 1", "ed25519", "sha256", kPkcs1, 1},
+      {"0 of the 1", "unknown", "sha256", kPkcs1, 1},
+      {"sets no threshold", "unknown", "sha256", kPkcs1, 0},
+      {"non-negative integer", "unknown", "sha256", kPkcs1, -1},
+  };
+  for (const auto& [outcome, scheme, hash, padding, threshold] : cases) {
+    const std::string fields =
+        Fields("root", 1,
+               Fill("'keys':{'a':{'scheme':'$','keyval':{'public':$}}},"
+                    "'roles':{'root':{'keyids':['a'],'threshold':$}}",
+                    {scheme, Quoted(PemOf(key)), std::to_string(threshold)}));
+    base::Arena arena;
+    std::string message;
+    ASSERT_TRUE(AppendCanonicalJson(*ParseObject(fields, "", arena), message).ok());
+    const std::string signature = ToHex(Sign(key, message, EVP_get_digestbyname(hash), padding));
+    const TufMetadata root = *ParseTufMetadata(
+        Fill("{'signatures':[{'keyid':'a','sig':'$'}],'signed':$}", {signature, fields}), "root",
+        arena);
+    EXPECT_OUTCOME(CheckThreshold(root, root), outcome) << scheme << " " << hash;
+  }
+}
+
+TEST(CanonicalJson, EscapesOnlyQuotesAndBackslashesAndHasNoFractions) {
+  base::Arena arena;
+  std::string out;
+  EXPECT_OUTCOME(AppendCanonicalJson(doc::Value::String("a\"b\\c\n"), out), "accepted");
+  EXPECT_EQ(out, "\"a\\\"b\\\\c\n\"");
+  EXPECT_OUTCOME(AppendCanonicalJson(*ParseObject(R"({"a":1.5})", "", arena), out),
+                 "not an integer");
 }
 
 }  // namespace

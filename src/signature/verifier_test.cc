@@ -48,6 +48,7 @@ struct Sigstore : testing::Test {
       "{'digest':{'sha256':'$'},'annotations':{'env':'prod'}}]}",
       {hex});
   Attestor attestor = {.identities = {{.subject = "dev@example.com", .issuer = "https://issuer"}}};
+  const EVP_MD* statement_hash = EVP_sha256();
   std::int64_t time = kSignedAt;
   std::size_t tree_size = 5;
   std::size_t index = 2;
@@ -63,7 +64,7 @@ struct Sigstore : testing::Test {
     return Base64Encode(Part(name, bytes));
   }
 
-  Party IssueSigner(const Party& issuer, const Key& sct_key) const {
+  Party IssueSigner(const Party& issuer, const Key& sct_key, char sct_version = 0) const {
     Party party = Issue("signer", &issuer, extensions, 600);
     const auto sized = [](const std::string& bytes, int width) {
       std::string out;
@@ -77,7 +78,7 @@ struct Sigstore : testing::Test {
         Sign(sct_key, FromHex("0000") + when + FromHex("0001") + Digest(DerOf(issuer.key)) +
                           sized(ToDer(certificate, i2d_re_X509_tbs), 3) + FromHex("0000"));
     const std::string sct =
-        '\0' + Digest(DerOf(ctlog)) + when + FromHex("00000403") + sized(signature, 2);
+        sct_version + Digest(DerOf(ctlog)) + when + FromHex("00000403") + sized(signature, 2);
     X509_add_ext(
         certificate,
         NewExtension("ct_precert_scts", "DER:04" + ToHex(sized(sized(sized(sct, 2), 2), 1))).get(),
@@ -139,9 +140,19 @@ struct Sigstore : testing::Test {
         {to_string(index + (damage == "index")), to_string(tree_size + (damage == "size")),
          Encoded("root hash", hash), hashes, Checkpoint(log, tree_size, hash)});
   }
+  std::string SearchResult(const std::string& logged) {
+    const std::string hash = Digest('\0' + logged);
+    return Fill(
+        "{'uuid':{'verification':{'signedEntryTimestamp':'$','inclusionProof':"
+        "{'treeSize':1,'rootHash':'$','checkpoint':$}},$}",
+        {Encoded("promise", Sign(rekor, Receipt(logged))), ToHex(hash), Checkpoint(rekor, 1, hash),
+         Receipt(logged).substr(1)});
+  }
   std::string SignStatement() const {
-    return Sign(signer.key, Fill("DSSEv1 28 application/vnd.in-toto+json $ $",
-                                 {to_string(statement.size()), statement}));
+    return Sign(signer.key,
+                Fill("DSSEv1 28 application/vnd.in-toto+json $ $",
+                     {to_string(statement.size()), statement}),
+                statement_hash);
   }
   std::string Envelope(const std::string& signature) {
     return Fill("{'payloadType':$,'payload':'$','signatures':[{'sig':'$'}]}",
@@ -378,14 +389,7 @@ TEST_F(Sigstore, SearchResultsAreVerifiedLikeStoredEntries) {
   attestor = {.key = PemOf(signer.key), .rekor_url = "http://127.0.0.1/"};
   const std::string signature = Sign(signer.key, claim);
   const std::string body = HashedRekord(signature, attestor.key);
-  const auto found = [&](const std::string& logged) {
-    const std::string hash = Digest('\0' + logged);
-    return Fill(
-        "[{'uuid':{'verification':{'signedEntryTimestamp':'$','inclusionProof':"
-        "{'treeSize':1,'rootHash':'$','checkpoint':$}},$}]",
-        {Encoded("promise", Sign(rekor, Receipt(logged))), ToHex(hash), Checkpoint(rekor, 1, hash),
-         Receipt(logged).substr(1)});
-  };
+  const auto found = [&](const std::string& logged) { return Fill("[$]", {SearchResult(logged)}); };
   const auto verify = [&](const FetchResponse& response) {
     environment.fetch = [&](const FetchRequest& request) {
       EXPECT_EQ(request.url, "http://127.0.0.1/api/v1/log/entries/retrieve");
@@ -399,10 +403,95 @@ TEST_F(Sigstore, SearchResultsAreVerifiedLikeStoredEntries) {
                  "different signature or signer");
   EXPECT_OUTCOME(verify({200, "[]"}), "rejected: signature not found");
   EXPECT_OUTCOME(verify({503}), "undecided");
+  EXPECT_OUTCOME(verify({200, "{}"}), "undecided");
+  EXPECT_OUTCOME(verify({200, "[null]"}), "rejected: signature not found");
   damage = "promise";
   EXPECT_OUTCOME(verify({200, found(body)}), "rejected");
   attestor.rekor_url += "admin#";
   EXPECT_OUTCOME(verify({200, "[]"}), "query or fragment");
+}
+
+TEST_F(Sigstore, TheEarliestSearchResultCounts) {
+  attestor.rekor_url = "http://127.0.0.1";
+  const std::string signature = Sign(signer.key, claim);
+  const auto logged_after = [&](int seconds) {
+    time = kSignedAt + seconds;
+    return SearchResult(HashedRekord(signature, signer.pem()));
+  };
+  environment.fetch = [](const FetchRequest&) { return Unavailable("timeout"); };
+  const auto verify = [&] {
+    return verifier().VerifySignature({claim, Base64Encode(signature), signer.pem()}, digest,
+                                      environment);
+  };
+  EXPECT_OUTCOME(verify(), "undecided");
+  FetchResponse response;
+  environment.fetch = [&](const FetchRequest&) { return response; };
+  // The certificate expires after 600 seconds.
+  response = FetchResponse{
+      200, Fill("[$,null,$,$]", {logged_after(700), logged_after(5), logged_after(9)})};
+  ASSERT_EQ(Outcome(verify()), "accepted");
+  EXPECT_EQ(verify()->logged, kSignedAt + 5);
+  response = FetchResponse{200, Fill("[$,$]", {logged_after(700), logged_after(601)})};
+  EXPECT_OUTCOME(verify(), "certificate expired");
+  const std::string genuine = logged_after(700);
+  rekor = NewKey();
+  response = FetchResponse{200, Fill("[$,$]", {genuine, logged_after(5)})};
+  EXPECT_OUTCOME(verify(), "log public key not found");
+}
+
+TEST_F(Sigstore, AnAttestationIsSearchedAsDsseAndInToto) {
+  attestor.rekor_url = "http://127.0.0.1";
+  const std::string signature = SignStatement();
+  const std::string envelope = Envelope(signature);
+  const std::string pem = Base64Encode(signer.pem());
+  const std::string query = Fill(
+      "{'entries':[{'apiVersion':'0.0.1','kind':'dsse','spec':{'proposedContent':"
+      "{'envelope':$,'verifiers':['$']}}},{'apiVersion':'0.0.1','kind':'intoto','spec':"
+      "{'content':{'envelope':$},'publicKey':'$'}}]}",
+      {Quoted(envelope), pem, Quoted(envelope), pem});
+  for (const std::string& logged : {statement, claim}) {
+    const std::string body = Fill(
+        "{'apiVersion':'0.0.1','kind':'dsse','spec':{'payloadHash':{'algorithm':'sha256',"
+        "'value':'$'},'signatures':[{'signature':'$','verifier':'$'}]}}",
+        {ToHex(Digest(logged)), Base64Encode(signature), pem});
+    environment.fetch = [&](const FetchRequest& request) {
+      EXPECT_EQ(request.body, query);
+      return FetchResponse{200, Fill("[$]", {SearchResult(body)})};
+    };
+    EXPECT_OUTCOME(verifier().VerifyAttestation({envelope, "", signer.pem()}, digest, environment),
+                   logged == statement ? "accepted" : "different content");
+  }
+}
+
+TEST_F(Sigstore, OnlyAKeylessBundleMayUseTheHashOfItsCurve) {
+  attestor.ignore_sct = true;
+  signer = Issue("signer", &fulcio, extensions, 600, NewKey("P-384"));
+  statement_hash = EVP_sha512();
+  EXPECT_OUTCOME(Bundle(1), "invalid signature");
+  statement_hash = EVP_sha384();
+  EXPECT_OUTCOME(Bundle(1), "accepted");
+  EXPECT_OUTCOME(verifier().VerifyAttestation({Envelope(SignStatement()), "", signer.pem()}, digest,
+                                              environment),
+                 "invalid signature");
+  attestor = {.key = PemOf(signer.key)};
+  EXPECT_OUTCOME(Bundle(1), "invalid signature");
+  attestor.hash = "sha384";
+  EXPECT_OUTCOME(Bundle(1), "accepted");
+}
+
+TEST_F(Sigstore, PemTargetsSupplyTheCtLogs) {
+  for (const Key& key : {ctlog, rekor}) {
+    trusted = *TrustedRootFromPem({root.pem() + fulcio.pem(), PemOf(rekor), PemOf(key)});
+    EXPECT_OUTCOME(Layer(), key == ctlog ? "accepted" : "ctfe public key not found");
+  }
+}
+
+TEST_F(Sigstore, AnSctNeedsAKnownVersionAndAnIssuer) {
+  signer = IssueSigner(fulcio, ctlog, 1);
+  ExpectInAllFormats("ctfe public key not found");
+  signer = IssueSigner(fulcio, ctlog);
+  attestor.roots = signer.pem();
+  EXPECT_OUTCOME(Bundle(1), "without the issuer's certificate");
 }
 
 TEST(AttestorDocument, MissingMaterialNeverMeansAnySigner) {
