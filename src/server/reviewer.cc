@@ -123,10 +123,9 @@ bool Reviewer::CanResume(const Review& review) const {
 }
 
 bool Reviewer::IsBehind(const webhooks::Endpoint& endpoint, Review& review) {
-  if (!endpoint.route() || !endpoint.route()->is_pinned() || !state_.catch_up ||
-      Current()->routing->HookOf(endpoint) != nullptr)
+  const std::string_view revision = endpoint.revision();
+  if (revision.empty() || !state_.catch_up || Current()->routing->HookOf(endpoint) != nullptr)
     return false;
-  const std::string_view revision = endpoint.route()->revision;
   if (state_.reached.Contains(revision)) return false;
   if (review.epoch == 0) review.epoch = state_.catch_up();
   if (state_.epoch.load() < review.epoch) return true;

@@ -11,6 +11,7 @@ std::optional<Endpoint> Endpoint::Parse(std::string_view target) {
   std::string_view rest = path;
   if (TakeSegment(rest) != "admit") {
     out.kyverno_ = KyvernoEndpoint::Parse(path);
+    if (out.kyverno_ && out.kyverno_->protects_labels()) out.revision_ = TakeSegment(rest);
     return out.kyverno_ ? std::optional(out) : std::nullopt;
   }
   std::string_view part = TakeSegment(rest);
@@ -26,6 +27,7 @@ std::optional<Endpoint> Endpoint::Parse(std::string_view target) {
   }
   out.route_ = Route::Parse(TakeSegment(names = rest));
   if (out.route_) rest = names;
+  if (out.route_ && out.route_->is_pinned()) out.revision_ = out.route_->revision;
   if (const std::string_view kinds = TakeSegment(names = rest);
       out.route_ && out.route_->kind == "any" && part == "mutate" &&
       kinds.starts_with(kKindsPrefix)) {

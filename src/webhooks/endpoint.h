@@ -39,6 +39,8 @@ class Endpoint {
   engine::Part part() const { return part_; }
   bool Concerns(const policy::PolicyInfo& policy) const;
   const std::optional<Route>& route() const { return route_; }
+  // The revision of the policies that a replica must have reached before it answers. Empty: any.
+  std::string_view revision() const { return revision_; }
   // The failurePolicy that the path names.
   std::optional<bool> fails_open() const { return fails_open_; }
   // The first name behind the path that is that of no policy; empty: there is none.
@@ -47,6 +49,7 @@ class Endpoint {
  private:
   std::optional<KyvernoEndpoint> kyverno_;
   std::optional<Route> route_;
+  std::string_view revision_;
   engine::Part part_ = engine::Part::kAll;
   std::optional<bool> fails_open_;  // the failurePolicy of the policies
   std::string_view names_;          // "a/b/c"; empty: all policies

@@ -350,7 +350,7 @@ class Generator {
         namespaced ? "protect-generation-labels-namespaced" : "protect-generation-labels";
     doc::MapBuilder out;
     out.Set("name", Text(name + "." + target_.name + ".svc"));
-    out.Set("clientConfig", Client("/" + name));
+    out.Set("clientConfig", Client("/" + name + "/" + plan.revision));
     out.Set("rules", rules);
     out.Set("namespaceSelector", Both({}, {}, namespaces));
     out.Set("objectSelector", Both({}, {}, {labelled}));

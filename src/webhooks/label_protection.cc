@@ -8,6 +8,7 @@
 #include "go/text.h"
 #include "schema/names.h"
 #include "webhooks/merge_rules.h"
+#include "webhooks/route.h"
 
 namespace portcullis::webhooks {
 namespace {
@@ -42,13 +43,17 @@ std::string RuleKeyExpression(const std::string& labels, bool namespaced) {
          ") ? request.namespace + '/' + " + key + " : '')";
 }
 
+std::string KindsTable(const KindsByRule& kinds) {
+  return base::Join(kinds, ", ", [](const auto& entry) {
+    return go::GoJsonString(entry.first) + ": " + CelStringList(entry.second);
+  });
+}
+
 // The kinds of `rule`. Every API server parses this after each change of the configuration, so a
 // large table is left to the server, which checks the rule and the kind in any case.
 std::string RuleKindsExpression(const KindsByRule& kinds) {
   constexpr std::size_t kLargestTable = 16 << 10;
-  const std::string table = base::Join(kinds, ", ", [](const auto& entry) {
-    return go::GoJsonString(entry.first) + ": " + CelStringList(entry.second);
-  });
+  const std::string table = KindsTable(kinds);
   return table.size() > kLargestTable ? "['*']" : "{" + table + "}[?rule].orValue([])";
 }
 
@@ -129,6 +134,7 @@ LabelWebhook PlanLabelWebhook(const LabelProtection& protection, std::string_vie
   if (out.rules.empty()) return out;
   out.rules = BoundedRules(std::move(out.rules), kMostResources);
   out.condition = ForbiddenLabelsCondition(protection, account, kinds, namespaced);
+  out.revision = ShortDigest(KindsTable(kinds), 24);
   return out;
 }
 

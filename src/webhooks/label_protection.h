@@ -37,6 +37,7 @@ struct LabelWebhook {
   std::vector<match::Rule> rules;    // empty if the webhook is not needed
   std::set<std::string> namespaces;  // empty for all
   std::string condition;             // CEL
+  std::string revision;              // a digest of the protected rules and their kinds
 };
 
 // Namespaced policies share one webhook, and cluster-wide policies another. `account` is the user

@@ -373,6 +373,17 @@ def test_labels_of_very_many_rules(site, ns):
         )
 
 
+def test_labels_at_a_replica_that_lags(site, ns):
+    permit_writers(site, ns)
+    flags = "--controllers=generate", "--controllers-role=webhook"
+    site.replica(*flags, asked=False)
+    site.replica(*flags).proxy.lag = 3600
+    for name in "first", "second":
+        site.enact(generates(name, ns, {"v": "1"}))
+        forged = thing("ConfigMap", "c", ns, labels=labels(name))
+        site.expect(f"it protects the {name} rule", forged, DENIED, user=DEVELOPER)
+
+
 def test_labels_without_match_conditions(site, ns):
     """A platform removes them, so the server gets every write of a labelled object."""
     permit_writers(site, ns)
