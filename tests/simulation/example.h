@@ -109,6 +109,7 @@ class Example {
 };
 
 void RunDayTwoExamples();
+void RunDeletionExamples();
 void RunLeaderChangeExamples();
 void RunWaitingExamples();
 

@@ -365,6 +365,7 @@ int RunExamples() {
     run(example);
   }
   RunDayTwoExamples();
+  RunDeletionExamples();
   RunLeaderChangeExamples();
   RunWaitingExamples();
   AnUpgradeChangesNoObjectAndEndsNoHold();
