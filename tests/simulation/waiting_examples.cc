@@ -46,6 +46,23 @@ void ARefusedWriteKeepsNoRevokedObject(bool predicts, std::string_view value) {
   Expect(has("kept") && has("bad") && !has("revoked") && e.cluster().Listed().empty());
 }
 
+void TheOnlyObjectStaysUntilItsReplacementExists(bool predicts) {
+  Example e;
+  e.BeginAsGiven({.settings = {.kyverno_compat = predicts}});
+  e.cluster().Create(GrantsPolicy("'same'"));
+  e.cluster().Refuse([](const match::AdmissionRequest& request) { return request.name == "new"; });
+  for (const std::string_view name : {"old", "new"}) {
+    e.cluster().RunFor(kUntilListed);
+    e.cluster().Patch(TriggerKey(0), Fill(R"({"metadata":{"labels":{"v":"%1"}}})", {name}));
+  }
+  e.cluster().RunFor(2 * kResyncPeriod);
+  Expect(e.ValueOf("configmaps/shop/old") == "same");
+  e.cluster().Refuse({});
+  e.cluster().RetryFailed();
+  e.cluster().RunFor(kUntilListed);
+  Expect(e.ValueOf("configmaps/shop/old") == "gone" && e.ValueOf("configmaps/shop/new") == "same");
+}
+
 void ARejectedUpdateIsNotCreditedWithAScaling() {
   Example e;
   e.BeginAsGiven({.restart = true});
@@ -150,6 +167,7 @@ void RunWaitingExamples() {
   for (const bool predicts : {false, true}) {
     for (const std::string_view value : {"'same'", "request.userInfo.username"})
       ARefusedWriteKeepsNoRevokedObject(predicts, value);
+    TheOnlyObjectStaysUntilItsReplacementExists(predicts);
   }
   ARejectedUpdateIsNotCreditedWithAScaling();
   ADeletionDoesNotMutateANamesake();

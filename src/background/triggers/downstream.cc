@@ -290,8 +290,7 @@ bool HasManifestOfOthers(const Value& object) {
 }
 
 bool GrantsAccess(const ObjectRef& ref, const Value& object) {
-  return ref.resource->group == "rbac.authorization.k8s.io" ||
-         !GenerateLabel(object, "source-uid").empty();
+  return IsRbac(*ref.resource) || !GenerateLabel(object, "source-uid").empty();
 }
 
 bool HasOwnContent(const ObjectRef& ref, const Value& object, const Fingerprint& synced) {
@@ -375,6 +374,9 @@ Value Storable(const ApiResource& resource, const Value& generated, base::Arena&
   if (!GenerateLabel(out, "source-uid").empty())
     out = doc::WithEntry(arena, out, "metadata",
                          doc::WithoutEntry(arena, MapAt(out, "metadata"), "finalizers"));
+  // Kubernetes fills in the rules of an aggregated role, which is often written with `rules: []`.
+  if (IsRbac(resource) && doc::Member(out, "aggregationRule") != nullptr)
+    out = doc::WithoutEntry(arena, out, "rules");
   // A variable such as `{{elementIndex}}` keeps its type.
   for (const std::string_view field : {"labels", "annotations"}) {
     doc::MapBuilder pairs;
@@ -474,16 +476,32 @@ bool ChangesRole(const ObjectRef& ref, const Value& live, const Value& wanted) {
   const auto differs = [&](std::string_view field) {
     return MapAt(live, "roleRef").StringAt(field) != MapAt(wanted, "roleRef").StringAt(field);
   };
-  return ref.resource->group == "rbac.authorization.k8s.io" && live.Find("roleRef") != nullptr &&
+  return IsRbac(*ref.resource) && live.Find("roleRef") != nullptr &&
          (differs("kind") || differs("name"));
 }
 
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, const Value& live,
                                     Reason reason) {
-  return writer.Delete(ref, live,
+  base::Arena arena;
+  base::Result<Value> last = live;
+  // A role or binding goes on granting access for as long as a finalizer delays its deletion.
+  if (IsRbac(*ref.resource) && !writer.plan &&
+      !doc::Items(MapAt(live, "metadata"), "finalizers").empty()) {
+    PC_ASSIGN(const Value whole,
+              writer.client.Get(ref.Path(), arena));  // `live` may be only metadata
+    if (whole.is_null()) return {};
+    Value empty = whole;
+    for (const std::string_view field : {"subjects", "rules", "aggregationRule"})
+      empty = doc::WithoutEntry(arena, empty, field);
+    if (!doc::DataEqual(empty, whole))
+      last = writer.Update(ref, live, empty, {.reason = "a finalizer must not keep its access"},
+                           arena);
+  }
+  PC_TRY(writer.Delete(ref, last.ok() ? *last : live,
                        {.propagation = "Background",
                         .policy = GenerateLabel(live, "policy-name"),
-                        .reason = Explain(reason)});
+                        .reason = Explain(reason)}));
+  return last.ok() ? base::Result<void>() : last.TakeError();
 }
 
 std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,

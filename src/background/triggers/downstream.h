@@ -11,6 +11,7 @@
 
 #include "background/catalog.h"
 #include "background/cluster/writer.h"
+#include "background/policy_metrics.h"
 #include "background/triggers/decisions.h"
 #include "background/triggers/object_decision.h"
 
@@ -200,6 +201,17 @@ doc::Value WithoutRelease(const doc::Value& object, base::Arena& arena);
 // The name of the object with this UID; empty: there is none. Blocks.
 base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,
                                     std::string_view ns, std::string_view uid);
+
+inline bool IsRbac(const ApiResource& resource) {
+  return resource.group == "rbac.authorization.k8s.io";
+}
+
+// Whether `rule` reaches as far as the removed rule with that ID. A tenant's policy must not keep
+// what a cluster-wide one has granted.
+inline bool HasScopeOf(const TriggerRule& rule, const std::string& removed) {
+  const std::string& ns = rule.policy->info->ns;
+  return ns.empty() || ns == PolicyKey::OfRule(removed).ns;
+}
 
 }  // namespace portcullis::background
 

@@ -71,8 +71,8 @@ base::Result<void> GenerateRun::OnEvaluated() {
   if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
     may_miss_trigger_ = true;
   PC_TRY(SettleUnwanted(situation));
-  out_.is_settled =
-      rule_.synchronizes && !has_failed && !draws_values_ && situation.result != Result::kUnknown;
+  out_.is_settled = rule_.synchronizes && !has_failed && !draws_values_ && !awaits_replacement_ &&
+                    situation.result != Result::kUnknown;
   out_.is_conclusive = situation.result != Result::kUnknown && !out_.error;
   return {};
 }

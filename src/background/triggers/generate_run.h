@@ -65,6 +65,7 @@ class GenerateRun final : public RuleEvaluation {
                                         Situation::Event event) const;
   base::Result<void> CheckTriggerIsCurrent();
   base::Result<void> SettleUnwanted(const Situation& of_run);
+  bool MayBeReplacedByRefused() const;
   base::Result<void> SettleObject(const Situation& of_run, const Downstream& known);
   void NoteIfEdited(const Downstream& known, const Value& live);
   void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known);
@@ -78,6 +79,7 @@ class GenerateRun final : public RuleEvaluation {
   std::set<std::string> wanted_;  // ObjectRef::Key
   // The writes that have failed. Unlike a failed read, they leave `wanted_` complete.
   std::vector<base::Error> refusals_;
+  bool awaits_replacement_ = false;  // an obsolete object stays because of those
   bool is_current_ = false;
   bool is_kept_for_user_ = false;  // some object is, because they have applied it
   RecordedUpdate update_;

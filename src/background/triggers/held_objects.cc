@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <set>
 
 #include "base/shell_word.h"
@@ -51,6 +52,13 @@ void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out)
           "generated it; to make it yours, remove its label " +
               label,
           KubectlFor("label", object) + " " + label + "-");
+}
+
+void ListFailureOfRule(const std::string& rule, const std::string& problem, Backlog& out) {
+  const PolicyKey policy = PolicyKey::OfRule(rule);
+  const auto resource = std::make_shared<ApiResource>();
+  resource->kind = policy.kind;
+  out.Add(BacklogState::kFailed, rule, {resource, policy.ns, policy.name}, problem);
 }
 
 void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold) {

@@ -67,6 +67,8 @@ std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
                             const std::string& trigger_uid);
 // Lists an object that its user has applied, with the command that keeps it.
 void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out);
+// Lists the policy itself, for a failure that belongs to no trigger.
+void ListFailureOfRule(const std::string& rule, const std::string& problem, Backlog& out);
 void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold);
 
 }  // namespace portcullis::background

@@ -58,10 +58,14 @@ base::Result<bool> NameOwnership::ReplacesOurs(const ObjectRef& ref, const Value
 base::Result<Situation::Owner> NameOwnership::Of(const ObjectRef& ref, const Value& live,
                                                  const Value& produced) const {
   using Ownership = Situation::Owner;
+  const Owner owner = Owner::Of(live, *view.catalog);
   PC_ASSIGN(const bool is_adoptable, IsAdoptable(ref, live));
+  // Without `synchronize`, the rule would never correct what such an object grants.
+  if (is_adoptable && !task.rule->synchronizes && IsRbac(*ref.resource) &&
+      (ChangesRole(ref, live, produced) || !HasScopeOf(*task.rule, owner.rule)))
+    return Ownership::kForeign;
   if (is_adoptable) return Ownership::kAdoptable;
   if (IsOwnSource(*view.catalog, *task.rule, lookups, live, produced)) return Ownership::kSource;
-  const Owner owner = Owner::Of(live, *view.catalog);
   // An edit may have removed or changed its labels.
   const bool is_relabelled =
       IsKnown(live) && (owner.rule != task.rule->id || task.Has(kObjectEdited));

@@ -226,13 +226,10 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
 std::vector<std::pair<const TriggerRule*, ResourcePtr>> RemovedRules::SuccessorsOf(
     const std::string& id) const {
   std::vector<std::pair<const TriggerRule*, ResourcePtr>> out;
-  const std::string ns = PolicyKey::OfRule(id).ns;
   for (const TriggerRule& rule : env_.view->catalog->rules()) {
     const auto record = records_.find(rule.id);
     const bool is_newer = record == records_.end() || record->second.since > records_.at(id).since;
-    // A tenant's policy must not keep what a cluster-wide one has granted.
-    const std::string& own = rule.policy->info->ns;
-    if (!rule.generates || !is_newer || !(own.empty() || own == ns)) continue;
+    if (!rule.generates || !is_newer || !HasScopeOf(rule, id)) continue;
     for (const ResourcePtr& resource : env_.client.resources()->Matching(rule.resources))
       out.emplace_back(&rule, resource);
   }
@@ -354,12 +351,10 @@ void RemovedRules::ListFailure(const std::string& id, const Removal& removal, Ba
   const RuleRecord& record = records_.at(id);
   const Waits unlisted = removal.since && record.deletes ? generated_.ProblemsOf(record) : Waits();
   if (unlisted.empty() && removal.errors < Failures::kQuickAttempts) return;
-  const PolicyKey policy = PolicyKey::OfRule(id);
-  const auto resource = std::make_shared<ApiResource>();
-  resource->kind = policy.kind;
-  out.Add(BacklogState::kFailed, id, {resource, policy.ns, policy.name},
-          "the rule was removed, and its objects remain: " +
-              (unlisted.empty() ? removal.problem : unlisted.begin()->second));
+  ListFailureOfRule(id,
+                    "the rule was removed, and its objects remain: " +
+                        (unlisted.empty() ? removal.problem : unlisted.begin()->second),
+                    out);
 }
 
 void RemovedRules::List(Backlog& out) const {

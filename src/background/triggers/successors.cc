@@ -34,8 +34,9 @@ RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string
     if (ObjectRef ref; triggers_.Find(owner.trigger_uid, &ref) != nullptr)
       objects.emplace(ref.Key(), object);
   });
-  const auto can_take = [](const ActiveRule& other, const ApiResource& resource) {
-    return other.rule != nullptr && other.rule->CanGenerate(resource.group, resource.kind);
+  const auto can_take = [&id](const ActiveRule& other, const ApiResource& resource) {
+    return other.rule != nullptr && other.rule->CanGenerate(resource.group, resource.kind) &&
+           (!IsRbac(resource) || HasScopeOf(*other.rule, id));
   };
   const auto waits_for = [](const std::string& rule) {
     return "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";

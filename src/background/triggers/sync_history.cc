@@ -67,6 +67,13 @@ bool HasChangedSinceStart(const SyncHistory::Inputs& in) {
          !in.task.request.empty() || is_newer(in.trigger) || is_newer(in.source);
 }
 
+// Anybody can remove the label, so the source must also be newer than what the rule has written.
+bool IsNewSourceOf(const Value& clone, const Value& source) {
+  return !source.is_null() && MetadataField(source, "uid") != GenerateLabel(clone, "source-uid") &&
+         CreationOf(source).seconds >=
+             std::max(CreationOf(clone).seconds, LastWriteOf(clone).of_controllers);
+}
+
 }  // namespace
 
 SyncHistory SyncHistory::Of(const Inputs& in) {
@@ -118,9 +125,8 @@ bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const Value& live
   const bool awaits_deletion =
       known->grace || (task.state.MayHoldDeletionOf(*known) && !may_be_revoked);
   // A new rule or source shows that there was a time without one.
-  const bool was_ungenerated =
-      awaits_deletion || task.HasUnsettled(kIntroduced) || known->is_of_deleted_policy ||
-      (!source.is_null() && MetadataField(source, "uid") != GenerateLabel(live, "source-uid"));
+  const bool was_ungenerated = awaits_deletion || task.HasUnsettled(kIntroduced) ||
+                               known->is_of_deleted_policy || IsNewSourceOf(live, source);
   return was_ungenerated && HasManifestOfOthers(live) && FieldLayout::Of(live) != layout;
 }
 

@@ -182,6 +182,8 @@ void TriggerController::Update() {
       });
       if (record.deletes && env_.enabled.generate) generated_.WatchResourcesOf(record);
       removed_.OnUnloaded(id);
+    } else if (rules_.at(id)->rule->synchronizes) {
+      generated_.WatchResourcesOf(record);  // the search leaves out what we may no longer delete
     }
     synchronizes = synchronizes || record.deletes || record.lists_objects;
   }
@@ -499,6 +501,10 @@ void TriggerController::Publish() {
   for (const auto& [id, state] : rules_) {
     if (state->followed.size() == state->resources.size()) followed.push_back(state->rule);
     if (!state->has_sought_lost) FindLostTriggers(state);
+    if (!state->rule->synchronizes || !generated_.is_synced() || !checkpoint_.rules.contains(id))
+      continue;
+    for (const auto& [resource, problem] : generated_.ProblemsOf(checkpoint_.rules.at(id)))
+      ListFailureOfRule(id, "its objects are not kept in sync: " + problem, backlog);
   }
   unattended_->List(followed, backlog);
   publisher_->Publish(backlog, queued() == 0 || uv_now(env_.loop()) - began_ > kTidyPeriod);

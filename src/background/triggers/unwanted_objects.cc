@@ -99,6 +99,12 @@ base::Result<void> GenerateRun::SettleUnwanted(const Situation& of_run) {
   return result;
 }
 
+// A refused object may be its replacement if names are random, or if each is the rule's only one.
+bool GenerateRun::MayBeReplacedByRefused() const {
+  return !refusals_.empty() &&
+         (draws_values_ || (wanted_.size() == 1 && downstreams().size() == 1));
+}
+
 base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Downstream& known) {
   PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
   if (MetadataField(live, "uid") != known.uid || OwnerOf(live).rule.empty())
@@ -112,8 +118,10 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
       out_.obsolete.emplace_back(known, known.grace->reason);
     return {};
   }
-  // Its name may be random, so the refused object may be the one that replaces it.
-  if (draws_values_ && !refusals_.empty() && !GrantsAccess(known.ref, live)) return {};
+  if (MayBeReplacedByRefused() && !GrantsAccess(known.ref, live)) {
+    awaits_replacement_ = true;
+    return {};
+  }
   Situation situation = of_run;
   prediction_.DescribeUnwanted(known, situation);
   situation.owner = OwnershipOfUnwanted(known, live);

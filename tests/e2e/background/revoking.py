@@ -23,6 +23,7 @@ from background.common import (
     uid_of,
     writes,
 )
+from background.labels import namespaced
 from background.taking_over import REQUESTER, as_kyverno
 from safety.objects import RBAC, grant, mutating, rules, thing, validating
 from stage import check, require
@@ -204,6 +205,84 @@ def test_opting_out_keeps_content_but_no_access(site, ns):
         "both are listed",
         lambda: backlog(site, "unclaimed"),
         [f"ConfigMap {ns}/data-{name}" for name in "ab"],
+    )
+
+
+def test_neither_a_finalizer_nor_a_tenant_keeps_access(site, ns):
+    site.put(*BINDINGS)
+    replica = start(site)
+    site.enact(binds(ns, "admin"))
+    site.put(*(account(name, ns) for name in "abcde"))
+    settle(replica)
+
+    def subjects(name):
+        return (stored(site, binding_of(name, ns)) or {}).get("subjects")
+
+    for name in "ab":
+        kept = {"metadata": {"finalizers": ["example.com/keep"]}}
+        assert site.patch(binding_of(name, ns), kept).allowed and subjects(name)
+    site.api.req("DELETE", site.api.obj_path(binding_of("b", ns)))
+    site.remove(account("a", ns))
+    becomes(
+        "a binding with a finalizer loses its subjects", lambda: subjects("a"), None
+    )
+
+    def successor(trigger, role, **changes):
+        policy = binds(ns, role, {"names": [trigger]})
+        policy["spec"]["rules"][0]["generate"] |= changes
+        return policy | {"metadata": {"name": trigger}}
+
+    site.enact(
+        successor("c", "view", synchronize=False),
+        namespaced(successor("d", "admin", synchronize=False), ns),
+        namespaced(successor("e", "view", name="{{request.object.missing}}"), ns),
+    )
+    site.remove(binds(ns, "admin"))
+    becomes(
+        "the others end with their rule", lambda: list(filter(subjects, "bcde")), []
+    )
+
+
+def test_a_clone_without_its_source_label_still_follows(site, ns):
+    site.put(thing("ConfigMap", "source", ns, data=V1))
+    replica, clone = start(site), thing("ConfigMap", "p-a", ns, data=V2)
+    site.enact(generates("p", ns, clone={"namespace": ns, "name": "source"}))
+    settle(replica, timers=1)  # timestamps have whole seconds
+    site.put(account("a", ns))
+    settle(replica)
+    pause(site, replica)
+    assert site.patch(
+        clone, {"metadata": {"labels": {LABEL + "source-uid": None}}}
+    ).allowed
+    target = site.api.obj_path(clone) + "?fieldManager=team&force=true"
+    assert (
+        site.api.req("PATCH", target, clone, ctype="application/apply-patch+yaml")[0]
+        == 200
+    )
+    pause(site, replica, position="on")
+    becomes("the manifest is undone", lambda: data_of(site, "p-a", ns), V1)
+
+
+def test_a_loaded_rule_says_that_it_lacks_a_permission(site, ns):
+    site.put(*BINDINGS)
+    replica = start(site)
+    site.enact(binds(ns, "admin"))
+    site.put(account("a", ns))
+    settle(replica)
+    stop(replica)
+    site.remove(BINDINGS[1])
+    site.remove(account("a", ns))
+    replica.proxy.fail("/rolebindings?", 403)
+    replica.start()
+    becomes(
+        "it lists a failure", lambda: backlog(site, "failed"), ["ClusterPolicy access"]
+    )
+    site.put(BINDINGS[1])
+    replica.proxy.heal()
+    becomes(
+        "and revokes the access when the permission is back",
+        lambda: (role_of(site, ns), backlog(site, "failed")),
+        (None, []),
     )
 
 

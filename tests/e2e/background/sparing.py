@@ -112,6 +112,7 @@ def test_synchronizing_keeps_fields_that_others_fill(site, ns):
     """The test plays Kubernetes' controllers. With each field it edits a label, whose repair shows that the rule has run."""
     role = {"aggregationRule": {"clusterRoleSelectors": [{"matchLabels": {"to": ns}}]}}
     reads = [{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]
+    empty = thing("ClusterRole", "empty", None, RBAC + "/v1", rules=[], **role)
     token = thing("Secret", "token", ns, type="kubernetes.io/service-account-token")
     token["metadata"]["annotations"] = {"kubernetes.io/service-account.name": "a"}
     # The generated object, the field that is filled in, its value, and whether that stays.
@@ -120,6 +121,7 @@ def test_synchronizing_keeps_fields_that_others_fill(site, ns):
         (token, "data", {"token": "YQ=="}, True),
         (thing("Secret", "opaque", ns), "data", {"token": "YQ=="}, False),
         (thing("ClusterRole", "sum", None, RBAC + "/v1", **role), "rules", reads, True),
+        (empty, "rules", reads, True),
         (thing("ClusterRole", "plain", None, RBAC + "/v1"), "rules", reads, False),
         (thing("ConfigMap", "applied", ns), "data", V1, True),
         (thing("ConfigMap", "updated", ns), "data", V1, False),
