@@ -12,7 +12,11 @@
 
 namespace {
 
+#ifdef NDEBUG
 constexpr std::size_t kStackBytes = std::size_t{8} << 20U;
+#else
+constexpr std::size_t kStackBytes = std::size_t{64} << 20U;  // unoptimised frames are larger
+#endif
 
 class LargeStack {
  public:
