@@ -10,8 +10,8 @@ read_admission() { kubectl --namespace "$kyverno_namespace" get "$admission" --s
 # index_in LIST FIELD VALUE: the position of the last such item in a list of that Deployment, or nothing.
 index_in() { read_admission "{range $1[*]}{$2}{\"\\n\"}{end}" | awk -v wanted="$3" '$0 == wanted { found = NR - 1 } END { print found }'; }
 patch_admission() { kubectl --namespace "$kyverno_namespace" patch "$admission" --field-manager portcullis-rollback --type json --patch "[$1]"; }
-# remove_from_admission PATH FIELD VALUE: removes that item, unless it has moved meanwhile.
-remove_from_admission() { patch_admission "{\"op\": \"test\", \"path\": \"$1$2\", \"value\": \"$3\"}, {\"op\": \"remove\", \"path\": \"$1\"}"; }
+# removal PATH FIELD VALUE: the operations that remove that item, unless it has moved meanwhile.
+removal() { echo "{\"op\": \"test\", \"path\": \"$1$2\", \"value\": \"$3\"}, {\"op\": \"remove\", \"path\": \"$1\"}"; }
 
 # From 1.19.2 on, Kyverno denies generated objects unless they come from the account in this flag. A later flag replaces an earlier one.
 trust_flag=--backgroundServiceAccountName=system:serviceaccount:$namespace:
@@ -20,21 +20,30 @@ trust_portcullis() {
   account=$(kubectl --namespace "$namespace" get deployment portcullis-controllers --ignore-not-found --output 'jsonpath={.metadata.name}')
   container=$(index_in .spec.template.spec.containers .name "$kyverno_container")
   patch_admission "{\"op\": \"add\", \"path\": \"/spec/template/spec/containers/$container/args/-\", \"value\": \"$trust_flag${account:-portcullis}\"}"
+  # These Pods are replaced at the end. Kyverno stops listening at once, while the API server may still call it.
+  [[ -n $(read_admission "{.spec.template.spec.containers[$container].lifecycle}") ]] ||
+    patch_admission "{\"op\": \"add\", \"path\": \"/spec/template/spec/containers/$container/lifecycle\", \"value\": {\"preStop\": {\"sleep\": {\"seconds\": 10}}}}" ||
+    echo "warning: some requests may fail when Kyverno's Pods are replaced at the end" >&2
 }
+# One patch removes the flag and the delay, so that the Pods are replaced only once.
 stop_trusting_portcullis() {
-  local account container index
+  local account container index patch=
   container=$(index_in .spec.template.spec.containers .name "$kyverno_container")
   for account in portcullis portcullis-controllers; do
     index=$(index_in ".spec.template.spec.containers[$container].args" @ "$trust_flag$account")
-    if [[ -n $index ]]; then remove_from_admission "/spec/template/spec/containers/$container/args/$index" '' "$trust_flag$account"; fi
+    if [[ -n $index ]]; then patch=$(removal "/spec/template/spec/containers/$container/args/$index" '' "$trust_flag$account"); fi
   done
+  if [[ -n $(read_admission '{.metadata.managedFields[?(@.manager=="portcullis-rollback")].fieldsV1..f:lifecycle}') ]]; then
+    patch+="${patch:+, }{\"op\": \"remove\", \"path\": \"/spec/template/spec/containers/$container/lifecycle\"}"
+  fi
+  [[ -z $patch ]] || patch_admission "$patch"
 }
 # Otherwise a later server-side apply of Kyverno's chart would conflict with this script. Each write of the status can reorder that list.
 forget_field_manager() {
   local index tries
   for ((tries = 0; tries < 5; ++tries)); do
     index=$(index_in .metadata.managedFields .manager portcullis-rollback)
-    if [[ -z $index ]] || remove_from_admission "/metadata/managedFields/$index" /manager portcullis-rollback; then return 0; fi
+    if [[ -z $index ]] || patch_admission "$(removal "/metadata/managedFields/$index" /manager portcullis-rollback)"; then return 0; fi
   done
   echo "warning: the next server-side apply of Kyverno may need --force-conflicts" >&2
 }

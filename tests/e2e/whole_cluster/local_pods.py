@@ -128,6 +128,8 @@ class LocalPod(threading.Thread):
                     self.write_volumes()
                 written = time.monotonic()
         self.is_ready = False
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(self.container.get("lifecycle", {}).get("preStop", {}).get("sleep", {}).get("seconds", 0))
         process.terminate()
         with contextlib.suppress(subprocess.TimeoutExpired):
             process.wait(self.pod["spec"]["terminationGracePeriodSeconds"])

@@ -42,7 +42,7 @@ CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/{}webhookconfigurations"
 LABEL = "generate.kyverno.io/"
 REGISTRATION_DELAY = 1.5  # seconds; Kyverno takes 10 to 25
 REQUEST_DELAY = 1.5  # between its looks at UpdateRequests, so that some are pending when it stops
-DRAIN = 8  # seconds for which a replaced Pod still answers. Kyverno may stop sooner, and then fails requests in a rollout
+DRAIN = 2  # seconds for which a replaced Pod still answers on open connections
 TLS = pathlib.Path("../../stand-in-tls")  # all Pods share it
 CONFIG = json.loads(pathlib.Path(FLAGS["kubeconfig"]).read_text())
 TRUST = ssl.create_default_context(cadata=base64.b64decode(CONFIG["clusters"][0]["cluster"]["certificate-authority-data"]).decode())
@@ -145,6 +145,8 @@ class Webhook(http.server.BaseHTTPRequestHandler):
         self.send_response_only(200)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(text)))
+        if stopped.is_set():  # Kyverno sends HTTP/2's GOAWAY
+            self.send_header("Connection", "close")
         self.end_headers()
         self.wfile.write(text)
 
@@ -208,6 +210,8 @@ def admission_controller() -> None:
         for kind in ("validating", "mutating"):
             call("DELETE", CONFIGURATIONS.format(kind) + "?labelSelector=webhook.kyverno.io/managed-by")
     else:
+        server.shutdown()
+        server.socket.close()
         time.sleep(DRAIN)
 
 
