@@ -42,8 +42,9 @@ def fail_thread(name):
 
 
 def fail_handler(mock, *_):
-    """A client that goes away is no fault of a mock server."""
-    if not isinstance(sys.exc_info()[1], OSError):
+    """A client that goes away is no fault of a mock server, but a missing file is."""
+    error = sys.exc_info()[1]
+    if not isinstance(error, OSError) or error.filename:
         fail_thread(f"a request to {type(mock).__name__}")
 
 

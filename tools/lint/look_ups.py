@@ -5,13 +5,14 @@ import re
 from collections.abc import Iterator
 
 # These return a null pointer for a missing member.
-LOOK_UP = re.compile(r"Find|FindKey|FindHashed|Member|Lookup\w*")
+LOOK_UP = re.compile(r"Find|FindKey|FindHashed|FindMapKey|FindNamed|Member|Lookup\w*")
 TOKEN = re.compile(
     r"""(?P<comment>//[^\n]*|/\*.*?\*/)
       | R"(?P<mark>\w*)\(.*?\)(?P=mark)" | "(?:\\.|[^"\\])*" | '(?:\\.|[^'\\])*'
       | \d[\w'.]* | \w+ | -> | :: | \S""",
     re.DOTALL | re.VERBOSE,
 )
+ENDS_CALLEE = re.compile(r"[\w>)\]]")
 MEMBER_ACCESS = (".", "->", "::")
 
 
@@ -44,8 +45,13 @@ def offending_lines(source: str) -> Iterator[int]:
     for at, word in enumerate(words):
         if not LOOK_UP.fullmatch(word) or words[at + 1] != "(":
             continue
-        following = words[partners.get(at + 1, at) + 1]
-        start = start_of_chain(words, partners, at)
+        start, end = start_of_chain(words, partners, at), partners.get(at + 1, at)
+        # Enclosing parentheses change nothing, unless they are those of a call.
+        while partners.get(start - 1) == end + 1 and not ENDS_CALLEE.fullmatch(
+            source[tokens[start - 1].start() - 1]
+        ):
+            start, end = start - 1, end + 1
+        following = words[end + 1]
         # clang-format puts a space after the star of a type or a product.
         has_star = source[tokens[start].start() - 1] == "*"
         if following == "->" or (has_star and following != "."):
