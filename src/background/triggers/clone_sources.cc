@@ -104,24 +104,24 @@ base::Result<bool> LacksSource(const Writer& writer, const ObjectRef& ref,
 }
 
 base::Result<bool> HasSourceReturned(ClusterClient& client, const RuleLookups& lookups,
-                                     const ObjectRef& ref, const doc::Value& clone) {
+                                     const ObjectRef& clone) {
+  bool has_returned = false;
   for (const SourceRef& read : lookups.sources) {
-    const bool is_list = read.name.empty();
-    const bool has_lacked_it =
-        is_list ? read.version != 0 : read.version == 0 && lookups.misses_object;
-    if (!has_lacked_it || read.resource->name() != ref.resource->name()) continue;
-    const ObjectRef source{
-        read.resource,
-        read.ns.empty() ? std::string(GenerateLabel(clone, "source-namespace")) : read.ns,
-        is_list ? ref.name : read.name};
-    if (!source.is_valid()) continue;
-    base::Arena arena;
-    const base::Result<Value> now = client.Get(source.Path(), arena);
-    // The controllers may be allowed only to list the sources.
-    if (!now.ok() && IsTransient(now.error())) return now.error();
-    if (now.ok() && !now->is_null() && CreationOf(*now).version > read.version) return true;
+    if (has_returned || read.resource->name() != clone.resource->name()) continue;
+    if (read.name.empty() && read.version != 0) {
+      const ListOptions namesakes{.ns = read.ns, .metadata_only = true, .name = clone.name};
+      PC_TRY(client.List(*read.resource, namesakes, [&](const Value& object) {
+        has_returned = MetadataField(object, "namespace") != clone.ns &&
+                       CreationOf(object).version > read.version;
+        return !has_returned;
+      }));
+    } else if (read.is_valid() && read.version == 0 && lookups.misses_object) {
+      base::Arena arena;
+      PC_ASSIGN(const Value object, client.Get(read.Path(), arena));
+      has_returned = !object.is_null();
+    }
   }
-  return false;
+  return has_returned;
 }
 
 }  // namespace portcullis::background

@@ -40,7 +40,7 @@ base::Result<bool> LacksSource(const Writer& writer, const ObjectRef& ref, const
 
 // Whether an object that could be the clone's source has been written since the lookups.
 base::Result<bool> HasSourceReturned(ClusterClient& client, const RuleLookups& lookups,
-                                     const ObjectRef& ref, const doc::Value& clone);
+                                     const ObjectRef& clone);
 
 }  // namespace portcullis::background
 

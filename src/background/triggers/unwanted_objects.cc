@@ -209,8 +209,7 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
   if (decision.reason == Reason::kTriggerUnmatched) PC_TRY(CheckTriggerIsCurrent());
   // A source can also return while the run deletes the other clones.
   if (known.grace && is_clone) {
-    PC_ASSIGN(const bool has_returned,
-              HasSourceReturned(writer_.client, lookups_, known.ref, live));
+    PC_ASSIGN(const bool has_returned, HasSourceReturned(writer_.client, lookups_, known.ref));
     if (has_returned) return Transient("the source of " + known.ref.Describe() + " has returned");
   }
   if (decision.action == Action::kDelete) {
