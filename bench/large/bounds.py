@@ -9,11 +9,11 @@ from .cost import Cost
 PEAK_MIB = {
     "rbac": 30,
     "tenants": 50,
-    "cel_tenants": 42,
+    "cel_tenants": 37,
     "lookups": 50,
     "clones": 38,
     "together": 63,
-    "pause": 60,
+    "pause": 38,
 }
 REQUESTS_PER_NAMESPACE = {
     ("clones", ROTATION): 4,
