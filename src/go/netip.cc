@@ -226,10 +226,6 @@ bool IpAddress::IsLinkLocalMulticast() const {
   return bytes[0] == 224 && bytes[1] == 0 && bytes[2] == 0;
 }
 
-bool IpAddress::IsInterfaceLocalMulticast() const {
-  return v6 && bytes[0] == 0xFF && (bytes[1] & 0x0F) == 0x01;
-}
-
 bool IpAddress::IsLinkLocalUnicast() const {
   if (v6) return bytes[0] == 0xFE && (bytes[1] & 0xC0) == 0x80;
   return bytes[0] == 169 && bytes[1] == 254;

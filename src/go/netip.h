@@ -29,7 +29,6 @@ struct IpAddress {
   bool IsMulticast() const;
   bool IsLinkLocalMulticast() const;
   bool IsLinkLocalUnicast() const;
-  bool IsInterfaceLocalMulticast() const;
   bool IsGlobalUnicast() const;
   bool IsPrivate() const;
   // Canonical text (RFC 5952 for IPv6), with the zone.

@@ -37,7 +37,6 @@ struct Url {
   std::string EscapedPath() const;
   std::string EscapedFragment() const;
   std::string ToString() const;
-  bool IsAbsolute() const { return !scheme.empty(); }
 };
 
 // url.Parse and url.ParseRequestURI. Errors: `parse "x": invalid URI for request`.

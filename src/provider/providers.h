@@ -160,11 +160,6 @@ class Authorizer {
   virtual void VisitRolesIn(std::string_view /*request_ns*/, std::string_view /*username*/,
                             std::span<const std::string_view> /*groups*/,
                             RoleVisitor /*visit*/) const {}
-  // The same for a request outside any namespace.
-  void VisitRoles(std::string_view username, std::span<const std::string_view> groups,
-                  RoleVisitor visit) const {
-    VisitRolesIn({}, username, groups, visit);
-  }
 };
 
 // Where an attestor's attestations were found, to compare them with those of other attestors.

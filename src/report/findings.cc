@@ -49,8 +49,6 @@ constexpr int kMedium = 2;
 
 }  // namespace
 
-std::string_view SeverityName(int rank) { return kSeverities[rank]; }
-
 int SeverityRank(std::string_view severity) {
   for (int rank = 0; rank < static_cast<int>(std::size(kSeverities)); ++rank) {
     if (kSeverities[rank] == severity) return rank;

@@ -46,8 +46,6 @@ bool IsFinding(policy::Outcome outcome);
 
 // 0 for critical, then high, medium, low and info (4). A policy that says nothing is medium.
 int SeverityRank(std::string_view severity);
-// The word of such a rank.
-std::string_view SeverityName(int rank);
 
 // How bad a finding is, 0 the worst: what refuses an object comes before what only warns.
 inline constexpr int kRanks = 10;

@@ -142,11 +142,6 @@ std::vector<std::string> CompareObjects(const Value& expected, const Value& actu
 
 }  // namespace
 
-Value Tidied(const Value& object, base::Arena& arena) {
-  if (!object.is_map()) return object;
-  return Tidy(WithoutImplied(object, arena), EmptyItems::kDrop, arena, 0);
-}
-
 std::vector<std::string> Differences(const Value& expected, const Value& actual,
                                      base::Arena& arena) {
   return CompareObjects(expected, actual, EmptyItems::kDrop, arena);

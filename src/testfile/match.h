@@ -107,9 +107,6 @@ class CaseSelector {
   std::string resource_ = "*";
 };
 
-// The object without what does not count. Lives in `arena` and in the object.
-doc::Value Tidied(const doc::Value& object, base::Arena& arena);
-
 // Every member that differs, as "path: expected A, got B"; empty when the objects are the same. At
 // most a handful of lines, then how many more there are.
 std::vector<std::string> Differences(const doc::Value& expected, const doc::Value& actual,

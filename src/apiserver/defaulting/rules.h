@@ -92,7 +92,6 @@ class Fields {
   }
   void DefaultInt(std::string_view name, std::int64_t n) { Default(name, doc::Value::Int(n)); }
   void DefaultBool(std::string_view name, bool b) { Default(name, doc::Value::Bool(b)); }
-  void DefaultEmpty(std::string_view name) { Default(name, doc::Value::EmptyMap()); }
 
   // Appends an entry whose key is known to be new.
   void Append(const doc::Value& key, std::uint32_t hash, const doc::Value& value) {

@@ -85,7 +85,6 @@ inline std::uint64_t TenthOfFirst(Args args, const doc::Value&) noexcept {
 inline std::uint64_t FifthOfFirst(Args args, const doc::Value&) noexcept {
   return (CostSize(args[0]) * 2 + 9) / 10;
 }
-inline std::uint64_t CostOne(Args, const doc::Value&) noexcept { return 1; }
 
 }  // namespace portcullis::cel::k8s
 

@@ -34,8 +34,6 @@ class ReinvocationState final : public MutationState {
     marked_.merge(previous_);
     previous_.clear();
   }
-  // Whether MarkPrevious() would mark anything.
-  bool has_previous() const { return !previous_.empty(); }
   bool Marked(const InvocationKey& key) const { return marked_.contains(key); }
 
   // Remembers the object as the family leaves it; later, whether another family changed it since.
