@@ -28,7 +28,7 @@ class Server(serving.Server):
 
     patience = SECONDS
 
-    def __init__(self, name, policies, *options, certificate=None, has_sources=True):
+    def __init__(self, name, policies, *options, certificate=None, has_sources=True, threads=2):
         self.folder = work / name
         self.folder.mkdir()
         for policy, text in policies.items():
@@ -38,7 +38,7 @@ class Server(serving.Server):
         own = [] if certificate else ["--write-cert", str(self.authority)]
         own += [] if "--shutdown-delay" in options else ["--shutdown-delay", "200ms"]
         self.command = [BINARY, "serve", "--policies", str(self.folder), "--listen", f"127.0.0.1:{self.port}",
-                        "--threads", "2", "--log-format", "json", *own, *options]
+                        "--threads", str(threads), "--log-format", "json", *own, *options]
         self.start("/readyz" if has_sources else "/livez")
 
     @property
