@@ -15,8 +15,11 @@ from background.common import (
     start,
     stop,
     stored,
+    uid_of,
 )
+from background.overflowing import await_failure
 from background.permitting import is_deleted
+from background.reporting import audit, results
 
 V1, V2 = {"v": "1"}, {"v": "2"}
 
@@ -160,3 +163,50 @@ def test_synchronizing_keeps_fields_that_others_fill(site, ns):
         found = site.get(o).get(field)
         what = f"{field} of {o['kind']} {o['metadata']['name']}"
         check(what, found == (value if stays else None), found)
+
+
+def test_reports_of_another_tool_stay(site, ns):
+    def report(name, subject, tool):
+        scope = {"apiVersion": "v1", "kind": "ConfigMap", "name": subject, "uid": name}
+        return thing(
+            "PolicyReport",
+            name,
+            ns,
+            "wgpolicyk8s.io/v1alpha2",
+            {"app.kubernetes.io/managed-by": tool},
+            scope=scope,
+            results=[{"source": "scanner", "policy": "theirs", "result": "warn"}],
+        )
+
+    taken = thing("ConfigMap", "taken", ns)
+    site.put(taken, thing("ConfigMap", "free", ns), audit(ns))
+    theirs = [
+        report(uid_of(site, taken), "taken", "scanner"),
+        report("orphan", "gone", "scanner"),
+    ]
+    site.put(*theirs)
+    replica = start(site)
+    await_failure(replica, f"{ns}/taken", "belongs to another tool")
+    untouched = {"taken": ["warn"], "gone": ["warn"]}
+    becomes(
+        "only a free name gets a report",
+        lambda: results(site, ns),
+        untouched | {"free": ["pass"]},
+    )
+
+    # The tool takes an orphan over just as the leader is about to delete it.
+    claimed = report("claimed", "also-gone", "kyverno")
+    path = site.api.obj_path(claimed)
+    replica.proxy.fail(path, "hang")
+    site.put(claimed)
+    require("the check of the orphan", lambda: ("GET", path) in replica.proxy.calls)
+    assert site.patch(claimed, report("claimed", "also-gone", "scanner")).allowed
+    replica.proxy.heal()
+    site.put(report("ours", "gone-too", "kyverno"))
+    site.remove(audit(ns))
+    require(
+        "our reports to go", lambda: not results(site, ns).keys() & {"free", "gone-too"}
+    )
+    settle(replica)
+    found = results(site, ns)
+    check("theirs stay", found == untouched | {"also-gone": ["warn"]}, found)
