@@ -86,6 +86,15 @@ std::string Digest(std::string_view data, const EVP_MD* hash) {
   return std::string(View(digest, size));
 }
 
+base::Result<void> CheckKeyStrength(const EVP_PKEY* key) {
+  const int type = EVP_PKEY_get_base_id(key);
+  if (type != EVP_PKEY_EC && type != EVP_PKEY_RSA && type != EVP_PKEY_ED25519) {
+    return Invalid("unsupported public key type: use ECDSA, RSA or Ed25519");
+  }
+  if (EVP_PKEY_get_security_bits(key) < 80) return Invalid("public key is too short");
+  return {};
+}
+
 base::Result<Key> KeyFromDer(std::string_view der) {
   Key key = FromDer(der, d2i_PUBKEY, EVP_PKEY_free);
   if (!key) {
@@ -97,11 +106,7 @@ base::Result<Key> KeyFromDer(std::string_view der) {
         EVP_PKEY_free);
   }
   if (!key) return Invalid("malformed public key");
-  const int type = EVP_PKEY_get_base_id(key.get());
-  if (type != EVP_PKEY_EC && type != EVP_PKEY_RSA && type != EVP_PKEY_ED25519) {
-    return Invalid("unsupported public key type: use ECDSA, RSA or Ed25519");
-  }
-  if (EVP_PKEY_get_security_bits(key.get()) < 80) return Invalid("public key is too short");
+  PC_TRY(CheckKeyStrength(key.get()));
   return key;
 }
 

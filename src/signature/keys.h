@@ -69,6 +69,9 @@ std::string Digest(std::string_view data, const EVP_MD* hash = EVP_sha256());
 
 using Key = std::shared_ptr<EVP_PKEY>;
 
+// Accepts ECDSA, RSA and Ed25519 keys that are at least as strong as RSA with 1024 bits.
+base::Result<void> CheckKeyStrength(const EVP_PKEY* key);
+
 // An ECDSA, RSA or Ed25519 key as SubjectPublicKeyInfo, or an RSA key as PKCS #1.
 base::Result<Key> KeyFromDer(std::string_view der);
 base::Result<std::vector<Key>> KeysFromPem(std::string_view pem);

@@ -326,6 +326,8 @@ TEST_P(Notary, DistributionPointsWithoutAUrlAreSkipped) {
   EXPECT_OUTCOME(Verify(), "accepted");
   served["crl"] = Crl(ca, chain[0]);
   EXPECT_OUTCOME(Verify(), "is revoked");
+  chain[0] = Leaf({{"crlDistributionPoints", "DER:3017" + only_issuer + relative_name}});
+  EXPECT_OUTCOME(Verify(), "unknown: no CRL distribution point has a URL");
 }
 
 TEST_P(Notary, OnlyTheSpecifiedKeySizesAndCurvesMaySign) {

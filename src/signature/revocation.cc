@@ -156,6 +156,9 @@ base::Result<Revocation> AskCrl(const std::string& url, const Certificate& certi
 base::Result<Revocation> RevocationOf(const Certificate& certificate, const Certificate& issuer,
                                       const Environment& environment) {
   base::Result<Revocation> status = Revocation::kGood;
+  if (X509_get_ext_by_NID(certificate.get(), NID_crl_distribution_points, -1) >= 0) {
+    status = Unavailable("no CRL distribution point has a URL");
+  }
   const Owned<STACK_OF(OPENSSL_STRING)> responders(X509_get1_ocsp(certificate.get()),
                                                    X509_email_free);
   for (int i = 0; i < sk_OPENSSL_STRING_num(responders.get()); ++i) {

@@ -78,6 +78,7 @@ class SignerCheck {
       if (!certificate_) certificate_ = signing_.certificate = material_.certificate;
       if (!certificate_) return Invalid("no certificate found on signature");
       signing_.key = X509_get0_pubkey(certificate_.get());
+      PC_TRY(CheckKeyStrength(signing_.key));
     }
     for (const std::string& signature : material_.signatures) {
       signing_.signature = signature;

@@ -369,6 +369,15 @@ TEST_F(Sigstore, AttestationLayerIsLoggedAndStampedAsAWhole) {
   EXPECT_OUTCOME(verify(envelope + " "), "not for this signature");
 }
 
+TEST_F(Sigstore, TheKeyOfACertificateMustBeStrongToo) {
+  const auto verify = [&](const Key& key) {
+    attestor = {.certificate = Issue("signer", &root, {}, kDay, key).pem(), .ignore_tlog = true};
+    return verifier().VerifyBlob({claim, Base64Encode(Sign(key, claim))}, {});
+  };
+  EXPECT_OUTCOME(verify(NewRsaKey(1024)), "accepted");
+  EXPECT_OUTCOME(verify(NewRsaKey(512)), "too short");
+}
+
 TEST_F(Sigstore, KeyTypesAndHashes) {
   for (const std::string kind : {"P-256", "P-384", "P-521", "RSA", "ED25519"}) {
     const Key key = NewKey(kind);
