@@ -8,7 +8,7 @@
 #include <unordered_set>
 #include <utility>
 
-#include "background/policy_metrics.h"
+#include "background/policy_key.h"
 #include "base/hash.h"
 
 namespace portcullis::background {

@@ -1,24 +1,8 @@
 #include "background/policy_metrics.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace portcullis::background {
-
-PolicyKey PolicyKey::Of(const PolicyEntry& policy) {
-  return {policy.info->kind, policy.info->ns, policy.info->name};
-}
-
-PolicyKey PolicyKey::OfRule(std::string_view id, std::string* rule) {
-  const auto take = [&id] {
-    std::string part(id.substr(0, id.find('/')));
-    id.remove_prefix(std::min(part.size() + 1, id.size()));
-    return part;
-  };
-  PolicyKey out{take(), take(), take()};
-  if (rule != nullptr) *rule = id;
-  return out;
-}
 
 void PolicyMetrics::Follow(const Catalog& catalog) {
   const std::lock_guard lock(mutex_);

@@ -4,7 +4,6 @@
 // The metrics of the controllers that have a policy label. Thread-safe.
 
 #include <array>
-#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -13,6 +12,7 @@
 #include <string_view>
 
 #include "background/catalog.h"
+#include "background/policy_key.h"
 #include "telemetry/metrics.h"
 
 namespace portcullis::background {
@@ -28,18 +28,6 @@ enum class BacklogState : std::uint8_t {
 inline constexpr std::array<std::string_view, 5> kBacklogStates = {"pending", "failed", "deleting",
                                                                    "unclaimed", "held"};
 using BacklogCounts = std::array<std::size_t, kBacklogStates.size()>;
-
-struct PolicyKey {
-  std::string kind;
-  std::string ns;
-  std::string name;
-
-  static PolicyKey Of(const PolicyEntry& policy);
-  // Sets `rule`, if it is given, to the name of the rule.
-  static PolicyKey OfRule(std::string_view id, std::string* rule = nullptr);
-  std::string Describe() const { return kind + " " + ns + (ns.empty() ? "" : "/") + name; }
-  auto operator<=>(const PolicyKey&) const = default;
-};
 
 class PolicyMetrics {
  public:

@@ -11,7 +11,7 @@
 
 #include "background/catalog.h"
 #include "background/cluster/writer.h"
-#include "background/policy_metrics.h"
+#include "background/policy_key.h"
 #include "background/triggers/decisions.h"
 #include "background/triggers/object_decision.h"
 

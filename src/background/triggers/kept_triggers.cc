@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
-#include "background/policy_metrics.h"
+#include "background/policy_key.h"
 #include "json/json.h"
 #include "webhooks/route.h"
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "background/policy_metrics.h"
+#include "background/policy_key.h"
 #include "background/triggers/held_objects.h"
 #include "background/triggers/kyverno_prediction.h"
 #include "background/triggers/rule_run.h"
