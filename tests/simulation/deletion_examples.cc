@@ -124,35 +124,54 @@ void ARemovedRuleDeletesOnlyItsOwnObjectsAndRetriesARefusal(Example& e) {
   Expect(e.ValueOf("removed", 0) == "gone" && !before.empty() && kept_uid() == before);
 }
 
-void ASourceThatReturnsToAListOfAllNamespacesKeepsItsClone(Example& e) {
+// `policy` clones the objects of a kind from the namespace vault to shop. All sources are deleted,
+// and the last one returns while the clones are being deleted.
+void ExpectThatAReturningSourceKeepsItsClone(Example& e, const std::string& kind,
+                                             const std::string& resource,
+                                             const std::string& policy) {
   const auto create = [&](const std::string& name) {
-    e.cluster().Create(
-        Fill(R"({"kind":"ServiceAccount","metadata":{"name":"%1","namespace":"vault"}})", {name}));
+    e.cluster().Create(Fill(R"({"apiVersion":"v1","kind":"%1",
+        "metadata":{"name":"%2","namespace":"vault","labels":{"share":"yes"}}})",
+                            {kind, name}));
   };
   const auto uid = [&](const std::string& name) {
-    return UidOf(e.cluster().server().Find("serviceaccounts/shop/" + name));
+    return UidOf(e.cluster().server().Find(resource + "/shop/" + name));
   };
   e.BeginAsGiven({});
   const Names all = {"a", "b", "c", "d", "e", "f"};
   for (const std::string& name : all) create(name);
-  e.cluster().Create(R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
-      "metadata":{"name":"p"},"spec":{
-      "evaluation":{"synchronize":{"enabled":true},"generateExisting":{"enabled":true}},
-      "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
-        "resources":["deployments"],"resourceNames":["web-0"],"operations":["CREATE","UPDATE"]}]},
-      "variables":[{"name":"all","expression":"dyn(resource.List('v1', 'serviceaccounts', ''))"}],
-      "generate":[{"expression":
-      "generator.Apply('shop', variables.all.items.filter(o, o.metadata.namespace != 'shop'))"}]}})x");
+  e.cluster().Create(policy);
   e.cluster().RunFor(kUntilListed);
   const std::string before = uid("f");
   e.Do(kPause);  // all grace periods then end together
-  for (const std::string& name : all) e.cluster().Delete("serviceaccounts/vault/" + name);
+  for (const std::string& name : all) e.cluster().Delete(resource + "/vault/" + name);
   e.Do(kResume);
   for (std::uint64_t i = 0; i < kGracePeriod && !uid("a").empty(); ++i) e.cluster().RunFor(1);
   create("f");
   Expect(uid("a").empty() && !uid("e").empty());
   e.cluster().RunFor(kUntilListed);
   Expect(uid("e").empty() && !before.empty() && uid("f") == before);
+}
+
+void ASourceThatReturnsToACloneListKeepsItsClone(Example& e) {
+  const std::string policy = R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy",
+      "metadata":{"name":"p"},"spec":{"rules":[{"name":"r",
+      "match":{"any":[{"resources":{"kinds":["Deployment"],"names":["web-0"]}}]},
+      "generate":{"generateExisting":true,"synchronize":true,"namespace":"shop","cloneList":{
+        "namespace":"vault","kinds":["v1/Secret"],"selector":{"matchLabels":{"share":"yes"}}}}}]}})";
+  ExpectThatAReturningSourceKeepsItsClone(e, "Secret", "secrets", policy);
+}
+
+void ASourceThatReturnsToAListOfAllNamespacesKeepsItsClone(Example& e) {
+  const std::string policy = R"x({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
+      "metadata":{"name":"p"},"spec":{
+      "evaluation":{"synchronize":{"enabled":true},"generateExisting":{"enabled":true}},
+      "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
+        "resources":["deployments"],"resourceNames":["web-0"],"operations":["CREATE","UPDATE"]}]},
+      "variables":[{"name":"all","expression":"dyn(resource.List('v1', 'serviceaccounts', ''))"}],
+      "generate":[{"expression":
+      "generator.Apply('shop', variables.all.items.filter(o, o.metadata.namespace != 'shop'))"}]}})x";
+  ExpectThatAReturningSourceKeepsItsClone(e, "ServiceAccount", "serviceaccounts", policy);
 }
 
 }  // namespace
@@ -162,6 +181,7 @@ void RunDeletionExamples() {
        {TheLatestTtlDecides, ATtlExtensionCountsBeforeTheWatchShowsIt, APauseRestartsTheGracePeriod,
         TurningSynchronizeOffCancelsADeletion, DeletingTheCrdDuringTheGracePeriodKeepsTheObjects,
         ARemovedRuleDeletesOnlyItsOwnObjectsAndRetriesARefusal,
+        ASourceThatReturnsToACloneListKeepsItsClone,
         ASourceThatReturnsToAListOfAllNamespacesKeepsItsClone}) {
     Example example;
     run(example);

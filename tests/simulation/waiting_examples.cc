@@ -95,37 +95,6 @@ void ADeletionDoesNotMutateANamesake() {
   Expect(label(0) != "mutated" && label(1) == "mutated");
 }
 
-void ASourceThatReturnsDuringADeletionKeepsItsClone() {
-  Example e;
-  e.BeginAsGiven({});
-  const auto create = [&](const std::string& name) {
-    e.cluster().Create(Fill(R"({"apiVersion":"v1","kind":"Secret",
-        "metadata":{"name":"%1","namespace":"vault","labels":{"share":"yes"}}})",
-                            {name}));
-  };
-  const auto uid = [&](const std::string& name) {
-    return std::string(MetadataField(e.cluster().server().Find("secrets/shop/" + name), "uid"));
-  };
-  const Names all = {"a", "b", "c", "d", "e", "f"};
-  for (const std::string& name : all) create(name);
-  e.cluster().Create(
-      R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"p"},
-      "spec":{"rules":[{"name":"r",
-      "match":{"any":[{"resources":{"kinds":["Deployment"],"names":["web-0"]}}]},
-      "generate":{"generateExisting":true,"synchronize":true,"namespace":"shop","cloneList":{
-        "namespace":"vault","kinds":["v1/Secret"],"selector":{"matchLabels":{"share":"yes"}}}}}]}})");
-  e.cluster().RunFor(kUntilListed);
-  const std::string before = uid("f");
-  e.Do(kPause);  // all grace periods then end together
-  for (const std::string& name : all) e.cluster().Delete("secrets/vault/" + name);
-  e.Do(kResume);
-  for (std::uint64_t i = 0; i < kGracePeriod && !uid("a").empty(); ++i) e.cluster().RunFor(1);
-  create("f");
-  Expect(uid("a").empty() && !uid("e").empty());
-  e.cluster().RunFor(kUntilListed);
-  Expect(uid("e").empty() && !before.empty() && uid("f") == before);
-}
-
 // The leader of a cut-over has run no rule yet, and the deletion first waits for the other trigger.
 void ATriggerThatGoesInTheFirstPauseTakesItsObject(Form form) {
   Example e;
@@ -171,7 +140,6 @@ void RunWaitingExamples() {
   }
   ARejectedUpdateIsNotCreditedWithAScaling();
   ADeletionDoesNotMutateANamesake();
-  ASourceThatReturnsDuringADeletionKeepsItsClone();
   for (const Form form : {Form::kClassic, Form::kCel})
     ATriggerThatGoesInTheFirstPauseTakesItsObject(form);
   ARequestOfADeletedObjectIsNeverListedAsFailed();
