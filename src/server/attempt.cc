@@ -214,7 +214,7 @@ void Attempt::Start(const policy::PolicyInfo& policy) {
   const bool yields = traits != nullptr && !traits->enforces && !in_.records() &&
                       (in_.hook == nullptr || in_.hook->enforces);
   const Time deadline = yields ? in_.review.half_time() : in_.review.deadline;
-  meter_.Start(policy, deadline);
+  meter_.Start(policy, IsLowPriority(policy, traits), deadline);
   if (session_) {
     session_->SetPolicy(&policy);
     session_->SetDeadline(deadline);

@@ -26,7 +26,13 @@ std::uint64_t ThreadCpuTime() {
          static_cast<std::uint64_t>(time.tv_nsec);
 }
 
-void PolicyMeter::Start(const policy::PolicyInfo& policy, Time deadline) {
+std::chrono::nanoseconds PolicyMeter::UsedCpuTime() const {
+  const std::uint64_t now = ThreadCpuTime();
+  return std::chrono::nanoseconds(is_guest_ ? cpu_of_earlier_guests_ + now - guest_cpu_start_
+                                            : now - cpu_start_);
+}
+
+void PolicyMeter::Start(const policy::PolicyInfo& policy, bool is_low_priority, Time deadline) {
   current = this;
   if (overrun_ != Overrun::kNone) return arena_.set_limit(1);
   policy_ = &policy;
@@ -41,6 +47,8 @@ void PolicyMeter::Start(const policy::PolicyInfo& policy, Time deadline) {
   if (review_.tier == Tier::kHeavy) {
     const Time now = std::chrono::steady_clock::now();
     deadline_ = now + (deadline - now) / 2;
+    is_guest_ = is_low_priority && !review_.is_low_priority;
+    if (is_guest_) guest_cpu_start_ = ThreadCpuTime();
   }
   Spend(0);
 }
@@ -51,13 +59,11 @@ std::string_view PolicyMeter::Spend(std::uint32_t steps) {
   if (unchecked_ >= kStepsPerCheck && overrun_ == Overrun::kNone) {
     unchecked_ = 0;
     const Time now = std::chrono::steady_clock::now();
-    if (review_.tier == Tier::kHeavy) {
-      is_late_ = now >= deadline_ && steps_ > kGuaranteedSteps;
-    } else if (now - review_.begun > tier_.cpu &&
-               now >= next_cpu_check_) {  // which is a system call
-      next_cpu_check_ = now + std::chrono::milliseconds(1);
-      if (std::chrono::nanoseconds(ThreadCpuTime() - cpu_start_) > tier_.cpu)
-        overrun_ = Overrun::kTime;
+    if (review_.tier == Tier::kHeavy) is_late_ = now >= deadline_ && steps_ > kGuaranteedSteps;
+    const std::chrono::milliseconds cpu = TimeBudget().cpu;
+    if (cpu.count() != 0 && now - review_.begun > cpu && now >= next_cpu_check_) {
+      next_cpu_check_ = now + std::chrono::milliseconds(1);  // the check is a system call
+      if (UsedCpuTime() > cpu) overrun_ = Overrun::kTime;
     }
   }
   return is_late_ || overrun_ != Overrun::kNone ? kInterrupted : std::string_view();
@@ -66,7 +72,7 @@ std::string_view PolicyMeter::Spend(std::uint32_t steps) {
 bool PolicyMeter::Allows(std::uint64_t units) {
   if (overrun_ != Overrun::kNone) return false;
   const bool fits =
-      units <= tier_.max_work && (units <= base::kLongestTenantCall || policy_->ns.empty());
+      units <= TimeBudget().max_work && (units <= base::kLongestTenantCall || policy_->ns.empty());
   // The bound is usually far too high, so it only decides when to look at the clock.
   if (fits && Spend(static_cast<std::uint32_t>(std::min(units / 64, kStepsPerCheck))).empty() &&
       (units < kLongCall || review_.tier != Tier::kHeavy ||
@@ -77,7 +83,7 @@ bool PolicyMeter::Allows(std::uint64_t units) {
     costliest_ = policy_;
     highest_cost_ = std::numeric_limits<std::uint64_t>::max();
   }
-  overrun_ = review_.tier == Tier::kHeavy ? Overrun::kDeadline : Overrun::kTime;
+  overrun_ = review_.tier == Tier::kHeavy && !is_guest_ ? Overrun::kDeadline : Overrun::kTime;
   return false;
 }
 
@@ -91,6 +97,10 @@ void PolicyMeter::Stop() {
   if (is_exhausted && !has_full_budget_ && overrun_ != Overrun::kDeadline) {
     overrun_ = Overrun::kMemory;
     cost += arena_.Room(ceiling_) / 16;  // it asked for more than was left
+  }
+  if (std::exchange(is_guest_, false)) {
+    cpu_of_earlier_guests_ += ThreadCpuTime() - guest_cpu_start_;
+    if (overrun_ == Overrun::kTime) cost = std::numeric_limits<std::uint64_t>::max();
   }
   if (cost >= highest_cost_) {
     highest_cost_ = cost;

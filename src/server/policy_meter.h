@@ -3,7 +3,11 @@
 
 // Bounds the time and memory of each policy in one evaluation. A policy that exceeds its own budget
 // fails alone; an evaluation that exceeds that of its tier is aborted. One thread.
+//
+// A policy of low priority is a guest on the heavy workers of the other policies. Together, the
+// guests of a request get only the CPU time of the medium tier there.
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -21,7 +25,7 @@ class PolicyMeter final : private base::WorkMeter {
  public:
   enum class Overrun : std::uint8_t {
     kNone,
-    kTime,      // of the tier
+    kTime,      // of the tier, or of its guests
     kMemory,    // of the tier
     kDeadline,  // of the policy costliest(), inside a function call
   };
@@ -45,7 +49,7 @@ class PolicyMeter final : private base::WorkMeter {
   PolicyMeter& operator=(const PolicyMeter&) = delete;
 
   // As in policy::PolicyTimer. The policy gets half of the time until `deadline`.
-  void Start(const policy::PolicyInfo& policy, Time deadline);
+  void Start(const policy::PolicyInfo& policy, bool is_low_priority, Time deadline);
   std::string_view Spend(std::uint32_t steps);
   void Stop();
 
@@ -57,6 +61,8 @@ class PolicyMeter final : private base::WorkMeter {
  private:
   bool Allows(std::uint64_t units) override;
   bool has_refused() const override { return overrun_ != Overrun::kNone; }
+  TierBudget TimeBudget() const { return is_guest_ ? budgets_.Of(Tier::kMedium) : tier_; }
+  std::chrono::nanoseconds UsedCpuTime() const;  // of that budget
 
   const Budgets& budgets_;
   const TierBudget tier_;
@@ -66,6 +72,7 @@ class PolicyMeter final : private base::WorkMeter {
   std::size_t ceiling_ = 0;      // of the arena
   std::uint64_t unchecked_ = 0;  // steps since the last look at a clock
   Time next_cpu_check_;
+  std::uint64_t cpu_of_earlier_guests_ = 0;
   Overrun overrun_ = Overrun::kNone;
   const policy::PolicyInfo* costliest_ = nullptr;
   std::uint64_t highest_cost_ = 0;
@@ -78,6 +85,8 @@ class PolicyMeter final : private base::WorkMeter {
   std::uint64_t steps_ = 0;
   Time deadline_;
   bool is_late_ = false;
+  bool is_guest_ = false;
+  std::uint64_t guest_cpu_start_ = 0;
 };
 
 }  // namespace portcullis::server

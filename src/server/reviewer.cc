@@ -150,7 +150,9 @@ Reviewer::Step Reviewer::Run(const webhooks::Endpoint& endpoint,
   if (tier == Tier::kLoop && (IsPolicyWrite(endpoint) ||
                               (hook != nullptr && review.begun < hook->blocking_until.load()))) {
     review.tier = Tier::kMedium;
-    review.is_low_priority = true;
+    // A tenant can hold the heavy worker of low priority, so only a costly policy leads there.
+    review.is_low_priority =
+        IsPolicyWrite(endpoint) || request.body.size() <= state_.budgets.Of(Tier::kMedium).max_body;
   }
   while (request.body.size() > state_.budgets.Of(review.tier).max_body)
     review.tier = review.tier == Tier::kLoop ? Tier::kMedium : Tier::kHeavy;
@@ -194,14 +196,13 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       if (steady_clock::now() >= review.deadline) break;
       return Step::kWaits;
     }
-    if (is_overrun && review.tier != Tier::kHeavy) {
-      const bool needs_time =
-          review.tier == Tier::kLoop && meter.overrun() == PolicyMeter::Overrun::kTime;
-      review.tier = needs_time ? Tier::kMedium : Tier::kHeavy;
+    const bool needs_time = meter.overrun() == PolicyMeter::Overrun::kTime;
+    if (needs_time || (is_overrun && review.tier != Tier::kHeavy)) {
+      review.tier = needs_time && review.tier == Tier::kLoop ? Tier::kMedium : Tier::kHeavy;
       review.costliest = meter.costliest();
       review.is_low_priority =
           review.costliest != nullptr &&
-          (!review.costliest->ns.empty() || !Enforces(inputs.generation, *review.costliest));
+          IsLowPriority(*review.costliest, inputs.generation.routing->Find(*review.costliest));
       return Step::kOutgrown;
     }
     if (meter.overrun() == PolicyMeter::Overrun::kDeadline) {

@@ -51,6 +51,11 @@ struct PolicyTraits {
   policy::kyverno::SelfService self_service;
 };
 
+// Namespaced and Audit policies must not delay the others (workers.h). `traits` may be null.
+inline bool IsLowPriority(const policy::PolicyInfo& policy, const PolicyTraits* traits) {
+  return !policy.ns.empty() || traits == nullptr || !traits->enforces;
+}
+
 class Routing {
  public:
   // For the policies that `builder` has built. Without `target` there are no webhooks.
