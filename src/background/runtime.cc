@@ -40,6 +40,15 @@ std::string VersionProblems(const Environment& env, const ApiResources& served) 
   return base::Join(out, "; ");
 }
 
+// Whether the rule names the request's resource, and its policy may act in that namespace.
+bool CoversResource(const TriggerRule& rule, const match::AdmissionRequest& request) {
+  const auto has_resource = [&](const match::Rule& one) {
+    return one.MatchesResource(request, request.resource);
+  };
+  const std::string& ns = rule.policy->info->ns;
+  return (ns.empty() || ns == request.ns) && std::ranges::any_of(rule.resources, has_resource);
+}
+
 // Whether the leader must see the request for this rule. `rows` are the results of the webhook.
 // `for_deletion` adds the updates after which the rule may no longer generate its objects.
 bool Concerns(const match::AdmissionRequest& request, std::span<const policy::ResultRow> rows,
@@ -53,12 +62,7 @@ bool Concerns(const match::AdmissionRequest& request, std::span<const policy::Re
   };
   if (std::ranges::any_of(rows, names_it)) return true;
   // The update that takes a trigger out of the rule has no result.
-  const auto has_resource = [&](const match::Rule& one) {
-    return one.MatchesResource(request, request.resource);
-  };
-  const std::string& ns = rule.policy->info->ns;
-  return may_delete && rule.tells_apart != nullptr && (ns.empty() || ns == request.ns) &&
-         std::ranges::any_of(rule.resources, has_resource) &&
+  return may_delete && rule.tells_apart != nullptr && CoversResource(rule, request) &&
          rule.tells_apart(request.old_object, request.object);
 }
 
@@ -319,21 +323,25 @@ void Runtime::OnAdmission(const std::shared_ptr<const Catalog>& catalog,
   });
 }
 
-std::shared_ptr<const Receipt> Runtime::Record(const Catalog& catalog,
-                                               const match::AdmissionRequest& request,
-                                               std::span<const policy::ResultRow> rows,
-                                               Unrecorded otherwise) {
+std::shared_ptr<const Receipt> Runtime::Record(
+    const Catalog& catalog, const match::AdmissionRequest& request,
+    std::span<const policy::ResultRow> rows, Unrecorded otherwise,
+    std::span<const policy::PolicyInfo* const> undecided) {
   std::vector<const TriggerRule*> rules;
   bool is_required = false;
   for (const TriggerRule& rule : catalog.rules()) {
     const bool needs_it = rule.NeedsRecord(request.operation, request.sub_resource);
+    const auto concerns_it = [&](bool for_deletion) {
+      if (std::ranges::count(undecided, rule.policy->info) != 0)
+        return CoversResource(rule, request);
+      return Concerns(request, rows, rule, for_deletion);
+    };
     if (!rule.IsEnabled(env_.enabled) ||
         (!needs_it && !rule.WantsRecord(request.operation, request.sub_resource)) ||
-        !Concerns(request, rows, rule, /*for_deletion=*/true))
+        !concerns_it(/*for_deletion=*/true))
       continue;
     rules.push_back(&rule);
-    is_required =
-        is_required || (needs_it && Concerns(request, rows, rule, /*for_deletion=*/false));
+    is_required = is_required || (needs_it && concerns_it(/*for_deletion=*/false));
   }
   if (rules.empty() || HasNoEffect(request)) return nullptr;
   auto receipt = std::make_shared<Receipt>();

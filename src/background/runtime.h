@@ -36,11 +36,13 @@ class Runtime {
                    const match::AdmissionRequest& request, const engine::Answer& answer,
                    bool is_mutation, const input::SecretMask& secrets);
 
-  // Records a request for the rules that `rows` name. Null: none of them needs it.
+  // Records a request for the rules that `rows` name, and for those of the `undecided` policies,
+  // which the leader then matches itself. Null: none of them needs it.
   std::shared_ptr<const Receipt> Record(const Catalog& catalog,
                                         const match::AdmissionRequest& request,
                                         std::span<const policy::ResultRow> rows,
-                                        Unrecorded otherwise);
+                                        Unrecorded otherwise,
+                                        std::span<const policy::PolicyInfo* const> undecided = {});
 
   // Finishes what is running, and lets another replica lead.
   void Release();

@@ -309,9 +309,12 @@ Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::R
                                                                       : Unrecorded::kRejected;
   const bool can_record = state_.background != nullptr &&
                           (review.undecided.empty() || otherwise != Unrecorded::kRejected);
-  if (can_record && review.receipt == nullptr)
+  if (can_record && review.receipt == nullptr) {
+    std::vector<const policy::PolicyInfo*> undecided;
+    for (const Review::Undecided& item : review.undecided) undecided.push_back(item.policy);
     review.receipt = state_.background->Record(*inputs.generation.catalog, reply.request,
-                                               reply.answer.rows, otherwise);
+                                               reply.answer.rows, otherwise, undecided);
+  }
   const Recording state = review.receipt != nullptr  ? review.receipt->load()
                           : review.undecided.empty() ? Recording::kStored
                                                      : Recording::kFailed;

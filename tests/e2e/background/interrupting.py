@@ -40,6 +40,7 @@ def test_recording_with_an_undecided_policy(site, ns):
         for name, more in (
             ("plain", {}),
             ("selects", {"namespaceSelector": {"matchLabels": V1}}),
+            ("misses", {"namespaceSelector": {"matchLabels": {"v": "other"}}}),
         ):
             policies.append(
                 generates(
@@ -82,8 +83,14 @@ def test_recording_with_an_undecided_policy(site, ns):
         "under Ignore, the decided policy runs", data_of(site, "plain-ignore", ns) == V1
     )
     check(
+        "and the leader decides the others",
+        [data_of(site, f"{name}-ignore", ns) for name in ("selects", "misses")]
+        == [V1, None],
+    )
+    check(
         "none runs for the excluded user",
-        data_of(site, "plain-fail-excluded", ns) is None,
+        [data_of(site, f"{name}-fail-excluded", ns) for name in ("plain", "selects")]
+        == [None, None],
     )
 
 
