@@ -38,7 +38,7 @@ SAMPLE = int(os.environ.get("PORTCULLIS_E2E_SAMPLE", "1"))  # the long scenarios
 SERVICE = "e2e/webhook"
 DISABLED = "ServiceAccount,NamespaceLifecycle"  # nobody makes accounts here
 
-signal.signal(signal.SIGTERM, lambda *_: sys.exit("told to stop"))  # through all blocks, which stop what they started
+signal.signal(signal.SIGTERM, signal.default_int_handler)  # as Ctrl-C: past `run_test`, and through all blocks, which stop what they started
 
 
 def leave_out(reason):
