@@ -14,6 +14,11 @@ if(PORTCULLIS_STATIC OR SKBUILD)
   set(PC_NO_EXCEPTIONS -fno-exceptions)
 endif()
 
+# g++ spends a tenth of its time collecting its own garbage. With this, it begins to do so at 1 GiB.
+if(PORTCULLIS_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  add_compile_options(--param=ggc-min-heapsize=524288)
+endif()
+
 if(PORTCULLIS_PCH AND build_type STREQUAL "RELEASE")
   pc_precompiled_header(O1 -O1 ${PC_NO_EXCEPTIONS})
   pc_precompiled_header(O2 -O2 ${PC_NO_EXCEPTIONS})
