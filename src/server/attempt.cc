@@ -201,6 +201,12 @@ bool Attempt::Includes(const policy::PolicyInfo& policy) {
       std::ranges::count(review.undecided, &policy, &Review::Undecided::policy) != 0) {
     return false;
   }
+  // Their workers were not free. To wait again would use up the time of the other policies.
+  if (review.has_evicted_guests && !review.is_low_priority &&
+      IsLowPriority(policy, in_.generation.routing->Find(policy))) {
+    review.undecided.push_back({&policy, kWorkersAreBusy, telemetry::Refusal::kOverload});
+    return false;
+  }
   const PolicyTraits* traits = is_late_ ? in_.generation.routing->Find(policy) : nullptr;
   if (traits == nullptr || traits->enforces) return true;
   review.undecided.push_back(

@@ -78,13 +78,12 @@ std::shared_ptr<Job> Handler::AnswerPost(const HttpRequest& request, std::uint64
 bool Handler::Resume(const std::shared_ptr<Job>& job, bool keep_alive, std::string& out) {
   Review& review = job->review;
   if (job->stage == Job::Stage::kOffloaded && state_.workers->WithdrawIfLate(job)) {
-    constexpr const char* kBusy = "too many costly requests are waiting";
     if (review.costliest == nullptr || std::chrono::steady_clock::now() >= review.deadline) {
-      job->SetAnswer(reviewer_.NoVerdict(telemetry::Refusal::kOverload, kBusy));
+      job->SetAnswer(reviewer_.NoVerdict(telemetry::Refusal::kOverload, kWorkersAreBusy));
     } else {
       // The other policies may still deny it.
-      review.undecided.push_back(
-          {std::exchange(review.costliest, nullptr), kBusy, telemetry::Refusal::kOverload});
+      review.undecided.push_back({std::exchange(review.costliest, nullptr), kWorkersAreBusy,
+                                  telemetry::Refusal::kOverload});
       review.tier = Tier::kLoop;
       review.is_low_priority = false;
     }

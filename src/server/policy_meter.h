@@ -57,6 +57,7 @@ class PolicyMeter final : private base::WorkMeter {
   Overrun overrun() const { return overrun_; }
   const policy::PolicyInfo* costliest() const { return costliest_; }
   const std::vector<Consumer>& consumers() const { return consumers_; }
+  std::uint64_t guest_cpu() const { return cpu_of_earlier_guests_; }
 
  private:
   bool Allows(std::uint64_t units) override;
@@ -72,7 +73,7 @@ class PolicyMeter final : private base::WorkMeter {
   std::size_t ceiling_ = 0;      // of the arena
   std::uint64_t unchecked_ = 0;  // steps since the last look at a clock
   Time next_cpu_check_;
-  std::uint64_t cpu_of_earlier_guests_ = 0;
+  std::uint64_t cpu_of_earlier_guests_ = review_.guest_cpu;
   Overrun overrun_ = Overrun::kNone;
   const policy::PolicyInfo* costliest_ = nullptr;
   std::uint64_t highest_cost_ = 0;

@@ -24,6 +24,8 @@ inline std::uint64_t NanosecondsSince(Time start) {
       std::chrono::nanoseconds(std::chrono::steady_clock::now() - start).count());
 }
 
+inline constexpr const char* kWorkersAreBusy = "too many costly requests are waiting";
+
 struct Review {
   // A policy whose result nobody knows.
   struct Undecided {
@@ -44,6 +46,8 @@ struct Review {
   std::shared_ptr<const Generation> generation;
   const policy::PolicyInfo* costliest = nullptr;  // when it outgrew a tier
   bool is_low_priority = false;                   // that policy is namespaced or only audits
+  std::uint64_t guest_cpu = 0;                    // nanoseconds, in all attempts (policy_meter.h)
+  bool has_evicted_guests = false;                // from now on, they run only on their own workers
   std::vector<Undecided> undecided;
   std::vector<const policy::PolicyInfo*> passed;  // left out to save their memory
   std::vector<const policy::PolicyInfo*> capped;  // they get hardly any memory

@@ -190,6 +190,7 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
     Attempt attempt(inputs);
     const webhooks::Reply reply = attempt.Run(request.body);
     const PolicyMeter& meter = attempt.meter();
+    review.guest_cpu = meter.guest_cpu();
     const bool is_overrun = meter.overrun() != PolicyMeter::Overrun::kNone;
     if (state_.stopped.load(std::memory_order_relaxed)) break;
     if (attempt.is_waiting()) {
@@ -198,6 +199,7 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
     }
     const bool needs_time = meter.overrun() == PolicyMeter::Overrun::kTime;
     if (needs_time || (is_overrun && review.tier != Tier::kHeavy)) {
+      if (review.tier == Tier::kHeavy) review.has_evicted_guests = true;
       review.tier = needs_time && review.tier == Tier::kLoop ? Tier::kMedium : Tier::kHeavy;
       review.costliest = meter.costliest();
       review.is_low_priority =
