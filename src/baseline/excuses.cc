@@ -174,6 +174,7 @@ std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object,
   if (const std::string* reason = IgnoreFor(finding)) return *reason;
   const Identity id = IdentityOf(finding, object);
   if (!finding.is_detail) ++findings_;
+  if (!finding.is_detail && finding.is_error) ++errors_;
   const Observation observed{
       .id = id, .releases = deployers_.of_form, .is_release_gone = [this](const Identity& entry) {
         return IsReleaseGone(entry);
@@ -328,7 +329,11 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
         base::CountText(count, "entry for an unchecked input", "entries for unchecked inputs"));
   if (const std::size_t count = CountIn(entries, Section::kWarnings); count != 0)
     holes.push_back(base::CountText(count, "warning", "warnings"));
-  const std::string also = holes.empty() ? "" : "; also " + base::Join(holes, " and ");
+  std::string also = holes.empty() ? "" : "; also " + base::Join(holes, " and ");
+  if (errors_ != 0) {
+    also += "; for " + base::CountText(errors_, "finding", "findings") +
+            ", the rule could not be evaluated: run without the baseline to see why";
+  }
   const std::string findings = base::CountText(findings_, "finding", "findings");
   if (options_.dry_run) {
     confirmation_ =

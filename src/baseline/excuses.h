@@ -55,6 +55,7 @@ struct Finding {
   std::string digest = {};
   std::string value = {};
   bool is_detail = false;  // summaries do not count it; see project::Violation
+  bool is_error = false;   // the rule could not be evaluated
 };
 
 class Excuses : private Coverage {
@@ -166,6 +167,7 @@ class Excuses : private Coverage {
   bool has_unnamed_source_ = false;  // a resource came from a stream or a cluster
 
   std::size_t findings_ = 0;             // of this run, old and new
+  std::size_t errors_ = 0;               // among them
   std::set<std::string> other_sources_;  // whose entries did not cover a finding alike
   base::ErrorList changed_values_;
   std::string confirmation_;

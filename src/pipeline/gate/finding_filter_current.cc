@@ -184,7 +184,8 @@ FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& fa
     return {.policy = failed.policy->name,
             .rule = failed.rule,
             .digest = baseline::ShortDigest(TextOfReads(reads.object, object, arena_) + "\n" +
-                                            base::Join(others, "\n"))};
+                                            base::Join(others, "\n")),
+            .is_error = failed.outcome == policy::Outcome::kError};
   };
   out.reason = Ask(seen, normalize, lookups, describe);
   out.suppressed = out.reason.empty() ? 0 : 1;
@@ -238,7 +239,8 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
                   .rule = failed.rule,
                   .path = path,
                   .value = baseline::DigestOfValue(violation, object, reads.object),
-                  .is_detail = is_detail};
+                  .is_detail = is_detail,
+                  .is_error = failed.outcome == policy::Outcome::kError};
         });
     if (!reason.empty()) {
       out.reason = std::move(reason);
