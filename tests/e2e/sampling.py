@@ -7,7 +7,7 @@ import zlib
 
 ROTATING = {
     # Whole scenarios about reading a cluster, monitoring and packaging
-    "migration_plan", "cluster_kinds", "versions", "monitoring", "idle", "chart_values", "deploy",
+    "migration_plan", "cluster_kinds", "versions", "monitoring", "idle", "chart_values", "deploy", "requirements", "authorities",
     # Plans of earlier releases whose scripts differ little from today's. The oldest plan always runs.
     "test_released_plan-44ec7724", "test_released_plan-db249e9d", "test_released_plan-51595222", "test_released_plan-8c449c8c",
     # Reports
@@ -22,6 +22,7 @@ ROTATING = {
     "test_failed_triggers_are_kept", "test_a_failed_request_ends_with_its_object",
     # Load on the API server, and memory
     "test_large_crds", "test_entries_are_polled", "test_access_review_is_sent_once", "test_backoff", "test_dead_connection",
+    "test_a_replica_holds_requests_up_to_its_limit",
 }
 # Their outcome depends on the speed of the machine, so they run only in whole runs. ../simulation has the assertions of controller_chaos.
 UNSAMPLED = {"test_slow_request_blocks_nobody", "controller_chaos"}
