@@ -61,9 +61,11 @@ ServedKinds ServedKindsOf(const kube::ApiDiscovery& discovery, const ServedKinds
     base::Arena arena;
     controllers::ClusterObject made = ServedDefinition(arena).Of(name, versions);
     const auto known = previous.find(name);
-    out[name] = known != previous.end() && *known->second == made
-                    ? known->second
-                    : std::make_shared<const controllers::ClusterObject>(std::move(made));
+    if (known != previous.end() && *known->second == made) {
+      out[name] = known->second;
+    } else {
+      out[name] = std::make_shared<const controllers::ClusterObject>(std::move(made));
+    }
   }
   for (const auto& known : previous) {
     const std::string_view group = std::string_view(known.first).substr(known.first.find('.') + 1);

@@ -92,9 +92,11 @@ StoredDocument StoreDocument(const lookup::ClusterResource& resource, const Valu
   } else {
     StoreCrd(object, made);
   }
-  const bool is_same = previous != nullptr && *previous->object == made;
-  out.object = is_same ? previous->object
-                       : std::make_shared<const controllers::ClusterObject>(std::move(made));
+  if (previous != nullptr && *previous->object == made) {
+    out.object = previous->object;
+  } else {
+    out.object = std::make_shared<const controllers::ClusterObject>(std::move(made));
+  }
   return out;
 }
 

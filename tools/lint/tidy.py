@@ -6,10 +6,12 @@ import os
 import pathlib
 import re
 import shlex
+import shutil
 import subprocess
 import tempfile
 
 BUILD = pathlib.Path("build/lint")
+PROGRAM = shutil.which("clang-tidy-22") or "clang-tidy-19"  # whichever ./dev has installed
 UNIT_FILES = 120
 # performance-unnecessary-value-param searches the whole unit for each of its findings, and has many in CLI11's header.
 ALONE = {"src/cli/args/parser.cc"}
@@ -28,7 +30,7 @@ def compiler_flags() -> list[str]:
 
 def stamp(name: str) -> pathlib.Path:
     """Exists once this content has passed. Included headers are not part of the key; CI starts without stamps."""
-    content = pathlib.Path(".clang-tidy").read_bytes() + name.encode() + pathlib.Path(name).read_bytes()
+    content = pathlib.Path(".clang-tidy").read_bytes() + f"{PROGRAM} {name}".encode() + pathlib.Path(name).read_bytes()
     return BUILD / "passed" / hashlib.sha256(content).hexdigest()
 
 
@@ -36,7 +38,7 @@ def check_together(names: list[str], flags: list[str]) -> str:
     with tempfile.NamedTemporaryFile("w", suffix=".cc", dir=BUILD) as unit:
         unit.writelines(f'#include "{os.path.abspath(name)}"\n' for name in names)
         unit.flush()
-        done = subprocess.run(["clang-tidy-19", "--quiet", "--config-file=.clang-tidy",
+        done = subprocess.run([PROGRAM, "--quiet", "--config-file=.clang-tidy",
                                f"--header-filter=/({'|'.join(map(re.escape, names))})$", unit.name, "--", *flags],
                               capture_output=True, text=True)
     if "clang-diagnostic-error" in done.stdout and len(names) > 1:  # two files may define the same name

@@ -187,7 +187,8 @@ Value SpecWriter::Printed(const Expr& e, Type type) {
   typed.op = type == Type::kBool ? Op::kBinary : Op::kCall;
   typed.text = type == Type::kBool ? "==" : "string";
   typed.args = type == Type::kBool ? Exprs{e, Bool(true)} : Exprs{e};
-  const std::string text = Print(is_untyped && type != Type::kAny ? MakeNode(std::move(typed)) : e);
+  const std::string text =
+      is_untyped && type != Type::kAny ? Print(MakeNode(std::move(typed))) : Print(e);
   const bool is_patch = Contains(e, [](const Expr& x) { return x->op == Op::kStruct; });
   if (text.size() > (is_patch ? kLongestPatch : kLongestExpression))
     job_.Decline("the expression would be too long to maintain", "split the rule");

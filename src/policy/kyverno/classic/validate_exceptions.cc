@@ -108,6 +108,7 @@ class RepeatedValidation {
     result.message = decision.Message(result.message, arena);
     if (result.outcome == Outcome::kFail) {
       if (!errors_.empty())
+        // NOLINTNEXTLINE(bugprone-dangling-handle): the items are in the arena
         result.properties = WithFailedExceptions(result.properties, errors_, arena);
       if (!decision.withheld.empty()) withheld_.push_back(decision.withheld);
       withheld_.insert(withheld_.end(), result.withheld.begin(), result.withheld.end());
