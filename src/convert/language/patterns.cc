@@ -1,6 +1,8 @@
 #include "convert/language/patterns.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <optional>
 
 #include "base/text.h"
 #include "convert/language/text_tests.h"
@@ -45,7 +47,10 @@ std::vector<std::vector<std::string>> TermsOf(std::string_view text) {
 
 class PatternTranslator {
  public:
-  explicit PatternTranslator(const Scope& scope) : scope_(scope), job_(scope.job()) {}
+  // With `missing_key`, which is an Entry::track, the outcome is about values that have neither
+  // that key nor a negated one. `misses_key` then holds where the matcher looks for the key.
+  explicit PatternTranslator(const Scope& scope, std::optional<std::uint32_t> missing_key = {})
+      : scope_(scope), job_(scope.job()), missing_key_(missing_key) {}
 
   // A missing value is matched as null.
   PatternOutcome Match(const PatternNode& node, const Cases& value) {
@@ -53,13 +58,15 @@ class PatternTranslator {
     Exprs fails;
     Exprs skips;
     Exprs global_skips;
+    Exprs misses;
     for (const Case& one : OrNull(value, true)) {
       const PatternOutcome outcome = MatchCase(node, one);
       fails.push_back(And(one.when, outcome.fails));
       skips.push_back(And(one.when, outcome.skips));
       global_skips.push_back(And(one.when, outcome.skips_globally));
+      misses.push_back(And(one.when, outcome.misses_key));
     }
-    return {Simplify(Or(fails)), Simplify(Or(skips)), Simplify(Or(global_skips))};
+    return {Simplify(Or(fails)), Simplify(Or(skips)), Simplify(Or(global_skips)), Or(misses)};
   }
 
  private:
@@ -90,7 +97,8 @@ class PatternTranslator {
     return {Loop("exists", list.value, item.value, each.fails),
             IsFalse(each.skips) ? each.skips
                                 : And(Binary("!=", Size(list.value), Int(0)),
-                                      Loop("all", list.value, item.value, each.skips))};
+                                      Loop("all", list.value, item.value, each.skips)),
+            Bool(false), Loop("exists", list.value, item.value, each.misses_key)};
   }
 
   // A key with wildcards stands for the first label that it matches.
@@ -116,14 +124,16 @@ class PatternTranslator {
   }
 
   // For each pattern, some item must pass.
-  Expr HasItems(const PatternNode& node, const Case& list) {
+  Expr HasItems(const PatternNode& node, const Case& list, Expr& misses_key) {
     if (!node.pattern.is_list() || (!list.is(Type::kList) && !list.is(Type::kAny)))
       return Bool(false);
     Exprs found;
     for (const PatternNode* wanted : node.items) {
       if (wanted->kind != PatternNode::Kind::kMap) return Bool(false);
       const Case item = ItemOf(list);
-      found.push_back(Loop("exists", list.value, item.value, Match(*wanted, {item}).Passes()));
+      const PatternOutcome each = Match(*wanted, {item});
+      found.push_back(Loop("exists", list.value, item.value, each.Passes()));
+      misses_key = Or(misses_key, Loop("exists", list.value, item.value, each.misses_key));
     }
     return And(found);
   }
@@ -131,21 +141,27 @@ class PatternTranslator {
   PatternOutcome MatchEntry(const Entry& entry, const Case& map) {
     const Cases member = MemberFor(entry, map);
     const Expr is_there = Not(WhenUnusable(member));
+    if (entry.track == missing_key_ && !IsTrue(is_there))
+      return {.skips = Bool(entry.anchor == Anchor::kCondition), .misses_key = Not(is_there)};
     if (entry.must_exist) return {Not(When(member, State::kValue))};
-    if (entry.anchor == Anchor::kNegation) return {is_there};
+    if (entry.anchor == Anchor::kNegation) return {missing_key_ ? Bool(false) : is_there};
     if (entry.anchor == Anchor::kExistence) {
-      return {Where(member, [&](const Case& list) { return Not(HasItems(*entry.node, list)); })};
+      PatternOutcome out;
+      out.fails = Where(member, [&](const Case& list) {
+        return Not(HasItems(*entry.node, list, out.misses_key));
+      });
+      return out;
     }
     PatternOutcome inner = Match(*entry.node, member);
     switch (entry.anchor) {
       case Anchor::kEquality:
         return {And(is_there, inner.fails), And(is_there, inner.skips),
-                And(is_there, inner.skips_globally)};
+                And(is_there, inner.skips_globally), inner.misses_key};
       case Anchor::kCondition:
-        return {Bool(false), Not(And(is_there, inner.Passes()))};
+        return {.skips = Not(And(is_there, inner.Passes())), .misses_key = inner.misses_key};
       case Anchor::kGlobal: {
         const Expr skips = And(is_there, Not(inner.Passes()));
-        return {Bool(false), skips, skips};
+        return {Bool(false), skips, skips, inner.misses_key};
       }
       default:
         return inner;
@@ -156,8 +172,10 @@ class PatternTranslator {
     Exprs own_skips;
     Exprs all_skip;
     Exprs fails;
+    Exprs misses;
     for (const Entry& entry : node.anchored) {
       const PatternOutcome outcome = MatchEntry(entry, map);
+      misses.push_back(outcome.misses_key);
       if (entry.anchor == Anchor::kCondition) own_skips.push_back(outcome.skips);
       if (!IsFalse(outcome.skips_globally))
         own_skips.push_back(And(Not(Or(fails)), outcome.skips_globally));
@@ -169,6 +187,7 @@ class PatternTranslator {
     // Of the other entries, the first that does not pass decides.
     for (const Entry& entry : node.plain) {
       const PatternOutcome next = MatchEntry(entry, map);
+      if (!IsFalse(next.misses_key)) misses.push_back(And(out.Passes(), next.misses_key));
       // Where nothing is skipped, simplifying once at the end is enough, and much faster.
       if (IsFalse(out.skips) && IsFalse(next.skips)) {
         out.fails = Or(out.fails, next.fails);
@@ -178,6 +197,7 @@ class PatternTranslator {
              Simplify(Or(out.skips, And(Not(out.fails), next.skips))),
              Or(out.skips_globally, And(out.Passes(), next.skips_globally))};
     }
+    out.misses_key = Or(misses);
     return out;
   }
 
@@ -309,6 +329,7 @@ class PatternTranslator {
 
   const Scope& scope_;
   Job& job_;
+  const std::optional<std::uint32_t> missing_key_;
 };
 
 // Also escaped ones. The `$(cat file)` of a shell script is none, because it has a blank.
@@ -332,6 +353,15 @@ bool HasReferences(const Value& part, base::Arena& arena) {
 PatternOutcome TranslatePattern(const Value& pattern, const Cases& value, const Scope& scope) {
   const pattern::CompiledTree tree = pattern::CompileTree(pattern, scope.job().arena());
   return PatternTranslator(scope).Match(*tree.root, value);
+}
+
+bool MayFailAsError(const Value& pattern, const Cases& value, const Scope& scope) {
+  const pattern::CompiledTree tree = pattern::CompileTree(pattern, scope.job().arena());
+  for (std::uint32_t key = 0; key < tree.tracked; ++key) {
+    const PatternOutcome outcome = PatternTranslator(scope, key).Match(*tree.root, value);
+    if (!IsFalse(Simplify(And(outcome.misses_key, outcome.fails)))) return true;
+  }
+  return false;
 }
 
 Expr WhenUnfilled(const Value& part, const Scope& scope) {

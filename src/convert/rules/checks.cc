@@ -65,6 +65,7 @@ Check PatternCheck(const model::Check& owner, const Cases& subject, const Scope&
     scope.job().Decline("the pattern is computed");
   if (scope.job().refusal()) return {};
   Check out;
+  out.may_fail_as_error = !is_any && MayFailAsError(written, subject, scope);
   out.error = And(When(subject, State::kValue), WhenUnfilled(written, scope));
   out.fails = Where(subject, [&](const Case& one) {
     if (one.state != State::kValue) return Bool(false);
@@ -195,6 +196,7 @@ std::vector<Check> ChecksOf(const model::Check& validate, const Scope& scope) {
         last->fails_first = FailsFirst({*last, check});
       last->fails = Or(last->fails, check.fails);
       last->error = Or(last->error, check.error);
+      last->may_fail_as_error = last->may_fail_as_error || check.may_fail_as_error;
     } else {
       out.push_back(std::move(check));
     }

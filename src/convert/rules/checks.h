@@ -17,7 +17,8 @@ struct Check {
   Expr error = Bool(false);
   Expr message;  // null if the text has no variables, or none that can be converted
   std::string text;
-  Expr fails_first = nullptr;  // whether its loop ends at a failure; null: the same as `fails`
+  Expr fails_first = nullptr;      // whether its loop ends at a failure; null: the same as `fails`
+  bool may_fail_as_error = false;  // `fails` includes errors; see MayFailAsError
 };
 
 // Whether a failure comes before any error.

@@ -100,8 +100,8 @@ class ValidateConverter {
                                             : Or(preconditions.holds, preconditions.error)));
       guard = And(guard, Not(IsSparedDeletion(rule_, source_, job_)));
       if (!IsTrue(guard)) guard = Variable("applies", guard);
-      const SpecWriter::Members body =
-          validate_.cel ? CelBody(writer, guard, preconditions.error) : Body(writer, guard, when);
+      const SpecWriter::Members body = validate_.cel ? CelBody(writer, guard, preconditions.error)
+                                                     : Body(writer, guard, when, action.enforces);
       const bool has_conditions = writer.SkipControllerRequests(
           rule_, autogen::GeneratedRule::Effect::kChecks, action.enforces && !Tolerates());
       if (has_conditions && !action.enforces && rule_.selection.Has("UPDATE"))
@@ -150,6 +150,18 @@ class ValidateConverter {
           "set failurePolicy: Fail");
   }
 
+  // The update of a violating object is admitted only after a failure, and Ignore admits only
+  // errors.
+  void DeclineIfErrorsDifferFromFailures(bool enforces) const {
+    job_.Differs(difference::kErrors);
+    if (!enforces || (!Tolerates() && !source_.settings.ignores_errors)) return;
+    const Job::Place place(job_, "validate");
+    job_.Decline(
+        "the pattern gives `error` instead of `fail` if an object lacks the key of an anchor, and "
+        "that changes which requests are admitted",
+        "make the pattern the only item of `anyPattern`, which gives `fail`");
+  }
+
   bool NamesDelete() const {
     return NamesOperation(MapAt(rule_.body, "match"), "DELETE") ||
            analysis::ClassicRule(source_.document, rule_.body).reads.contains("request/operation");
@@ -180,11 +192,14 @@ class ValidateConverter {
     return doc::MakeString(arena_, text.empty() ? "rule " + rule_.name + " failed" : text);
   }
 
-  SpecWriter::Members Body(SpecWriter& writer, const Expr& guard, const Applicability& when) {
+  SpecWriter::Members Body(SpecWriter& writer, const Expr& guard, const Applicability& when,
+                           bool enforces) {
     const Verdict& preconditions = when.preconditions;
     const Expr is_reached = Or(preconditions.holds, preconditions.error);
     std::vector<Value> validations;
     std::vector<Check> checks = ChecksFor(validate_, scope_, View::kRequest);
+    if (std::ranges::any_of(checks, &Check::may_fail_as_error))
+      DeclineIfErrorsDifferFromFailures(enforces);
     const Expr tolerated = ViolatedBefore(when, checks);
     // Where a failure and an error can meet, the first decides.
     const bool can_meet = std::ranges::any_of(checks, [&](const Check& check) {
