@@ -7,9 +7,11 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/platform.h"
 #include "lookup/outages.h"
+#include "server/unconverted_triggers.h"
 
 namespace portcullis::server {
 namespace {
@@ -69,13 +71,13 @@ bool AddUndecided(std::span<const lookup::Unanswered> unanswered, const engine::
 }
 
 // Returns whether there were any.
-bool AddUnconverted(const engine::Answer& answer, Review& review) {
-  for (const policy::PolicyInfo* policy : answer.unconverted) {
+bool AddUnconverted(std::span<const policy::PolicyInfo* const> policies, Review& review) {
+  for (const policy::PolicyInfo* policy : policies) {
     review.undecided.push_back({policy,
                                 "it names another version of the resource, and its webhook does "
                                 "not get the object converted"});
   }
-  return !answer.unconverted.empty();
+  return !policies.empty();
 }
 
 // A Deployment does not recognize a ReplicaSet whose template was changed, and creates another.
@@ -105,6 +107,20 @@ transport::HttpAnswer Reviewer::NoVerdict(Refusal reason, std::string_view why) 
                   arena_.Join({why, "\n"}));
   if (reason == Refusal::kOverload) answer.headers = "Retry-After: 1\r\n";
   return answer;
+}
+
+// Logs it, and returns the text for the API server.
+std::string_view Reviewer::ReportUndecided(const policy::PolicyInfo& policy, const std::string& why,
+                                           const webhooks::Reply& reply,
+                                           std::string_view traceparent) {
+  state_.log.Write(telemetry::Level::kWarning, "a policy could not be evaluated",
+                   {{"policyKind", policy.kind},
+                    {"policyNamespace", policy.ns},
+                    {"policy", policy.name},
+                    {"problem", secrets_.Masked(why)},
+                    {"uid", reply.request.uid},
+                    {"traceparent", traceparent}});
+  return arena_.Join({policy.kind, " ", policy.name, " could not be evaluated: ", why});
 }
 
 void Reviewer::Release() {
@@ -212,7 +228,7 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       continue;
     }
     if (AddUndecided(attempt.unanswered(), reply.answer, review) ||
-        (attempt.needs_conversion() && AddUnconverted(reply.answer, review)))
+        (attempt.needs_conversion() && AddUnconverted(reply.answer.unconverted, review)))
       continue;
     if (is_overrun) {
       FreeMemory(inputs, meter, reply);
@@ -227,15 +243,15 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       review.memo.counts.clear();
       return Step::kWaits;
     }
-    if (inputs.records()) return Record(inputs, reply, answer);
     // A message may quote a Secret. The API server gets it as it is, the log does not.
-    const bool is_logged = !review.undecided.empty() ||
-                           std::ranges::any_of(reply.answer.rows, Failed) ||
-                           (state_.background != nullptr && !reply.answer.rows.empty());
+    const bool has_results = std::ranges::any_of(reply.answer.rows, Failed) ||
+                             (state_.background != nullptr && !reply.answer.rows.empty());
+    const bool is_logged = !review.undecided.empty() || (has_results && !inputs.records());
     if (is_logged && inputs.HasUnmaskedSecrets(reply.request)) {
       review.masks_secrets = true;
       continue;
     }
+    if (inputs.records()) return Record(inputs, reply, request.traceparent, answer);
     answer = Conclude(inputs, attempt, reply, request.traceparent);
     if (state_.observation && reply.http_status == 200) {
       state_.observation->Add(reply, answer.status == 200, review.undecided.empty(), state_.log);
@@ -253,22 +269,12 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
 transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const Attempt& attempt,
                                          const webhooks::Reply& reply,
                                          std::string_view traceparent) {
-  const auto report = [&](const policy::PolicyInfo& policy, const std::string& why) {
-    state_.log.Write(telemetry::Level::kWarning, "a policy could not be evaluated",
-                     {{"policyKind", policy.kind},
-                      {"policyNamespace", policy.ns},
-                      {"policy", policy.name},
-                      {"problem", secrets_.Masked(why)},
-                      {"uid", reply.request.uid},
-                      {"traceparent", traceparent}});
-    return arena_.Join({policy.kind, " ", policy.name, " could not be evaluated: ", why});
-  };
   const bool caller_fails_closed = inputs.endpoint.fails_open() == false;
   const auto enforces = [&](const policy::PolicyInfo& policy) {
     return Enforces(inputs.generation, policy);
   };
   for (const Review::Undecided& item : inputs.review.undecided) {
-    const std::string_view why = report(*item.policy, item.why);
+    const std::string_view why = ReportUndecided(*item.policy, item.why, reply, traceparent);
     if (enforces(*item.policy) &&
         lookup::WithholdsVerdict(*item.policy, reply.answer,
                                  caller_fails_closed || state_.ignores_failures))
@@ -283,7 +289,8 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
   if (cause != nullptr &&
       (caller_fails_closed ||
        (is_outdated && cause->policy->type->family != policy::Family::kKyvernoCel))) {
-    return NoVerdict(Refusal::kLookUp, report(*cause->policy, cause->why));
+    return NoVerdict(Refusal::kLookUp,
+                     ReportUndecided(*cause->policy, cause->why, reply, traceparent));
   }
   Count(inputs.generation, reply, traceparent);
   if (state_.kyverno_metrics && reply.problem.empty())
@@ -302,13 +309,18 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
 
 // The request is allowed only once it is in the journal, so that no crash can lose it.
 Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::Reply& reply,
-                                transport::HttpAnswer& answer) {
+                                std::string_view traceparent, transport::HttpAnswer& answer) {
   using background::Recording;
   using background::Unrecorded;
   Review& review = inputs.review;
   const Unrecorded otherwise = review.is_user_excluded                ? Unrecorded::kExcluded
                                : inputs.endpoint.fails_open() == true ? Unrecorded::kAdmitted
                                                                       : Unrecorded::kRejected;
+  if (inputs.hook != nullptr && review.receipt == nullptr) {
+    AddUnconverted(
+        PoliciesNeedingAnotherVersion(*inputs.generation.catalog, *inputs.hook, reply.request),
+        review);
+  }
   const bool can_record = state_.background != nullptr &&
                           (review.undecided.empty() || otherwise != Unrecorded::kRejected);
   if (can_record && review.receipt == nullptr) {
@@ -326,13 +338,17 @@ Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::R
     answer = NoVerdict(Refusal::kTooLarge, review.receipt->too_large);
     return Step::kAnswered;
   }
-  answer = (state == Recording::kStored && review.undecided.empty()) || review.is_user_excluded
-               ? transport::HttpAnswer{.status = reply.http_status,
-                                       .content_type = reply.content_type,
-                                       .body = reply.body}
-               : NoVerdict(Refusal::kLookUp,
-                           "the request triggers a generate or mutate-existing rule, and could not "
-                           "be recorded");
+  if ((state == Recording::kStored && review.undecided.empty()) || review.is_user_excluded) {
+    answer = {.status = reply.http_status, .content_type = reply.content_type, .body = reply.body};
+    return Step::kAnswered;
+  }
+  std::vector<std::string_view> problems;
+  if (state != Recording::kStored)
+    problems.emplace_back(
+        "the request triggers a generate or mutate-existing rule, and could not be recorded");
+  for (const Review::Undecided& item : review.undecided)
+    problems.push_back(ReportUndecided(*item.policy, item.why, reply, traceparent));
+  answer = NoVerdict(Refusal::kLookUp, arena_.JoinAll(problems, "; "));
   return Step::kAnswered;
 }
 

@@ -48,7 +48,9 @@ class Reviewer {
   transport::HttpAnswer Conclude(const Attempt::Inputs& inputs, const Attempt& attempt,
                                  const webhooks::Reply& reply, std::string_view traceparent);
   Step Record(const Attempt::Inputs& inputs, const webhooks::Reply& reply,
-              transport::HttpAnswer& answer);
+              std::string_view traceparent, transport::HttpAnswer& answer);
+  std::string_view ReportUndecided(const policy::PolicyInfo& policy, const std::string& why,
+                                   const webhooks::Reply& reply, std::string_view traceparent);
   void Count(const Generation& generation, const webhooks::Reply& reply,
              std::string_view traceparent);
   void LogResult(const webhooks::Reply& reply, const policy::ResultRow& row,

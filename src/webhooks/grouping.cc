@@ -348,22 +348,25 @@ void Grouping::AddInOrder(HookPlan hook, std::vector<HookPlan>& out) const {
 }
 
 // Namespaces that need the same webhook share it. Beyond a bound the others share one, in which the
-// engine converts between versions if it can.
+// engine converts between versions if it can. It converts no request that is recorded.
 void Grouping::AddTenants(std::vector<HookPlan> hooks, std::vector<HookPlan>& out) const {
   struct TenantRules {
     RuleList bounded;
     std::string text;  // of `bounded`, as a webhook has them
     std::string versions;
+    std::string unconvertible_versions;
   };
   MatchCache<TenantRules> known;
   HookGroups shared;
   for (HookPlan& hook : hooks) {
-    const auto& [bounded, text, versions] = known.Get(hook.rules, [&] {
+    const auto& [bounded, text, all_versions, unconvertible_versions] = known.Get(hook.rules, [&] {
       base::Arena arena;
       const RuleList rules = BoundedRules(hook.rules.ToVector(), kMaxTenantRules);
       return TenantRules{rules, json::ToString(MergedRules(rules, types_, hook.mutating, arena)),
+                         NamedVersions(hook.rules, types_),
                          NamedVersions(hook.rules, types_, /*only_unconvertible=*/true)};
     });
+    const std::string& versions = hook.records() ? all_versions : unconvertible_versions;
     hook.rules = bounded;
     hook.key += " tenants";
     int timeout = 0;
