@@ -1,7 +1,6 @@
 """Fixtures for `portcullis serve` with a folder of policies: the server, a policy on ConfigMaps, and requests for it."""
 import functools
 import json
-import ssl
 
 from script import BINARY, check, work  # adds tests/harness to the module path
 import serving
@@ -47,7 +46,7 @@ class Server(serving.Server):
         return work / f"{self.folder.name}.log"
 
     def trust(self):
-        return ssl.create_default_context(cafile=str(self.authority))
+        return serving.trust_in(self.authority)
 
     def says(self, *texts):
         """Whether whoever asks for details is told this, at last."""

@@ -28,7 +28,7 @@ import server  # noqa: E402
 from checks import check, counts, finish, skip  # noqa: E402, F401
 from cluster import ADM, FAMILIES, Cluster  # noqa: E402
 from finding import find_tests, run_test  # noqa: E402, F401
-from serving import PORTS, Server, free_port, probe_trust  # noqa: E402, F401
+from serving import PORTS, Server, free_port, probe_trust, trust_in  # noqa: E402, F401
 from tally import BINARY, SLOWDOWN, use_installed_programs  # noqa: E402, F401
 from waiting import NO_ANSWER, PATIENCE, eventually, require, wait_for  # noqa: E402, F401
 
@@ -255,7 +255,7 @@ class Webhook(Server):
         return json.loads(done.stdout)["items"]
 
     def trust(self):
-        context = ssl.create_default_context(cafile=str(self.folder / "ca.crt"))
+        context = trust_in(self.folder / "ca.crt")
         context.check_hostname = False  # probes come by address, whatever the name in the certificate
         return context
 

@@ -32,11 +32,22 @@ def free_port(neighbours=1):
             return port
 
 
+def with_cheap_curve(context):
+    """A system may prefer the curve P-384, with which a handshake costs three times as much."""
+    context.set_ecdh_curve("prime256v1")
+    return context
+
+
 def probe_trust():
     """As a node's probes have it, which look at no certificate."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context = with_cheap_curve(ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     return context
+
+
+def trust_in(authority):
+    """`authority` is the file of a CA."""
+    return with_cheap_curve(ssl.create_default_context(cafile=str(authority)))
 
 
 class Server:

@@ -162,6 +162,7 @@ class Api:
         self.ctx = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self.ctx.check_hostname = False
         self.ctx.verify_mode = ssl.CERT_NONE
+        self.ctx.set_ecdh_curve("prime256v1")  # much cheaper than P-384, which a system may prefer
         self.local = threading.local()
         self.kinds = {}
 

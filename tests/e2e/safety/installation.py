@@ -64,8 +64,9 @@ class Site(stage.Stage):
         status, _, errors = self.kubectl("apply", "--server-side", "--validate=false", "-k", stage.ROOT / "deploy" / directory)
         if status != 0:
             sys.exit(errors)
-        self.kubectl.wait_for_crds()
-        self.api.discover()
+        if directory == "crds":
+            self.kubectl.wait_for_crds()
+            self.api.discover()
 
     def replica(self, *options, asked=True, proxy=None, direct=False, memory="256MiB", binary=None):
         """`asked`: the Service leads to it."""
