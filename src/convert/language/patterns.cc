@@ -47,10 +47,14 @@ std::vector<std::vector<std::string>> TermsOf(std::string_view text) {
 
 class PatternTranslator {
  public:
-  // With `missing_key`, which is an Entry::track, the outcome is about values that have neither
-  // that key nor a negated one. `misses_key` then holds where the matcher looks for the key.
+  // With `missing_key`, which is an Entry::track, the outcome is about values without that key, and
+  // `misses_key` holds where the matcher looks for it. A negation anchor does not fail then,
+  // because its own failure is never an error.
   explicit PatternTranslator(const Scope& scope, std::optional<std::uint32_t> missing_key = {})
-      : scope_(scope), job_(scope.job()), missing_key_(missing_key) {}
+      : scope_(scope),
+        job_(scope.job()),
+        missing_key_(missing_key),
+        ignores_negations_(missing_key.has_value()) {}
 
   // A missing value is matched as null.
   PatternOutcome Match(const PatternNode& node, const Cases& value) {
@@ -70,6 +74,13 @@ class PatternTranslator {
   }
 
  private:
+  // For an anchor that asks only whether the value passes.
+  PatternOutcome Ask(const PatternNode& node, const Cases& value) const {
+    PatternTranslator inner = *this;
+    inner.ignores_negations_ = false;
+    return inner.Match(node, value);
+  }
+
   PatternOutcome MatchCase(const PatternNode& node, const Case& value) {
     using Kind = PatternNode::Kind;
     if (node.kind == Kind::kScalar) return {Not(FitsScalars(node.pattern, value))};
@@ -131,7 +142,7 @@ class PatternTranslator {
     for (const PatternNode* wanted : node.items) {
       if (wanted->kind != PatternNode::Kind::kMap) return Bool(false);
       const Case item = ItemOf(list);
-      const PatternOutcome each = Match(*wanted, {item});
+      const PatternOutcome each = Ask(*wanted, {item});
       found.push_back(Loop("exists", list.value, item.value, each.Passes()));
       misses_key = Or(misses_key, Loop("exists", list.value, item.value, each.misses_key));
     }
@@ -144,7 +155,7 @@ class PatternTranslator {
     if (entry.track == missing_key_ && !IsTrue(is_there))
       return {.skips = Bool(entry.anchor == Anchor::kCondition), .misses_key = Not(is_there)};
     if (entry.must_exist) return {Not(When(member, State::kValue))};
-    if (entry.anchor == Anchor::kNegation) return {missing_key_ ? Bool(false) : is_there};
+    if (entry.anchor == Anchor::kNegation) return {ignores_negations_ ? Bool(false) : is_there};
     if (entry.anchor == Anchor::kExistence) {
       PatternOutcome out;
       out.fails = Where(member, [&](const Case& list) {
@@ -152,7 +163,8 @@ class PatternTranslator {
       });
       return out;
     }
-    PatternOutcome inner = Match(*entry.node, member);
+    const bool asks = entry.anchor == Anchor::kCondition || entry.anchor == Anchor::kGlobal;
+    PatternOutcome inner = asks ? Ask(*entry.node, member) : Match(*entry.node, member);
     switch (entry.anchor) {
       case Anchor::kEquality:
         return {And(is_there, inner.fails), And(is_there, inner.skips),
@@ -175,7 +187,12 @@ class PatternTranslator {
     Exprs misses;
     for (const Entry& entry : node.anchored) {
       const PatternOutcome outcome = MatchEntry(entry, map);
-      misses.push_back(outcome.misses_key);
+      // The matcher looks for a map's own keys before any entry can fail.
+      if (entry.track == missing_key_) {
+        misses.push_back(outcome.misses_key);
+      } else if (!IsFalse(outcome.misses_key)) {
+        misses.push_back(And(Or(Or(own_skips), Not(Or(fails))), outcome.misses_key));
+      }
       if (entry.anchor == Anchor::kCondition) own_skips.push_back(outcome.skips);
       if (!IsFalse(outcome.skips_globally))
         own_skips.push_back(And(Not(Or(fails)), outcome.skips_globally));
@@ -330,6 +347,7 @@ class PatternTranslator {
   const Scope& scope_;
   Job& job_;
   const std::optional<std::uint32_t> missing_key_;
+  bool ignores_negations_;
 };
 
 // Also escaped ones. The `$(cat file)` of a shell script is none, because it has a blank.
