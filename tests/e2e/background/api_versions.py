@@ -98,3 +98,12 @@ def test_unconverted_triggers_are_not_lost_silently(site, ns):
     )
     answer = create_and_delete(site, ns, "v1")
     stage.check("Fail rejects it", why in answer.message, answer)
+    widened = noting("fail", ns, "*", tenant=True)
+    assert site.remove(widened).allowed
+    site.enact(widened)
+    assert site.remove(thing("Gadget", "v1", ns, "example.com/v1")).allowed
+    work_off_requests(site)
+    found = data_of(site, "fail-v1", ns)
+    stage.check(
+        "a rule for all versions runs", found == {"seen": "example.com/v1"}, found
+    )
