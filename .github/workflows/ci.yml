@@ -36,7 +36,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(inputs.command && format('["{0}"]', inputs.cache) || '["test", "cluster", "sanitized", "threads", "tidy"]') }}
+        part: ${{ fromJSON(inputs.command && format('["{0}"]', inputs.cache) || '["test", "cluster", "parsers", "sanitized", "threads", "tidy"]') }}
     runs-on: ubuntu-24.04
     container:
       image: debian:12
