@@ -41,6 +41,7 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 if(PORTCULLIS_TESTS)
   add_subdirectory(tests)
+  add_custom_target(parser_replays)  # see fuzz/CMakeLists.txt
 endif()
 if(PORTCULLIS_TESTS OR PORTCULLIS_FUZZ)
   add_subdirectory(fuzz)

@@ -41,12 +41,20 @@ pc_fuzz(autogen pc_autogen)
 pc_fuzz(x509 pc_functions)
 pc_fuzz(template pc_variables pc_json)
 pc_fuzz(http pc_transport)
-pc_fuzz(review review_scenes)
-pc_fuzz(webhooks pc_webhooks pc_yaml)
-pc_fuzz(kubeconfig pc_kube)
 pc_fuzz(sigstore pc_signature)
 pc_fuzz(notary pc_signature)
 pc_fuzz(registry pc_registry)
+
+# The targets above are the test other/parsers. Those below need the policy engine, which doubles the build.
+if(PORTCULLIS_TESTS)
+  get_directory_property(replays TESTS)
+  set_tests_properties(${replays} PROPERTIES LABELS parsers)
+  add_dependencies(parser_replays ${replays})
+endif()
+
+pc_fuzz(review review_scenes)
+pc_fuzz(webhooks pc_webhooks pc_yaml)
+pc_fuzz(kubeconfig pc_kube)
 
 add_library(review_scenes STATIC review_scenes.cc)
 target_link_libraries(review_scenes PUBLIC pc_webhooks pc_json pc_yaml PRIVATE pc_warnings)
