@@ -144,3 +144,4 @@ def test_a_clone_stays_until_its_mark_has_room(site, ns):
     becomes("it goes once there is room", lambda: data_of(site, "clone", ns), None)
     site.put(source)
     becomes("and returns with its source", lambda: data_of(site, "clone", ns), V1)
+    check("no filler is written back", "are written back" not in replica.log())

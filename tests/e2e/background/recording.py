@@ -22,7 +22,10 @@ def user(name):
 
 
 def fill_journal(site, shards=REQUEST_SHARDS):
-    site.put(*(shard | {"data": {"filler": base64.b64encode(bytes(2**20 - 10)).decode()}} for shard in shards))
+    """With the annotation that replicas write. Otherwise the leader would write a removed filler back."""
+    for shard in shards:
+        metadata = shard["metadata"] | {"annotations": {"portcullis/journal": "written"}}
+        site.put(shard | {"metadata": metadata, "data": {"filler": base64.b64encode(bytes(2**20 - 10)).decode()}})
 
 
 def entries_of(site, shard):
