@@ -6,6 +6,7 @@ import stage
 from safety.objects import thing
 
 from background.common import ALL, data_of, generates
+from background.labels import namespaced
 from background.recording import work_off_requests
 
 VERSIONS = ("v1", "v2")
@@ -21,10 +22,7 @@ def noting(name, ns, *versions, tenant=False):
     policy = generates(
         name, ns, seen, {"kinds": kinds, "operations": ["DELETE"]}, synchronize=False
     )
-    if tenant:
-        policy["kind"], policy["metadata"]["namespace"] = "Policy", ns
-        del policy["spec"]["rules"][0]["match"]["any"][0]["resources"]["namespaces"]
-    return policy
+    return namespaced(policy, ns) if tenant else policy
 
 
 def start_with_tenants(site, count):
