@@ -160,6 +160,7 @@ void Election::Rest(const ApiAnswer& answer) {
 void Election::Release() {
   if (std::exchange(releasing_, true)) return;
   timer_.Stop();
+  retried_ = false;
   if (!calling_) GiveBack();
 }
 
@@ -172,7 +173,11 @@ void Election::GiveBack() {
                 .method = "PUT",
                 .body = lease_.GivenBack(MicrosNow()),
                 .silence = kLeaseSilence},
-               [this](const ApiAnswer&) { released_ = true; });
+               [this](const ApiAnswer& answer) {
+                 // Other replicas write annotations, above all during a rollout.
+                 if (answer.is_conflict() && !std::exchange(retried_, true)) return Read();
+                 released_ = true;
+               });
 }
 
 }  // namespace portcullis::kube

@@ -191,9 +191,10 @@ base::Result<void> Unregister(const kube::ApiServer& server, const std::string& 
   // A failure here must not stop an uninstall.
   if (const base::Result<void> marked = remover.MarkPoliciesNotReady(); !marked.ok() && warn)
     warn(marked.error().message);
+  // The Lease goes first, because a replica that still leads would issue a new certificate.
+  PC_TRY(remover.Delete(lease));
   PC_TRY(remover.Delete("/api/v1/namespaces/" + service_namespace + "/secrets/" + service_name +
                         "-certificate"));
-  PC_TRY(remover.Delete(lease));
   return {};
 }
 
