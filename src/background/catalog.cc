@@ -304,6 +304,15 @@ bool TriggerRule::WorksAs(std::int64_t other) const {
   return other == digest || std::ranges::count(equal_digests, other) != 0;
 }
 
+bool TriggerRule::Covers(const match::AdmissionRequest& request,
+                         const match::GroupVersionResource& resource) const {
+  const auto names_it = [&](const match::Rule& one) {
+    return one.MatchesResource(request, resource);
+  };
+  const std::string& ns = policy->info->ns;
+  return (ns.empty() || ns == request.ns) && std::ranges::any_of(resources, names_it);
+}
+
 bool TriggerRule::MatchesEvents() const {
   bool has_objects = false;
   for (const match::Rule& rule : resources) {

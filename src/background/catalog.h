@@ -120,6 +120,9 @@ struct TriggerRule : policy::FollowUpRule {
   bool watches_updates() const { return follows_watch() && (synchronizes || !is_volatile); }
   // Whether a recorded update only tells which request has made a change that the watch shows.
   bool TakesUpdatesAsEvidence() const { return follows_watch() && synchronizes; }
+  // Whether it names `resource`, and its policy may act in the namespace of the request.
+  bool Covers(const match::AdmissionRequest& request,
+              const match::GroupVersionResource& resource) const;
   // Whether Kyverno surely runs it again when it or its source is edited.
   bool RerunsInKyverno() const;
   // Whether the version with this digest does the same for each trigger.

@@ -40,15 +40,6 @@ std::string VersionProblems(const Environment& env, const ApiResources& served) 
   return base::Join(out, "; ");
 }
 
-// Whether the rule names the request's resource, and its policy may act in that namespace.
-bool CoversResource(const TriggerRule& rule, const match::AdmissionRequest& request) {
-  const auto has_resource = [&](const match::Rule& one) {
-    return one.MatchesResource(request, request.resource);
-  };
-  const std::string& ns = rule.policy->info->ns;
-  return (ns.empty() || ns == request.ns) && std::ranges::any_of(rule.resources, has_resource);
-}
-
 // Whether the leader must see the request for this rule. `rows` are the results of the webhook.
 // `for_deletion` adds the updates after which the rule may no longer generate its objects.
 bool Concerns(const match::AdmissionRequest& request, std::span<const policy::ResultRow> rows,
@@ -62,7 +53,7 @@ bool Concerns(const match::AdmissionRequest& request, std::span<const policy::Re
   };
   if (std::ranges::any_of(rows, names_it)) return true;
   // The update that takes a trigger out of the rule has no result.
-  return may_delete && rule.tells_apart != nullptr && CoversResource(rule, request) &&
+  return may_delete && rule.tells_apart != nullptr && rule.Covers(request, request.resource) &&
          rule.tells_apart(request.old_object, request.object);
 }
 
@@ -333,7 +324,7 @@ std::shared_ptr<const Receipt> Runtime::Record(
     const bool needs_it = rule.NeedsRecord(request.operation, request.sub_resource);
     const auto concerns_it = [&](bool for_deletion) {
       if (std::ranges::count(undecided, rule.policy->info) != 0)
-        return CoversResource(rule, request);
+        return rule.Covers(request, request.resource);
       return Concerns(request, rows, rule, for_deletion);
     };
     if (!rule.IsEnabled(env_.enabled) ||

@@ -18,15 +18,10 @@ std::vector<const policy::PolicyInfo*> PoliciesNeedingAnotherVersion(
   for (const background::TriggerRule& rule : catalog.rules()) {
     const policy::PolicyInfo* policy = rule.policy->info;
     if (policy->ns != request.ns || !hook.policies.contains(policy)) continue;
-    const auto names = [&](const match::GroupVersionResource& resource) {
-      return std::ranges::any_of(rule.resources, [&](const match::Rule& one) {
-        return one.MatchesResource(request, resource);
-      });
-    };
     const auto names_kind = [&](const schema::Kind* kind) {
-      return names({kind->group, kind->version, kind->plural});
+      return rule.Covers(request, {kind->group, kind->version, kind->plural});
     };
-    if (names(request.resource)) served.insert(policy);
+    if (rule.Covers(request, request.resource)) served.insert(policy);
     if (rule.NeedsRecord(request.operation, request.sub_resource) &&
         std::ranges::any_of(versions, names_kind) && std::ranges::count(out, policy) == 0)
       out.push_back(policy);
