@@ -90,7 +90,7 @@ def lacks(cluster, file):
     for replica in cluster.replicas():
         problems += [
             line
-            for line in replica.log.read_text().splitlines()
+            for line in replica.log.read_text(errors="replace").splitlines()
             if "does not allow" in line and any(name in line for name in names)
         ]
     return [*filter(None, problems), *refused_requests(cluster, start)]

@@ -112,7 +112,8 @@ def remove_with_its_grant(cluster, policy):
         cluster,
         "a new leader says what it may not delete",
         lambda: any(
-            "cannot delete NetworkPolicy shop/closed" in pod.log.read_text()
+            "cannot delete NetworkPolicy shop/closed"
+            in pod.log.read_text(errors="replace")
             for pod in cluster.replicas()
             if pod not in old
         ),

@@ -25,6 +25,7 @@ sys.path.append(str(ROOT / "tests/harness"))
 sys.dont_write_bytecode = True
 import programs  # noqa: E402
 import server  # noqa: E402
+from audit_log import AuditReader  # noqa: E402, F401
 from checks import check, counts, finish, skip  # noqa: E402, F401
 from cluster import ADM, FAMILIES, Cluster  # noqa: E402
 from finding import find_tests, run_test  # noqa: E402, F401

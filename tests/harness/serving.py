@@ -80,7 +80,7 @@ class Server:
         self.process.wait()
 
     def log(self):
-        return self.log_file.read_text()
+        return self.log_file.read_text(errors="replace")  # the server may be in the middle of a character
 
     def trust(self):
         return probe_trust()

@@ -9,6 +9,7 @@ import time
 import uuid
 
 import builders
+from audit_log import AuditReader
 from hooks import Hooks
 from normal import clean_input
 from server import PORTS, Api
@@ -47,7 +48,7 @@ class Cluster:
         self.gen = 0
         self.active = []  # policies created and not yet deleted
         self.sentinel = []  # sentinel objects
-        self.audit_pos, self.audit = 0, {}
+        self.audit_reader, self.audit = AuditReader(os.path.join(work, "audit.log")), {}
         self.ca = base64.b64encode(open(os.path.join(work, "pki", "ca.crt"), "rb").read()).decode()
         for _ in range(600):
             try:
@@ -175,15 +176,9 @@ class Cluster:
     def audit_of(self, aid, wait=2.0):
         end = time.time() + wait
         while True:
-            with open(os.path.join(self.work, "audit.log"), "rb") as f:
-                f.seek(self.audit_pos)
-                data = f.read()
-            cut = data.rfind(b"\n") + 1
-            for line in data[:cut].splitlines():
-                e = json.loads(line)
+            for e in self.audit_reader.new_entries():
                 if e.get("stage") in ("ResponseComplete", "Panic"):
                     self.audit[e["auditID"]] = e.get("annotations", {})
-            self.audit_pos += cut
             if aid in self.audit:
                 return self.audit.pop(aid)
             if time.time() > end:

@@ -2,8 +2,8 @@
 
 import collections
 import datetime
-import json
 
+from stage import AuditReader
 from whole_cluster.control_plane import Object
 from whole_cluster.installation import WholeCluster
 
@@ -14,12 +14,11 @@ OURS = "system:serviceaccount:portcullis:"
 def writes(cluster: WholeCluster, account: str, begin: float = 0, end: float = float("inf")) -> list[Object]:
     """Of the users whose names start so, each with its `time`. Reviews and dry runs store nothing, and the log has no Leases."""
     found = []
-    with open(cluster.audit_log) as log:
-        for entry in (json.loads(line) for line in log if account in line and line.endswith("\n")):
-            entry["time"] = datetime.datetime.fromisoformat(entry["stageTimestamp"]).timestamp()
-            if (entry["user"]["username"].startswith(account) and entry["verb"] in WRITES and begin <= entry["time"] < end
-                    and not entry["objectRef"]["resource"].endswith("reviews") and "dryRun" not in entry["requestURI"]):
-                found.append(entry)
+    for entry in AuditReader(cluster.audit_log).new_entries(account):
+        entry["time"] = datetime.datetime.fromisoformat(entry["stageTimestamp"]).timestamp()
+        if (entry["user"]["username"].startswith(account) and entry["verb"] in WRITES and begin <= entry["time"] < end
+                and not entry["objectRef"]["resource"].endswith("reviews") and "dryRun" not in entry["requestURI"]):
+            found.append(entry)
     return found
 
 

@@ -1,6 +1,5 @@
 """What happens to the node and to Portcullis. Each step begins with a ready release and its policies in force."""
 
-import json
 import time
 from collections.abc import Callable
 
@@ -27,15 +26,11 @@ class Refusals:
     """The requests that webhooks have refused since this object was made. They end a wait that could otherwise only time out."""
 
     def __init__(self, cluster: RealCluster) -> None:
-        self.cluster, self.offset = cluster, cluster.audit_log.stat().st_size
+        self.cluster, self.reader = cluster, stage.AuditReader(cluster.audit_log, cluster.audit_log.stat().st_size)
         self.entries: list[Object] = []
 
     def find(self, user: str, resource: str, text: str) -> str:
-        with open(self.cluster.audit_log, "rb") as log:
-            log.seek(self.offset)
-            lines = [line for line in log if line.endswith(b"\n")]
-        self.offset += sum(map(len, lines))
-        self.entries += [entry for entry in map(json.loads, lines) if "objectRef" in entry and "message" in entry.get("responseStatus", {})]
+        self.entries += [entry for entry in self.reader.new_entries() if "objectRef" in entry and "message" in entry.get("responseStatus", {})]
         for entry in self.entries:
             message = entry["responseStatus"]["message"]
             if (entry["user"]["username"], entry["objectRef"].get("resource")) == (user, resource) and text in message:

@@ -84,7 +84,7 @@ class WholeCluster(ControlPlane):
         return [pod for pod in list(self.pods.values()) if pod.is_alive() and pod.pod["spec"]["restartPolicy"] == "Always"]
 
     def crashes(self) -> list[str]:
-        return [f"{pod.name} exited with {pod.crashes}: {pod.log.read_text()[-2000:]}" for pod in list(self.pods.values()) if pod.crashes]
+        return [f"{pod.name} exited with {pod.crashes}: {pod.log.read_text(errors='replace')[-2000:]}" for pod in list(self.pods.values()) if pod.crashes]
 
 
 @contextlib.contextmanager

@@ -1,6 +1,6 @@
 """Writes objects into a whole cluster, and reads what their status and the audit log say."""
 
-import json
+from stage import AuditReader
 
 ONE_REPLICA = (
     "--set=replicas=1",
@@ -55,12 +55,9 @@ def unmet(cluster, policy):
 
 def refused_requests(cluster, offset):
     """The verbs and resources that RBAC has refused to Portcullis since the audit log had this size."""
-    with cluster.audit_log.open("rb") as log:
-        log.seek(offset)
-        events = [json.loads(line) for line in log.read().split(b"\n")[1:-1]]
     return {
         (event["verb"], event.get("objectRef", {}).get("resource"))
-        for event in events
+        for event in AuditReader(cluster.audit_log, offset).new_entries()
         if "system:serviceaccounts:portcullis" in event["user"].get("groups", [])
         and event.get("annotations", {}).get("authorization.k8s.io/decision")
         == "forbid"

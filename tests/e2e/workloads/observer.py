@@ -2,11 +2,11 @@
 
 import collections
 import dataclasses
-import json
 import threading
 import time
 from collections.abc import Callable
 
+from stage import AuditReader
 from whole_cluster.control_plane import NODE, ControlPlane, Object
 
 QUIET = 3  # seconds without a write, after which the cluster is at rest
@@ -74,15 +74,11 @@ class Observer:
                               {"metadata": {"name": metadata["name"]}, "target": {"kind": "Node", "name": NODE}})
 
     def read_audit_log(self) -> None:
-        with open(self.cluster.audit_log) as log:
-            line = ""
-            while True:
-                line += log.readline()
-                if line.endswith("\n"):
-                    self.on_request(json.loads(line))
-                    line = ""
-                else:
-                    time.sleep(0.05)
+        reader = AuditReader(self.cluster.audit_log)
+        while True:
+            for entry in reader.new_entries():
+                self.on_request(entry)
+            time.sleep(0.05)
 
     def on_request(self, entry: Object) -> None:
         target, status = entry.get("objectRef", {}), entry.get("responseStatus", {})
