@@ -38,12 +38,15 @@ class ObjectWatch {
   std::string path() const { return informer_.target().Describe(); }
 
   // Takes the response to a write, ahead of its event. Null: the object was deleted.
+  // A response can arrive after later events, and must not undo them.
   void Put(const doc::Value& object) {
     base::Arena arena;
     if (object.is_map()) {
-      informer_.Apply(object, false);
+      if (!informer_.HasPassed(MetadataField(object, "resourceVersion")))
+        informer_.Apply(object, false);
     } else if (const base::Result<doc::Value> known = json::Parse(text(), arena); known.ok()) {
       informer_.Apply(*known, true);
+      Refresh();  // a deletion has no version, so `known` may be a newer object of that name
     }
   }
   // Reads the object again, for it is not as it seemed to be.

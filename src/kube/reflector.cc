@@ -71,6 +71,8 @@ void OpenWatches::Distrust() const {
   for (Reflector* reflector : all) reflector->ListSoon();
 }
 
+bool Reflector::HasPassed(std::string_view version) const { return IsOlder(version, version_); }
+
 void Reflector::ListSoon() {
   client_.Cancel(call_);
   silence_.Stop();

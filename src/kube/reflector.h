@@ -68,6 +68,8 @@ class Reflector : private WatchLimit::Member {
   // False after a list whose token expired, until the watch has caught up with its last page. Until
   // then, a known change does not imply that all earlier ones are known.
   bool is_consistent() const { return last_page_version_.empty(); }
+  // Whether the watch has got beyond this resourceVersion. False while it is to start afresh.
+  bool HasPassed(std::string_view version) const;
   // Why the last call failed, and its HTTP status; empty and 0 after a success.
   const std::string& problem() const { return problem_; }
   int problem_status() const { return problem_status_; }

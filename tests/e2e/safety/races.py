@@ -1,22 +1,33 @@
-"""A replica stops, or Portcullis is uninstalled, while somebody else is writing."""
+"""Somebody else writes the Lease, the certificate or the webhook configuration between two steps of Portcullis."""
 
 import itertools
 import json
 import signal
+import threading
 
 import stage
 from operators import run
 from stage import check
 
 from safety.fault_proxy import FaultProxy
-from safety.installation import LEASE
-from safety.objects import RBAC, binding, thing
+from safety.installation import CONFIGURATIONS, LEASE
+from safety.objects import RBAC, binding, thing, validating
 
+CONFIGURATION = CONFIGURATIONS % "validating"
 SECRET = "/api/v1/namespaces/portcullis/secrets/portcullis-certificate"
 
 
 def lease_calls(replica):
     return [method for method, target in replica.proxy.calls if target == LEASE]
+
+
+def wait_for_beats(replica):
+    """The replica acts on what it has seen after each look at the Lease."""
+    count = len(lease_calls(replica))
+    check(
+        "the replica goes on",
+        stage.wait_for(lambda: len(lease_calls(replica)) >= count + 2),
+    )
 
 
 def test_a_leader_hands_over_after_another_write_to_the_lease(site):
@@ -60,11 +71,7 @@ def test_uninstalling_leaves_no_key_behind(site):
 
     def let_the_replica_react(_, body):
         if slow.calls[-1] == ("DELETE", SECRET):
-            count = len(lease_calls(replica))
-            check(
-                "the replica goes on",
-                stage.wait_for(lambda: len(lease_calls(replica)) >= count + 3),
-            )
+            wait_for_beats(replica)
         return body
 
     slow.rewrite = let_the_replica_react
@@ -91,3 +98,48 @@ def test_uninstalling_leaves_no_key_behind(site):
     finally:
         del secret["metadata"]["resourceVersion"]
         site.must_create(secret, also=[409])
+
+
+def overtake(replica, method, action):
+    """Holds the response to the next such write of the configuration, until the replica has seen what `action` does."""
+    done = threading.Event()
+
+    def hold(target, body):
+        if target == CONFIGURATION and (method, target) in replica.proxy.calls[first:]:
+            replica.proxy.heal()
+            action()
+            stage.require("the events", replica.proxy.has_relayed_all)
+            wait_for_beats(replica)
+            done.set()
+        return body
+
+    first, replica.proxy.rewrite = len(replica.proxy.calls), hold
+    return done
+
+
+def test_a_deletion_overtakes_the_response_to_a_write(site):
+    replica = site.replica()
+    site.enact(validating("guard"))
+    stored = site.api.req("GET", CONFIGURATION)[2]
+    done = overtake(replica, "PUT", lambda: site.remove(stored))
+    site.patch(stored, {"webhooks": []})
+    stage.require("the repair", done.is_set)
+    check(
+        "the webhooks come back", stage.wait_for(site.registered), replica.log()[-2000:]
+    )
+
+
+def test_a_creation_overtakes_the_response_to_a_deletion(site):
+    replica = site.replica()
+    site.enact(validating("guard"))
+    stored = site.api.req("GET", CONFIGURATION)[2]
+    del stored["metadata"]["resourceVersion"]
+    done = overtake(replica, "DELETE", lambda: site.must_create(stored))
+    stop = {"metadata": {"annotations": {"portcullis/webhooks": "off"}}}
+    site.patch(site.api.req("GET", LEASE)[2], stop)
+    stage.require("the deletion", done.is_set)
+    check(
+        "the emergency stop holds",
+        stage.wait_for(lambda: not site.registered()),
+        replica.log()[-2000:],
+    )
