@@ -78,6 +78,8 @@ class Account:
 class ChartReplica(stage.Webhook):
     """A process with the arguments and the service account of an installed Deployment."""
 
+    proxy = None  # it reaches the API server directly
+
     def __init__(self, cluster, kubectl, name="portcullis", port=None):
         self.folder, self.port = cluster.folder / f"{name}-{len(cluster.webhooks)}", port or stage.free_port()
         (self.folder / "policies").mkdir(parents=True)

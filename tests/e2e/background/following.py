@@ -110,7 +110,7 @@ def test_a_rotation_reaches_every_unedited_clone(site, ns):
     becomes("only the edit under the rule with operations is held", lambda: backlog(site, "held"), [f"ConfigMap {ns}/named-b"])
     site.patch(source, {"data": V2})
     becomes("the others follow", lambda: [data_of(site, name, ns) for name in names], [V2, V2, V2, {"v": "edited"}])
-    named = [line for line in replica.log().splitlines() if "edits of this rule's objects are undone" in line]
+    named = eventually(lambda: [line for line in replica.log().splitlines() if "edits of this rule's objects are undone" in line]) or []
     check("the log names the rule whose edits Kyverno keeps", len(named) == 1 and "ClusterPolicy plain" in named[0], named)
 
 

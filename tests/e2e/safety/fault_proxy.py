@@ -147,6 +147,7 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
             self.relay(events)
         finally:
             self.server.open_watches.pop(self.client_address[1], None)
+            self.server.stalled.discard(self.client_address[1])  # a new connection may get the same port
             with contextlib.suppress(OSError):
                 socket.socket.shutdown(source, socket.SHUT_RDWR)  # below TLS, which the other thread is using
 

@@ -102,7 +102,8 @@ class Batch:
                 trial.check(RUNS, not trial.is_over, f"it is not ready: {self.cluster.call('GET', path_of(trial.document)).get('status')}"[:600])
         self.observer.wait(lambda: False, 1)  # for Pods that were on their way
         for trial in trials:
-            trial.earlier_pods = set(trial.activity.every_pod)
+            stored = self.cluster.items(f"/api/v1/namespaces/{trial.namespace}/pods")  # the watch may lag
+            trial.earlier_pods = set(trial.activity.every_pod) | {pod["metadata"]["uid"] for pod in stored}
 
     def create_namespace(self, trial: Trial) -> None:
         self.cluster.call("POST", "/api/v1/namespaces", {"metadata": {"name": trial.namespace}})
