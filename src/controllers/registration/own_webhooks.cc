@@ -127,7 +127,8 @@ WebhookChange ChangeOf(const std::string& wanted, const std::string& found,
   base::Arena arena;
   const Value old = found.empty() ? Value::EmptyMap() : *json::Parse(found, arena);
   const bool is_ours = !found.empty() && IsOurs(old, service);
-  if (wanted.empty()) return {is_ours ? Deed::kDelete : Deed::kNone, {}};
+  const bool is_terminating = doc::LookupKeys(old, {"metadata", "deletionTimestamp"}) != nullptr;
+  if (wanted.empty()) return {is_ours && !is_terminating ? Deed::kDelete : Deed::kNone, {}};
   if (!found.empty() && !is_ours) return {Deed::kForeign, {}};
   Value made = WithTrust(*json::Parse(wanted, arena), old, authorities, arena);
   Deed deed = Deed::kCreate;

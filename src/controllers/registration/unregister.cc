@@ -85,6 +85,7 @@ class Remover {
     const kube::ApiAnswer found = Ask({.target = path});
     if (found.is_absent() || (found.ok() && !IsOurs(found.object, service_))) return false;
     if (!found.ok()) return Problem(path, found);
+    if (!kube::MetadataField(found.object, "deletionTimestamp").empty()) return true;
     const kube::ApiAnswer answer = Ask({.target = path, .method = "DELETE"});
     if (answer.is_absent()) return false;
     if (!answer.ok()) return Problem(path, answer);
@@ -180,13 +181,22 @@ base::Result<void> Unregister(const kube::ApiServer& server, const std::string& 
   PC_TRY(remover.SwitchOff(lease));
   // A replica may have been writing a configuration when the switch was turned.
   constexpr std::uint64_t kWriting = 500;
-  for (bool found = true; found;) {
-    found = false;
+  constexpr int kMostRounds = 20;
+  for (int round = 1;; ++round) {
+    std::string found;
     for (const WebhookKind& kind : kWebhookKinds) {
-      PC_ASSIGN(const bool deleted, remover.Delete(std::string(kind.folder) + "/" + service_name));
-      found = found || deleted;
+      const std::string path = std::string(kind.folder) + "/" + service_name;
+      PC_ASSIGN(const bool existed, remover.Delete(path));
+      if (existed) found = path;
     }
-    if (found) remover.Wait(kWriting);
+    if (found.empty()) break;
+    if (round == kMostRounds) {
+      return base::Error(base::ErrorCode::kIo,
+                         found +
+                             ": it still exists after its deletion. Remove its finalizers or stop "
+                             "whatever recreates it, and try again");
+    }
+    remover.Wait(kWriting);
   }
   // A failure here must not stop an uninstall.
   if (const base::Result<void> marked = remover.MarkPoliciesNotReady(); !marked.ok() && warn)
