@@ -185,14 +185,19 @@ void ClusterWatch::OnDiscovered() {
       StoredDocument stored = StoreDocument(kind.resource, object, previous);
       if (kind.resource.kind == "CustomResourceDefinition")
         stored.why_outdated = CheckInstalledCrd(object, previous, log_);
-      if (stored.object != nullptr) options_.policy_changed(stored.object->path);
+      if (stored.object != nullptr) kind.changed.insert(stored.object->path);
       return stored;
+    };
+    // The informer has the objects of a list only after its last page.
+    const auto changed = [this, &kind] {
+      for (const std::string& path : std::exchange(kind.changed, {})) options_.policy_changed(path);
+      Publish();
     };
     kind.added = Now();
     // Small pages, because a CRD can take a megabyte.
     kind.informer = std::make_unique<DocumentInformer>(
         client_, complaints_, kube::WatchTarget{resource.path, {}, name == kCrds ? 10 : 100}, store,
-        [this] { Publish(); });
+        changed);
     kind.informer->Relist(epoch_);
   }
   std::erase_if(documents_, [this](const auto& item) {

@@ -72,6 +72,7 @@ class ClusterWatch final : public ClusterSource {
     lookup::ClusterResource resource;
     std::uint64_t added = 0;
     std::uint64_t missing_since = 0;  // from discovery
+    std::set<std::string> changed;    // the paths that `policy_changed` has yet to get
     std::unique_ptr<DocumentInformer> informer;
   };
 

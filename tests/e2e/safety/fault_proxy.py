@@ -72,6 +72,9 @@ class FaultProxy(http.server.ThreadingHTTPServer):
     def fail(self, part, status):
         self.fault = lambda target: status if part in target else None
 
+    def is_watching(self, part):
+        return any(part in self.watches[port] for port in list(self.open_watches))
+
     def has_relayed_all(self):
         """Whether each watch that is open and not stalled has shown the replica the objects as they are now."""
         return all(watch.is_current(self.api) for port, watch in list(self.open_watches.items()) if port not in self.stalled)

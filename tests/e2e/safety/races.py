@@ -1,8 +1,9 @@
-"""Somebody else writes the Lease, the certificate or the webhook configuration between two steps of Portcullis."""
+"""Somebody else writes one of the objects that Portcullis manages, between two of its steps."""
 
 import itertools
 import json
 import signal
+import subprocess
 import threading
 
 import stage
@@ -28,6 +29,11 @@ def wait_for_beats(replica):
         "the replica goes on",
         stage.wait_for(lambda: len(lease_calls(replica)) >= count + 2),
     )
+
+
+def switch_off(site):
+    stop = {"metadata": {"annotations": {"portcullis/webhooks": "off"}}}
+    site.patch(site.api.req("GET", LEASE)[2], stop)
 
 
 def test_a_leader_hands_over_after_another_write_to_the_lease(site):
@@ -135,11 +141,53 @@ def test_a_creation_overtakes_the_response_to_a_deletion(site):
     stored = site.api.req("GET", CONFIGURATION)[2]
     del stored["metadata"]["resourceVersion"]
     done = overtake(replica, "DELETE", lambda: site.must_create(stored))
-    stop = {"metadata": {"annotations": {"portcullis/webhooks": "off"}}}
-    site.patch(site.api.req("GET", LEASE)[2], stop)
+    switch_off(site)
     stage.require("the deletion", done.is_set)
     check(
         "the emergency stop holds",
         stage.wait_for(lambda: not site.registered()),
         replica.log()[-2000:],
     )
+
+
+def test_a_finalizer_starts_no_loop_of_deletions(site):
+    replica = site.replica()
+    stored = site.api.req("GET", CONFIGURATION)[2]
+    site.patch(stored, {"metadata": {"finalizers": ["example.com/hold"]}})
+    switch_off(site)
+    stage.require(
+        "the deletion", lambda: "deletionTimestamp" in site.get(stored)["metadata"]
+    )
+    command = [stage.BINARY, "webhooks", "remove", "--kubeconfig", site.account.config]
+    done = subprocess.run(
+        command, capture_output=True, text=True, timeout=stage.PATIENCE
+    )
+    check(
+        "uninstalling names the obstacle",
+        done.returncode != 0 and "finalizers" in done.stderr and not done.stdout,
+        done,
+    )
+    deletions = replica.proxy.calls.count(("DELETE", CONFIGURATION))
+    check("the leader deletes once or twice", deletions <= 2, deletions)
+    site.patch(stored, {"metadata": {"finalizers": None}})
+    check("without the finalizer the webhooks go", not site.registered())
+
+
+def test_a_status_changes_before_a_list_of_several_pages(site):
+    policies = [validating(f"p-{number:03}") for number in range(101)]
+    site.put(*policies)
+    replica, collection = site.replica(), "/validatingpolicies?"
+    site.wait_ready(*policies)
+    proxy = replica.proxy
+    stage.require("the events", proxy.has_relayed_all)
+    proxy.fail(collection, 503)
+    stage.require("the end of the watch", lambda: not proxy.is_watching(collection))
+    site.patch(policies[0], {"status": {"conditionStatus": None}}, "/status")
+    check("the status is lost", not site.is_ready(policies[0]))
+
+    def delay_the_last_page(target):
+        if collection in target and "continue=" in target:
+            wait_for_beats(replica)
+
+    proxy.fault = delay_the_last_page
+    check("the status comes back", stage.wait_for(lambda: site.is_ready(policies[0])))
