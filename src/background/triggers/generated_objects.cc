@@ -535,9 +535,11 @@ void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref, const La
 
 void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
   constexpr unsigned kLongestExpected = 10;
+  constexpr unsigned kListedWithin = 2;
+  std::set<Owner> unseen;
   for (auto& [owner, state] : states_.all()) {
     for (Downstream& object : state.objects) {
-      if (object.expected_for) ++*object.expected_for;
+      if (object.expected_for && ++*object.expected_for <= kListedWithin) unseen.insert(owner);
     }
     std::erase_if(state.objects, [](const Downstream& object) {
       return object.expected_for.value_or(0) > kLongestExpected;
@@ -545,6 +547,8 @@ void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
     if (!state.contested.empty() && !keep(owner)) Withdraw(owner);
     if (!state.stale_clones.empty() && !keep(owner)) state.stale_clones.clear();
   }
+  // No event comes for an object that was created and deleted between two lists.
+  for (const Owner& owner : unseen) callbacks_.notify(owner, kResync, nullptr);
   for (auto& [name, sources] : sources_) {
     for (auto& [key, owners] : sources.dependents) std::erase_if(owners, std::not_fn(keep));
     std::erase_if(sources.dependents, [](const auto& item) { return item.second.empty(); });
