@@ -33,6 +33,7 @@ namespace portcullis::background {
 
 class EventRecorder;
 class KyvernoMetrics;
+class UnseenWrites;
 
 enum class Controller : std::uint8_t {
   kReports,
@@ -125,6 +126,7 @@ struct Environment : RuntimeOptions {
   // Thread of the loop only.
   ViewPtr view;
   EventRecorder* events = nullptr;
+  std::weak_ptr<UnseenWrites> unseen_writes;  // while this replica leads
   // For every informer of which there is one for each resource.
   kube::WatchLimit* watch_limit = nullptr;
 };

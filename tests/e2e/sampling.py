@@ -19,7 +19,7 @@ ROTATING = {
     "test_permissions_of_controllers", "test_policies_that_cannot_work_here", "test_controllers_that_are_off", "test_a_version_that_is_no_longer_served",
     # Which objects start a rule, and its retries
     "test_targets_with_kind_patterns", "test_subresource_triggers", "test_a_request_waits_for_its_resource",
-    "test_failed_triggers_are_kept", "test_a_failed_request_ends_with_its_object",
+    "test_failed_triggers_are_kept", "test_a_failed_request_ends_with_its_object", "test_an_object_is_deleted_before_any_list_shows_it",
     # Load on the API server, and memory
     "test_large_crds", "test_entries_are_polled", "test_access_review_is_sent_once", "test_backoff", "test_dead_connection",
     "test_a_replica_holds_requests_up_to_its_limit",

@@ -5,6 +5,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/switches.h"
+#include "background/triggers/unseen_writes.h"
 #include "go/encoding.h"
 #include "json/json.h"
 
@@ -71,6 +72,7 @@ JournalWriter::~JournalWriter() {
 }
 
 void JournalWriter::Set(std::size_t shard, const std::string& key, std::string packed, Done done) {
+  if (const auto unseen = env_.unseen_writes.lock()) unseen->Begin(shard, key, packed);
   std::deque<Batch>& next = shards_[shard].next;
   if (next.empty() || next.back().bytes + packed.size() > kMaxBatchBytes) next.emplace_back();
   next.back().bytes += packed.size();
@@ -102,13 +104,15 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
        {"labels",
         creates ? MapWithoutUnset(arena, {{"app.kubernetes.io/part-of", "portcullis"}}) : Value()},
        {"annotations", MapWithoutUnset(arena, {{kJournalMark, "written"}})}});
-  const auto finish = [this, shard, name](bool is_stored, const std::string& problem) {
+  const auto finish = [this, shard, name](bool is_stored, const std::string& problem,
+                                          std::string_view version = {}) {
     env_.complaints.Tell("write the Secret " + name, problem);
     // A failure is a lasting problem only while it recurs.
     shards_[shard].has_complained = !is_stored;
     if (!is_stored) recovery_.Start(60'000);
     const Batch sent = std::exchange(shards_[shard].sent, {});
     shards_[shard].call = 0;
+    if (const auto unseen = env_.unseen_writes.lock()) unseen->End(shard, sent.entries, version);
     for (const Done& done : sent.waiting) done(is_stored);
     Flush(shard);
   };
@@ -123,7 +127,8 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
   const auto on_answer = [=, this](const kube::ApiAnswer& answer) {
     shards_[shard].is_full = IsTooLarge(answer);
     if (creates && answer.is_conflict()) return Send(shard, /*creates=*/false);
-    if (creates || !IsMissing(answer)) return finish(answer.ok(), answer.problem);
+    if (answer.ok()) return finish(true, {}, MetadataField(answer.object, "resourceVersion"));
+    if (creates || !IsMissing(answer)) return finish(false, answer.problem);
     shards_[shard].call = env_.client.api().Send(
         {.target = SwitchesPath(env_.ns, env_.name), .silence = 5'000}, create_unless_helm_does);
   };

@@ -9,6 +9,7 @@ namespace portcullis::background {
 
 JournalGuard::JournalGuard(Environment& env)
     : env_(env), journal_(env), write_back_(env.loop(), [this] { WriteBack(); }) {
+  env.unseen_writes = unseen_;
   for (std::size_t shard = 0; shard < kJournalShards; ++shard) {
     shards_.emplace_back(env.client.api(), env.complaints,
                          kube::WatchTarget{kube::CollectionPath("", "v1", "secrets", env.ns),
@@ -31,6 +32,8 @@ JournalGuard::Copy JournalGuard::See(std::size_t shard, const doc::Value& secret
     lost_[shard].insert(before->entries.begin(), before->entries.end());
     write_back_.Start(0);
   }
+  if (lost_.empty() && writing_ == 0)
+    unseen_->ForgetUpTo(shard, MetadataField(secret, "resourceVersion"));
   if (follower_) follower_(shard, now.entries, before == nullptr ? nullptr : &before->entries);
   return now;
 }
@@ -45,14 +48,22 @@ void JournalGuard::Follow(Follower follower) {
 
 void JournalGuard::WriteBack() {
   for (const auto& [shard, entries] : std::exchange(lost_, {})) {
-    for (const auto& entry : entries) {
-      journal_.Set(shard, entry.first, entry.second, [this, own = shard, entry](bool is_stored) {
-        if (is_stored) return;
-        lost_[own].insert(entry);
-        write_back_.StartWithin(2000);
-      });
+    for (const auto& [key, seen] : entries) {
+      const std::string packed = unseen_->Newest(shard, key, seen);
+      ++writing_;
+      journal_.Set(shard, key, packed,
+                   std::bind_front(&JournalGuard::OnWrittenBack, this, shard, key, packed));
     }
   }
+}
+
+void JournalGuard::OnWrittenBack(std::size_t shard, const std::string& key,
+                                 const std::string& packed, bool is_stored) {
+  --writing_;
+  // A newer write may have reached the API server before this one.
+  if (is_stored && unseen_->Newest(shard, key, packed) == packed) return;
+  lost_[shard].emplace(key, packed);
+  write_back_.StartWithin(is_stored ? 0 : 2000);
 }
 
 }  // namespace portcullis::background

@@ -8,10 +8,12 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 
 #include "background/environment.h"
 #include "background/triggers/journal.h"
+#include "background/triggers/unseen_writes.h"
 #include "kube/informer.h"
 
 namespace portcullis::background {
@@ -36,11 +38,15 @@ class JournalGuard {
 
   Copy See(std::size_t shard, const doc::Value& secret, const Copy* before);
   void WriteBack();
+  void OnWrittenBack(std::size_t shard, const std::string& key, const std::string& packed,
+                     bool is_stored);
 
   Environment& env_;
   JournalWriter journal_;
   Follower follower_;
   std::map<std::size_t, Entries> lost_;  // by shard
+  std::size_t writing_ = 0;              // entries on their way back
+  const std::shared_ptr<UnseenWrites> unseen_ = std::make_shared<UnseenWrites>();
   net::Timer write_back_;
   std::deque<kube::Informer<Copy>> shards_;
 };

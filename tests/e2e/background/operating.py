@@ -87,6 +87,50 @@ def test_a_forced_upgrade_loses_nothing(site, ns):
     becomes("what is done does not come back", lambda: keys(site, 8), [])
 
 
+def test_a_late_write_back_undoes_nothing(site, ns):
+    """The leader goes on writing the journal before its watch shows that the Secrets were replaced."""
+    def checkpoint():
+        packed = stored(site, journal(0)).get("data", {}).get("checkpoint", "")
+        return gzip.decompress(base64.b64decode(packed)).decode()
+
+    replica = start(site)
+    site.enact(generates("seen", ns, V1, {"operations": ["UPDATE"]}, synchronize=False))
+    site.put(account("a", ns))
+    pause(site, replica)
+    site.patch(account("a", ns), account("a", ns, n="1"))
+    becomes("the request waits", lambda: (len(keys(site, 8)), keys(site, 4, 5), "seen" in checkpoint()), (1, [], True))
+    stage.require("the events", replica.proxy.has_relayed_all)
+    replica.proxy.stalled = {port for port, target in list(replica.proxy.watches.items()) if re.search("journal-[08]&", target)}
+    for empty in journal(0), journal(8):
+        assert site.update(empty).allowed
+    pause(site, replica, position="on")
+    site.enact(generates("newer", ns, V1))
+    stage.require("the newer writes", lambda: "newer" in checkpoint() and "annotations" in stored(site, journal(8))["metadata"])
+    settle(replica)
+    replica.proxy.calls.clear()
+    replica.proxy.stalled = set()
+    stage.require("the write-back", lambda: writes(replica, "journal-0") and writes(replica, "journal-8"))
+    settle(replica)
+    check("a finished request does not come back", not keys(site, 8))
+    check("the newer checkpoint stays", "newer" in checkpoint(), checkpoint())
+
+
+def test_an_object_is_deleted_before_any_list_shows_it(site, ns):
+    replica, watch = start(site), "/configmaps?labelSelector"
+    site.enact(generates("sync", ns, V1))
+    site.put(account("a", ns))
+    becomes("it generates", lambda: data_of(site, "sync-a", ns), V1)
+    settle(replica)
+    replica.proxy.fail(watch, 503)
+    stage.require("the end of the watch", lambda: not replica.proxy.is_watching(watch))
+    site.put(account("b", ns))
+    becomes("it generates without the watch", lambda: data_of(site, "sync-b", ns), V1)
+    settle(replica)
+    site.remove(thing("ConfigMap", "sync-b", ns))
+    replica.proxy.heal()
+    check("the object comes back", eventually(lambda: data_of(site, "sync-b", ns) == V1, 90))
+
+
 def test_a_pause_ends_the_retries_of_a_write(site, ns):
     replica = start(site)
     replica.proxy.retry_after = 3
