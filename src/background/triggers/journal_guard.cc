@@ -32,7 +32,7 @@ JournalGuard::Copy JournalGuard::See(std::size_t shard, const doc::Value& secret
     lost_[shard].insert(before->entries.begin(), before->entries.end());
     write_back_.Start(0);
   }
-  if (lost_.empty() && writing_ == 0)
+  if (!lost_.contains(shard) && writing_[shard] == 0)
     unseen_->ForgetUpTo(shard, MetadataField(secret, "resourceVersion"));
   if (follower_) follower_(shard, now.entries, before == nullptr ? nullptr : &before->entries);
   return now;
@@ -50,7 +50,7 @@ void JournalGuard::WriteBack() {
   for (const auto& [shard, entries] : std::exchange(lost_, {})) {
     for (const auto& [key, seen] : entries) {
       const std::string packed = unseen_->Newest(shard, key, seen);
-      ++writing_;
+      ++writing_[shard];
       journal_.Set(shard, key, packed,
                    std::bind_front(&JournalGuard::OnWrittenBack, this, shard, key, packed));
     }
@@ -59,7 +59,7 @@ void JournalGuard::WriteBack() {
 
 void JournalGuard::OnWrittenBack(std::size_t shard, const std::string& key,
                                  const std::string& packed, bool is_stored) {
-  --writing_;
+  --writing_[shard];
   // A newer write may have reached the API server before this one.
   if (is_stored && unseen_->Newest(shard, key, packed) == packed) return;
   lost_[shard].emplace(key, packed);

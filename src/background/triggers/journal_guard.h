@@ -4,6 +4,7 @@
 // Writes the entries of a journal Secret back when a deployment tool replaces it with the chart's
 // empty one, as `helm upgrade --force` does. Runs in the leader. Thread of the loop only.
 
+#include <array>
 #include <cstddef>
 #include <deque>
 #include <functional>
@@ -44,8 +45,8 @@ class JournalGuard {
   Environment& env_;
   JournalWriter journal_;
   Follower follower_;
-  std::map<std::size_t, Entries> lost_;  // by shard
-  std::size_t writing_ = 0;              // entries on their way back
+  std::map<std::size_t, Entries> lost_;                // by shard
+  std::array<std::size_t, kJournalShards> writing_{};  // entries on their way back
   const std::shared_ptr<UnseenWrites> unseen_ = std::make_shared<UnseenWrites>();
   net::Timer write_back_;
   std::deque<kube::Informer<Copy>> shards_;

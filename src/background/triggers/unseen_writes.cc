@@ -8,29 +8,32 @@ void UnseenWrites::Begin(std::size_t shard, const std::string& key, const std::s
   // More keys than a Secret holds. Without a working watch, removals would pile up for ever.
   constexpr std::size_t kMostKeys = 20'000;
   if (shards_[shard].size() >= kMostKeys) shards_[shard].clear();
-  shards_[shard][key] = {packed, {}};
+  shards_[shard][key].pending.emplace(packed);
 }
 
 void UnseenWrites::End(std::size_t shard, const std::map<std::string, std::string>& entries,
                        std::string_view version) {
   for (const auto& [key, packed] : entries) {
     const auto write = shards_[shard].find(key);
-    if (write == shards_[shard].end() || write->second.packed != packed) continue;
-    if (!version.empty()) write->second.version = version;
-    if (write->second.version.empty()) shards_[shard].erase(write);
+    if (write == shards_[shard].end() || write->second.pending != packed) continue;
+    write->second.pending.reset();
+    if (version.empty()) continue;
+    write->second.stored.emplace(packed);
+    write->second.version = version;
   }
 }
 
 void UnseenWrites::ForgetUpTo(std::size_t shard, std::string_view version) {
   std::erase_if(shards_[shard], [version](const auto& item) {
-    return !item.second.version.empty() && !kube::IsOlder(version, item.second.version);
+    return !item.second.pending && !kube::IsOlder(version, item.second.version);
   });
 }
 
 std::string UnseenWrites::Newest(std::size_t shard, const std::string& key,
                                  const std::string& seen) const {
   const auto write = shards_[shard].find(key);
-  return write == shards_[shard].end() ? seen : write->second.packed;
+  if (write == shards_[shard].end()) return seen;
+  return write->second.pending.value_or(write->second.stored.value_or(seen));
 }
 
 }  // namespace portcullis::background

@@ -7,6 +7,7 @@
 #include <array>
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -23,13 +24,14 @@ class UnseenWrites {
            std::string_view version);
   // The watch has shown this resourceVersion.
   void ForgetUpTo(std::size_t shard, std::string_view version);
-  // The value that was last set, or else `seen`.
+  // The value that was last set and has not failed, or else `seen`.
   std::string Newest(std::size_t shard, const std::string& key, const std::string& seen) const;
 
  private:
   struct Write {
-    std::string packed;
-    std::string version;  // empty until it is stored
+    std::optional<std::string> pending;
+    std::optional<std::string> stored;
+    std::string version;  // of `stored`
   };
 
   std::array<std::map<std::string, Write>, kJournalShards> shards_;
