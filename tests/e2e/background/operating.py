@@ -90,7 +90,7 @@ def test_a_forced_upgrade_loses_nothing(site, ns):
 def test_a_late_write_back_undoes_nothing(site, ns):
     """The leader goes on writing the journal before its watch shows that the Secrets were replaced."""
     def checkpoint():
-        packed = stored(site, journal(0)).get("data", {}).get("checkpoint", "")
+        packed = (stored(site, journal(0)) or {}).get("data", {}).get("checkpoint", "")
         return gzip.decompress(base64.b64decode(packed)).decode()
 
     replica = start(site)

@@ -77,7 +77,9 @@ def test_uninstalling_leaves_no_key_behind(site):
 
     def let_the_replica_react(_, body):
         if slow.calls[-1] == ("DELETE", SECRET):
-            wait_for_beats(replica)
+            beats = threading.Thread(target=wait_for_beats, args=[replica])
+            beats.start()
+            beats.join(6)  # the command gives up after ten seconds
         return body
 
     slow.rewrite = let_the_replica_react
@@ -99,6 +101,7 @@ def test_uninstalling_leaves_no_key_behind(site):
             status == 0 and SECRET in output,
             output + errors,
         )
+        wait_for_beats(replica)
         for path in LEASE, SECRET:
             check(f"{path} is gone", site.api.req("GET", path)[0] == 404)
     finally:
@@ -187,6 +190,7 @@ def test_a_status_changes_before_a_list_of_several_pages(site):
 
     def delay_the_last_page(target):
         if collection in target and "continue=" in target:
+            proxy.heal()
             wait_for_beats(replica)
 
     proxy.fault = delay_the_last_page

@@ -1,6 +1,7 @@
 """What happens in the cluster: its Pods, from a watch, and all writes, from the API server's audit log."""
 
 import collections
+import contextlib
 import dataclasses
 import threading
 import time
@@ -75,10 +76,12 @@ class Observer:
 
     def read_audit_log(self) -> None:
         reader = AuditReader(self.cluster.audit_log)
-        while True:
-            for entry in reader.new_entries():
-                self.on_request(entry)
-            time.sleep(0.05)
+        assert self.cluster.audit_log.exists()
+        with contextlib.suppress(FileNotFoundError):  # the log goes with the cluster
+            while True:
+                for entry in reader.new_entries():
+                    self.on_request(entry)
+                time.sleep(0.05)
 
     def on_request(self, entry: Object) -> None:
         target, status = entry.get("objectRef", {}), entry.get("responseStatus", {})
