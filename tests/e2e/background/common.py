@@ -94,9 +94,13 @@ def triggers_command(site, *words):
     return subprocess.run([stage.BINARY, "triggers", *words, f"--kubeconfig={site.kubectl.config}"], capture_output=True, text=True, check=False)
 
 
+def listed_items(site, state):
+    """What `portcullis triggers list` shows in this state. Pending items come and go."""
+    return [item for item in json.loads(triggers_command(site, "list", "-o", "json").stdout)["items"] if item["state"] == state]
+
+
 def backlog(site, state):
-    """The objects that `portcullis triggers list` shows in this state."""
-    return sorted(item["object"] for item in json.loads(triggers_command(site, "list", "-o", "json").stdout)["items"] if item["state"] == state)
+    return sorted(item["object"] for item in listed_items(site, state))
 
 
 def pause(site, *replicas, position="off"):

@@ -5,7 +5,7 @@ import shlex
 import subprocess
 
 import stage
-from background.common import (ALL, GRACE, LABEL, TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored,
+from background.common import (ALL, GRACE, LABEL, TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, listed_items, rule_policy, settle, start, stop, stored,
                                triggers_command, writes)
 from safety.installation import eventually
 from safety.objects import CEL, RBAC, rules, thing
@@ -16,7 +16,7 @@ V1, V2, EDITED = {"v": "1"}, {"v": "2"}, {"v": "edited"}
 
 
 def held(site):
-    return {item["object"].rpartition("/")[2]: item for item in json.loads(triggers_command(site, "list", "-o", "json").stdout)["items"] if item["state"] == "held"}
+    return {item["object"].rpartition("/")[2]: item for item in listed_items(site, "held")}
 
 
 def follow_advice(site, item):

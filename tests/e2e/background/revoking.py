@@ -14,6 +14,7 @@ from background.common import (
     data_of,
     generates,
     journal,
+    listed_items,
     pause,
     settle,
     start,
@@ -377,13 +378,8 @@ def test_a_later_policy_lists_old_clones(site, ns):
         lambda: backlog(site, "unclaimed"),
         [f"ConfigMap {ns}/clone"],
     )
-    site.kubectl(
-        *shlex.split(
-            json.loads(triggers_command(site, "list", "-o", "json").stdout)["items"][0][
-                "command"
-            ]
-        )[1:]
-    )
+    [clone] = require("the listed clone", lambda: listed_items(site, "unclaimed"))
+    site.kubectl(*shlex.split(clone["command"])[1:])
     becomes(
         "the listed command makes it follow its source",
         lambda: (data_of(site, "clone", ns), backlog(site, "unclaimed")),
