@@ -113,7 +113,10 @@ def test_a_removed_rule_outlasts_failed_calls(site, ns):
     replica.proxy.fail("/configmaps/p-a", 500)
     await_failure(replica, "the removed rule", "p-a", "injected fault")
     seen = len(replica.log())
-    replica.proxy.fail(OF_POLICY, 404)  # that does not say that the objects are gone
+    # A 404 does not say that the objects are gone.
+    # An attempt may be past its list, so the first fault stays.
+    first = replica.proxy.fault
+    replica.proxy.fault = lambda target: 404 if OF_POLICY in target else first(target)
     require("the next list", lambda: "cannot list configmaps" in replica.log()[seen:])
     replica.proxy.heal()
     becomes("the object goes after the outage", lambda: stored(site, made), None)

@@ -88,7 +88,7 @@ def test_no_room_for_requesters_holds_up_no_request(site, ns):
     fill_journal(site, map(journal, PARTS["origins"]))
     generate(site, ns, "a")
     check("the request leaves the journal", eventually(lambda: not any(entries_of(site, shard) for shard in REQUEST_SHARDS)))
-    check("the full Secret is reported", "write the Secret portcullis-journal-" in worker.log(), worker.log())
+    check("the full Secret is reported", eventually(lambda: "write the Secret portcullis-journal-" in worker.log()), worker.log())
     check_synchronized(site, ns, "a")
     check("nothing is held while the requester is known", not held(site, ns), held(site, ns))
     replace_leader(worker)

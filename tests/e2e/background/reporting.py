@@ -11,7 +11,7 @@ from background.common import ALL, account, becomes, data_of, generates, settle,
 from safety.bounded import check_memory
 from safety.installation import eventually
 from safety.objects import CEL, NOT_BAD, classic, deny, rules, thing, validating
-from stage import check
+from stage import check, require
 
 TTL = "cleanup.kyverno.io/ttl"
 
@@ -199,7 +199,7 @@ def test_deletes_only_when_named_and_what_was_evaluated(site, ns):
     proxy.heal()
     becomes("selected objects go", lambda: present(goes), [False, False])
     check("the log names them", eventually(lambda: all(f'"object":"ConfigMap {ns}/{name}"' in site.webhooks[-1].log() for name in ("stale", "expired"))))
-    last = site.get(cleanup(ns))["status"]["lastExecutionTime"]
+    last = require("the end of a run", lambda: site.get(cleanup(ns)).get("status", {}).get("lastExecutionTime"))
     check("the status follows the schedule", eventually(lambda: site.get(cleanup(ns))["status"]["lastExecutionTime"] > last))
     check("a new object of the same name stays, and so do the others", all(present(replaced + stays)), present(replaced + stays))
 
