@@ -5,7 +5,6 @@ import subprocess
 import sys
 
 BASELINE = "02745bea575c842778da9142fd40ff2db52954bf"
-FORMAT_BASELINE = "51595222f11c1cd4fc2be048635fcd4eaf6d06ab"  # Python files of this commit keep their format
 DATA = ("tests/data/", "fuzz/regressions/")
 GENERATED = {"src/schema/k8s_table.cc", "src/schema/version_table.cc"}
 
