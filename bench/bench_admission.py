@@ -7,6 +7,7 @@
 `library` takes mixes of Kyverno's policy library. `native` runs the same checks as ClusterPolicies in the webhook and as
 ValidatingAdmissionPolicies. Takes the binary that PORTCULLIS names, and the API server of `./dev e2e`. The settings take turns, and the median counts.
 """
+
 import argparse
 import importlib
 import json
@@ -29,16 +30,62 @@ parity, isolation = (importlib.import_module(name) for name in ("parity.cluster"
 Object = dict[str, Any]
 REQUESTS = 200
 STANDARDS = ("pod-security/baseline/*", "pod-security/restricted/*")
-VALIDATIONS = (*STANDARDS, *(f"best-practices-vpol/{name}" for name in ("disallow-latest-tag", "require-drop-all", "require-labels", "require-ro-rootfs")))
-MUTATIONS = (*(f"other/{name}" for name in ("add-default-resources", "add-ndots", "add-tolerations", "always-pull-images", "disable-service-discovery")),
-             *(f"other-mpol/{name}" for name in ("add-labels", "add-nodeSelector", "mitigate-log4shell")))
-MIXES = {"one validation": ("pod-security/baseline/disallow-host-namespaces",), "one mutation": ("other-mpol/add-labels",),
-         "validations": VALIDATIONS, "validations and mutations": VALIDATIONS + MUTATIONS}
-SECURITY = {"runAsNonRoot": True, "allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True, "capabilities": {"drop": ["ALL"]}, "seccompProfile": {"type": "RuntimeDefault"}}
-POD: Object = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web", "namespace": "shop", "labels": {"app.kubernetes.io/name": "web"}}, "spec": {"containers": [
-    {"name": name, "image": f"registry.example.com/{name}:1.2", "securityContext": SECURITY, "ports": [{"containerPort": port}],
-     "env": [{"name": f"SETTING_{i}", "value": "value"} for i in range(8)]} for name, port in (("web", 8080), ("proxy", 8443))]}}
-FORBIDDEN = POD | {"spec": {"hostNetwork": True, "containers": [{"name": "a", "image": "a:latest", "securityContext": {"privileged": True}}]}}
+VALIDATIONS = (
+    *STANDARDS,
+    *(
+        f"best-practices-vpol/{name}"
+        for name in ("disallow-latest-tag", "require-drop-all", "require-labels", "require-ro-rootfs")
+    ),
+)
+MUTATIONS = (
+    *(
+        f"other/{name}"
+        for name in (
+            "add-default-resources",
+            "add-ndots",
+            "add-tolerations",
+            "always-pull-images",
+            "disable-service-discovery",
+        )
+    ),
+    *(f"other-mpol/{name}" for name in ("add-labels", "add-nodeSelector", "mitigate-log4shell")),
+)
+MIXES = {
+    "one validation": ("pod-security/baseline/disallow-host-namespaces",),
+    "one mutation": ("other-mpol/add-labels",),
+    "validations": VALIDATIONS,
+    "validations and mutations": VALIDATIONS + MUTATIONS,
+}
+SECURITY = {
+    "runAsNonRoot": True,
+    "allowPrivilegeEscalation": False,
+    "readOnlyRootFilesystem": True,
+    "capabilities": {"drop": ["ALL"]},
+    "seccompProfile": {"type": "RuntimeDefault"},
+}
+POD: Object = {
+    "apiVersion": "v1",
+    "kind": "Pod",
+    "metadata": {"name": "web", "namespace": "shop", "labels": {"app.kubernetes.io/name": "web"}},
+    "spec": {
+        "containers": [
+            {
+                "name": name,
+                "image": f"registry.example.com/{name}:1.2",
+                "securityContext": SECURITY,
+                "ports": [{"containerPort": port}],
+                "env": [{"name": f"SETTING_{i}", "value": "value"} for i in range(8)],
+            }
+            for name, port in (("web", 8080), ("proxy", 8443))
+        ]
+    },
+}
+FORBIDDEN = POD | {
+    "spec": {
+        "hostNetwork": True,
+        "containers": [{"name": "a", "image": "a:latest", "securityContext": {"privileged": True}}],
+    }
+}
 
 
 def from_library(library: pathlib.Path, patterns: tuple[str, ...]) -> list[Object]:
@@ -55,7 +102,9 @@ def from_library(library: pathlib.Path, patterns: tuple[str, ...]) -> list[Objec
 def generated(script: str, *options: object) -> list[Object]:
     with tempfile.TemporaryDirectory() as folder:
         out = pathlib.Path(folder, "out")
-        subprocess.run([sys.executable, BENCH / script, *map(str, options), "--out", out], check=True, capture_output=True)
+        subprocess.run(
+            [sys.executable, BENCH / script, *map(str, options), "--out", out], check=True, capture_output=True
+        )
         if out.is_file():
             return [json.loads(line) for line in out.read_text().splitlines()]
         return [o for file in sorted(out.iterdir()) for o in yaml.safe_load_all(file.read_text()) if o]
@@ -64,16 +113,24 @@ def generated(script: str, *options: object) -> list[Object]:
 def calls(cluster: Any) -> int:
     cluster.local.connection.request("GET", "/metrics", headers={"Authorization": "Bearer admin"})
     text = cluster.local.connection.getresponse().read().decode()
-    return sum(map(int, re.findall(r"^apiserver_admission_webhook_admission_duration_seconds_count\S* (\d+)$", text, re.MULTILINE)))
+    return sum(
+        map(
+            int,
+            re.findall(r"^apiserver_admission_webhook_admission_duration_seconds_count\S* (\d+)$", text, re.MULTILINE),
+        )
+    )
 
 
 def cpu_seconds(cluster: Any, name: str) -> float:
-    tasks = pathlib.Path(f"/proc/{cluster.running[name].pid}/task").glob("*/schedstat") if name in cluster.running else []
+    tasks = (
+        pathlib.Path(f"/proc/{cluster.running[name].pid}/task").glob("*/schedstat") if name in cluster.running else []
+    )
     return sum(int(task.read_text().split()[0]) for task in tasks) / 1e9
 
 
 def measure(cluster: Any, engine: str, policies: list[Object], pod: Object) -> list[list[float]]:
     """For each of three batches: the calls, and the milliseconds of the API server's and the engine's CPU."""
+
     def is_admitted(o: Object) -> bool:
         return bool(cluster.create(o, "?dryRun=All").code == 201)
 
@@ -93,7 +150,9 @@ def measure(cluster: Any, engine: str, policies: list[Object], pod: Object) -> l
         first_call, before = calls(cluster), [cpu_seconds(cluster, name) for name in ("apiserver", engine)]
         if not all(is_admitted(pod) for _ in range(REQUESTS)):
             sys.exit(f"a valid Pod was not admitted: {cluster.create(pod, '?dryRun=All').body}")
-        spent = [1000 * (cpu_seconds(cluster, name) - old) / REQUESTS for name, old in zip(("apiserver", engine), before)]
+        spent = [
+            1000 * (cpu_seconds(cluster, name) - old) / REQUESTS for name, old in zip(("apiserver", engine), before)
+        ]
         batches.append([(calls(cluster) - first_call) / REQUESTS, *spent])
     for policy in policies:
         cluster.call("DELETE", parity.path_of(policy))
@@ -124,8 +183,13 @@ def main() -> None:
     else:
         pod = next(o for o in generated("gen_resources.py", "--count", 20, "--good", "--json") if o["kind"] == "Pod")
         pod["metadata"]["namespace"] = "shop"
-        settings = {f"{count} {where}": generated("gen_policies.py", "--lang", language, "--count", count, "--action", "Enforce")
-                    for count in (10, 50) for language, where in (("vap", "native"), ("classic", "in the webhook"))}
+        settings = {
+            f"{count} {where}": generated(
+                "gen_policies.py", "--lang", language, "--count", count, "--action", "Enforce"
+            )
+            for count in (10, 50)
+            for language, where in (("vap", "native"), ("classic", "in the webhook"))
+        }
     results: dict[str, list[list[float]]] = {}
     with parity.new_cluster(options.kyverno_crds) as cluster:
         cluster.create(parity.thing("Namespace", "shop"))
@@ -138,7 +202,9 @@ def main() -> None:
     floor = statistics.median(row[1] for row in results["no policy"])
     for name, rows in results.items():
         count, server, own = (statistics.median(column) for column in zip(*rows))
-        print(f"{name}: {count:.1f} calls, API server {server:.2f} ms, engine {own:.2f} ms, {(server + own) / floor:.2f} times no policy")
+        print(
+            f"{name}: {count:.1f} calls, API server {server:.2f} ms, engine {own:.2f} ms, {(server + own) / floor:.2f} times no policy"
+        )
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@
 
 Takes the binary that PORTCULLIS names, and the API server of `./dev e2e`.
 """
+
 import concurrent.futures
 import importlib
 import pathlib
@@ -16,7 +17,9 @@ from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/e2e"))
 # Test code, which has no type annotations.
-installation, objects, bounded = (importlib.import_module(f"safety.{name}") for name in ("installation", "objects", "bounded"))
+installation, objects, bounded = (
+    importlib.import_module(f"safety.{name}") for name in ("installation", "objects", "bounded")
+)
 waiting: Any = importlib.import_module("waiting")
 
 
@@ -29,10 +32,15 @@ def milliseconds(call: Callable[[], object]) -> float:
 def latency(site: Any) -> None:
     replica = site.replica()
     named = [{"name": "slow", "expression": "object.metadata.name == 'slow'"}]
-    site.enact(*(objects.slow(f"slow-{i}", 200, matchConditions=named) for i in range(2)), objects.validating("quick", objects.NOT_BAD))
+    site.enact(
+        *(objects.slow(f"slow-{i}", 200, matchConditions=named) for i in range(2)),
+        objects.validating("quick", objects.NOT_BAD),
+    )
 
     def review(name: str) -> None:
-        answer = replica.review(objects.thing("ConfigMap", name, "default"), "configmaps", "/admit/validate?timeout=30s")
+        answer = replica.review(
+            objects.thing("ConfigMap", name, "default"), "configmaps", "/admit/validate?timeout=30s"
+        )
         if answer != "allowed":
             raise RuntimeError(answer)
 
@@ -41,7 +49,9 @@ def latency(site: Any) -> None:
         while len(samples) < 300 or not is_over():
             samples.append((milliseconds(replica.ready), milliseconds(lambda: review("quick"))))
         probes, requests = (statistics.quantiles(column, n=100)[98] for column in zip(*samples, strict=True))
-        print(f"{what}: p99 of {len(samples)} probes {probes:.1f} ms, of quick requests {requests:.1f} ms, each with a TLS handshake")
+        print(
+            f"{what}: p99 of {len(samples)} probes {probes:.1f} ms, of quick requests {requests:.1f} ms, each with a TLS handshake"
+        )
 
     measure("idle", lambda: True)
     with concurrent.futures.ThreadPoolExecutor(1) as pool:
@@ -55,17 +65,28 @@ def memory(site: Any) -> None:
     for i in range(2000):
         site.namespace(f"team-{i}", team=f"team-{i}")
     for i in range(5000):
-        binding = objects.binding(f"member-{i}", "edit", {"kind": "User", "name": f"user-{i}"}) | {"kind": "RoleBinding"}
+        binding = objects.binding(f"member-{i}", "edit", {"kind": "User", "name": f"user-{i}"}) | {
+            "kind": "RoleBinding"
+        }
         binding["metadata"]["namespace"] = f"team-{i % 2000}"
         site.put(binding)
     site.put(*map(bounded.large_crd, range(400)))
     site.put(*(objects.validating(f"cel-{i}", objects.NOT_BAD) for i in range(50)))
-    site.put(*(objects.classic(f"classic-{i}", {"pattern": {"metadata": {"labels": {"team": "?*"}}}}, match={"kinds": ["Pod"]}) for i in range(49)))
+    site.put(
+        *(
+            objects.classic(
+                f"classic-{i}", {"pattern": {"metadata": {"labels": {"team": "?*"}}}}, match={"kinds": ["Pod"]}
+            )
+            for i in range(49)
+        )
+    )
     waiting.SECONDS = 300  # the first list of the CRDs is 70 MB
     replica = site.replica()
     site.enact(objects.validating("last", objects.NOT_BAD))
     resident = replica.metric("process_resident_memory_bytes") / 2**20
-    print(f"400 CRDs of 170 kB, 2,000 Namespaces, 5,000 RoleBindings, 100 policies: {resident:.0f} MiB resident, {replica.peak_mib():.0f} MiB at peak")
+    print(
+        f"400 CRDs of 170 kB, 2,000 Namespaces, 5,000 RoleBindings, 100 policies: {resident:.0f} MiB resident, {replica.peak_mib():.0f} MiB at peak"
+    )
 
 
 def main() -> None:

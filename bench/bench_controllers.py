@@ -5,6 +5,7 @@
 
 Takes the binary that PORTCULLIS names, and the API server of `./dev e2e`.
 """
+
 import collections
 import contextlib
 import http.client
@@ -36,10 +37,16 @@ def start(site: Any, controllers: str = common.ALL) -> Any:
 def wait_for_silence(replica: Any) -> None:
     """Polls on one connection, since a TLS handshake costs the server as much as ten writes."""
     last = None
-    with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", replica.port, context=replica.trust())) as connection:
+    with contextlib.closing(
+        http.client.HTTPSConnection("127.0.0.1", replica.port, context=replica.trust())
+    ) as connection:
         while True:
             connection.request("GET", "/metrics")
-            now = re.findall(r"^portcullis_controller_(leader|queued|writes_total)\S* (\S+)", connection.getresponse().read().decode(), re.M)
+            now = re.findall(
+                r"^portcullis_controller_(leader|queued|writes_total)\S* (\S+)",
+                connection.getresponse().read().decode(),
+                re.M,
+            )
             if now == last and {("leader", "1"), ("queued", "0")} <= set(now):
                 return
             last = now
@@ -49,7 +56,9 @@ def wait_for_silence(replica: Any) -> None:
 def api_writes(site: Any) -> collections.Counter[str]:
     """By resource, from all clients, as the API server counts them."""
     counts: collections.Counter[str] = collections.Counter()
-    pattern = r'^apiserver_request_total{.*dry_run="".*,resource="(\w+)".*verb="(?:POST|PUT|PATCH|APPLY|DELETE)".*} (\d+)'
+    pattern = (
+        r'^apiserver_request_total{.*dry_run="".*,resource="(\w+)".*verb="(?:POST|PUT|PATCH|APPLY|DELETE)".*} (\d+)'
+    )
     for resource, count in re.findall(pattern, site.kubectl("get", "--raw=/metrics")[1], re.M):
         counts[resource] += int(count)
     return counts
@@ -74,7 +83,11 @@ def reports(site: Any) -> None:
     site.put(common.account("default", "default"))
     for i in range(1000):
         labels = {f"label-{n}": "set" for n in range(1 if i % 4 else 2, 10)}
-        site.put(objects.thing("Pod", f"pod-{i}", "default", labels=labels, spec={"containers": [{"name": "app", "image": "app:1"}]}))
+        site.put(
+            objects.thing(
+                "Pod", f"pod-{i}", "default", labels=labels, spec={"containers": [{"name": "app", "image": "app:1"}]}
+            )
+        )
     replica = start(site)
     with measured("1,000 Pods, 10 new policies, 1,250 failures", site, replica):
         site.enact(*(label_policy(f"label-{n}", "Pod") for n in range(10)))
@@ -88,8 +101,16 @@ def clones(site: Any) -> None:
     site.put(source)
     replica = start(site)
     with measured("clone into 200 new Namespaces", site, replica):
-        site.enact(common.generates("clone", "team-*", match={"kinds": ["Namespace"]}, name="clone", namespace=common.TRIGGER_NAME,
-                                    clone={"namespace": "default", "name": "source"}))
+        site.enact(
+            common.generates(
+                "clone",
+                "team-*",
+                match={"kinds": ["Namespace"]},
+                name="clone",
+                namespace=common.TRIGGER_NAME,
+                clone={"namespace": "default", "name": "source"},
+            )
+        )
         for i in range(200):
             site.put(objects.thing("Namespace", f"team-{i}"))
     with measured("change the source", site, replica):
@@ -101,13 +122,20 @@ def memory(site: Any) -> None:
     made = 0
     for count in (0, 2000, 20000):
         for i in range(made, count):
-            site.must_create(objects.thing("ConfigMap", f"application-settings-{i}", "default", labels={"team": "a"}, data=objects.entries(20)))
+            site.must_create(
+                objects.thing(
+                    "ConfigMap", f"application-settings-{i}", "default", labels={"team": "a"}, data=objects.entries(20)
+                )
+            )
         if count and not made:
             site.enact(label_policy("team", "ConfigMap"))
         made = count
         wait_for_silence(replica)
         resident = replica.metric("process_resident_memory_bytes") / 2**20
-        print(f"{count} objects, each with a report: {resident:.1f} MiB resident, {replica.peak_mib():.1f} MiB at peak", flush=True)
+        print(
+            f"{count} objects, each with a report: {resident:.1f} MiB resident, {replica.peak_mib():.1f} MiB at peak",
+            flush=True,
+        )
 
 
 def main() -> None:

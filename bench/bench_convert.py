@@ -20,7 +20,11 @@ HOUR = 3600
 
 def classic_policies(library: pathlib.Path) -> list[pathlib.Path]:
     """A policy of the library has the name of its directory. The others belong to tests."""
-    return [p for p in sorted(library.rglob("*.yaml")) if p.stem == p.parent.name and p.is_file() and CLASSIC.search(p.read_text())]
+    return [
+        p
+        for p in sorted(library.rglob("*.yaml"))
+        if p.stem == p.parent.name and p.is_file() and CLASSIC.search(p.read_text())
+    ]
 
 
 def main() -> None:

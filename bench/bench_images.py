@@ -3,6 +3,7 @@
 
 Needs docker-registry, cosign 3 and GNU time on PATH. PORTCULLIS names the binary.
 """
+
 import concurrent.futures
 import json
 import os
@@ -28,11 +29,20 @@ def measure(command: list[Any], front: Front, cosign: Cosign) -> dict[str, float
     front.requests.clear()
     peak = front.registry.directory / "peak"
     # Through `time`, because a child's peak memory starts at its parent's.
-    process = subprocess.Popen(["time", "-f%M", "-o", peak, *command], env=cosign.environment, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    process = subprocess.Popen(
+        ["time", "-f%M", "-o", peak, *command],
+        env=cosign.environment,
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.DEVNULL,
+    )
     _, status, usage = os.wait4(process.pid, 0)
     assert status == 0, command
     requests = sum(path.startswith("/v2/") and path != "/v2/" for path in front.requests)
-    return {"cpu_ms": 1000 * (usage.ru_utime + usage.ru_stime), "peak_mib": int(peak.read_text()) / 1024, "requests": requests}
+    return {
+        "cpu_ms": 1000 * (usage.ru_utime + usage.ru_stime),
+        "peak_mib": int(peak.read_text()) / 1024,
+        "requests": requests,
+    }
 
 
 def command_line(registry: Registry, front: Front, bundle: bool) -> None:
@@ -42,8 +52,20 @@ def command_line(registry: Registry, front: Front, bundle: bool) -> None:
     images = [f"{front.address}/{name}:v1" for name in names]
     pods = registry.directory / "pods.yaml"
     pods.write_text(dump(*(pod(f"p{i}", image) for i, image in enumerate(images))))
-    commands = {"cosign": ["cosign", "verify", f"--key={cosign.prefix}.pub", "--insecure-ignore-tlog", f"--new-bundle-format={bundle}", *images]}
-    for name, policy in (("classic", classic_images(cosign.public, type="SigstoreBundle" if bundle else "Cosign")), ("cel", cel_images(cosign.public))):
+    commands = {
+        "cosign": [
+            "cosign",
+            "verify",
+            f"--key={cosign.prefix}.pub",
+            "--insecure-ignore-tlog",
+            f"--new-bundle-format={bundle}",
+            *images,
+        ]
+    }
+    for name, policy in (
+        ("classic", classic_images(cosign.public, type="SigstoreBundle" if bundle else "Cosign")),
+        ("cel", cel_images(cosign.public)),
+    ):
         (registry.directory / f"{name}.yaml").write_text(dump(policy))
         commands[name] = [BINARY, "apply", f"{registry.directory}/{name}.yaml", "-r", str(pods), "--registry"]
     runs = [{name: measure(command, front, cosign) for name, command in commands.items()} for _ in range(RUNS)]
@@ -64,11 +86,20 @@ def load(server: Webhook, sent: Object, part: str = "validate", rate: int = 0) -
 def admission(registry: Registry, front: Front) -> None:
     key = Key(registry.directory / "key")
     sent = pod(image=f"{front.address}/app@{registry.sign('app', registry.push('app'), key)}")
-    with Webhook(registry, [PINNED]) as ordinary, Webhook(registry, [classic_images(key.public)]) as classic, Webhook(registry, [cel_images(key.public)]) as cel:
+    with (
+        Webhook(registry, [PINNED]) as ordinary,
+        Webhook(registry, [classic_images(key.public)]) as classic,
+        Webhook(registry, [cel_images(key.public)]) as cel,
+    ):
         assert classic.admit(sent) == cel.admit(sent) == "allowed"
         front.requests.clear()
-        calls = {"ordinary policy": (ordinary, "validate"), "classic, mutating": (classic, "mutate"), "classic, validating": (classic, "validate"),
-                 "cel, mutating": (cel, "mutate"), "cel, validating": (cel, "validate")}
+        calls = {
+            "ordinary policy": (ordinary, "validate"),
+            "classic, mutating": (classic, "mutate"),
+            "classic, validating": (classic, "validate"),
+            "cel, mutating": (cel, "mutate"),
+            "cel, validating": (cel, "validate"),
+        }
         runs = [{name: load(server, sent, part) for name, (server, part) in calls.items()} for _ in range(RUNS)]
         for name in calls:
             report(f"verified digest, {name}", [run[name] for run in runs])

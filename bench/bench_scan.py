@@ -3,6 +3,7 @@
 
 Takes the binary that PORTCULLIS names, and the API server of `./dev e2e`. Every Pod fails one check.
 """
+
 import importlib
 import pathlib
 import subprocess
@@ -17,8 +18,17 @@ NAMESPACES = 20
 
 def measure(cluster: Any, config: pathlib.Path, count: int, output: str) -> None:
     usage = cluster.folder / "usage"
-    scan = [stage.BINARY, "scan", "--pss=baseline", f"--kubeconfig={config}", "-o", f"{output}={cluster.folder}/{count}.{output}"]
-    done = subprocess.run(["/usr/bin/time", "-qf", "%M %U %S", "-o", usage, *scan], capture_output=True, text=True, check=False)
+    scan = [
+        stage.BINARY,
+        "scan",
+        "--pss=baseline",
+        f"--kubeconfig={config}",
+        "-o",
+        f"{output}={cluster.folder}/{count}.{output}",
+    ]
+    done = subprocess.run(
+        ["/usr/bin/time", "-qf", "%M %U %S", "-o", usage, *scan], capture_output=True, text=True, check=False
+    )
     if done.returncode != 1 or f"fail: {count}," not in done.stdout:
         sys.exit(f"unexpected result: {done.stdout[-500:]}{done.stderr[-500:]}")
     memory, user, system = map(float, usage.read_text().split())

@@ -23,7 +23,11 @@ from parity.cluster import PORTCULLIS, kyverno_in
 from parity.dice import Json
 from whole_cluster import isolation
 
-ROWS = {row["id"]: row | {"what": row["what"].replace("`", "")} for file in judge.TABLE.glob("*.yaml") for row in yaml.safe_load(file.read_text())}
+ROWS = {
+    row["id"]: row | {"what": row["what"].replace("`", "")}
+    for file in judge.TABLE.glob("*.yaml")
+    for row in yaml.safe_load(file.read_text())
+}
 # What these notes say either changes no answer, or does not occur in the generated objects.
 IDLE = ("convert-messages", "convert-wildcard-values", "convert-repeated-items")
 # The summary has words of its own for these rows.
@@ -46,14 +50,20 @@ def key_of(case: Json) -> str:
 
 
 def is_classic(case: Json, answer: Json) -> bool:
-    return all(one["apiVersion"].startswith("kyverno.io/") for one in case["documents"]) and not any(answer["rejections"])
+    return all(one["apiVersion"].startswith("kyverno.io/") for one in case["documents"]) and not any(
+        answer["rejections"]
+    )
 
 
 def note_for(mismatch: compare.Mismatch, summary: str) -> str:
     """The row that covers the mismatch and is in the summary: one about the classic engine, or else one about conversions."""
     if mismatch.row and OWN_WORDS.get(mismatch.row, ROWS[mismatch.row]["what"]) in summary:
         return mismatch.row
-    own = (name for name, row in ROWS.items() if name.startswith("convert-") and name not in IDLE and row["what"] in summary)
+    own = (
+        name
+        for name, row in ROWS.items()
+        if name.startswith("convert-") and name not in IDLE and row["what"] in summary
+    )
     return next((name for name in own if mismatch.question["direction"] in ROWS[name]["directions"]), "")
 
 
@@ -63,7 +73,9 @@ def outcome(case: Json, answer: Json, found: list[compare.Mismatch]) -> str:
         return "rejected"
     notes = {note_for(mismatch, case["summary"]): mismatch for mismatch in reversed(found)}
     for note, mismatch in notes.items():
-        print(f"{note or 'FAIL'} {case['id']}, request {mismatch.request} ({mismatch.row}): {mismatch.kind}: {' '.join(mismatch.detail.split())[:400]}")
+        print(
+            f"{note or 'FAIL'} {case['id']}, request {mismatch.request} ({mismatch.row}): {mismatch.kind}: {' '.join(mismatch.detail.split())[:400]}"
+        )
     return "agree" if not found else "differ without a note" if "" in notes else "differ with a note"
 
 
@@ -71,14 +83,25 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("recordings", type=pathlib.Path)
     parser.add_argument("--kyverno", metavar="DIR", type=pathlib.Path, required=True, help="Kyverno's executables")
-    parser.add_argument("--crds", metavar="DIR", type=pathlib.Path, help="Kyverno's CRDs; default: crds in the directory of --kyverno")
+    parser.add_argument(
+        "--crds", metavar="DIR", type=pathlib.Path, help="Kyverno's CRDs; default: crds in the directory of --kyverno"
+    )
     parser.add_argument("--only", metavar="ID", nargs="+", help="only these cases")
-    parser.add_argument("--keep", metavar="DIR", type=pathlib.Path, help="keep the answers there, and ask only about conversions that have changed")
+    parser.add_argument(
+        "--keep",
+        metavar="DIR",
+        type=pathlib.Path,
+        help="keep the answers there, and ask only about conversions that have changed",
+    )
     args = parser.parse_args()
     os.environ["PORTCULLIS_KUBERNETES"] = "1.34"  # of the recordings
     programs.api_server()
     isolation.isolate()
-    recorded = [pair for pair in records.load(args.recordings, "cases") if is_classic(*pair) and (not args.only or pair[0]["id"] in args.only)]
+    recorded = [
+        pair
+        for pair in records.load(args.recordings, "cases")
+        if is_classic(*pair) and (not args.only or pair[0]["id"] in args.only)
+    ]
     triples = [(original, before, made) for original, before in recorded if (made := converted(original))]
     cases = [made for _, _, made in triples]
     kept = {key_of(case): answer for case, answer in records.load(args.keep, "cases")} if args.keep else {}
@@ -88,8 +111,12 @@ def main() -> int:
     answers = [kept[key_of(case)] for case in cases]
     if args.keep and not args.only:
         records.store(args.keep, "cases", list(zip(cases, answers, strict=True)))
-    found = judge.with_rows([[] if any(after["rejections"]) else list(compare.mismatches(original, before, after))
-                             for (original, before, _), after in zip(triples, answers, strict=True)])
+    found = judge.with_rows(
+        [
+            [] if any(after["rejections"]) else list(compare.mismatches(original, before, after))
+            for (original, before, _), after in zip(triples, answers, strict=True)
+        ]
+    )
     counts = collections.Counter(map(outcome, cases, answers, found))
     print(json.dumps({"cases": len(recorded), "declined": len(recorded) - len(cases), **counts}))
     return int(not counts["agree"] or counts["rejected"] + counts["differ without a note"] > 0)

@@ -58,7 +58,11 @@ def expressions(node: Any) -> Iterator[dict[str, str]]:
 
 def length(args: argparse.Namespace, _: pathlib.Path) -> bool:
     def size(text: str, without: tuple[str, ...] = ()) -> int:
-        return sum(len(" ".join(holder["expression"].split())) for holder in expressions(documents(text)) if holder.get("name") not in without)
+        return sum(
+            len(" ".join(holder["expression"].split()))
+            for holder in expressions(documents(text))
+            if holder.get("name") not in without
+        )
 
     ratios: list[list[float]] = []
     for policy in classic_policies(args.library):
@@ -67,13 +71,19 @@ def length(args: argparse.Namespace, _: pathlib.Path) -> bool:
             twin = args.library.joinpath(f"{area}-{suffix}", *rest)
             if not twin.exists() or not size(twin.read_text()):
                 continue
-            made = run(args.portcullis, "convert", policy, "--deny-existing-violations", "--literal-values", "--max-objects=1")
+            made = run(
+                args.portcullis, "convert", policy, "--deny-existing-violations", "--literal-values", "--max-objects=1"
+            )
             if made.returncode == 0:
                 ratios.append([size(made.stdout, without) / size(twin.read_text()) for without in ((), SKIPS)])
                 if args.verbose:
                     print(f"{ratios[-1][0]:.2f} {ratios[-1][1]:.2f} {twin}")
     whole, own = (statistics.median(column) for column in zip(*ratios, strict=True))
-    print(json.dumps({"pairs": len(ratios), "median": round(whole, 2), "median_without_controller_conditions": round(own, 2)}))
+    print(
+        json.dumps(
+            {"pairs": len(ratios), "median": round(whole, 2), "median_without_controller_conditions": round(own, 2)}
+        )
+    )
     return whole <= 1.5
 
 
@@ -81,17 +91,27 @@ def objects_of_tests(policy: pathlib.Path, with_results: bool = True) -> list[An
     """Of several with one kind and name, the first."""
     objects: dict[tuple[str, str], Any] = {}
     for file in sorted(policy.parent.glob(".*-test/*.yaml")):
-        for found in documents(file.read_text()) if with_results or not re.search("generated|patched", file.name, re.IGNORECASE) else []:
+        for found in (
+            documents(file.read_text())
+            if with_results or not re.search("generated|patched", file.name, re.IGNORECASE)
+            else []
+        ):
             if "name" in (found.get("metadata") or {}) and "kyverno" not in found.get("apiVersion", "kyverno"):
-                objects.setdefault((found["kind"], found["metadata"]["name"]), json.loads(json.dumps(found, default=str)))
+                objects.setdefault(
+                    (found["kind"], found["metadata"]["name"]), json.loads(json.dumps(found, default=str))
+                )
     return list(objects.values())
 
 
-def write_manifests(args: argparse.Namespace, policy: pathlib.Path, path: pathlib.Path, with_results: bool = True) -> bool:
+def write_manifests(
+    args: argparse.Namespace, policy: pathlib.Path, path: pathlib.Path, with_results: bool = True
+) -> bool:
     """The valid objects of the policy's tests."""
     objects = {(found["kind"], found["metadata"]["name"]): found for found in objects_of_tests(policy, with_results)}
     path.write_text("\n---\n".join(map(json.dumps, objects.values())))
-    rows = json.loads(run(args.portcullis, "validate", path, "-o", "json", "--no-config").stdout or "{}").get("results", [])
+    rows = json.loads(run(args.portcullis, "validate", path, "-o", "json", "--no-config").stdout or "{}").get(
+        "results", []
+    )
     for row in rows:
         if row["result"] in ("fail", "error"):
             objects.pop((row["resource"]["kind"], row["resource"]["name"]), None)
@@ -102,7 +122,9 @@ def write_manifests(args: argparse.Namespace, policy: pathlib.Path, path: pathli
 def add_namespaces(path: pathlib.Path) -> None:
     """In a cluster every object's Namespace exists. Without it, a classic `validate.cel` rule sees an empty one, and a CEL policy has an error."""
     objects = documents(path.read_text())
-    names = {found["metadata"].get("namespace") or "default" for found in objects} - {found["metadata"]["name"] for found in objects if found["kind"] == "Namespace"}
+    names = {found["metadata"].get("namespace") or "default" for found in objects} - {
+        found["metadata"]["name"] for found in objects if found["kind"] == "Namespace"
+    }
     objects += [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}} for name in sorted(names)]
     path.write_text("\n---\n".join(map(json.dumps, objects)))
 
@@ -120,7 +142,12 @@ def changes(args: argparse.Namespace, work: pathlib.Path) -> bool:
         old.write_text(made.stdout)
         for _ in range(args.count):
             changed = documents(made.stdout)
-            places = [(holder, slip, hit) for holder in expressions(changed) for pattern, slip in SLIPS for hit in re.finditer(pattern, holder["expression"])]
+            places = [
+                (holder, slip, hit)
+                for holder in expressions(changed)
+                for pattern, slip in SLIPS
+                for hit in re.finditer(pattern, holder["expression"])
+            ]
             if not places:
                 break
             holder, slip, hit = draw.choice(places)
@@ -132,7 +159,10 @@ def changes(args: argparse.Namespace, work: pathlib.Path) -> bool:
             if run(args.portcullis, "diff", old, new, "--search", *STEADY).returncode == 1:
                 found += 1
             else:
-                print(f"missed {policy.stem}: {hit[0]!r} in {' '.join(hit.string[max(hit.start() - 70, 0) : hit.end() + 50].split())}", flush=True)
+                print(
+                    f"missed {policy.stem}: {hit[0]!r} in {' '.join(hit.string[max(hit.start() - 70, 0) : hit.end() + 50].split())}",
+                    flush=True,
+                )
     print(json.dumps({"changes": shown, "found": found}))
     return found >= 0.95 * shown > 0
 
@@ -149,9 +179,19 @@ def manifests(args: argparse.Namespace, work: pathlib.Path) -> bool:
         if write_manifests(args, policy, objects, with_results=False):
             add_namespaces(objects)
         report = json.loads(run(args.portcullis, "apply", policy, "-r", objects, "-o", "json", *STEADY).stdout or "{}")
-        acts = report.get("patched") or report.get("generated") or any(row["result"] in ("fail", "warn") for row in report.get("results", []))
-        decisions = json.loads(run(args.portcullis, "diff", policy, new, "-r", objects, "-o", "json", *STEADY).stdout or "{}").get("decisions", [])
-        differing = [change["resource"] for change in decisions if not any(objection["error"] for objection in change["before"]["objections"])]
+        acts = (
+            report.get("patched")
+            or report.get("generated")
+            or any(row["result"] in ("fail", "warn") for row in report.get("results", []))
+        )
+        decisions = json.loads(
+            run(args.portcullis, "diff", policy, new, "-r", objects, "-o", "json", *STEADY).stdout or "{}"
+        ).get("decisions", [])
+        differing = [
+            change["resource"]
+            for change in decisions
+            if not any(objection["error"] for objection in change["before"]["objections"])
+        ]
         outcome = "differ" if differing else "agree" if acts else "not exercised"
         counts[outcome] += 1
         if outcome != "agree":
@@ -161,13 +201,21 @@ def manifests(args: argparse.Namespace, work: pathlib.Path) -> bool:
 
 
 def tests(args: argparse.Namespace, work: pathlib.Path) -> bool:
-    files = [file for policy in classic_policies(args.library) for file in policy.parent.glob(".kyverno-test/kyverno-test.yaml")]
+    files = [
+        file
+        for policy in classic_policies(args.library)
+        for file in policy.parent.glob(".kyverno-test/kyverno-test.yaml")
+    ]
     out = args.output or work
     summary = run(args.portcullis, "convert", *files, "-o", out, "--force", "--max-objects=300").stderr
     print(summary.splitlines()[-1])
     done = run(args.kyverno or args.portcullis, "test", out, "--remove-color")
     lines = (done.stdout + done.stderr).splitlines()
-    print("\n".join(lines if args.verbose else [line for line in lines if re.search(r"Fail\b|FAIL|[Ee]rror:|passed", line)]))
+    print(
+        "\n".join(
+            lines if args.verbose else [line for line in lines if re.search(r"Fail\b|FAIL|[Ee]rror:|passed", line)]
+        )
+    )
     return done.returncode == 0
 
 

@@ -47,68 +47,36 @@ SCENES = {
         Scene(controller_scenes.clone_list, [GENERATE]),
         Scene(controller_scenes.journal, [GENERATE]),
         Scene(controller_scenes.together, [REPORTS, GENERATE]),
-        Scene(
-            controller_scenes.pause,
-            [REPORTS, GENERATE, "controllers.ttl.enabled=true", "kyvernoCompat=true"],
-            1000,
-        ),
+        Scene(controller_scenes.pause, [REPORTS, GENERATE, "controllers.ttl.enabled=true", "kyvernoCompat=true"], 1000),
         Scene(controller_scenes.cleanup, ["controllers.cleanup.enabled=true"]),
-        Scene(
-            controller_scenes.mutate_existing,
-            ["controllers.mutateExisting.enabled=true"],
-        ),
+        Scene(controller_scenes.mutate_existing, ["controllers.mutateExisting.enabled=true"]),
     )
 }
 # They send requests to the API server, which does not know the namespaces of mock storage.
-NEED_REAL_STORAGE = {
-    "rbac",
-    "tenants",
-    "cel_tenants",
-    "edits",
-    "exceptions",
-    "lookups",
-    "journal",
-}
+NEED_REAL_STORAGE = {"rbac", "tenants", "cel_tenants", "edits", "exceptions", "lookups", "journal"}
 
 
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="\n".join(
-            f"{name:16} {scene.play.__doc__}" for name, scene in SCENES.items()
-        ),
+        epilog="\n".join(f"{name:16} {scene.play.__doc__}" for name, scene in SCENES.items()),
     )
     parser.add_argument("scenes", nargs="+", choices=SCENES, metavar="SCENE")
     size = parser.add_mutually_exclusive_group()
-    size.add_argument(
-        "--full", action="store_true", help="the full size, instead of a tenth"
-    )
+    size.add_argument("--full", action="store_true", help="the full size, instead of a tenth")
     size.add_argument("--namespaces", type=int, metavar="N", help="another size")
-    size.add_argument(
-        "--check", action="store_true", help="fail beyond the bounds in large/bounds.py"
-    )
+    size.add_argument("--check", action="store_true", help="fail beyond the bounds in large/bounds.py")
     parser.add_argument(
         "--mock",
         action="store_true",
         help="serve the large collections from memory; policies and Leases stay on the API server",
     )
+    parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="another chart value")
     parser.add_argument(
-        "--set",
-        action="append",
-        default=[],
-        metavar="KEY=VALUE",
-        help="another chart value",
+        "--kyverno", type=pathlib.Path, metavar="DIR", help="measure DIR/kyverno instead, in rbac, tenants or lookups"
     )
-    parser.add_argument(
-        "--kyverno",
-        type=pathlib.Path,
-        metavar="DIR",
-        help="measure DIR/kyverno instead, in rbac, tenants or lookups",
-    )
-    parser.add_argument(
-        "--kyverno-crds", type=pathlib.Path, metavar="DIR", help="its CRDs"
-    )
+    parser.add_argument("--kyverno-crds", type=pathlib.Path, metavar="DIR", help="its CRDs")
     options = parser.parse_args()
     if options.kyverno and (options.mock or not options.kyverno_crds):
         parser.error("--kyverno needs --kyverno-crds and real storage")
@@ -140,10 +108,7 @@ def main() -> None:
     for name in options.scenes:
         scene = SCENES[name]
         teams = options.namespaces or scene.full_size // (1 if options.full else 10)
-        print(
-            f"{name}, {teams} namespaces, {'mock' if options.mock else 'real'} storage",
-            flush=True,
-        )
+        print(f"{name}, {teams} namespaces, {'mock' if options.mock else 'real'} storage", flush=True)
         try:
             costs = play(scene, teams, options)
         except SceneError as error:

@@ -43,35 +43,18 @@ VALUES = {
         "nativePolicies": {"enabled": True},
         "deletionGracePeriod": "1m",
     },
-    "arguments": [
-        "--memory-limit=512MiB",
-        "--certificate-life=9m",
-        "--resync-interval=4m",
-    ],
+    "arguments": ["--memory-limit=512MiB", "--certificate-life=9m", "--resync-interval=4m"],
 }
 SAMPLE_SECONDS = 30
 
 
 def parse_options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(
-        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
-    )
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--minutes", type=float, default=50, help="of churn")
-    parser.add_argument(
-        "--rest", type=float, default=4, help="minutes of sampling after the churn"
-    )
-    parser.add_argument(
-        "--period", type=float, default=10, help="seconds between pipelines"
-    )
-    parser.add_argument(
-        "--rate", type=int, default=20, help="direct reviews a second, for each replica"
-    )
-    parser.add_argument(
-        "--plot",
-        type=pathlib.Path,
-        metavar="FILE",
-        help="also draw the samples, as SVG",
-    )
+    parser.add_argument("--rest", type=float, default=4, help="minutes of sampling after the churn")
+    parser.add_argument("--period", type=float, default=10, help="seconds between pipelines")
+    parser.add_argument("--rate", type=int, default=20, help="direct reviews a second, for each replica")
+    parser.add_argument("--plot", type=pathlib.Path, metavar="FILE", help="also draw the samples, as SVG")
     return parser.parse_args()
 
 
@@ -82,20 +65,13 @@ def soak(load: Load, options: argparse.Namespace) -> list[Json]:
 
     def sample() -> None:
         rows.append(
-            {
-                "seconds": round(time.monotonic() - start),
-                "seen": dict(load.seen),
-                "figures": samples.take(load.cluster),
-            }
+            {"seconds": round(time.monotonic() - start), "seen": dict(load.seen), "figures": samples.take(load.cluster)}
         )
         print(json.dumps(rows[-1]), flush=True)
 
     with concurrent.futures.ThreadPoolExecutor() as pool:
         sample()
-        work = [
-            pool.submit(load.send_reviews, pod.address, until, options.rate)
-            for pod in load.cluster.replicas()
-        ]
+        work = [pool.submit(load.send_reviews, pod.address, until, options.rate) for pod in load.cluster.replicas()]
         work.append(pool.submit(load.run_pipelines, until, options.period))
         while concurrent.futures.wait(work, SAMPLE_SECONDS).not_done:
             sample()
@@ -122,9 +98,7 @@ def main() -> None:
         rows = soak(load, options)
         if options.plot:
             options.plot.write_text("\n".join(samples.plot(rows)))
-        cluster.require(
-            "empty queues", lambda: not any(samples.take(cluster)["Queued"])
-        )
+        cluster.require("empty queues", lambda: not any(samples.take(cluster)["Queued"]))
         if load.faults or cluster.crashes():
             sys.exit(f"faults: {dict(load.faults)}; crashes: {cluster.crashes()}")
 

@@ -1,4 +1,5 @@
 """The Debian packages whose code is in the static executable, as vulnerability scanners need them."""
+
 import functools
 import pathlib
 import re
@@ -6,9 +7,15 @@ import subprocess
 
 # With their licences. The C++ library comes with the compiler.
 LINKED = {
-    "libabsl-dev": "Apache-2.0", "libcli11-dev": "BSD-3-Clause", "libre2-dev": "BSD-3-Clause",
-    "libssl-dev": "Apache-2.0", "libuv1-dev": "MIT", "libyaml-dev": "MIT", "zlib1g-dev": "Zlib",
-    "libc6-dev": "LGPL-2.1-or-later", "curl": "curl",
+    "libabsl-dev": "Apache-2.0",
+    "libcli11-dev": "BSD-3-Clause",
+    "libre2-dev": "BSD-3-Clause",
+    "libssl-dev": "Apache-2.0",
+    "libuv1-dev": "MIT",
+    "libyaml-dev": "MIT",
+    "zlib1g-dev": "Zlib",
+    "libc6-dev": "LGPL-2.1-or-later",
+    "curl": "curl",
 }
 ELSEWHERE = {"libsimde-dev": "MIT"}  # in builds for other machines than x86-64
 # The packages that differ between releases of Debian, and the name of the C++ library.
@@ -32,7 +39,9 @@ def licences(architecture: str, libraries: pathlib.Path | None) -> dict[str, str
 
 @functools.cache
 def installed(fields: str) -> dict[str, str]:
-    lines = subprocess.run(["dpkg-query", "-W", "-f=${Package}\t" + fields + "\n"], check=True, capture_output=True, text=True).stdout
+    lines = subprocess.run(
+        ["dpkg-query", "-W", "-f=${Package}\t" + fields + "\n"], check=True, capture_output=True, text=True
+    ).stdout
     return dict(line.split("\t") for line in lines.splitlines())
 
 

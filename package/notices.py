@@ -26,18 +26,12 @@ from. {repository}
 
 
 def own() -> bytes:
-    return b"\n".join(
-        (executable.ROOT / name).read_bytes() for name in ("LICENSE", "NOTICE")
-    )
+    return b"\n".join((executable.ROOT / name).read_bytes() for name in ("LICENSE", "NOTICE"))
 
 
-def copyright_of(
-    name: str, program: pathlib.Path, libraries: pathlib.Path | None
-) -> str:
+def copyright_of(name: str, program: pathlib.Path, libraries: pathlib.Path | None) -> str:
     places = [
-        root / "usr/share/doc" / linked.apt_name(name) / "copyright"
-        for root in (libraries, pathlib.Path("/"))
-        if root
+        root / "usr/share/doc" / linked.apt_name(name) / "copyright" for root in (libraries, pathlib.Path("/")) if root
     ]
     if name == "curl":  # cmake/StaticCurl.cmake builds it from source
         places.insert(0, program.resolve().parent.parent / "curl/copyright")
@@ -53,9 +47,7 @@ def source_of(name: str, version: str) -> str:
     return f"  {name}, from {source}={source_version}\n    https://snapshot.debian.org/package/{path}/"
 
 
-def third_party(
-    versions: dict[str, str], program: pathlib.Path, libraries: pathlib.Path | None
-) -> bytes:
+def third_party(versions: dict[str, str], program: pathlib.Path, libraries: pathlib.Path | None) -> bytes:
     """`versions` has the version of each Debian package that the product contains."""
     texts = {name: copyright_of(name, program, libraries) for name in versions}
     # Debian's files only refer to the long licences, which other systems do not have.

@@ -3,6 +3,7 @@
 
 Needs protoc and Python's protobuf package (Debian: protobuf-compiler, libprotobuf-dev, python3-protobuf).
 """
+
 import importlib
 import json
 import pathlib
@@ -14,14 +15,18 @@ from collections.abc import Iterator
 from typing import Any
 
 # Kubernetes has no protobuf messages or enums in CEL, so the runner counts these cases apart.
-PROTOBUF = re.compile(r"TestAllTypes|TestRequired|GlobalEnum|cel\.expr\.conformance|google\.protobuf\.?(?!\.|Duration|Timestamp)|\b(Duration|Timestamp)\{")
+PROTOBUF = re.compile(
+    r"TestAllTypes|TestRequired|GlobalEnum|cel\.expr\.conformance|google\.protobuf\.?(?!\.|Duration|Timestamp)|\b(Duration|Timestamp)\{"
+)
 # Kubernetes answers otherwise, as recorded in tests/data/cel-kubernetes.
 UNLIKE_KUBERNETES = {"string_ext/value_errors/indexof_out_of_range", "timestamps/duration_converters/get_milliseconds"}
 
 
 def read_suites(checkout: pathlib.Path) -> Iterator[tuple[str, dict[str, Any]]]:
     protos = checkout / "proto"
-    names = [path.relative_to(protos) for path in protos.glob("cel/expr/**/*.proto") if path.stem != "conformance_service"]
+    names = [
+        path.relative_to(protos) for path in protos.glob("cel/expr/**/*.proto") if path.stem != "conformance_service"
+    ]
     with tempfile.TemporaryDirectory() as generated:
         subprocess.run(["protoc", f"--python_out={generated}", *names], cwd=protos, check=True)
         sys.path.insert(0, generated)
@@ -29,13 +34,19 @@ def read_suites(checkout: pathlib.Path) -> Iterator[tuple[str, dict[str, Any]]]:
     message, json_format = modules["simple"].SimpleTestFile, importlib.import_module("google.protobuf.json_format")
     for path in sorted(checkout.glob("tests/simple/testdata/*.textproto")):
         # Python's own parser of the text format misreads some escapes.
-        encoded = subprocess.check_output(["protoc", f"--encode={message.DESCRIPTOR.full_name}", *names], cwd=protos, input=path.read_bytes())
+        encoded = subprocess.check_output(
+            ["protoc", f"--encode={message.DESCRIPTOR.full_name}", *names], cwd=protos, input=path.read_bytes()
+        )
         yield path.stem, json_format.MessageToDict(message.FromString(encoded))
 
 
 def main(checkout: pathlib.Path, output: pathlib.Path) -> None:
     for name, suite in read_suites(checkout):
-        tests = [test | {"section": section["name"]} for section in suite.pop("section", []) for test in section.get("test", [])]
+        tests = [
+            test | {"section": section["name"]}
+            for section in suite.pop("section", [])
+            for test in section.get("test", [])
+        ]
         suite["tests"] = [test for test in tests if f"{name}/{test['section']}/{test['name']}" not in UNLIKE_KUBERNETES]
         for test in suite["tests"]:
             if PROTOBUF.search(json.dumps(test)):

@@ -3,6 +3,7 @@
 
 With --check it writes nothing, and fails if a file is out of date.
 """
+
 import pathlib
 import re
 import sys
@@ -14,7 +15,10 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 TABLE = ROOT / "src/differences/table"
 PAGES = ("docs/differences.md", "docs/more-permissive.md", "docs/convert.md")
 # <!-- FORM: FILE... --> starts a list of the rows of these files, and <!-- end --> ends it. Without files it has those of all.
-LIST = re.compile(r"^(<!-- (rows|permissive rows|permissive failures|common|permissive common)(?:: ([a-z_ ]+))? -->\n).*?(<!-- end -->\n)", re.M | re.S)
+LIST = re.compile(
+    r"^(<!-- (rows|permissive rows|permissive failures|common|permissive common)(?:: ([a-z_ ]+))? -->\n).*?(<!-- end -->\n)",
+    re.M | re.S,
+)
 # <!-- notes: FILE... --> starts a list of bullets, and an empty line ends it.
 NOTES = re.compile(r"^(<!-- (notes): ([a-z_ ]+) -->\n)(?:.+\n)*", re.M)
 RULES_HEAD = """\
@@ -34,7 +38,11 @@ Row = dict[str, Any]
 def advice(row: Row) -> str:
     if "advice" in row:
         return str(row["advice"])
-    return "Nothing, because only a message or a report differs" if row["directions"] == ["other-message"] else "You do not need to change anything"
+    return (
+        "Nothing, because only a message or a report differs"
+        if row["directions"] == ["other-message"]
+        else "You do not need to change anything"
+    )
 
 
 def rules_comment(row: Row) -> str:
@@ -53,10 +61,14 @@ def entry(row: Row, level: int) -> str:
     """The sentences have the same order as in a finding's message, so that each can refer to the one before."""
     if "peer" not in row:
         sys.exit(f"the row {row['id']} must say in `peer` what Kyverno does: see src/differences/table/README.md")
-    lines = [f'{"#" * level} <a id="{row["id"]}"></a>{row["about"]}' + rules_comment(row), "",
-             f"{row['what']}. {row['peer']}.", "",
-             f"- Why: {row['reason']}.",
-             f"- What to do: {advice(row)}."]
+    lines = [
+        f'{"#" * level} <a id="{row["id"]}"></a>{row["about"]}' + rules_comment(row),
+        "",
+        f"{row['what']}. {row['peer']}.",
+        "",
+        f"- Why: {row['reason']}.",
+        f"- What to do: {advice(row)}.",
+    ]
     if "undetected" in row:
         lines.append(f"- Do not rely on `migrate check` to find this difference. {row['undetected']}.")
     return "\n".join(lines) + "\n\n"
@@ -64,7 +76,12 @@ def entry(row: Row, level: int) -> str:
 
 def rank(row: Row) -> tuple[int, bool, bool, bool]:
     """Common rows have their own order. Of the others, what needs attention comes first, and what is harmless last."""
-    return row.get("common", 0), row.get("level") != "attention", row["directions"] == ["other-message"], "kyverno-fails" in row["directions"]
+    return (
+        row.get("common", 0),
+        row.get("level") != "attention",
+        row["directions"] == ["other-message"],
+        "kyverno-fails" in row["directions"],
+    )
 
 
 def belongs(row: Row, form: str) -> bool:
@@ -72,13 +89,24 @@ def belongs(row: Row, form: str) -> bool:
     is_permissive = form.startswith("permissive ")
     if is_permissive and "admits-more" not in row["directions"]:
         return False
-    part = "common" if row.get("common") else "failures" if is_permissive and "kyverno-fails" in row["directions"] else "rows"
+    part = (
+        "common"
+        if row.get("common")
+        else "failures"
+        if is_permissive and "kyverno-fails" in row["directions"]
+        else "rows"
+    )
     return form.endswith(part)
 
 
 def recorded_rules(rows: list[Row]) -> str:
-    rules = [{"id": rule["id"], "what": row["about"], "why": row["reason"]} | ({"permissive": True} if "admits-more" in row["directions"] else {}) | rule
-             for row in rows for rule in row.get("recorded", [])]
+    rules = [
+        {"id": rule["id"], "what": row["about"], "why": row["reason"]}
+        | ({"permissive": True} if "admits-more" in row["directions"] else {})
+        | rule
+        for row in rows
+        for rule in row.get("recorded", [])
+    ]
     return RULES_HEAD + yaml.safe_dump(rules, sort_keys=False, allow_unicode=True, default_flow_style=None, width=1000)
 
 
@@ -89,7 +117,9 @@ def outputs() -> dict[str, str]:
     for forms, wanted in ((("rows", "notes"), set(files)), (("permissive rows",), set(files) - {"convert"})):
         placed = {name for block in blocks if block[2] in forms for name in block[3].split()}
         if placed != wanted:
-            sys.exit(f"the pages and the table disagree about {', '.join(sorted(placed ^ wanted))}: see their <!-- {forms[0]}: --> lines")
+            sys.exit(
+                f"the pages and the table disagree about {', '.join(sorted(placed ^ wanted))}: see their <!-- {forms[0]}: --> lines"
+            )
 
     def rows_of(block: re.Match[str]) -> list[Row]:
         return [row for name in (block[3].split() if block[3] else files) for row in files[name]]
@@ -98,7 +128,7 @@ def outputs() -> dict[str, str]:
         rows = [row for row in sorted(rows_of(block), key=rank) if belongs(row, block[2])]
         if block[2].startswith("permissive "):
             return block[1] + "\n" + "".join(map(link, rows)) + "\n" + block[4]
-        level = len(re.findall(r"^(#+) ", block.string[:block.start()], re.M)[-1]) + 1
+        level = len(re.findall(r"^(#+) ", block.string[: block.start()], re.M)[-1]) + 1
         return block[1] + "\n" + "".join(entry(row, level) for row in rows) + block[4]
 
     def notes(block: re.Match[str]) -> str:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes the man page, built from the executable's --help output.
 
-  tools/gen_manual.py OUTPUT [EMULATOR] EXECUTABLE
+tools/gen_manual.py OUTPUT [EMULATOR] EXECUTABLE
 """
 
 import pathlib

@@ -4,6 +4,7 @@
 The flags come from the executable that PORTCULLIS names, or from build/release. With --check it writes
 nothing, and fails if a page is out of date. A definition without a description is an error.
 """
+
 import json
 import os
 import pathlib
@@ -32,7 +33,11 @@ def markdown(text: str) -> str:
     """Plain text as Markdown. What is between backticks stays, and flags are put between them."""
     parts = text.split("`")
     for i in range(0, len(parts), 2):
-        parts[i] = re.sub(r"(?<![\w-])--[a-z][\w=-]*|([*<\[$\\])", lambda found: "\\" + found[1] if found[1] else f"`{found[0]}`", parts[i])
+        parts[i] = re.sub(
+            r"(?<![\w-])--[a-z][\w=-]*|([*<\[$\\])",
+            lambda found: "\\" + found[1] if found[1] else f"`{found[0]}`",
+            parts[i],
+        )
     return "`".join(parts)
 
 
@@ -42,24 +47,44 @@ def require(missing: Iterable[str], problem: str) -> None:
 
 
 def sources(directory: str) -> str:
-    return "".join(path.read_text() for path in sorted((ROOT / directory).rglob("*.cc")) if not path.name.endswith("_test.cc"))
+    return "".join(
+        path.read_text() for path in sorted((ROOT / directory).rglob("*.cc")) if not path.name.endswith("_test.cc")
+    )
 
 
 def flags() -> str:
     pages = list(help_pages.pages([BINARY]))
-    out = head("Commands and flags", "the executable's help",
-               "`portcullis COMMAND --help` prints the same. A flag takes one value. If that ends in `...`, repeat the flag or use commas for several.")
-    out += table(["Command", "Purpose"], ([f"[`{page.command}`](#{page.command.replace(' ', '-')})", markdown(page.summary)] for page in pages))
+    out = head(
+        "Commands and flags",
+        "the executable's help",
+        "`portcullis COMMAND --help` prints the same. A flag takes one value. If that ends in `...`, repeat the flag or use commas for several.",
+    )
+    out += table(
+        ["Command", "Purpose"],
+        ([f"[`{page.command}`](#{page.command.replace(' ', '-')})", markdown(page.summary)] for page in pages),
+    )
     first_use: dict[tuple[str, str], str] = {}
     for page in pages:
-        out += f"\n## {page.command}\n\n{markdown(page.summary)}.\n\n```text\n" + "\n".join([page.usage, *page.examples]) + "\n```\n"
+        out += (
+            f"\n## {page.command}\n\n{markdown(page.summary)}.\n\n```text\n"
+            + "\n".join([page.usage, *page.examples])
+            + "\n```\n"
+        )
         for title, entries in page.groups.items():
             require((name for name, text in entries if not text), f"no description in the help of {page.command}")
             # Many flags are those of the first command. A long run of them is only named.
-            known = [entry for entry in entries if first_use.setdefault(entry, page.command) == pages[0].command != page.command]
+            known = [
+                entry
+                for entry in entries
+                if first_use.setdefault(entry, page.command) == pages[0].command != page.command
+            ]
             known = known if len(known) > 4 else []
             rows = [[f"`{name}`", markdown(text)] for name, text in entries if (name, text) not in known]
-            rows += [[", ".join(f"`{name}`" for name, _ in known), f"as for [`{pages[0].command}`](#{pages[0].command})"]] if known else []
+            rows += (
+                [[", ".join(f"`{name}`" for name, _ in known), f"as for [`{pages[0].command}`](#{pages[0].command})"]]
+                if known
+                else []
+            )
             out += table([title, ""], rows)
     return out
 
@@ -70,7 +95,7 @@ def described_values(node: yaml.MappingNode, lines: list[str], prefix: str = "")
         above = key.start_mark.line
         while above > 0 and lines[above - 1].lstrip().startswith("#"):
             above -= 1
-        comments = lines[above:key.start_mark.line]
+        comments = lines[above : key.start_mark.line]
         name = prefix + key.value
         if isinstance(value, yaml.MappingNode) and not value.flow_style:
             if comments:
@@ -78,9 +103,9 @@ def described_values(node: yaml.MappingNode, lines: list[str], prefix: str = "")
             yield from described_values(value, lines, name + ".")
             continue
         line = lines[value.end_mark.line]
-        text = " ".join(filter(None, (part.strip(" #") for part in [*comments, line[value.end_mark.column:]])))
+        text = " ".join(filter(None, (part.strip(" #") for part in [*comments, line[value.end_mark.column :]])))
         require([] if text else [name], "no comment in deploy/chart/values.yaml")
-        yield name, f"`{line[value.start_mark.column:value.end_mark.column] or 'null'}`", text
+        yield name, f"`{line[value.start_mark.column : value.end_mark.column] or 'null'}`", text
 
 
 def chart_values() -> str:
@@ -90,34 +115,79 @@ def chart_values() -> str:
     rows = list(described_values(values, text.splitlines()))
     schema = json.loads((ROOT / "deploy/chart/values.schema.json").read_text())["properties"]
     others = [name for name in schema if name not in yaml.safe_load(text)]
-    require((name for name in others if "description" not in schema[name]), "no description in deploy/chart/values.schema.json")
+    require(
+        (name for name in others if "description" not in schema[name]),
+        "no description in deploy/chart/values.schema.json",
+    )
     rows += [(name, "", schema[name]["description"]) for name in others]
-    return head("Chart values", "deploy/chart/values.yaml", "The values of the Helm chart. Its schema rejects unknown names and wrong types.") + table(
-        ["Value", "Default", "Meaning"], ([f"`{name}`", default, markdown(meaning[0].upper() + meaning[1:].rstrip("."))] for name, default, meaning in rows))
+    return head(
+        "Chart values",
+        "deploy/chart/values.yaml",
+        "The values of the Helm chart. Its schema rejects unknown names and wrong types.",
+    ) + table(
+        ["Value", "Default", "Meaning"],
+        (
+            [f"`{name}`", default, markdown(meaning[0].upper() + meaning[1:].rstrip("."))]
+            for name, default, meaning in rows
+        ),
+    )
 
 
 def metrics() -> str:
     code = sources("src")
     # A name, a type and the help. The helpers that take no type write counters.
-    found = re.findall(rf'"((?:portcullis|process)_\w+)",\s*(?:"(counter|gauge|histogram|summary)",\s*)?({STRINGS})', code)
+    found = re.findall(
+        rf'"((?:portcullis|process)_\w+)",\s*(?:"(counter|gauge|histogram|summary)",\s*)?({STRINGS})', code
+    )
     rows = {name: (kind or "counter", "".join(re.findall(r'"((?:[^"\\]|\\.)*)"', text))) for name, kind, text in found}
-    require(set(re.findall(r'"((?:portcullis|process)_[a-z_]*[a-z])"', code)) - set(rows), "no help beside the name of the metric")
-    out = head("Metrics and alerts", "the server's sources and deploy/chart/alerts.yaml",
-               "`portcullis serve` has these at `/metrics`, over HTTPS on the webhook's port. A feature that is off has no metrics.")
-    out += "\n## Metrics\n" + table(["Metric", "Type", "Meaning"], ([f"`{name}`", kind, markdown(text)] for name, (kind, text) in sorted(rows.items())))
-    out += ("\n## Kyverno's metrics\n\nWith `--kyverno-compat` the server also exports these, with the labels and buckets of a default installation of Kyverno.\n"
-            "With `--observe` it does not, because Kyverno counts the same requests.\n\n")
-    out += "".join(f"- `{name}`\n" for name in sorted(set(re.findall(r'"(kyverno_\w+_(?:total|seconds))"', sources("src/background")))))
-    out += ("\nA policy's time in a request is divided equally among its rules, and an object's time in a scan among its results. "
-            "The time of a generate or mutate-existing rule includes its API calls.\n\n"
-            "A replica keeps at most 4,000 series of results, 600 of their durations, 1,000 of calls and 200 of their durations; namespaced policies get half of that. From half of a limit on,\n"
-            "new series lack the labels for the rule and the resource. At the limit they also lack the policy's name.\n"
-            "The counters keep as many series again with the label `resource_namespace`. Beyond that, new series lack this label. Sums stay exact.\n")
-    alerts = [rule for group in yaml.safe_load((ROOT / "deploy/chart/alerts.yaml").read_text())["groups"] for rule in group["rules"]]
+    require(
+        set(re.findall(r'"((?:portcullis|process)_[a-z_]*[a-z])"', code)) - set(rows),
+        "no help beside the name of the metric",
+    )
+    out = head(
+        "Metrics and alerts",
+        "the server's sources and deploy/chart/alerts.yaml",
+        "`portcullis serve` has these at `/metrics`, over HTTPS on the webhook's port. A feature that is off has no metrics.",
+    )
+    out += "\n## Metrics\n" + table(
+        ["Metric", "Type", "Meaning"],
+        ([f"`{name}`", kind, markdown(text)] for name, (kind, text) in sorted(rows.items())),
+    )
+    out += (
+        "\n## Kyverno's metrics\n\nWith `--kyverno-compat` the server also exports these, with the labels and buckets of a default installation of Kyverno.\n"
+        "With `--observe` it does not, because Kyverno counts the same requests.\n\n"
+    )
+    out += "".join(
+        f"- `{name}`\n"
+        for name in sorted(set(re.findall(r'"(kyverno_\w+_(?:total|seconds))"', sources("src/background"))))
+    )
+    out += (
+        "\nA policy's time in a request is divided equally among its rules, and an object's time in a scan among its results. "
+        "The time of a generate or mutate-existing rule includes its API calls.\n\n"
+        "A replica keeps at most 4,000 series of results, 600 of their durations, 1,000 of calls and 200 of their durations; namespaced policies get half of that. From half of a limit on,\n"
+        "new series lack the labels for the rule and the resource. At the limit they also lack the policy's name.\n"
+        "The counters keep as many series again with the label `resource_namespace`. Beyond that, new series lack this label. Sums stay exact.\n"
+    )
+    alerts = [
+        rule
+        for group in yaml.safe_load((ROOT / "deploy/chart/alerts.yaml").read_text())["groups"]
+        for rule in group["rules"]
+    ]
     out += "\n## Alerts\n\n`prometheusRule.enabled` installs these. [alerts.yaml](../../deploy/chart/alerts.yaml) has their expressions.\n"
-    return out + table(["Alert", "Severity", "After", "Meaning"], (
-        [f"`{rule['alert']}`", rule["labels"]["severity"], rule.get("for", ""),
-         markdown(re.sub(r"{{ \$labels\.(\w+) }}", lambda label: label[1].upper(), rule["annotations"]["summary"]))] for rule in alerts))
+    return out + table(
+        ["Alert", "Severity", "After", "Meaning"],
+        (
+            [
+                f"`{rule['alert']}`",
+                rule["labels"]["severity"],
+                rule.get("for", ""),
+                markdown(
+                    re.sub(r"{{ \$labels\.(\w+) }}", lambda label: label[1].upper(), rule["annotations"]["summary"])
+                ),
+            ]
+            for rule in alerts
+        ),
+    )
 
 
 def unchecked_classes() -> list[list[str]]:
@@ -125,48 +195,90 @@ def unchecked_classes() -> list[list[str]]:
     enumerators = header.split("enum class Gap ")[1].split("};")[0]
     names = re.findall(r'"([\w-]+)"', header.split(" kGapNames = ")[1].split("};")[0])
     comments = re.findall(r"^((?:  //.*\n)*)  k\w+,", enumerators, re.M)
-    require((name for name, text in zip(names, comments, strict=True) if not text), "no comment above the enumerator of Gap")
-    return [[f"`{name}`", markdown(" ".join(text.replace("  // ", "").split()))] for name, text in zip(names, comments, strict=True)]
+    require(
+        (name for name, text in zip(names, comments, strict=True) if not text), "no comment above the enumerator of Gap"
+    )
+    return [
+        [f"`{name}`", markdown(" ".join(text.replace("  // ", "").split()))]
+        for name, text in zip(names, comments, strict=True)
+    ]
 
 
 def finding_codes() -> str:
     codes = yaml.safe_load((ROOT / "src/migrate/finding_codes.yaml").read_text())
     known = {code for level in codes.values() for code in level}
     code = sources("src/migrate") + sources("src/cli/commands") + sources("src/differences")
-    of_rows = {row["code"] for path in (ROOT / "src/differences/table").glob("*.yaml") for row in yaml.safe_load(path.read_text()) if "code" in row}
-    require((set(re.findall(r'findings_?\.(?:Attention|Note)\(\s*"([\w-]+)"', code)) | of_rows) - known, "not in src/migrate/finding_codes.yaml")
-    require((name for name in known - of_rows if f'"{name}"' not in code), "in src/migrate/finding_codes.yaml, but never reported")
-    out = head("Finding codes", "src/project/files/input_record.h and src/migrate/finding_codes.yaml", "The names that reports, flags and baselines use.")
+    of_rows = {
+        row["code"]
+        for path in (ROOT / "src/differences/table").glob("*.yaml")
+        for row in yaml.safe_load(path.read_text())
+        if "code" in row
+    }
+    require(
+        (set(re.findall(r'findings_?\.(?:Attention|Note)\(\s*"([\w-]+)"', code)) | of_rows) - known,
+        "not in src/migrate/finding_codes.yaml",
+    )
+    require(
+        (name for name in known - of_rows if f'"{name}"' not in code),
+        "in src/migrate/finding_codes.yaml, but never reported",
+    )
+    out = head(
+        "Finding codes",
+        "src/project/files/input_record.h and src/migrate/finding_codes.yaml",
+        "The names that reports, flags and baselines use.",
+    )
     out += "\n## Classes of unchecked input\n\nWhy `apply` or `validate` could not check something. `--fail-on` and `--accept` take these names.\n"
     out += table(["Class", "Meaning"], unchecked_classes())
     for level, title in (("attention", "Migration findings that need attention"), ("note", "Migration notes")):
-        out += f"\n## {title}\n" + table(["Code", "Meaning"], ([f"`{name}`", markdown(text)] for name, text in codes[level].items()))
+        out += f"\n## {title}\n" + table(
+            ["Code", "Meaning"], ([f"`{name}`", markdown(text)] for name, text in codes[level].items())
+        )
     return out
 
 
 def housekeeping() -> str:
     entries = yaml.safe_load((ROOT / "src/webhooks/housekeeping.yaml").read_text())
-    out = head("Housekeeping requests", "src/webhooks/housekeeping.yaml",
-               "These requests finish deletions, keep nodes in service, or let Portcullis start. "
-               "[The webhook's guarantees](../server-guarantees.md#4-no-lock-out) explain why policies do not stand in their way.")
+    out = head(
+        "Housekeeping requests",
+        "src/webhooks/housekeeping.yaml",
+        "These requests finish deletions, keep nodes in service, or let Portcullis start. "
+        "[The webhook's guarantees](../server-guarantees.md#4-no-lock-out) explain why policies do not stand in their way.",
+    )
     for effect, title, text in (
-            ("never-denied", "Never denied", "No policy validates or mutates these requests. They still trigger generate and mutate-existing rules. "
-             "A rule for DELETE runs once for a Pod: at its first DELETE, or when it is removed after an eviction.\n\n"
-             "They also pass during an outage, except for the requests about objects of any kind. Those may have to wait, and Kubernetes repeats them once Portcullis is back."),
-            ("admitted-in-outage", "Admitted during an outage",
-             "Policies judge these requests while a replica answers. If none answers within three seconds, they are admitted, even under `failurePolicy: Fail`.")):
-        rows = ([markdown(entry["sender"]), markdown(entry["change"])] for entry in entries if entry["effect"] == effect)
+        (
+            "never-denied",
+            "Never denied",
+            "No policy validates or mutates these requests. They still trigger generate and mutate-existing rules. "
+            "A rule for DELETE runs once for a Pod: at its first DELETE, or when it is removed after an eviction.\n\n"
+            "They also pass during an outage, except for the requests about objects of any kind. Those may have to wait, and Kubernetes repeats them once Portcullis is back.",
+        ),
+        (
+            "admitted-in-outage",
+            "Admitted during an outage",
+            "Policies judge these requests while a replica answers. If none answers within three seconds, they are admitted, even under `failurePolicy: Fail`.",
+        ),
+    ):
+        rows = (
+            [markdown(entry["sender"]), markdown(entry["change"])] for entry in entries if entry["effect"] == effect
+        )
         out += f"\n## {title}\n\n{text}\n" + table(["Sender", "Request"], rows)
     return out
 
 
 def main() -> int:
-    pages = {"flags.md": flags(), "chart-values.md": chart_values(), "metrics.md": metrics(), "finding-codes.md": finding_codes(),
-             "housekeeping.md": housekeeping()}
+    pages = {
+        "flags.md": flags(),
+        "chart-values.md": chart_values(),
+        "metrics.md": metrics(),
+        "finding-codes.md": finding_codes(),
+        "housekeeping.md": housekeeping(),
+    }
     paths = {ROOT / "docs/reference" / name: text for name, text in pages.items()}
     stale = {path: text for path, text in paths.items() if not path.exists() or path.read_text() != text}
     if "--check" in sys.argv:
-        print("".join(f"{path.relative_to(ROOT)} is out of date: run tools/gen_reference.py\n" for path in stale), end="")
+        print(
+            "".join(f"{path.relative_to(ROOT)} is out of date: run tools/gen_reference.py\n" for path in stale), end=""
+        )
         return 1 if stale else 0
     for path, text in stale.items():
         path.write_text(text)

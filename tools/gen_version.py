@@ -3,6 +3,7 @@
 
 With --check it writes nothing, and fails if a file is out of date.
 """
+
 import pathlib
 import re
 import sys
@@ -22,7 +23,7 @@ COPIES = {
 
 
 def main() -> int:
-    version, = re.findall(rf"project\(portcullis VERSION ({NUMBER})", (ROOT / "CMakeLists.txt").read_text())
+    (version,) = re.findall(rf"project\(portcullis VERSION ({NUMBER})", (ROOT / "CMakeLists.txt").read_text())
     problems = []
     for name, before in COPIES.items():
         old = (ROOT / name).read_text()

@@ -24,7 +24,13 @@ def entries(body: str) -> Iterator[tuple[str, str]]:
 
 def pages(binary: list[str], command: str = "") -> Iterator[Page]:
     """The pages of the commands that have no subcommands, in the order of the help."""
-    text = subprocess.run([*binary, *command.split(), "--help"], env={**os.environ, "COLUMNS": "10000"}, capture_output=True, text=True, check=True).stdout
+    text = subprocess.run(
+        [*binary, *command.split(), "--help"],
+        env={**os.environ, "COLUMNS": "10000"},
+        capture_output=True,
+        text=True,
+        check=True,
+    ).stdout
     summary, usage = text.splitlines()[:2]
     bodies = dict(re.findall(r"^(\S.*):\n((?:  .*\n)+)", text, re.M))
     examples = [line.strip() for line in bodies.pop("Examples", "").splitlines()]

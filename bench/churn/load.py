@@ -31,19 +31,10 @@ class Load:
         self.key = registries.Key(cluster.work / "signing.key")
         self.seen: collections.Counter[str] = collections.Counter()
         self.faults: collections.Counter[str] = collections.Counter()
-        front.hook = lambda request: (
-            registries.reply({"state": "go"})
-            if request.path.startswith("/builds/")
-            else None
-        )
-        policies = [
-            *objects.standing_policies(front.url),
-            registries.classic_images(self.key.public),
-        ]
+        front.hook = lambda request: registries.reply({"state": "go"}) if request.path.startswith("/builds/") else None
+        policies = [*objects.standing_policies(front.url), registries.classic_images(self.key.public)]
         self.create(
-            thing("Secret", "pull", "default", stringData={"a": "b"}),
-            thing("Namespace", "ci-direct"),
-            *policies,
+            thing("Secret", "pull", "default", stringData={"a": "b"}), thing("Namespace", "ci-direct"), *policies
         )
         require(not self.faults, "the policies were refused")
         for policy in policies:
@@ -57,9 +48,7 @@ class Load:
 
     def create(self, *documents: Json, user: Json | None = None) -> None:
         for one in documents:
-            answer = self.cluster.request(
-                "POST", stored.collection(self.cluster, one), one, user
-            )
+            answer = self.cluster.request("POST", stored.collection(self.cluster, one), one, user)
             self.seen["objects"] += 1
             if not answer.allowed:
                 self.fail("refused", (one["kind"], answer.message))
@@ -77,38 +66,20 @@ class Load:
             name,
             namespace,
             labels=labels,
-            spec={
-                "restartPolicy": "Never",
-                "containers": [{"name": "c", "image": image}],
-            }
-            | spec,
+            spec={"restartPolicy": "Never", "containers": [{"name": "c", "image": image}]} | spec,
         )
 
     def start_pipeline(self) -> list[Json]:
         """Returns what must be deleted at its end. The first is its Namespace."""
         name = f"ci-{uuid.uuid4().hex[:12]}"
-        owned = [
-            thing("Namespace", name),
-            thing(
-                "ClusterRoleBinding", name, version=RBAC, **objects.edit_rights(name)
-            ),
-        ]
-        content = objects.pipeline_content(
-            name, self.pod(name, name, True, serviceAccountName=name)
-        )
-        self.create(
-            *owned,
-            *content,
-            user={"username": f"user-{name}", "groups": ["system:masters"]},
-        )
+        owned = [thing("Namespace", name), thing("ClusterRoleBinding", name, version=RBAC, **objects.edit_rights(name))]
+        content = objects.pipeline_content(name, self.pod(name, name, True, serviceAccountName=name))
+        self.create(*owned, *content, user={"username": f"user-{name}", "groups": ["system:masters"]})
         if self.seen["pipelines"] % 10 == 0:
             crd, policies, custom = objects.custom_kind(name)
             self.create(crd)
             wait(
-                lambda: all(
-                    stored.create(self.cluster, one, dry=True).allowed
-                    for one in (custom, *policies)
-                ),
+                lambda: all(stored.create(self.cluster, one, dry=True).allowed for one in (custom, *policies)),
                 "the new kind",
             )
             self.create(*policies, custom)
@@ -131,10 +102,7 @@ class Load:
             for resource in ("configmaps", "secrets")
             for one in self.cluster.items(f"/api/v1/namespaces/{name}/{resource}")
         }
-        if (
-            missing := {"settings", "pull", "password", "creator", f"job-{name}"}
-            - found
-        ):
+        if missing := {"settings", "pull", "password", "creator", f"job-{name}"} - found:
             self.fail("not generated", missing)
         for one in owned:
             self.cluster.call("DELETE", stored.path(self.cluster, one))
@@ -162,21 +130,10 @@ class Load:
             "name": name,
             "operation": "CREATE",
             "dryRun": True,
-            "userInfo": {
-                "username": f"system:serviceaccount:{name}:{name}",
-                "groups": [name],
-            },
-            "object": self.pod(
-                name, "ci-direct", number % 40 == 0, hostPID=is_forbidden
-            ),
+            "userInfo": {"username": f"system:serviceaccount:{name}:{name}", "groups": [name]},
+            "object": self.pod(name, "ci-direct", number % 40 == 0, hostPID=is_forbidden),
         }
-        body = encode(
-            {
-                "apiVersion": "admission.k8s.io/v1",
-                "kind": "AdmissionReview",
-                "request": request,
-            }
-        )
+        body = encode({"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "request": request})
         connection.request("POST", "/admit", body, {"Content-Type": "application/json"})
         response = connection.getresponse()
         text = response.read()
@@ -187,9 +144,7 @@ class Load:
             self.fail("wrong verdict", text)
 
     def send_reviews(self, address: str, until: float, rate: int) -> None:
-        connection = http.client.HTTPSConnection(
-            address, 9443, timeout=30, context=self.cluster.trust
-        )
+        connection = http.client.HTTPSConnection(address, 9443, timeout=30, context=self.cluster.trust)
         numbers = itertools.count()
         while (began := time.monotonic()) < until:
             try:

@@ -10,29 +10,14 @@ CEL, RBAC = "policies.kyverno.io/v1", "rbac.authorization.k8s.io/v1"
 
 
 def thing(
-    kind: str,
-    name: str,
-    namespace: str = "",
-    version: str = "v1",
-    labels: Json | None = None,
-    **members: Any,
+    kind: str, name: str, namespace: str = "", version: str = "v1", labels: Json | None = None, **members: Any
 ) -> Json:
     metadata: Json = {"name": name}
-    metadata = (
-        metadata
-        | ({"namespace": namespace} if namespace else {})
-        | ({"labels": labels} if labels else {})
-    )
+    metadata = metadata | ({"namespace": namespace} if namespace else {}) | ({"labels": labels} if labels else {})
     return {"apiVersion": version, "kind": kind, "metadata": metadata} | members
 
 
-def classic(
-    name: str,
-    resources: Json,
-    namespace: str = "",
-    spec: Json | None = None,
-    **rule: Any,
-) -> Json:
+def classic(name: str, resources: Json, namespace: str = "", spec: Json | None = None, **rule: Any) -> Json:
     rules = [{"name": name, "match": {"any": [{"resources": resources}]}} | rule]
     return thing(
         "Policy" if namespace else "ClusterPolicy",
@@ -46,12 +31,7 @@ def classic(
 def constraints(resource: str, group: str = "") -> Json:
     return {
         "resourceRules": [
-            {
-                "apiGroups": [group],
-                "apiVersions": ["v1"],
-                "operations": ["CREATE", "UPDATE"],
-                "resources": [resource],
-            }
+            {"apiGroups": [group], "apiVersions": ["v1"], "operations": ["CREATE", "UPDATE"], "resources": [resource]}
         ]
     }
 
@@ -60,18 +40,12 @@ def deny(key: str, value: object) -> Json:
     return {
         "failureAction": "Enforce",
         "message": "forbidden by the soak",
-        "deny": {
-            "conditions": {"any": [{"key": key, "operator": "Equals", "value": value}]}
-        },
+        "deny": {"conditions": {"any": [{"key": key, "operator": "Equals", "value": value}]}},
     }
 
 
 def generates(
-    kind: str,
-    name: str,
-    namespace: str = "{{request.object.metadata.name}}",
-    synchronize: bool = True,
-    **content: Any,
+    kind: str, name: str, namespace: str = "{{request.object.metadata.name}}", synchronize: bool = True, **content: Any
 ) -> Json:
     return {
         "apiVersion": "v1",
@@ -87,39 +61,23 @@ def standing_policies(service_url: str) -> Iterator[Json]:
         {"kinds": ["Pod"], "namespaces": ["ci-*"], "operations": ["CREATE"]},
         {"kinds": ["Namespace"], "names": ["ci-*"]},
     )
-    asking, live = (
-        pods | {"selector": {"matchLabels": {"asks": "yes"}}},
-        {"background": False},
-    )
+    asking, live = (pods | {"selector": {"matchLabels": {"asks": "yes"}}}, {"background": False})
     yield classic(
         "owner",
         {"kinds": ["Pod"], "namespaces": ["ci-*"]},
-        validate={
-            "failureAction": "Audit",
-            "pattern": {"metadata": {"labels": {"owner": "?*"}}},
-        },
+        validate={"failureAction": "Audit", "pattern": {"metadata": {"labels": {"owner": "?*"}}}},
     )
     yield classic(
         "baseline",
         {"kinds": ["Pod"], "namespaces": ["ci-*"]},
-        validate={
-            "failureAction": "Enforce",
-            "podSecurity": {"level": "baseline", "version": "latest"},
-        },
+        validate={"failureAction": "Enforce", "podSecurity": {"level": "baseline", "version": "latest"}},
     )
-    yield classic(
-        "label",
-        pods,
-        mutate={"patchStrategicMerge": {"metadata": {"labels": {"+(cost)": "ci"}}}},
-    )
+    yield classic("label", pods, mutate={"patchStrategicMerge": {"metadata": {"labels": {"+(cost)": "ci"}}}})
     yield classic(
         "regex",
         pods,
         spec=live,
-        validate=deny(
-            "{{ regex_match('^{{request.uid}}-[a-z]+[0-9]*$', request.namespace) }}",
-            True,
-        ),
+        validate=deny("{{ regex_match('^{{request.uid}}-[a-z]+[0-9]*$', request.namespace) }}", True),
     )
     yield classic(
         "roles",
@@ -152,10 +110,7 @@ def standing_policies(service_url: str) -> Iterator[Json]:
         context=[
             {
                 "name": "found",
-                "apiCall": {
-                    "method": "GET",
-                    "service": {"url": f"{service_url}/builds/{{{{request.uid}}}}"},
-                },
+                "apiCall": {"method": "GET", "service": {"url": f"{service_url}/builds/{{{{request.uid}}}}"}},
             }
         ],
     )
@@ -167,74 +122,41 @@ def standing_policies(service_url: str) -> Iterator[Json]:
             "validationActions": ["Deny"],
             "matchConstraints": constraints("pods"),
             "validations": [
-                {
-                    "expression": "!object.spec.containers[0].image.matches('^bad/' + object.metadata.name + '[a-z]+$')"
-                }
+                {"expression": "!object.spec.containers[0].image.matches('^bad/' + object.metadata.name + '[a-z]+$')"}
             ],
         },
     )
-    yield classic(
-        "settings",
-        spaces,
-        generate=generates("ConfigMap", "settings", data={"data": {"a": "b"}}),
-    )
-    yield classic(
-        "pull",
-        spaces,
-        generate=generates(
-            "Secret", "pull", clone={"namespace": "default", "name": "pull"}
-        ),
-    )
+    yield classic("settings", spaces, generate=generates("ConfigMap", "settings", data={"data": {"a": "b"}}))
+    yield classic("pull", spaces, generate=generates("Secret", "pull", clone={"namespace": "default", "name": "pull"}))
     yield classic(
         "password",
         spaces,
-        generate=generates(
-            "Secret", "password", data={"stringData": {"p": "{{random('[a-z]{12}')}}"}}
-        ),
+        generate=generates("Secret", "password", data={"stringData": {"p": "{{random('[a-z]{12}')}}"}}),
     )
     yield classic(
         "creator",
         spaces,
         spec=live,
-        generate=generates(
-            "ConfigMap",
-            "creator",
-            data={"data": {"by": "{{request.userInfo.username}}"}},
-        ),
+        generate=generates("ConfigMap", "creator", data={"data": {"by": "{{request.userInfo.username}}"}}),
     )
     yield classic(
         "index",
         spaces,
-        generate=generates(
-            "ConfigMap",
-            "of-{{request.object.metadata.name}}",
-            "default",
-            data={"data": {"a": "b"}},
-        ),
+        generate=generates("ConfigMap", "of-{{request.object.metadata.name}}", "default", data={"data": {"a": "b"}}),
     )
     yield classic(
         "receipt",
         {"kinds": ["Job"], "operations": ["DELETE"]},
         spec=live,
         generate=generates(
-            "ConfigMap",
-            "done-{{request.name}}",
-            "{{request.namespace}}",
-            False,
-            data={"data": {"a": "b"}},
+            "ConfigMap", "done-{{request.name}}", "{{request.namespace}}", False, data={"data": {"a": "b"}}
         ),
     )
     yield classic(
         "touch",
         {"kinds": ["ConfigMap"], "names": ["build-*"]},
         mutate={
-            "targets": [
-                {
-                    "apiVersion": "v1",
-                    "kind": "ServiceAccount",
-                    "namespace": "{{request.namespace}}",
-                }
-            ],
+            "targets": [{"apiVersion": "v1", "kind": "ServiceAccount", "namespace": "{{request.namespace}}"}],
             "patchStrategicMerge": {"metadata": {"labels": {"built": "yes"}}},
         },
     )
@@ -245,15 +167,7 @@ def standing_policies(service_url: str) -> Iterator[Json]:
         spec={
             "schedule": "* * * * *",
             "match": {
-                "any": [
-                    {
-                        "resources": {
-                            "kinds": ["ConfigMap"],
-                            "names": ["scrap-*"],
-                            "namespaces": ["default"],
-                        }
-                    }
-                ]
+                "any": [{"resources": {"kinds": ["ConfigMap"], "names": ["scrap-*"], "namespaces": ["default"]}}]
             },
         },
     )
@@ -274,20 +188,12 @@ def pipeline_content(name: str, pod: Json) -> list[Json]:
         thing("RoleBinding", name, name, RBAC, **edit_rights(name)),
         thing("ConfigMap", f"build-{name}", name),
         thing("ConfigMap", f"scrap-{name}", "default"),
-        thing(
-            "ConfigMap",
-            f"ttl-{name}",
-            "default",
-            labels={"cleanup.kyverno.io/ttl": "30s"},
-        ),
+        thing("ConfigMap", f"ttl-{name}", "default", labels={"cleanup.kyverno.io/ttl": "30s"}),
         classic(
             f"v-{name}",
             pods,
             name,
-            validate={
-                "failureAction": "Enforce",
-                "pattern": {"spec": {"=(hostname)": f"!{name}"}},
-            },
+            validate={"failureAction": "Enforce", "pattern": {"spec": {"=(hostname)": f"!{name}"}}},
         ),
         classic(
             f"m-{name}",
@@ -299,9 +205,7 @@ def pipeline_content(name: str, pod: Json) -> list[Json]:
             f"g-{name}",
             {"kinds": ["Job"]},
             name,
-            generate=generates(
-                "ConfigMap", f"job-{name}", name, data={"data": {"a": name}}
-            ),
+            generate=generates("ConfigMap", f"job-{name}", name, data={"data": {"a": name}}),
         ),
         thing(
             "NamespacedValidatingPolicy",
@@ -311,9 +215,7 @@ def pipeline_content(name: str, pod: Json) -> list[Json]:
             spec={
                 "validationActions": ["Deny"],
                 "matchConstraints": constraints("pods"),
-                "validations": [
-                    {"expression": f"!object.metadata.name.matches('^x{name}[0-9]+')"}
-                ],
+                "validations": [{"expression": f"!object.metadata.name.matches('^x{name}[0-9]+')"}],
             },
         ),
         thing(
@@ -338,12 +240,7 @@ def pipeline_content(name: str, pod: Json) -> list[Json]:
             name,
             name,
             "batch/v1",
-            spec={
-                "template": {
-                    "metadata": {"annotations": {"runs-for": "10s"}},
-                    "spec": pod["spec"],
-                }
-            },
+            spec={"template": {"metadata": {"annotations": {"runs-for": "10s"}}, "spec": pod["spec"]}},
         ),
         pod,
     ]
@@ -356,9 +253,7 @@ def custom_kind(name: str) -> tuple[Json, list[Json], Json]:
         classic(
             name,
             {"kinds": [f"{group}/v1/{kind}"]},
-            generate=generates(
-                "ConfigMap", f"cr-{name}", name, data={"data": {"a": "b"}}
-            ),
+            generate=generates("ConfigMap", f"cr-{name}", name, data={"data": {"a": "b"}}),
         ),
         thing(
             "ValidatingPolicy",
@@ -371,8 +266,4 @@ def custom_kind(name: str) -> tuple[Json, list[Json], Json]:
             },
         ),
     ]
-    return (
-        stage.definition(group, kind, "things", "Namespaced"),
-        policies,
-        thing(kind, name, name, group + "/v1"),
-    )
+    return (stage.definition(group, kind, "things", "Namespaced"), policies, thing(kind, name, name, group + "/v1"))

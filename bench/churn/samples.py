@@ -41,9 +41,7 @@ def of_cluster(cluster: Any) -> dict[str, float]:
         # All keys from "/" to "0".
         everything = {"key": "Lw==", "range_end": "MA==", "keys_only": True}
         etcd.request("POST", "/v3/kv/range", json.dumps(everything))
-        keys = [
-            base64.b64decode(one["key"]) for one in json.load(etcd.getresponse())["kvs"]
-        ]
+        keys = [base64.b64decode(one["key"]) for one in json.load(etcd.getresponse())["kvs"]]
     events = sum(key.startswith(b"/registry/events/") for key in keys)
     journal = sum(
         len(base64.b64decode(value))

@@ -18,24 +18,15 @@ def edit_message(site: Site, policy: Json) -> None:
     site.update(policy, spec=spec)
 
 
-def await_denial(
-    site: Site, document: Json, words: str, user: Json | None = None
-) -> None:
+def await_denial(site: Site, document: Json, words: str, user: Json | None = None) -> None:
     wait(lambda: words in site.refusal(document, user), f"a denial with {words!r}")
 
 
 def admit(site: Site, step: str, documents: list[Json], at_once: int = 1) -> None:
-    with (
-        site.measure(step) as cost,
-        concurrent.futures.ThreadPoolExecutor(at_once) as pool,
-    ):
+    with site.measure(step) as cost, concurrent.futures.ThreadPoolExecutor(at_once) as pool:
         refusals = [one for one in pool.map(site.refusal, documents) if one]
         cost.refused = len(refusals)
-        cost.note = (
-            f"{len(refusals)} refused: {refusals[0][-130:]}"
-            if refusals
-            else "none refused"
-        )
+        cost.note = f"{len(refusals)} refused: {refusals[0][-130:]}" if refusals else "none refused"
 
 
 def admit_pods(site: Site) -> None:
@@ -47,22 +38,13 @@ def rbac(site: Site, teams: int) -> None:
     fill_rbac(site, teams)
     site.create(policies.label_policy("Pod"))
     site.restart()
-    await_denial(
-        site,
-        objects.thing("v1", "Pod", "unnamed", spec=objects.pod_spec()),
-        "Name the application.",
-    )
+    await_denial(site, objects.thing("v1", "Pod", "unnamed", spec=objects.pod_spec()), "Name the application.")
     admit_pods(site)
     with site.measure("add a policy that matches roles"):
         # The Role and its service account have the name of their binding.
-        name = "{namespace}:{name}".format(
-            **numbered(objects.role_binding(), 1, 1)["metadata"]
-        )
+        name = "{namespace}:{name}".format(**numbered(objects.role_binding(), 1, 1)["metadata"])
         site.create(policies.role_policy(name))
-        user = {
-            "username": f"system:serviceaccount:{name}",
-            "groups": ["system:masters"],
-        }
+        user = {"username": f"system:serviceaccount:{name}", "groups": ["system:masters"]}
         await_denial(site, objects.pod("new"), "Not with this role.", user)
     admit_pods(site)
     with site.measure("50 new RoleBindings, 0.2 s apart"):
@@ -83,18 +65,10 @@ def tenants(site: Site, teams: int) -> None:
         for team in range(teams):
             for prototype in (objects.pod("new"), objects.workload("Deployment")):
                 sent = numbered(prototype, team)
-                spec = site.call(
-                    "POST",
-                    site.api.obj_path(sent, False) + "?dryRun=All",
-                    sent,
-                    is_real=True,
-                )["spec"]
+                spec = site.call("POST", site.api.obj_path(sent, False) + "?dryRun=All", sent, is_real=True)["spec"]
                 pod_spec = spec["template"]["spec"] if "template" in spec else spec
                 user = pod_spec["securityContext"].get("runAsUser")
-                require(
-                    user == 100_000 + team,
-                    f"a {sent['kind']} of team {team} got the user {user}",
-                )
+                require(user == 100_000 + team, f"a {sent['kind']} of team {team} got the user {user}")
     for team in range(3):
         with site.measure("edit one Policy"):
             edit_message(site, numbered(policies.tenant_policy(), team))
@@ -132,10 +106,7 @@ def edits(site: Site, teams: int) -> None:
         site.start(is_called)
         site.settle()
     for count in (0, 20):
-        with (
-            site.measure(f"{count} edits, 0.5 s apart") as cost,
-            concurrent.futures.ThreadPoolExecutor(1) as pool,
-        ):
+        with site.measure(f"{count} edits, 0.5 s apart") as cost, concurrent.futures.ThreadPoolExecutor(1) as pool:
             outcome = pool.submit(admit_for_a_while)
             for number in range(count):
                 edit_message(site, numbered(policies.tenant_policy(), number % teams))

@@ -6,15 +6,7 @@ from .controller_scenes import ROTATION, TAKEOVER
 from .cost import Cost
 
 # With headroom of a fifth or more.
-PEAK_MIB = {
-    "rbac": 30,
-    "tenants": 50,
-    "cel_tenants": 37,
-    "lookups": 50,
-    "clones": 38,
-    "together": 63,
-    "pause": 38,
-}
+PEAK_MIB = {"rbac": 30, "tenants": 50, "cel_tenants": 37, "lookups": 50, "clones": 38, "together": 63, "pause": 38}
 REQUESTS_PER_NAMESPACE = {
     ("clones", ROTATION): 4,
     ("clones", "restart"): 8,

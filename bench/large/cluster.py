@@ -52,30 +52,21 @@ class Cluster:
         (self.work / "kubeconfig").write_bytes(encode(config))
         return self.work / "kubeconfig"
 
-    def call(
-        self, method: str, path: str, body: Json | None = None, is_real: bool = False
-    ) -> Json:
+    def call(self, method: str, path: str, body: Json | None = None, is_real: bool = False) -> Json:
         request = Request(method, path, {}, encode(body))
         if not is_real and (collection := self.proxy.collection(request)):
             status, text = collection.answer(request)
             answer = json.loads(text)
         else:
             status, _, answer = self.api.req(
-                method,
-                path,
-                body,
-                ctype="application/merge-patch+json"
-                if method == "PATCH"
-                else "application/json",
+                method, path, body, ctype="application/merge-patch+json" if method == "PATCH" else "application/json"
             )
         if status >= 300 and not (status == 404 and method in ("GET", "DELETE")):
             raise SceneError(f"{method} {path}: {answer}")
         return dict(answer) if status < 300 else {}
 
     def create(self, *documents: Json) -> list[Json]:
-        return [
-            self.call("POST", self.api.obj_path(one, False), one) for one in documents
-        ]
+        return [self.call("POST", self.api.obj_path(one, False), one) for one in documents]
 
     def get(self, document: Json) -> Json:
         return self.call("GET", self.api.obj_path(document))
@@ -86,30 +77,16 @@ class Cluster:
     def refusal(self, document: Json, user: Json | None = None) -> str:
         """The message with which a dry run fails, or nothing. Any thread."""
         status, _, answer = server.Api().req(
-            "POST",
-            self.api.obj_path(document, False) + "?dryRun=All",
-            document,
-            user=user,
+            "POST", self.api.obj_path(document, False) + "?dryRun=All", document, user=user
         )
         return "" if status < 300 else " ".join(answer["message"].split())
 
     def as_stored(self, prototype: Json, awaits_status: bool = False) -> Json:
         """With the API server's defaults and managedFields."""
-        path, call = (
-            self.api.obj_path(prototype),
-            functools.partial(self.call, is_real=True),
-        )
-        call(
-            "POST",
-            self.api.obj_path(prototype, False) + "?fieldManager=helm",
-            prototype,
-        )
+        path, call = (self.api.obj_path(prototype), functools.partial(self.call, is_real=True))
+        call("POST", self.api.obj_path(prototype, False) + "?fieldManager=helm", prototype)
         if "status" in prototype:
-            call(
-                "PATCH",
-                path + "/status?fieldManager=controller",
-                {"status": prototype["status"]},
-            )
+            call("PATCH", path + "/status?fieldManager=controller", {"status": prototype["status"]})
         if awaits_status:
             wait(lambda: call("GET", path).get("status"), "the status of a policy")
         stored = call("GET", path)
@@ -119,28 +96,20 @@ class Cluster:
 
     def fill(self, prototype: Json, count: int, teams: int) -> None:
         """Spreads copies over the namespaces. They go straight into etcd, as in a restore, which is much cheaper."""
-        stored = (
-            prototype if "uid" in prototype["metadata"] else self.as_stored(prototype)
-        )
+        stored = prototype if "uid" in prototype["metadata"] else self.as_stored(prototype)
         resource = self.api.kinds[stored["apiVersion"], stored["kind"]][0]
         collection = self.proxy.mocked.get(resource)
         metadata = stored["metadata"] | {
             "uid": uid_of_copies(stored),
             "resourceVersion": "9000000" if collection else "",
         }
-        texts = {
-            False: encode(stored | {"metadata": metadata}),
-            True: encode({"metadata": metadata}),
-        }
+        texts = {False: encode(stored | {"metadata": metadata}), True: encode({"metadata": metadata})}
         place = f"{metadata.get('namespace', '')}/{metadata['name']}".encode()
 
         def text(serial: int, metadata_only: bool) -> bytes:
             return stamp(texts[metadata_only], serial % teams, serial)
 
-        places = sorted(
-            (stamp(place, serial % teams, serial).decode(), serial)
-            for serial in range(count)
-        )
+        places = sorted((stamp(place, serial % teams, serial).decode(), serial) for serial in range(count))
         if collection:
             for one, serial in places:
                 collection.set(
@@ -149,16 +118,11 @@ class Cluster:
                 )
             return
         folder = etcd_folder(stored["apiVersion"], resource)
-        pairs = (
-            (f"{folder}/{one.lstrip('/')}", text(serial, False))
-            for one, serial in places
-        )
+        pairs = ((f"{folder}/{one.lstrip('/')}", text(serial, False)) for one, serial in places)
         self.store(pairs, batch=min(100, 1_000_000 // len(texts[False])) or 1)
 
     def store(self, pairs: Iterator[tuple[str, bytes]], batch: int) -> None:
-        with contextlib.closing(
-            http.client.HTTPConnection("127.0.0.1", server.PORTS.etcd, timeout=120)
-        ) as etcd:
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", server.PORTS.etcd, timeout=120)) as etcd:
             while some := list(itertools.islice(pairs, batch)):
                 puts = [
                     {

@@ -5,14 +5,7 @@ import time
 
 from . import objects, policies
 from .admission_scenes import edit_message
-from .fill import (
-    delete_with_report,
-    fill_policies,
-    fill_rbac,
-    fill_reported_workloads,
-    fill_workloads,
-    report_path,
-)
+from .fill import delete_with_report, fill_policies, fill_rbac, fill_reported_workloads, fill_workloads, report_path
 from .harness import require, server, stage, wait
 from .objects import Json, encode, numbered
 from .site import LONGEST_STEP, Site
@@ -23,23 +16,11 @@ TAKEOVER = "the follower takes over"
 
 def rotate_source(site: Site, teams: int) -> None:
     with site.measure(ROTATION) as cost:
-        source, before = (
-            objects.secret("pull-secret", 300, "default"),
-            site.requests()["put secrets"],
-        )
+        source, before = (objects.secret("pull-secret", 300, "default"), site.requests()["put secrets"])
         site.update(source, data=source["data"])
-        wait(
-            lambda: site.requests()["put secrets"] > before,
-            "the first clone",
-            pause=0.02,
-        )
+        wait(lambda: site.requests()["put secrets"] > before, "the first clone", pause=0.02)
         site.create(objects.namespace("team-new"))
-        wait(
-            lambda: site.get(objects.secret("pull-secret", 0, "team-new")),
-            "the new clone",
-            900,
-            0.1,
-        )
+        wait(lambda: site.get(objects.secret("pull-secret", 0, "team-new")), "the new clone", 900, 0.1)
         cost.note = f"the new Namespace waited for {site.requests()['put secrets'] - before} clones"
     require(cost.requests["put secrets"] >= teams, "not every clone was updated")
 
@@ -51,13 +32,7 @@ def reports(site: Site, teams: int) -> None:
     site.restart("first scan")
     print(
         "  a report has",
-        len(
-            encode(
-                site.call("GET", "/apis/wgpolicyk8s.io/v1alpha2/policyreports?limit=1")[
-                    "items"
-                ][0]
-            )
-        ),
+        len(encode(site.call("GET", "/apis/wgpolicyk8s.io/v1alpha2/policyreports?limit=1")["items"][0])),
         "bytes",
     )
     with site.measure("idle for 20 s"):
@@ -80,9 +55,7 @@ def mutations(site: Site, teams: int) -> None:
 
 def clones(site: Site, teams: int) -> None:
     """A cloned Secret, a NetworkPolicy and a ResourceQuota in each namespace."""
-    site.create(
-        objects.secret("pull-secret", 300, "default"), *policies.namespace_defaults()
-    )
+    site.create(objects.secret("pull-secret", 300, "default"), *policies.namespace_defaults())
     site.restart("generate all")
     rotate_source(site, teams)
     site.restart("restart")
@@ -90,11 +63,7 @@ def clones(site: Site, teams: int) -> None:
 
 def clone_list(site: Site, teams: int) -> None:
     """The Secrets that have a label are cloned into each namespace."""
-    sources = {
-        "namespace": "default",
-        "kinds": ["v1/Secret"],
-        "selector": {"matchLabels": {"shared": "true"}},
-    }
+    sources = {"namespace": "default", "kinds": ["v1/Secret"], "selector": {"matchLabels": {"shared": "true"}}}
     site.create(
         objects.secret("pull-secret", 300, "default", {"shared": "true"}),
         policies.generating("shared", cloneList=sources),
@@ -124,11 +93,7 @@ def churn(site: Site, teams: int) -> None:
     for wave in range(4):
         with site.measure(f"wave {wave + 1} comes and goes"):
             made = site.create(
-                *(
-                    numbered(one, team, wave)
-                    for team in range(teams)
-                    for one in (objects.job(), objects.pod())
-                )
+                *(numbered(one, team, wave) for team in range(teams) for one in (objects.job(), objects.pod()))
             )
             site.settle()
             for one in made:
@@ -140,15 +105,10 @@ def together(site: Site, teams: int) -> None:
     site.create(policies.label_policy("Pod"))
     fill_reported_workloads(site, teams)
     fill_rbac(site, teams)
-    site.fill(
-        objects.secret("sh.helm.release.v1." + objects.APP, 2000), 3 * teams, teams
-    )
+    site.fill(objects.secret("sh.helm.release.v1." + objects.APP, 2000), 3 * teams, teams)
     site.restart("start with existing reports")
     with site.measure("clone a Secret to all"):
-        site.create(
-            objects.secret("pull-secret", 300, "default"),
-            policies.namespace_defaults()[0],
-        )
+        site.create(objects.secret("pull-secret", 300, "default"), policies.namespace_defaults()[0])
     with site.measure("idle for 20 s"):
         time.sleep(17)
     rotate_source(site, teams)
@@ -168,11 +128,7 @@ def cleanup(site: Site, teams: int) -> None:
     site.restart()
     with site.measure("one run of the policy") as cost:
         [policy] = site.create(policies.cleanup_policy())
-        wait(
-            lambda: site.requests()["delete pods"] >= teams,
-            "the deletions",
-            LONGEST_STEP,
-        )
+        wait(lambda: site.requests()["delete pods"] >= teams, "the deletions", LONGEST_STEP)
         site.call("DELETE", site.api.obj_path(policy))
     require(cost.requests["delete pods"] == teams, "other Pods were deleted too")
 
@@ -184,10 +140,7 @@ def pause(site: Site, teams: int) -> None:
         lease = "/apis/coordination.k8s.io/v1/namespaces/portcullis/leases/portcullis"
         switch = {"portcullis/controllers": "off" if is_paused else "on"}
         site.call("PATCH", lease, {"metadata": {"annotations": switch}})
-        wait(
-            lambda: site.replicas[0].metric("controller_paused") == [is_paused],
-            "the switch",
-        )
+        wait(lambda: site.replicas[0].metric("controller_paused") == [is_paused], "the switch")
 
     def add_crd(number: int) -> Json:
         """Returns an object whose result waits for its report."""
@@ -195,9 +148,7 @@ def pause(site: Site, teams: int) -> None:
         before = log.read_text().count(loaded)
         site.create(stage.definition(f"g{number}.example.com", "Thing", "things"))
         wait(lambda: log.read_text().count(loaded) > before, "the reload", pause=0.1)
-        return site.create(
-            objects.thing("v1", "ServiceAccount", f"a{number}", "default")
-        )[0]
+        return site.create(objects.thing("v1", "ServiceAccount", f"a{number}", "default"))[0]
 
     site.create(objects.namespace("default"))
     fill_policies(site, policies.registry_policy(), teams)
@@ -213,14 +164,9 @@ def pause(site: Site, teams: int) -> None:
             site.call("DELETE", site.api.obj_path(made))
             if serial % 100 == 99:
                 wait(site.proxy.mocked["pods"].has_sent_all, "the watches", pause=0.01)
-        cost.note = (
-            f"{site.replicas[0].metric('controller_queued')[0]:g} items were queued"
-        )
+        cost.note = f"{site.replicas[0].metric('controller_queued')[0]:g} items were queued"
         set_pause(False)
-    require(
-        all(site.call("GET", report_path(one)) for one in accounts),
-        "a result was lost in the pause",
-    )
+    require(all(site.call("GET", report_path(one)) for one in accounts), "a result was lost in the pause")
 
 
 def mutate_existing(site: Site, teams: int) -> None:
@@ -229,11 +175,7 @@ def mutate_existing(site: Site, teams: int) -> None:
     site.restart()
     with site.measure("label all Deployments"):
         site.create(policies.label_existing())
-        wait(
-            lambda: site.requests()["put deployments"] >= 2 * teams,
-            "the updates",
-            LONGEST_STEP,
-        )
+        wait(lambda: site.requests()["put deployments"] >= 2 * teams, "the updates", LONGEST_STEP)
     site.restart("restart")
 
 
@@ -242,28 +184,17 @@ def journal(site: Site, teams: int) -> None:
 
     def create(numbers: range) -> int:
         api, prototype = server.Api(), objects.namespace("new-" + objects.TEAM)
-        return sum(
-            api.req("POST", "/api/v1/namespaces", numbered(prototype, number))[0] != 201
-            for number in numbers
-        )
+        return sum(api.req("POST", "/api/v1/namespaces", numbered(prototype, number))[0] != 201 for number in numbers)
 
     def print_state() -> None:
         for name in ("journal_usage_ratio", "dropped_total", "backlog"):
-            print(
-                f"  {name}: {max(site.replicas[0].metric('controller_' + name), default=0):g}",
-                flush=True,
-            )
+            print(f"  {name}: {max(site.replicas[0].metric('controller_' + name), default=0):g}", flush=True)
 
     clients = 20
     site.create(policies.note_requester())
     site.restart()
-    with (
-        site.measure("create the Namespaces") as cost,
-        concurrent.futures.ThreadPoolExecutor(clients) as pool,
-    ):
-        cost.refused = sum(
-            pool.map(create, (range(first, teams, clients) for first in range(clients)))
-        )
+    with site.measure("create the Namespaces") as cost, concurrent.futures.ThreadPoolExecutor(clients) as pool:
+        cost.refused = sum(pool.map(create, (range(first, teams, clients) for first in range(clients))))
         cost.note = f"{cost.refused} refused"
     print_state()
     site.restart("restart")

@@ -14,15 +14,7 @@ def cpu_seconds(pid: int) -> float:
 
 
 def mebibytes(pid: int, field: str) -> int:
-    return (
-        int(
-            pathlib.Path(f"/proc/{pid}/status")
-            .read_text()
-            .split(field + ":")[1]
-            .split()[0]
-        )
-        // 1024
-    )
+    return int(pathlib.Path(f"/proc/{pid}/status").read_text().split(field + ":")[1].split()[0]) // 1024
 
 
 def reset_peak(pid: int) -> None:
@@ -38,19 +30,13 @@ class Cost:
     rest_mib: int = 0
     cpu: float = 0
     api_server_cpu: float = 0
-    requests: collections.Counter[str] = dataclasses.field(
-        default_factory=collections.Counter
-    )
-    bytes: collections.Counter[str] = dataclasses.field(
-        default_factory=collections.Counter
-    )
+    requests: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)
+    bytes: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)
     refused: int = 0  # valid requests
     note: str = ""
 
     def __str__(self) -> str:
-        most = ", ".join(
-            f"{count} {label}" for label, count in self.requests.most_common(6)
-        )
+        most = ", ".join(f"{count} {label}" for label, count in self.requests.most_common(6))
         return (
             f"{self.step:34} peak {self.peak_mib:4} MiB{'!' if self.peak_mib > LIMIT_MIB else ' '} then {self.rest_mib:4} MiB  CPU {self.cpu:6.2f} s  "
             f"API server {self.api_server_cpu:5.1f} s  {self.requests.total():6} requests {self.bytes.total() / 1e6:7.1f} MB  [{most}] {self.note}"

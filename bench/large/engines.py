@@ -23,25 +23,17 @@ def read_crds(directory: pathlib.Path) -> list[Json]:
 
 class Replica:
     def __init__(
-        self,
-        command: list[str],
-        port: int,
-        work: pathlib.Path,
-        environment: dict[str, str] | None = None,
+        self, command: list[str], port: int, work: pathlib.Path, environment: dict[str, str] | None = None
     ) -> None:
         self.port, self.log = port, work / f"log-{port}"
         with self.log.open("w") as file:
-            self.process = subprocess.Popen(
-                command, stdout=file, stderr=file, env=environment
-            )
+            self.process = subprocess.Popen(command, stdout=file, stderr=file, env=environment)
         self.pid = self.process.pid
 
     def get(self, path: str) -> tuple[int, str]:
         if self.process.poll() is not None:
             raise SceneError(f"the replica has ended: {self.log.read_text()[-2000:]}")
-        connection = http.client.HTTPSConnection(
-            "127.0.0.1", self.port, timeout=30, context=stage.probe_trust()
-        )
+        connection = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=30, context=stage.probe_trust())
         with contextlib.closing(connection):
             connection.request("GET", path)
             response = connection.getresponse()
@@ -50,14 +42,10 @@ class Replica:
     def metric(self, name: str) -> list[float]:
         """The values of all its series."""
         series = rf"^portcullis_{name}(?:{{.*}})? (\S+)"
-        return [
-            float(value) for value in re.findall(series, self.get("/metrics")[1], re.M)
-        ]
+        return [float(value) for value in re.findall(series, self.get("/metrics")[1], re.M)]
 
     def is_working(self) -> bool:
-        return any(self.metric("controller_queued")) or not all(
-            self.metric("controller_leader")
-        )
+        return any(self.metric("controller_queued")) or not all(self.metric("controller_leader"))
 
     def stop(self) -> None:
         self.process.terminate()
@@ -73,11 +61,7 @@ class Portcullis:
         self.work = cluster.work
         reports = yaml.safe_load((CHART / "report-crds/crds.yaml").read_text())["items"]
         cluster.define(read_crds(CHART / "policy-crds") + reports)
-        values = [
-            "registry.enabled=false",
-            f"resources.limits.memory={LIMIT_MIB}Mi",
-            *values,
-        ]
+        values = ["registry.enabled=false", f"resources.limits.memory={LIMIT_MIB}Mi", *values]
         helm = [
             operators.find_helm() or "helm",
             "template",
@@ -89,9 +73,7 @@ class Portcullis:
         text = subprocess.check_output(helm + [f"--set={value}" for value in values])
         rendered = [one for one in yaml.safe_load_all(text) if one]
         self.install(cluster, rendered)
-        kubeconfig = cluster.write_kubeconfig(
-            {"server": f"http://127.0.0.1:{cluster.proxy.server_address[1]}"}, {}
-        )
+        kubeconfig = cluster.write_kubeconfig({"server": f"http://127.0.0.1:{cluster.proxy.server_address[1]}"}, {})
         deployment = next(one for one in rendered if one["kind"] == "Deployment")
         container = deployment["spec"]["template"]["spec"]["containers"][0]
         replaced = ("--policies", "--listen", "--in-cluster", "--register")
@@ -111,11 +93,7 @@ class Portcullis:
             namespace("portcullis"),
             *(one for one in rendered if one["kind"] not in ("Service", "Deployment")),
             thing(
-                "v1",
-                "Service",
-                "portcullis",
-                "portcullis",
-                spec={"type": "ExternalName", "externalName": "localhost"},
+                "v1", "Service", "portcullis", "portcullis", spec={"type": "ExternalName", "externalName": "localhost"}
             ),
             thing(
                 RBAC + "/v1",
@@ -123,15 +101,11 @@ class Portcullis:
                 "measured",
                 "",
                 roleRef={"kind": "ClusterRole", "name": "cluster-admin"},
-                subjects=[
-                    {"kind": "Group", "name": "system:serviceaccounts:portcullis"}
-                ],
+                subjects=[{"kind": "Group", "name": "system:serviceaccounts:portcullis"}],
             ),
         )
         path = "/api/v1/namespaces/portcullis/serviceaccounts/portcullis/token"
-        cluster.proxy.token = cluster.call(
-            "POST", path, {"spec": {"expirationSeconds": 86400}}
-        )["status"]["token"]
+        cluster.proxy.token = cluster.call("POST", path, {"spec": {"expirationSeconds": 86400}})["status"]["token"]
 
     def start(self, port: int) -> Replica:
         return Replica([*self.command, f"--listen=127.0.0.1:{port}"], port, self.work)
@@ -142,27 +116,13 @@ class Kyverno:
 
     readiness = "/health/readiness"
 
-    def __init__(
-        self, cluster: Cluster, directory: pathlib.Path, crds: pathlib.Path
-    ) -> None:
+    def __init__(self, cluster: Cluster, directory: pathlib.Path, crds: pathlib.Path) -> None:
         self.work = cluster.work
         cluster.define(read_crds(crds))
         cluster.create(
             namespace("kyverno"),
-            thing(
-                "v1",
-                "ConfigMap",
-                "kyverno",
-                "kyverno",
-                data={"resourceFilters": "[Event,*,*] [*/*,kyverno,*]"},
-            ),
-            thing(
-                "apps/v1",
-                "Deployment",
-                "kyverno",
-                "kyverno",
-                spec=workload("Deployment")["spec"],
-            ),
+            thing("v1", "ConfigMap", "kyverno", "kyverno", data={"resourceFilters": "[Event,*,*] [*/*,kyverno,*]"}),
+            thing("apps/v1", "Deployment", "kyverno", "kyverno", spec=workload("Deployment")["spec"]),
         )
         kubeconfig = cluster.write_kubeconfig(
             {
@@ -183,15 +143,8 @@ class Kyverno:
             "reportsServiceAccountName": parity.ENGINE,
             "leaderElectionRetryPeriod": "5s",
         }
-        self.command = [
-            str(directory.absolute() / "kyverno"),
-            *(f"--{name}={value}" for name, value in flags.items()),
-        ]
+        self.command = [str(directory.absolute() / "kyverno"), *(f"--{name}={value}" for name, value in flags.items())]
 
     def start(self, port: int) -> Replica:
-        environment = dict.fromkeys(parity.KYVERNO_NAMES, "kyverno") | {
-            "HOME": str(self.work)
-        }
-        return Replica(
-            [*self.command, f"--webhookServerPort={port}"], port, self.work, environment
-        )
+        environment = dict.fromkeys(parity.KYVERNO_NAMES, "kyverno") | {"HOME": str(self.work)}
+        return Replica([*self.command, f"--webhookServerPort={port}"], port, self.work, environment)

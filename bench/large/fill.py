@@ -8,11 +8,7 @@ from .objects import Json, uid_of_copies
 from .site import Site
 
 # With their number in each namespace.
-WORKLOADS = (
-    (objects.pod(), 15),
-    (objects.workload("Deployment"), 2),
-    (objects.workload("ReplicaSet"), 4),
-)
+WORKLOADS = ((objects.pod(), 15), (objects.workload("Deployment"), 2), (objects.workload("ReplicaSet"), 4))
 
 
 def fill_rbac(site: Site, teams: int) -> None:
@@ -30,10 +26,7 @@ def fill_reported_workloads(site: Site, teams: int) -> None:
     stored = [site.as_stored(prototype) for prototype, _ in WORKLOADS]
     samples = site.create(*(prototype for prototype, _ in WORKLOADS))
     site.start()
-    wait(
-        lambda: all(site.call("GET", report_path(one)) for one in samples),
-        "the first reports",
-    )
+    wait(lambda: all(site.call("GET", report_path(one)) for one in samples), "the first reports")
     site.stop()
     for workload, sample, (_, count) in zip(stored, samples, WORKLOADS):
         report = json.dumps(site.call("GET", report_path(sample))).replace(
@@ -45,17 +38,11 @@ def fill_reported_workloads(site: Site, teams: int) -> None:
 
 
 def report_path(stored: Json) -> str:
-    return "/apis/wgpolicyk8s.io/v1alpha2/namespaces/{namespace}/policyreports/{uid}".format(
-        **stored["metadata"]
-    )
+    return "/apis/wgpolicyk8s.io/v1alpha2/namespaces/{namespace}/policyreports/{uid}".format(**stored["metadata"])
 
 
 def delete_with_report(site: Site, stored: Json) -> None:
-    site.call(
-        "DELETE",
-        site.api.obj_path(stored)
-        + "?gracePeriodSeconds=0&propagationPolicy=Background",
-    )
+    site.call("DELETE", site.api.obj_path(stored) + "?gracePeriodSeconds=0&propagationPolicy=Background")
     site.call("DELETE", report_path(stored))
 
 

@@ -26,9 +26,7 @@ def require(condition: object, problem: str) -> None:
         raise SceneError(problem)
 
 
-def wait(
-    condition: Callable[[], object], what: str, seconds: float = 180, pause: float = 0.5
-) -> None:
+def wait(condition: Callable[[], object], what: str, seconds: float = 180, pause: float = 0.5) -> None:
     end = time.monotonic() + seconds
     while time.monotonic() < end:
         with contextlib.suppress(OSError, http.client.HTTPException):

@@ -16,9 +16,7 @@ from collections.abc import Callable, Iterator
 from .objects import Json, encode
 
 Key = tuple[str, str]  # namespace, name
-PATH = re.compile(
-    r"/(?:api|apis/[^/]+)/[^/]+(?:/namespaces/([^/]+))?/([^/]+)(?:/([^/]+))?"
-)
+PATH = re.compile(r"/(?:api|apis/[^/]+)/[^/]+(?:/namespaces/([^/]+))?/([^/]+)(?:/([^/]+))?")
 
 
 @dataclasses.dataclass(slots=True)
@@ -31,11 +29,7 @@ class Entry:
         whole = encode(document)
         return Entry(
             document["metadata"].get("labels") or {},
-            lambda metadata_only: (
-                encode({"metadata": json.loads(whole)["metadata"]})
-                if metadata_only
-                else whole
-            ),
+            lambda metadata_only: encode({"metadata": json.loads(whole)["metadata"]}) if metadata_only else whole,
         )
 
 
@@ -43,42 +37,21 @@ Event = tuple[int, bytes, Key, Entry]  # resourceVersion, type, and the object
 
 
 class Request:
-    def __init__(
-        self, method: str, target: str, headers: dict[str, str], body: bytes
-    ) -> None:
-        self.method, self.target, self.headers, self.body = (
-            method,
-            target,
-            headers,
-            body,
-        )
+    def __init__(self, method: str, target: str, headers: dict[str, str], body: bytes) -> None:
+        self.method, self.target, self.headers, self.body = (method, target, headers, body)
         path, _, query = target.partition("?")
         self.query = dict(urllib.parse.parse_qsl(query))
         found = PATH.match(path)
-        self.namespace, self.resource, self.name = (
-            found.groups("") if found else ("", "discovery", "")
-        )
+        self.namespace, self.resource, self.name = found.groups("") if found else ("", "discovery", "")
         self.metadata_only = "PartialObjectMetadata" in headers.get("accept", "")
         self.wanted_name = self.query.get("fieldSelector", "").partition("=")[2]
         self.label, _, self.value = self.query.get("labelSelector", "").partition("=")
         reads = "watch" if "watch" in self.query else "get" if self.name else "list"
-        self.verb = (
-            reads
-            if method == "GET"
-            else "dry-run"
-            if "dryRun" in self.query
-            else method.lower()
-        )
+        self.verb = reads if method == "GET" else "dry-run" if "dryRun" in self.query else method.lower()
 
     def selects(self, key: Key, entry: Entry) -> bool:
-        has_label = not self.label or (
-            self.label in entry.labels and self.value in ("", entry.labels[self.label])
-        )
-        return (
-            has_label
-            and self.namespace in ("", key[0])
-            and self.wanted_name in ("", key[1])
-        )
+        has_label = not self.label or (self.label in entry.labels and self.value in ("", entry.labels[self.label]))
+        return has_label and self.namespace in ("", key[0]) and self.wanted_name in ("", key[1])
 
 
 class Collection:
@@ -110,17 +83,12 @@ class Collection:
             return all(watcher.empty() for watcher in self.watchers)
 
     def page(self, request: Request) -> bytes:
-        version, namespace, name = request.query.get(
-            "continue", f"{next(self.versions)}/{request.namespace}/"
-        ).split("/")
-        metadata, limit = (
-            {"resourceVersion": version},
-            int(request.query.get("limit", -1)),
+        version, namespace, name = request.query.get("continue", f"{next(self.versions)}/{request.namespace}/").split(
+            "/"
         )
+        metadata, limit = ({"resourceVersion": version}, int(request.query.get("limit", -1)))
         items: list[bytes] = []
-        for at in range(
-            bisect.bisect_left(self.keys, (namespace, name)), len(self.keys)
-        ):
+        for at in range(bisect.bisect_left(self.keys, (namespace, name)), len(self.keys)):
             key = self.keys[at]
             if request.namespace not in ("", key[0]):
                 break
@@ -129,17 +97,11 @@ class Collection:
                 break
             if request.selects(key, self.entries[key]):
                 items.append(self.entries[key].text(request.metadata_only))
-        return b'{"kind":"List","metadata":%s,"items":[%s]}' % (
-            encode(metadata),
-            b",".join(items),
-        )
+        return b'{"kind":"List","metadata":%s,"items":[%s]}' % (encode(metadata), b",".join(items))
 
     def watch(self, request: Request) -> Iterator[bytes]:
         events: queue.SimpleQueue[Event] = queue.SimpleQueue()
-        end, since = (
-            time.monotonic() + int(request.query["timeoutSeconds"]),
-            int(request.query["resourceVersion"]),
-        )
+        end, since = (time.monotonic() + int(request.query["timeoutSeconds"]), int(request.query["resourceVersion"]))
         with self.lock:
             for event in self.history:
                 if event[0] > since + 1:
@@ -149,10 +111,7 @@ class Collection:
             while (left := end - time.monotonic()) > 0:
                 _, change, key, entry = events.get(timeout=left)
                 if request.selects(key, entry):
-                    yield b'{"type":"%s","object":%s}\n' % (
-                        change,
-                        entry.text(request.metadata_only),
-                    )
+                    yield b'{"type":"%s","object":%s}\n' % (change, entry.text(request.metadata_only))
         except queue.Empty:
             pass
         finally:
@@ -165,23 +124,15 @@ class Collection:
         key = (request.namespace, metadata["name"])
         if request.method == "POST":
             if key in self.entries:
-                return 409, encode(
-                    {"kind": "Status", "code": 409, "reason": "AlreadyExists"}
-                )
+                return 409, encode({"kind": "Status", "code": 409, "reason": "AlreadyExists"})
             metadata |= {"uid": str(uuid.uuid4()), "creationTimestamp": now}
         metadata["managedFields"] = [
-            {
-                "manager": request.query.get("fieldManager", "kubectl"),
-                "operation": "Update",
-                "time": now,
-            }
+            {"manager": request.query.get("fieldManager", "kubectl"), "operation": "Update", "time": now}
         ]
         if request.verb != "dry-run":
             metadata["resourceVersion"] = str(next(self.versions))
             self.set(key, Entry.of(document))
-        return 200, encode(
-            {"metadata": metadata} if request.metadata_only else document
-        )
+        return 200, encode({"metadata": metadata} if request.metadata_only else document)
 
     def answer(self, request: Request) -> tuple[int, bytes]:
         key = (request.namespace, request.name)
@@ -190,12 +141,7 @@ class Collection:
                 return 200, self.page(request)
             if request.name and key not in self.entries:
                 return 404, encode(
-                    {
-                        "kind": "Status",
-                        "code": 404,
-                        "reason": "NotFound",
-                        "details": {"name": request.name},
-                    }
+                    {"kind": "Status", "code": 404, "reason": "NotFound", "details": {"name": request.name}}
                 )
             if request.method in ("POST", "PUT"):
                 return self.write(request)
@@ -205,8 +151,4 @@ class Collection:
                 last = json.loads(entry.text(False))
                 last["metadata"]["resourceVersion"] = str(next(self.versions))
                 self.announce(b"DELETED", key, Entry.of(last))
-            return (
-                (405, b"{}")
-                if request.method == "PATCH"
-                else (200, entry.text(request.metadata_only))
-            )
+            return (405, b"{}") if request.method == "PATCH" else (200, entry.text(request.metadata_only))

@@ -20,10 +20,7 @@ LABELS = SELECTOR | {
     "app.kubernetes.io/managed-by": "Helm",
     "helm.sh/chart": "checkout-1.8.0",
 }
-RELEASE = {
-    "meta.helm.sh/release-name": APP,
-    "meta.helm.sh/release-namespace": NAMESPACE,
-}
+RELEASE = {"meta.helm.sh/release-name": APP, "meta.helm.sh/release-namespace": NAMESPACE}
 
 
 def encode(value: Any) -> bytes:
@@ -31,9 +28,7 @@ def encode(value: Any) -> bytes:
 
 
 def stamp(text: bytes, team: int, serial: int) -> bytes:
-    return text.replace(TEAM.encode(), b"%05d" % team).replace(
-        SERIAL.encode(), b"%06d" % serial
-    )
+    return text.replace(TEAM.encode(), b"%05d" % team).replace(SERIAL.encode(), b"%06d" % serial)
 
 
 def uid_of_copies(prototype: Json) -> str:
@@ -45,30 +40,15 @@ def numbered(prototype: Json, team: int, serial: int = 0) -> Json:
 
 
 def thing(
-    version: str,
-    kind: str,
-    name: str,
-    namespace: str = NAMESPACE,
-    metadata: Json | None = None,
-    **members: Any,
+    version: str, kind: str, name: str, namespace: str = NAMESPACE, metadata: Json | None = None, **members: Any
 ) -> Json:
     place = {"name": name} | ({"namespace": namespace} if namespace else {})
-    return {
-        "apiVersion": version,
-        "kind": kind,
-        "metadata": place | (metadata or {}),
-    } | members
+    return {"apiVersion": version, "kind": kind, "metadata": place | (metadata or {})} | members
 
 
 def released(version: str, kind: str, name: str = APP, **members: Any) -> Json:
     """With the labels and annotations of a chart that `helm create` has made."""
-    return thing(
-        version,
-        kind,
-        name,
-        metadata={"labels": LABELS, "annotations": RELEASE},
-        **members,
-    )
+    return thing(version, kind, name, metadata={"labels": LABELS, "annotations": RELEASE}, **members)
 
 
 def namespace(name: str = NAMESPACE) -> Json:
@@ -78,14 +58,7 @@ def namespace(name: str = NAMESPACE) -> Json:
         "pod-security.kubernetes.io/warn": "restricted",
     }
     return thing(
-        "v1",
-        "Namespace",
-        name,
-        "",
-        {
-            "labels": labels,
-            "annotations": {"example.com/contact": f"{name}@example.com"},
-        },
+        "v1", "Namespace", name, "", {"labels": labels, "annotations": {"example.com/contact": f"{name}@example.com"}}
     )
 
 
@@ -95,16 +68,8 @@ def role() -> Json:
         RBAC + "/v1",
         "Role",
         rules=[
-            {
-                "apiGroups": [""],
-                "resources": ["configmaps", "endpoints", "pods"],
-                "verbs": reads,
-            },
-            {
-                "apiGroups": ["coordination.k8s.io"],
-                "resources": ["leases"],
-                "verbs": [*reads, "create", "update"],
-            },
+            {"apiGroups": [""], "resources": ["configmaps", "endpoints", "pods"], "verbs": reads},
+            {"apiGroups": ["coordination.k8s.io"], "resources": ["leases"], "verbs": [*reads, "create", "update"]},
             {"apiGroups": [""], "resources": ["events"], "verbs": ["create", "patch"]},
         ],
     )
@@ -125,42 +90,22 @@ def pod_spec() -> Json:
         "name": "app",
         "image": "registry.example.com/shop/checkout:2.4.1",
         "ports": [{"name": "http", "containerPort": 8080}],
-        "env": [
-            {"name": f"SETTING_{n}", "value": f"value-of-setting-{n}"} for n in range(6)
-        ],
+        "env": [{"name": f"SETTING_{n}", "value": f"value-of-setting-{n}"} for n in range(6)],
         "readinessProbe": probe,
         "livenessProbe": probe,
-        "resources": {
-            "requests": {"cpu": "100m", "memory": "128Mi"},
-            "limits": {"memory": "256Mi"},
-        },
-        "securityContext": {
-            "allowPrivilegeEscalation": False,
-            "capabilities": {"drop": ["ALL"]},
-        },
+        "resources": {"requests": {"cpu": "100m", "memory": "128Mi"}, "limits": {"memory": "256Mi"}},
+        "securityContext": {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}},
         "volumeMounts": [{"name": "settings", "mountPath": "/etc/app"}],
     }
     return {
         "containers": [container],
         "volumes": [{"name": "settings", "configMap": {"name": APP}}],
-        "securityContext": {
-            "runAsNonRoot": True,
-            "seccompProfile": {"type": "RuntimeDefault"},
-        },
+        "securityContext": {"runAsNonRoot": True, "seccompProfile": {"type": "RuntimeDefault"}},
     }
 
 
 def pod(name: str = APP + "-6d5f9c7b4d-x2k4q") -> Json:
-    spec, steps = (
-        pod_spec(),
-        (
-            "PodReadyToStartContainers",
-            "Initialized",
-            "Ready",
-            "ContainersReady",
-            "PodScheduled",
-        ),
-    )
+    spec, steps = (pod_spec(), ("PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled"))
     running = {
         "name": "app",
         "ready": True,
@@ -177,19 +122,9 @@ def pod(name: str = APP + "-6d5f9c7b4d-x2k4q") -> Json:
         "podIP": "192.0.2.2",
         "startTime": TIME,
         "containerStatuses": [running],
-        "conditions": [
-            {"type": step, "status": "True", "lastTransitionTime": TIME}
-            for step in steps
-        ],
+        "conditions": [{"type": step, "status": "True", "lastTransitionTime": TIME} for step in steps],
     }
-    return thing(
-        "v1",
-        "Pod",
-        name,
-        metadata={"labels": LABELS},
-        spec=spec | {"nodeName": "node-1"},
-        status=status,
-    )
+    return thing("v1", "Pod", name, metadata={"labels": LABELS}, spec=spec | {"nodeName": "node-1"}, status=status)
 
 
 def workload(kind: str) -> Json:
@@ -203,12 +138,7 @@ def workload(kind: str) -> Json:
         kind,
         APP + ("-6d5f9c7b4d" if kind == "ReplicaSet" else "-web"),
         spec=spec,
-        status={
-            "replicas": 5,
-            "readyReplicas": 5,
-            "availableReplicas": 5,
-            "observedGeneration": 1,
-        },
+        status={"replicas": 5, "readyReplicas": 5, "availableReplicas": 5, "observedGeneration": 1},
     )
 
 
@@ -216,38 +146,23 @@ def job() -> Json:
     return released(
         "batch/v1",
         "Job",
-        spec={
-            "template": {
-                "metadata": {"labels": LABELS},
-                "spec": pod_spec() | {"restartPolicy": "Never"},
-            }
-        },
+        spec={"template": {"metadata": {"labels": LABELS}, "spec": pod_spec() | {"restartPolicy": "Never"}}},
     )
 
 
 def ingress(name: str = APP, host: str = APP + ".apps.example.com") -> Json:
-    path = {
-        "path": "/",
-        "pathType": "Prefix",
-        "backend": {"service": {"name": APP, "port": {"number": 80}}},
-    }
+    path = {"path": "/", "pathType": "Prefix", "backend": {"service": {"name": APP, "port": {"number": 80}}}}
     spec = {
         "ingressClassName": "public",
         "tls": [{"hosts": [host], "secretName": APP + "-tls"}],
         "rules": [{"host": host, "http": {"paths": [path]}}],
     }
     return released(
-        "networking.k8s.io/v1",
-        "Ingress",
-        name,
-        spec=spec,
-        status={"loadBalancer": {"ingress": [{"ip": "192.0.2.3"}]}},
+        "networking.k8s.io/v1", "Ingress", name, spec=spec, status={"loadBalancer": {"ingress": [{"ip": "192.0.2.3"}]}}
     )
 
 
-def secret(
-    name: str, size: int, namespace: str = NAMESPACE, labels: Json = LABELS
-) -> Json:
+def secret(name: str, size: int, namespace: str = NAMESPACE, labels: Json = LABELS) -> Json:
     return thing(
         "v1",
         "Secret",
@@ -259,8 +174,4 @@ def secret(
 
 
 def config_map() -> Json:
-    return released(
-        "v1",
-        "ConfigMap",
-        data={f"setting-{n}": "a line of configuration\n" * 8 for n in range(10)},
-    )
+    return released("v1", "ConfigMap", data={f"setting-{n}": "a line of configuration\n" * 8 for n in range(10)})

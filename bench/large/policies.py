@@ -9,28 +9,16 @@ import yaml
 from .harness import require
 from .objects import APP, NAMESPACE, TEAM, Json, thing
 
-CORPUS = pathlib.Path(
-    os.environ.get("PORTCULLIS_CORPUS", "~/.cache/portcullis/corpus")
-).expanduser()
-NEW_PODS = {
-    "apiGroups": [""],
-    "apiVersions": ["v1"],
-    "resources": ["pods"],
-    "operations": ["CREATE"],
-}
+CORPUS = pathlib.Path(os.environ.get("PORTCULLIS_CORPUS", "~/.cache/portcullis/corpus")).expanduser()
+NEW_PODS = {"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}
 
 
 def rule(name: str, *kinds: str, **body: Any) -> Json:
-    return {
-        "name": name,
-        "match": {"any": [{"resources": {"kinds": list(kinds)}}]},
-    } | body
+    return {"name": name, "match": {"any": [{"resources": {"kinds": list(kinds)}}]}} | body
 
 
 def cluster_policy(name: str, *rules: Json, **spec: Any) -> Json:
-    return thing(
-        "kyverno.io/v1", "ClusterPolicy", name, "", spec={"rules": list(rules)} | spec
-    )
+    return thing("kyverno.io/v1", "ClusterPolicy", name, "", spec={"rules": list(rules)} | spec)
 
 
 def label_policy(*kinds: str) -> Json:
@@ -44,10 +32,7 @@ def label_policy(*kinds: str) -> Json:
 
 def registry_policy() -> Json:
     """A small ClusterPolicy, of which each team gets a copy."""
-    check = {
-        "message": "Do not use this registry.",
-        "pattern": {"spec": {"containers": [{"image": f"!r{TEAM}/*"}]}},
-    }
+    check = {"message": "Do not use this registry.", "pattern": {"spec": {"containers": [{"image": f"!r{TEAM}/*"}]}}}
     return cluster_policy("registry-" + TEAM, rule("registry", "Pod", validate=check))
 
 
@@ -66,10 +51,7 @@ def config_for_labelled_pods() -> Json:
         "synchronize": True,
         "data": {"data": {"a": "b"}},
     }
-    return cluster_policy(
-        "configure",
-        {"name": "make", "match": {"any": [{"resources": pods}]}, "generate": made},
-    )
+    return cluster_policy("configure", {"name": "make", "match": {"any": [{"resources": pods}]}, "generate": made})
 
 
 def tenant_policy() -> Json:
@@ -91,11 +73,7 @@ def tenant_policy() -> Json:
         "=(initContainers)": [container],
         "=(ephemeralContainers)": [container],
     }
-    defaults = {
-        "spec": {
-            "securityContext": {f"+({field})": value for field, value in ids.items()}
-        }
-    }
+    defaults = {"spec": {"securityContext": {f"+({field})": value for field, value in ids.items()}}}
     return thing(
         "kyverno.io/v1",
         "Policy",
@@ -137,56 +115,38 @@ def tenant_validation() -> Json:
 
 
 def tenant_mutation() -> Json:
-    label = {
-        "expression": "Object{metadata: Object.metadata{labels: {'team': '"
-        + NAMESPACE
-        + "'}}}"
-    }
+    label = {"expression": "Object{metadata: Object.metadata{labels: {'team': '" + NAMESPACE + "'}}}"}
     return thing(
         "policies.kyverno.io/v1",
         "NamespacedMutatingPolicy",
         "team",
         spec={
             "matchConstraints": {"resourceRules": [NEW_PODS]},
-            "mutations": [
-                {"patchType": "ApplyConfiguration", "applyConfiguration": label}
-            ],
+            "mutations": [{"patchType": "ApplyConfiguration", "applyConfiguration": label}],
         },
     )
 
 
 def exception(policy: str, rule_name: str) -> Json:
-    resources = {
-        "kinds": ["Pod", "Deployment", "ReplicaSet"],
-        "namespaces": [NAMESPACE],
-        "names": ["legacy-*"],
-    }
+    resources = {"kinds": ["Pod", "Deployment", "ReplicaSet"], "namespaces": [NAMESPACE], "names": ["legacy-*"]}
     return thing(
         "kyverno.io/v2",
         "PolicyException",
         APP,
         spec={
-            "exceptions": [
-                {"policyName": policy, "ruleNames": [rule_name, "autogen-" + rule_name]}
-            ],
+            "exceptions": [{"policyName": policy, "ruleNames": [rule_name, "autogen-" + rule_name]}],
             "match": {"any": [{"resources": resources}]},
         },
     )
 
 
 def generating(policy: str, **what: Any) -> Json:
-    common = {
-        "synchronize": True,
-        "generateExisting": True,
-        "namespace": "{{request.object.metadata.name}}",
-    }
+    common = {"synchronize": True, "generateExisting": True, "namespace": "{{request.object.metadata.name}}"}
     return cluster_policy(
         policy,
         {
             "name": "make",
-            "match": {
-                "any": [{"resources": {"kinds": ["Namespace"], "names": ["team-*"]}}]
-            },
+            "match": {"any": [{"resources": {"kinds": ["Namespace"], "names": ["team-*"]}}]},
             "generate": common | what,
         },
     )
@@ -220,15 +180,9 @@ def namespace_defaults() -> list[Json]:
 
 def library(*folders: str) -> list[Json]:
     """Policies of Kyverno's library, by patterns for their folders."""
-    found = sorted(
-        folder
-        for pattern in folders
-        for folder in (CORPUS / "kyverno-policies").glob(pattern)
-    )
+    found = sorted(folder for pattern in folders for folder in (CORPUS / "kyverno-policies").glob(pattern))
     require(found, f"{CORPUS} lacks the policy library: run ./dev suites")
-    return [
-        yaml.safe_load((folder / f"{folder.name}.yaml").read_text()) for folder in found
-    ]
+    return [yaml.safe_load((folder / f"{folder.name}.yaml").read_text()) for folder in found]
 
 
 def pod_security() -> list[Json]:
@@ -238,18 +192,12 @@ def pod_security() -> list[Json]:
 def role_policy(role: str) -> Json:
     match = {"any": [{"resources": {"kinds": ["Pod"]}, "roles": [role]}]}
     check = {"failureAction": "Enforce", "message": "Not with this role.", "deny": {}}
-    return cluster_policy(
-        "by-role", rule("role", match=match, validate=check), background=False
-    )
+    return cluster_policy("by-role", rule("role", match=match, validate=check), background=False)
 
 
 def cleanup_policy() -> Json:
     """It has no selector, so it reads every Pod."""
-    has_failed = {
-        "key": "{{ target.status.phase }}",
-        "operator": "Equals",
-        "value": "Failed",
-    }
+    has_failed = {"key": "{{ target.status.phase }}", "operator": "Equals", "value": "Failed"}
     spec = {
         "schedule": "* * * * *",
         "match": {"any": [{"resources": {"kinds": ["Pod"]}}]},
@@ -262,9 +210,7 @@ def label_existing() -> Json:
     namespace = "{{ request.object.metadata.name }}"
     mutation = {
         "mutateExistingOnPolicyUpdate": True,
-        "targets": [
-            {"apiVersion": "apps/v1", "kind": "Deployment", "namespace": namespace}
-        ],
+        "targets": [{"apiVersion": "apps/v1", "kind": "Deployment", "namespace": namespace}],
         "patchStrategicMerge": {"metadata": {"labels": {"team": namespace}}},
     }
     return cluster_policy("label-existing", rule("label", "Namespace", mutate=mutation))
@@ -280,6 +226,4 @@ def note_requester() -> Json:
         "synchronize": True,
         "data": {"data": {"user": "{{ request.userInfo.username }}"}},
     }
-    return cluster_policy(
-        "note-requester", rule("note", "Namespace", generate=note), background=False
-    )
+    return cluster_policy("note-requester", rule("note", "Namespace", generate=note), background=False)

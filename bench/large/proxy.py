@@ -28,11 +28,7 @@ class Proxy(socketserver.ThreadingTCPServer):
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def collection(self, request: Request) -> Collection | None:
-        return (
-            None
-            if request.namespace == "portcullis"
-            else self.mocked.get(request.resource)
-        )
+        return None if request.namespace == "portcullis" else self.mocked.get(request.resource)
 
     def cut_watches(self) -> None:
         """As when an API server is replaced."""
@@ -46,28 +42,13 @@ class Connection(socketserver.StreamRequestHandler):
     disable_nagle_algorithm = True
 
     def handle(self) -> None:
-        self.upstream = http.client.HTTPSConnection(
-            "127.0.0.1", self.server.api_port, context=self.server.trust
-        )
-        with (
-            contextlib.closing(self.upstream),
-            contextlib.suppress(OSError, http.client.HTTPException),
-        ):
+        self.upstream = http.client.HTTPSConnection("127.0.0.1", self.server.api_port, context=self.server.trust)
+        with contextlib.closing(self.upstream), contextlib.suppress(OSError, http.client.HTTPException):
             while words := self.rfile.readline().decode().split():
                 lines = iter(lambda: self.rfile.readline().decode().strip(), "")
-                headers = {
-                    name.lower(): value.strip()
-                    for name, _, value in (line.partition(":") for line in lines)
-                }
+                headers = {name.lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
                 headers.pop("accept-encoding", None)  # bytes are counted uncompressed
-                self.serve(
-                    Request(
-                        words[0],
-                        words[1],
-                        headers,
-                        self.rfile.read(int(headers.get("content-length", 0))),
-                    )
-                )
+                self.serve(Request(words[0], words[1], headers, self.rfile.read(int(headers.get("content-length", 0)))))
 
     def serve(self, request: Request) -> None:
         proxy, label = self.server, f"{request.verb} {request.resource}"
@@ -82,9 +63,7 @@ class Connection(socketserver.StreamRequestHandler):
             )
             response = self.upstream.getresponse()
             if response.length is None:
-                return self.stream(
-                    label, response.status, iter(lambda: response.read1(1 << 18), b"")
-                )
+                return self.stream(label, response.status, iter(lambda: response.read1(1 << 18), b""))
             status, body = response.status, response.read()
         elif request.verb == "watch":
             return self.stream(label, 200, collection.watch(request))
@@ -101,8 +80,7 @@ class Connection(socketserver.StreamRequestHandler):
             self.server.watches.add(self.connection)
         try:
             self.wfile.write(
-                b"HTTP/1.1 %d -\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n"
-                % status
+                b"HTTP/1.1 %d -\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n" % status
             )
             for chunk in itertools.chain(chunks, [b""]):
                 self.server.bytes[label] += len(chunk)

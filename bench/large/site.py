@@ -45,11 +45,7 @@ class Site(Cluster):
         """The API server calls one replica only. The first one leads."""
         replica = self.engine.start(PORT if is_called else stage.free_port())
         self.replicas.append(replica)
-        wait(
-            lambda: replica.get(self.engine.readiness)[0] == 200,
-            "a ready replica",
-            LONGEST_STEP,
-        )
+        wait(lambda: replica.get(self.engine.readiness)[0] == 200, "a ready replica", LONGEST_STEP)
 
     def stop(self) -> None:
         while self.replicas:
@@ -67,11 +63,7 @@ class Site(Cluster):
 
     def requests(self) -> collections.Counter[str]:
         return collections.Counter(
-            {
-                label: count
-                for label, count in dict(self.proxy.requests).items()
-                if not ROUTINE.match(label)
-            }
+            {label: count for label, count in dict(self.proxy.requests).items() if not ROUTINE.match(label)}
         )
 
     def settle(self) -> None:
@@ -93,27 +85,15 @@ class Site(Cluster):
         api, cost = int((self.work / "api.pid").read_text()), Cost(step)
         for replica in self.replicas:
             reset_peak(replica.pid)
-        cpu = {
-            pid: cpu_seconds(pid)
-            for pid in (api, *(replica.pid for replica in self.replicas))
-        }
+        cpu = {pid: cpu_seconds(pid) for pid in (api, *(replica.pid for replica in self.replicas))}
         requests, sent = self.requests(), self.proxy.bytes.copy()
         yield cost
         self.settle()
         pid = self.replicas[-1].pid
         cost.peak_mib, cost.rest_mib = mebibytes(pid, "VmHWM"), mebibytes(pid, "VmRSS")
-        cost.cpu, cost.api_server_cpu = (
-            cpu_seconds(pid) - cpu.get(pid, 0),
-            cpu_seconds(api) - cpu[api],
-        )
-        cost.requests, cost.bytes = (
-            self.requests() - requests,
-            self.proxy.bytes.copy() - sent,
-        )
-        if (
-            self.replicas[0].log.read_text().count("this replica runs the controllers")
-            > 1
-        ):
+        cost.cpu, cost.api_server_cpu = (cpu_seconds(pid) - cpu.get(pid, 0), cpu_seconds(api) - cpu[api])
+        cost.requests, cost.bytes = (self.requests() - requests, self.proxy.bytes.copy() - sent)
+        if self.replicas[0].log.read_text().count("this replica runs the controllers") > 1:
             cost.note += " DISTURBED: the replica has lost its Lease at some time"
         self.costs.append(cost)
         print(cost, flush=True)

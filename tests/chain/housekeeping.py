@@ -13,7 +13,9 @@ import sys
 import sets
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
-RECORDED = [json.loads(line)["request"] for line in (TESTS / "data/housekeeping/requests.jsonl").read_text().splitlines()]
+RECORDED = [
+    json.loads(line)["request"] for line in (TESTS / "data/housekeeping/requests.jsonl").read_text().splitlines()
+]
 POD, NODE = (next(one for one in sets.RESOURCES if one.kind == kind) for kind in ("Pod", "Node"))
 ACCOUNTS = "system:serviceaccount:kube-system:"
 EXCLUDED = (*sets.EXCLUDED, "kube-node-lease")
@@ -30,10 +32,21 @@ REASONS = {
     ("CREATE", "serviceaccounts/token"): "it grants a credential",
     ("UPDATE", "pods"): "nobody has deleted the Pod yet",
     ("UPDATE", "pods/status"): "it neither finishes a deletion nor records a node's health",
-    ("DELETE", "pods"): "it is a first deletion, or it comes from neither the Pod's kubelet nor the Pod garbage collector",
+    (
+        "DELETE",
+        "pods",
+    ): "it is a first deletion, or it comes from neither the Pod's kubelet nor the Pod garbage collector",
     ("UPDATE", "nodes"): "a user sends it",
-    **{(operation, "events"): "only a policy that names Events sees it, and nothing waits for it" for operation in ("CREATE", "UPDATE")},
-    **{(operation, resource + part): "it belongs to a workload" for operation in ("CREATE", "UPDATE", "DELETE") for resource in WORKLOADS for part in ("", "/status")},
+    **{
+        (operation, "events"): "only a policy that names Events sees it, and nothing waits for it"
+        for operation in ("CREATE", "UPDATE")
+    },
+    **{
+        (operation, resource + part): "it belongs to a workload"
+        for operation in ("CREATE", "UPDATE", "DELETE")
+        for resource in WORKLOADS
+        for part in ("", "/status")
+    },
 }
 
 
@@ -55,24 +68,44 @@ def changes_only(request, keep):
 
 
 def without_health_taints(node):
-    node["spec"]["taints"] = [taint for taint in node["spec"].get("taints", []) if not taint["key"].startswith("node.kubernetes.io/")]
+    node["spec"]["taints"] = [
+        taint for taint in node["spec"].get("taints", []) if not taint["key"].startswith("node.kubernetes.io/")
+    ]
 
 
 def effect_of(request):
     """JUDGED unless the table must have an entry."""
-    user, old, target = request["userInfo"]["username"], request.get("oldObject") or {}, (request["operation"], resource_of(request))
+    user, old, target = (
+        request["userInfo"]["username"],
+        request.get("oldObject") or {},
+        (request["operation"], resource_of(request)),
+    )
     is_terminating = "deletionTimestamp" in old.get("metadata", {})
-    is_its_kubelet = user == f"system:node:{old.get('spec', {}).get('nodeName')}" and "system:nodes" in request["userInfo"]["groups"]
-    if target == ("DELETE", "pods") and is_terminating and (is_its_kubelet or user == ACCOUNTS + "pod-garbage-collector"):
+    is_its_kubelet = (
+        user == f"system:node:{old.get('spec', {}).get('nodeName')}" and "system:nodes" in request["userInfo"]["groups"]
+    )
+    if (
+        target == ("DELETE", "pods")
+        and is_terminating
+        and (is_its_kubelet or user == ACCOUNTS + "pod-garbage-collector")
+    ):
         return NEVER_DENIED
-    if target == ("UPDATE", "nodes") and user == ACCOUNTS + "node-controller" and changes_only(request, without_health_taints):
+    if (
+        target == ("UPDATE", "nodes")
+        and user == ACCOUNTS + "node-controller"
+        and changes_only(request, without_health_taints)
+    ):
         return NEVER_DENIED
     is_status = target in (("UPDATE", "nodes/status"), ("UPDATE", "pods/status"))
     if is_status and user == ACCOUNTS + "node-controller" and changes_only(request, lambda o: o.pop("status", None)):
         return NEVER_DENIED
     if request["operation"] == "UPDATE" and user.startswith(ACCOUNTS):
-        removes_finalizers = is_terminating and set(request["object"]["metadata"].get("finalizers", [])) <= set(old["metadata"].get("finalizers", []))
-        fields = ["finalizers"] * removes_finalizers + ["ownerReferences"] * (user == ACCOUNTS + "generic-garbage-collector")
+        removes_finalizers = is_terminating and set(request["object"]["metadata"].get("finalizers", [])) <= set(
+            old["metadata"].get("finalizers", [])
+        )
+        fields = ["finalizers"] * removes_finalizers + ["ownerReferences"] * (
+            user == ACCOUNTS + "generic-garbage-collector"
+        )
         if any(changes_only(request, lambda o, field=field: o["metadata"].pop(field, None)) for field in fields):
             return WAITS_IN_OUTAGE
     if target == ("DELETE", "pods") and user == "system:kube-scheduler":
@@ -84,7 +117,9 @@ def effect_of(request):
             return ADMITTED_IN_OUTAGE
     if request["resource"]["resource"] in ("nodes", "csinodes", "certificatesigningrequests"):
         is_account = user.startswith("system:serviceaccount:")
-        sets_up_nodes = user.startswith(ACCOUNTS) or "taints" in old.get("spec", {}) if is_account else user.startswith("system:")
+        sets_up_nodes = (
+            user.startswith(ACCOUNTS) or "taints" in old.get("spec", {}) if is_account else user.startswith("system:")
+        )
         return ADMITTED_IN_OUTAGE if sets_up_nodes else JUDGED
     return JUDGED
 
@@ -94,11 +129,14 @@ def sender(name, *groups):
 
 
 def account(namespace, name):
-    return sender(f"system:serviceaccount:{namespace}:{name}", "system:serviceaccounts", f"system:serviceaccounts:{namespace}")
+    return sender(
+        f"system:serviceaccount:{namespace}:{name}", "system:serviceaccounts", f"system:serviceaccounts:{namespace}"
+    )
 
 
 def near_misses(request):
     """Pairs of a description and a request that differs from an entry's in one thing."""
+
     def edited(edit, *keys):
         out = copy.deepcopy(request)
         for key in filter(out.get, keys):
@@ -106,8 +144,13 @@ def near_misses(request):
         return out
 
     name = request["userInfo"]["username"]
-    senders = {"a tenant's account of that name": account("shop", name.rpartition(":")[2]), "another controller": account("kube-system", "namespace-controller"),
-               "a user": sender("user"), "another node": sender("system:node:other", "system:nodes"), "a longer name": request["userInfo"] | {"username": name + "-2"}}
+    senders = {
+        "a tenant's account of that name": account("shop", name.rpartition(":")[2]),
+        "another controller": account("kube-system", "namespace-controller"),
+        "a user": sender("user"),
+        "another node": sender("system:node:other", "system:nodes"),
+        "a longer name": request["userInfo"] | {"username": name + "-2"},
+    }
     if is_by_node(request):
         senders["its name without its group"] = sender(name)
     yield from ((f"sent by {who}", request | {"userInfo": user}) for who, user in senders.items())
@@ -118,9 +161,18 @@ def near_misses(request):
     if request["operation"] != "UPDATE":
         return
     for field, value in (("labels", {"new": "1"}), ("annotations", {"new": "1"})):
-        yield f"with more {field}", edited(lambda o, field=field, value=value: o["metadata"].setdefault(field, {}).update(value), "object")
-        yield f"with fewer {field}", edited(lambda o, field=field, value=value: o["metadata"].setdefault(field, {}).update(value), "oldObject")
-    yield "with a finalizer", edited(lambda o: o["metadata"].setdefault("finalizers", []).append("example.com/new"), "object")
+        yield (
+            f"with more {field}",
+            edited(lambda o, field=field, value=value: o["metadata"].setdefault(field, {}).update(value), "object"),
+        )
+        yield (
+            f"with fewer {field}",
+            edited(lambda o, field=field, value=value: o["metadata"].setdefault(field, {}).update(value), "oldObject"),
+        )
+    yield (
+        "with a finalizer",
+        edited(lambda o: o["metadata"].setdefault("finalizers", []).append("example.com/new"), "object"),
+    )
     if request.get("subResource"):
         yield "without the subresource", request | {"subResource": "", "requestSubResource": ""}
         return
@@ -129,8 +181,19 @@ def near_misses(request):
         return
     for key in ("dedicated", "node.kubernetes.io.example.com/ready", "example.com/node.kubernetes.io/"):
         for what, side in (("adding", "object"), ("removing", "oldObject")):
-            yield f"{what} the taint {key}", edited(lambda node, key=key: node["spec"].setdefault("taints", []).append({"key": key, "effect": "NoSchedule"}), side)
-    yield "changing another field", edited(lambda node: node["spec"].update(unschedulable=not node["spec"].get("unschedulable")), "object")
+            yield (
+                f"{what} the taint {key}",
+                edited(
+                    lambda node, key=key: (
+                        node["spec"].setdefault("taints", []).append({"key": key, "effect": "NoSchedule"})
+                    ),
+                    side,
+                ),
+            )
+    yield (
+        "changing another field",
+        edited(lambda node: node["spec"].update(unschedulable=not node["spec"].get("unschedulable")), "object"),
+    )
 
 
 def recorded():
@@ -149,10 +212,16 @@ def cases():
     """Pairs of a description and a request: those that were recorded, and the near misses of the entries that say who may change what."""
     for what, request in recorded():
         effect = effect_of(request)
-        if effect == JUDGED and request.get("namespace") not in EXCLUDED and (request["operation"], resource_of(request)) not in REASONS:
+        if (
+            effect == JUDGED
+            and request.get("namespace") not in EXCLUDED
+            and (request["operation"], resource_of(request)) not in REASONS
+        ):
             sys.exit(f"{what} has neither an entry nor a reason to stay judged")
         yield what, request
-        if effect in (NEVER_DENIED, WAITS_IN_OUTAGE) or (effect == ADMITTED_IN_OUTAGE and request["kind"]["kind"] == "Pod"):
+        if effect in (NEVER_DENIED, WAITS_IN_OUTAGE) or (
+            effect == ADMITTED_IN_OUTAGE and request["kind"]["kind"] == "Pod"
+        ):
             yield from ((f"{what}, {how}", miss) for how, miss in near_misses(request))
 
 
@@ -173,7 +242,13 @@ def expecting(case, namespace, spares_nodes, recovers_nodes):
         for o in filter(None, (out.get("object"), out.get("oldObject"))):
             o["metadata"]["namespace"] = namespace
     is_event = out["resource"]["resource"] == "events"  # wildcards leave them alone
-    up = "admitted" if effect in (NEVER_DENIED, WAITS_IN_OUTAGE) else "any" if is_event or (spares_nodes and is_by_node(out)) else "as apply"
+    up = (
+        "admitted"
+        if effect in (NEVER_DENIED, WAITS_IN_OUTAGE)
+        else "any"
+        if is_event or (spares_nodes and is_by_node(out))
+        else "as apply"
+    )
     may_pass = effect == WAITS_IN_OUTAGE or (recovers_nodes and is_by_node(out))
     down = "admitted" if effect in (NEVER_DENIED, ADMITTED_IN_OUTAGE) else "any" if may_pass else "as for a user"
     return out | {"up": up, "down": down}
@@ -185,12 +260,19 @@ class Draw(sets.Draw):
     def __init__(self, seed):
         super().__init__(f"housekeeping {seed}")
         failing = [resource for targets in self.failing.values() for resource, *_ in targets]
-        relevant = [case for case in CASES if case.request["kind"]["kind"] in [resource.kind for resource in self.resources]]
+        relevant = [
+            case for case in CASES if case.request["kind"]["kind"] in [resource.kind for resource in self.resources]
+        ]
         chosen = self.random.sample(CASES, 4)
         for effect, count in ((NEVER_DENIED, 4), (ADMITTED_IN_OUTAGE, 8), (JUDGED, 8)):
             chosen += self.random.choices([case for case in relevant if case.effect == effect], k=count)
         chosen += self.random.choices([case for case in CASES if case.effect == WAITS_IN_OUTAGE], k=2)
-        self.housekeeping = [self.marked(expecting(case, self.pick(*self.namespaces), None in failing, None in failing or NODE in failing)) for case in chosen]
+        self.housekeeping = [
+            self.marked(
+                expecting(case, self.pick(*self.namespaces), None in failing, None in failing or NODE in failing)
+            )
+            for case in chosen
+        ]
 
     def marked(self, request):
         # Without `rare`, some match conditions end in an error.
@@ -210,7 +292,14 @@ class Draw(sets.Draw):
 
     def targets(self, namespace):
         everything = ["CREATE", "UPDATE", "DELETE"]
-        shapes = [("", everything), ("", everything), ("", ["UPDATE"]), ("status", ["UPDATE"]), ("status", ["UPDATE"]), ("*", everything)]
+        shapes = [
+            ("", everything),
+            ("", everything),
+            ("", ["UPDATE"]),
+            ("status", ["UPDATE"]),
+            ("status", ["UPDATE"]),
+            ("*", everything),
+        ]
         shapes += [] if self.mutates else [("", ["DELETE"])]
         out = [(self.pick(*self.resources), "*", *self.pick(*shapes)) for _ in range(self.pick(1, 1, 2))]
         if self.chance(0.12):
@@ -223,7 +312,13 @@ class Draw(sets.Draw):
         denies = not mutates and self.chance(0.6)
         if denies:
             del rule["validate"]["pattern"]
-            rule["validate"]["deny"] = {"conditions": {"all": [{"key": "{{ request.object.metadata.annotations.deny }}", "operator": "Equals", "value": letter}]}}
+            rule["validate"]["deny"] = {
+                "conditions": {
+                    "all": [
+                        {"key": "{{ request.object.metadata.annotations.deny }}", "operator": "Equals", "value": letter}
+                    ]
+                }
+            }
         if self.chance(0.5):
             for one in rule["match"]["any"]:
                 del one["resources"]["operations"]
@@ -238,10 +333,16 @@ def library():
     import programs
     from workloads import policies
 
-    for policy in policies.library(pathlib.Path(os.environ.get("PORTCULLIS_CORPUS") or programs.CACHE / "corpus") / "kyverno-policies"):
+    for policy in policies.library(
+        pathlib.Path(os.environ.get("PORTCULLIS_CORPUS") or programs.CACHE / "corpus") / "kyverno-policies"
+    ):
         if policy.validates or policy.mutates:
             document = policy.enforcing()
             is_wild = policy.names("*")
             # Its conditions may tell users apart, so an outage is compared only where the request must pass.
             requests = [expecting(case, "shop", is_wild, True) for case in CASES]
-            yield policy.name, document, [one | {"down": "any"} if one["down"] != "admitted" else one for one in requests]
+            yield (
+                policy.name,
+                document,
+                [one | {"down": "any"} if one["down"] != "admitted" else one for one in requests],
+            )

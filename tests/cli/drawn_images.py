@@ -13,24 +13,56 @@ import re
 import socket
 from typing import Any
 
-from registries import INDEX, MANIFEST, Front, Key, Registry, Request, Response, b64, canonical, cel_images, classic_images, digest_of, key_attestors, openssl, problem, reply
+from registries import (
+    INDEX,
+    MANIFEST,
+    Front,
+    Key,
+    Registry,
+    Request,
+    Response,
+    b64,
+    canonical,
+    cel_images,
+    classic_images,
+    digest_of,
+    key_attestors,
+    openssl,
+    problem,
+    reply,
+)
 from scenario import Object, obj
 
 SIGNATURE, SCAN = "https://sigstore.dev/cosign/sign/v1", "https://example.com/scan/v1"
 SBOM, PROVENANCE = "https://spdx.dev/Document", "https://slsa.dev/provenance/v1"
 BUNDLE, EMPTY = "application/vnd.dev.sigstore.bundle.v0.3+json", "application/vnd.oci.empty.v1+json"
-STORAGES = ("api", "fallback", "tag")  # the referrers API, its fallback tag and cosign's tag: from the newest to the oldest
+STORAGES = (
+    "api",
+    "fallback",
+    "tag",
+)  # the referrers API, its fallback tag and cosign's tag: from the newest to the oldest
 MIB = 1 << 20
 UNAVAILABLE = problem(503, "UNAVAILABLE", Retry_After="60")  # too late for a retry
 THROTTLED = problem(429, "TOOMANYREQUESTS", Retry_After="60")
 # What the registry, or its token service if it has one, answers to a login that does not work.
-REFUSED_LOGINS = {"wrong": problem(401, "UNAUTHORIZED"), "disabled": problem(403, "DENIED"), "garbled": problem(400, "UNKNOWN"), "locked": THROTTLED,
-                  "choking": problem(500, "UNKNOWN", Retry_After="60")}
+REFUSED_LOGINS = {
+    "wrong": problem(401, "UNAUTHORIZED"),
+    "disabled": problem(403, "DENIED"),
+    "garbled": problem(400, "UNKNOWN"),
+    "locked": THROTTLED,
+    "choking": problem(500, "UNKNOWN", Retry_After="60"),
+}
 # These accounts can log in, but the repository answers like this.
-USELESS_LOGINS = {"stranger": problem(404, "NAME_UNKNOWN"), "exhausted": THROTTLED, "expired": (200, {"Content-Type": "text/html"}, b"<html>Sign in</html>"),
-                  "silenced": (204, {}, b"")}
+USELESS_LOGINS = {
+    "stranger": problem(404, "NAME_UNKNOWN"),
+    "exhausted": THROTTLED,
+    "expired": (200, {"Content-Type": "text/html"}, b"<html>Sign in</html>"),
+    "silenced": (204, {}, b""),
+}
 BAD_LOGINS = (*REFUSED_LOGINS, *USELESS_LOGINS, "malformed", "absent")
-USERS = {header: name for name in ("working", *BAD_LOGINS) for header in (f"Bearer {name}", "Basic " + b64(f"{name}:secret"))}
+USERS = {
+    header: name for name in ("working", *BAD_LOGINS) for header in (f"Bearer {name}", "Basic " + b64(f"{name}:secret"))
+}
 
 
 class QuickKey(Key):
@@ -40,7 +72,9 @@ class QuickKey(Key):
 
     def __init__(self, path: pathlib.Path) -> None:
         super().__init__(path)
-        own, nonce = (openssl("ec", "-in", key.path, "-outform", "DER") for key in (self, Key(path.with_suffix(".nonce"))))
+        own, nonce = (
+            openssl("ec", "-in", key.path, "-outform", "DER") for key in (self, Key(path.with_suffix(".nonce")))
+        )
         self.secret = int.from_bytes(own[7:39], "big")
         self.inverse = pow(int.from_bytes(nonce[7:39], "big"), -1, self.ORDER)
         self.r = int.from_bytes(nonce[-64:-32], "big") % self.ORDER
@@ -75,17 +109,29 @@ class Image:
 
 def envelope(key: Key, digest: str, kind: str, predicate: Object) -> Object:
     form = "application/vnd.in-toto+json"
-    statement = canonical({"_type": "https://in-toto.io/Statement/v1", "predicateType": kind, "predicate": predicate,
-                           "subject": [{"name": "image", "digest": {"sha256": digest[7:]}}]})
+    statement = canonical(
+        {
+            "_type": "https://in-toto.io/Statement/v1",
+            "predicateType": kind,
+            "predicate": predicate,
+            "subject": [{"name": "image", "digest": {"sha256": digest[7:]}}],
+        }
+    )
     signature = key.sign(f"DSSEv1 {len(form)} {form} {len(statement)} ".encode() + statement)
     return {"payloadType": form, "payload": b64(statement), "signatures": [{"sig": b64(signature)}]}
 
 
 @functools.cache
-def attestation_blob(key: Key, digest: str, kind: str, is_bundle: bool, critical: int, day: int, size: int, finished: int) -> tuple[bytes, str]:
+def attestation_blob(
+    key: Key, digest: str, kind: str, is_bundle: bool, critical: int, day: int, size: int, finished: int
+) -> tuple[bytes, str]:
     dated = {"metadata": {"scanFinishedOn": f"2026-01-{finished:02}T00:00:00Z"}} if finished else {}
     signed = envelope(key, digest, kind, {"critical": critical, "day": day, "padding": "x" * size} | dated)
-    blob = canonical({"mediaType": BUNDLE, "verificationMaterial": {"publicKey": {"hint": "key"}}, "dsseEnvelope": signed} if is_bundle else signed)
+    blob = canonical(
+        {"mediaType": BUNDLE, "verificationMaterial": {"publicKey": {"hint": "key"}}, "dsseEnvelope": signed}
+        if is_bundle
+        else signed
+    )
     return blob, digest_of(blob)
 
 
@@ -95,8 +141,12 @@ def log_entry(log: Key, key: Key, blob: bytes, day: int) -> str:
     hashed = {"envelopeHash": blob, "payloadHash": base64.b64decode(signed["payload"])}
     spec: Object = {name: {"algorithm": "sha256", "value": digest_of(data)[7:]} for name, data in hashed.items()}
     spec["signatures"] = [{"signature": signed["signatures"][0]["sig"], "verifier": b64(key.public)}]
-    entry = {"body": b64(canonical({"apiVersion": "0.0.1", "kind": "dsse", "spec": spec})), "integratedTime": 1703980800 + day * 86400, "logIndex": day,
-             "logID": digest_of(openssl("pkey", "-in", log.path, "-pubout", "-outform", "DER"))[7:]}
+    entry = {
+        "body": b64(canonical({"apiVersion": "0.0.1", "kind": "dsse", "spec": spec})),
+        "integratedTime": 1703980800 + day * 86400,
+        "logIndex": day,
+        "logID": digest_of(openssl("pkey", "-in", log.path, "-pubout", "-outform", "DER"))[7:],
+    }
     return canonical({"SignedEntryTimestamp": b64(log.sign(canonical(entry))), "Payload": entry}).decode()
 
 
@@ -118,7 +168,11 @@ class Repository:
         if self.listed["fallback"]:
             self.responses["manifests/" + tag] = self.index("fallback")
         if image.broken and image.fault[0] != 404:
-            self.responses[{"api": "referrers/" + self.digest, "fallback": "manifests/" + tag, "tag": f"manifests/{tag}.att"}[image.broken]] = image.fault
+            self.responses[
+                {"api": "referrers/" + self.digest, "fallback": "manifests/" + tag, "tag": f"manifests/{tag}.att"}[
+                    image.broken
+                ]
+            ] = image.fault
 
     def index(self, storage: str) -> Response:
         return reply({"schemaVersion": 2, "mediaType": INDEX, "manifests": self.listed[storage]}, Content_Type=INDEX)
@@ -132,31 +186,54 @@ class Repository:
         config = self.add_blob(EMPTY if fields else "application/vnd.oci.image.config.v1+json", b"{}")
         data = canonical({"schemaVersion": 2, "mediaType": MANIFEST, "config": config, "layers": layers} | fields)
         for reference in filter(None, (digest_of(data), tag)):
-            self.responses["manifests/" + reference] = 200, {"Content-Type": MANIFEST, "Docker-Content-Digest": digest_of(data)}, data
+            self.responses["manifests/" + reference] = (
+                200,
+                {"Content-Type": MANIFEST, "Docker-Content-Digest": digest_of(data)},
+                data,
+            )
         return {"mediaType": MANIFEST, "digest": digest_of(data), "size": len(data)}
 
     def attach(self, item: Attachment) -> None:
         key, is_bundle = self.keys["retired" if item.is_retired else item.is_trusted], item.storage != "tag"
         if item.kind == SIGNATURE and not is_bundle:
-            payload = canonical({"critical": {"identity": {}, "image": {"docker-manifest-digest": self.digest}, "type": "cosign container image signature"}})
+            payload = canonical(
+                {
+                    "critical": {
+                        "identity": {},
+                        "image": {"docker-manifest-digest": self.digest},
+                        "type": "cosign container image signature",
+                    }
+                }
+            )
             layer = self.add_blob("application/vnd.dev.cosign.simplesigning.v1+json", payload)
-            self.listed[".sig"].append(layer | {"annotations": {"dev.cosignproject.cosign/signature": b64(key.sign(payload))}})
+            self.listed[".sig"].append(
+                layer | {"annotations": {"dev.cosignproject.cosign/signature": b64(key.sign(payload))}}
+            )
             return
-        layer = self.add_blob(BUNDLE if is_bundle else "application/vnd.dsse.envelope.v1+json",
-                              *attestation_blob(key, self.digest, item.kind, is_bundle, item.critical, item.day, item.size, item.finished))
+        layer = self.add_blob(
+            BUNDLE if is_bundle else "application/vnd.dsse.envelope.v1+json",
+            *attestation_blob(
+                key, self.digest, item.kind, is_bundle, item.critical, item.day, item.size, item.finished
+            ),
+        )
         if (item.storage, item.kind, 404) == (self.image.broken, SCAN, self.image.fault[0]):
             self.responses["blobs/" + layer["digest"]] = self.image.fault
         if not is_bundle:
             notes = {"predicateType": item.kind} if item.is_annotated else {}
             if item.logged:
-                notes["dev.sigstore.cosign/bundle"] = log_entry(self.keys["log"], key, self.responses["blobs/" + layer["digest"]][2], item.logged)
+                notes["dev.sigstore.cosign/bundle"] = log_entry(
+                    self.keys["log"], key, self.responses["blobs/" + layer["digest"]][2], item.logged
+                )
             self.listed[".att"].append(layer | {"annotations": {"dev.cosignproject.cosign/signature": ""} | notes})
             return
         notes = {"org.opencontainers.image.created": f"2026-01-{item.day:02}T00:00:00Z"}
         notes |= {"dev.sigstore.bundle.predicateType": item.kind} if item.is_annotated else {}
         referrer = self.add_manifest([layer], artifactType=BUNDLE, annotations=notes, subject=self.subject)
         # Cosign copies neither the annotations nor the artifact type into the fallback tag.
-        self.listed[item.storage].append(referrer | ({"artifactType": BUNDLE, "annotations": notes} if item.storage == "api" else {"artifactType": EMPTY}))
+        self.listed[item.storage].append(
+            referrer
+            | ({"artifactType": BUNDLE, "annotations": notes} if item.storage == "api" else {"artifactType": EMPTY})
+        )
 
 
 class Host(Front):
@@ -164,7 +241,14 @@ class Host(Front):
 
     names = itertools.count()
 
-    def __init__(self, registry: Registry, keys: dict[bool | str, Key], referrers: int = 200, missing: int = 404, login: str = "none") -> None:
+    def __init__(
+        self,
+        registry: Registry,
+        keys: dict[bool | str, Key],
+        referrers: int = 200,
+        missing: int = 404,
+        login: str = "none",
+    ) -> None:
         super().__init__(registry)
         self.keys, self.referrers, self.missing, self.login = keys, referrers, missing, login
         self.repositories: dict[str, Repository] = {}
@@ -221,10 +305,21 @@ class Host(Front):
 
 def login_secrets() -> list[Object]:
     """A pull secret for each login but `absent`, for all hosts."""
-    entries: dict[str, Object] = {name: {"username": name, "password": "secret"} for name in ("working", *REFUSED_LOGINS, *USELESS_LOGINS)}
+    entries: dict[str, Object] = {
+        name: {"username": name, "password": "secret"} for name in ("working", *REFUSED_LOGINS, *USELESS_LOGINS)
+    }
     entries["malformed"] = {"registrytoken": "working\n"}
-    return [obj("v1", "Secret", name, metadata={"namespace": "default"}, type="kubernetes.io/dockerconfigjson",
-                data={".dockerconfigjson": b64(canonical({"auths": {"127.0.0.1:*": entry}}))}) for name, entry in entries.items()]
+    return [
+        obj(
+            "v1",
+            "Secret",
+            name,
+            metadata={"namespace": "default"},
+            type="kubernetes.io/dockerconfigjson",
+            data={".dockerconfigjson": b64(canonical({"auths": {"127.0.0.1:*": entry}}))},
+        )
+        for name, entry in entries.items()
+    ]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -239,20 +334,48 @@ class Question:
     def storages(self) -> tuple[str, ...]:
         return {"cel": STORAGES, "SigstoreBundle": STORAGES[:2], "Cosign": STORAGES[2:]}[self.form]
 
-    def policy(self, key: Key, failure_policy: str = "Fail", secrets: tuple[str, ...] = (), retired: Key | None = None) -> Object:
+    def policy(
+        self, key: Key, failure_policy: str = "Fail", secrets: tuple[str, ...] = (), retired: Key | None = None
+    ) -> Object:
         """It matches the Pods that have its name, and leaves their tags alone."""
-        name = "-".join([self.form, "scan" if self.kind == SCAN else "signature", failure_policy, *secrets, *filter(None, [self.rotation])]).lower()
-        publics = [key.public] if not self.rotation else [retired.public, key.public] if self.rotation == "first" else [key.public, retired.public]
+        name = "-".join(
+            [
+                self.form,
+                "scan" if self.kind == SCAN else "signature",
+                failure_policy,
+                *secrets,
+                *filter(None, [self.rotation]),
+            ]
+        ).lower()
+        publics = (
+            [key.public]
+            if not self.rotation
+            else [retired.public, key.public]
+            if self.rotation == "first"
+            else [key.public, retired.public]
+        )
         secrets = tuple("default/" + secret for secret in secrets)
         unpinned: Object = {"mutateDigest": False, "verifyDigest": False}
         if self.form == "cel":
             attestors = ", ".join(f"attestors.k{i}" for i in range(len(publics)))
             check = f"images.containers.all(i, verifyAttestationSignatures(i, 'scan', [{attestors}]) > 0 && extractPayload(i, 'scan').predicate.critical == 0)"
-            scan: Object = {"attestations": [{"name": "scan", "intoto": {"type": SCAN}}], "validations": [{"expression": check}]}
-            out = cel_images(*publics, secrets=secrets, validationConfigurations=unpinned, **(scan if self.kind == SCAN else {}),
-                             matchConditions=[{"name": "own", "expression": f"object.metadata.name == '{name}'"}])
+            scan: Object = {
+                "attestations": [{"name": "scan", "intoto": {"type": SCAN}}],
+                "validations": [{"expression": check}],
+            }
+            out = cel_images(
+                *publics,
+                secrets=secrets,
+                validationConfigurations=unpinned,
+                **(scan if self.kind == SCAN else {}),
+                matchConditions=[{"name": "own", "expression": f"object.metadata.name == '{name}'"}],
+            )
         else:
-            clean = {"type": SCAN, "attestors": key_attestors(*publics), "conditions": [{"all": [{"key": "{{ critical }}", "operator": "Equals", "value": 0}]}]}
+            clean = {
+                "type": SCAN,
+                "attestors": key_attestors(*publics),
+                "conditions": [{"all": [{"key": "{{ critical }}", "operator": "Equals", "value": 0}]}],
+            }
             wanted: Object = {"attestations": [clean]} if self.kind == SCAN else {"attestors": key_attestors(*publics)}
             out = classic_images(secrets=secrets, type=self.form, **unpinned, **wanted)
             out["spec"]["rules"][0]["match"]["any"][0]["resources"]["names"] = [name]
@@ -260,22 +383,36 @@ class Question:
 
     def admits(self, image: Image) -> bool:
         """The verdict that docs/images.md promises under `Fail`."""
-        trusted = [item for item in image.attachments if (self.rotation if item.is_retired else item.is_trusted) and item.storage in self.storages]
+        trusted = [
+            item
+            for item in image.attachments
+            if (self.rotation if item.is_retired else item.is_trusted) and item.storage in self.storages
+        ]
         if self.kind == SIGNATURE:
             return any(item.kind == SIGNATURE or item.storage != "tag" for item in trusted)
         for storage in self.storages:
-            if storage == image.broken and (image.fault[0] != 404 or any((item.storage, item.kind) == (storage, SCAN) for item in image.attachments)):
+            if storage == image.broken and (
+                image.fault[0] != 404 or any((item.storage, item.kind) == (storage, SCAN) for item in image.attachments)
+            ):
                 return False
             if scans := [item for item in trusted if (item.storage, item.kind) == (storage, SCAN)]:
                 if self.form == "cel":
                     return max(scans, key=lambda scan: scan.day).critical == 0
                 # As in Kyverno, one attestor is enough, if all of its own scans are clean.
-                return any(all(scan.critical == 0 for scan in scans if scan.is_retired == signer) for signer in {scan.is_retired for scan in scans})
+                return any(
+                    all(scan.critical == 0 for scan in scans if scan.is_retired == signer)
+                    for signer in {scan.is_retired for scan in scans}
+                )
         return False
 
 
 QUESTIONS = [Question(form, kind) for form in ("cel", "SigstoreBundle", "Cosign") for kind in (SIGNATURE, SCAN)]
-ROTATIONS = [dataclasses.replace(question, rotation=rotation) for question in QUESTIONS if question.kind == SCAN for rotation in ("first", "last")]
+ROTATIONS = [
+    dataclasses.replace(question, rotation=rotation)
+    for question in QUESTIONS
+    if question.kind == SCAN
+    for rotation in ("first", "last")
+]
 
 
 def storages_of(host: Host) -> tuple[str, ...]:
@@ -285,8 +422,17 @@ def storages_of(host: Host) -> tuple[str, ...]:
 
 def draw_image(draw: random.Random, host: Host) -> Image:
     days = draw.sample(range(1, 29), draw.randrange(8))
-    items = [Attachment(draw.choice(storages_of(host)), draw.choice([SCAN, SCAN, SCAN, SIGNATURE, SBOM]), draw.random() < 0.75, draw.choice([0, 0, 3]), day,
-                        draw.random() < 0.8) for day in days]
+    items = [
+        Attachment(
+            draw.choice(storages_of(host)),
+            draw.choice([SCAN, SCAN, SCAN, SIGNATURE, SBOM]),
+            draw.random() < 0.75,
+            draw.choice([0, 0, 3]),
+            day,
+            draw.random() < 0.8,
+        )
+        for day in days
+    ]
     # Cosign appends to its tag, but registries list referrers in any order.
     return Image(tuple(sorted(items, key=lambda item: item.day if item.storage == "tag" else 0)))
 
@@ -298,7 +444,11 @@ def with_retired_key(draw: random.Random, image: Image) -> Image:
 def with_fault(draw: random.Random, host: Host, image: Image) -> Image:
     # A refusal of a tag cannot be told from a missing tag where the registry refuses those too.
     refusals = [problem(403, "DENIED")] if host.missing == 404 else []
-    return Image(image.attachments, draw.choice(storages_of(host)), draw.choice([UNAVAILABLE, problem(404, "BLOB_UNKNOWN"), *refusals]))
+    return Image(
+        image.attachments,
+        draw.choice(storages_of(host)),
+        draw.choice([UNAVAILABLE, problem(404, "BLOB_UNKNOWN"), *refusals]),
+    )
 
 
 def with_unrelated(draw: random.Random, host: Host, image: Image, question: Question) -> Image:
@@ -309,5 +459,8 @@ def with_unrelated(draw: random.Random, host: Host, image: Image, question: Ques
         kind = SBOM if size else draw.choice([SBOM, PROVENANCE, SIGNATURE if question.kind == SCAN else SCAN])
         # As in cosign, any bundle of the trusted key counts as a signature.
         is_trusted = draw.random() < 0.5 and (question.kind == SCAN or storage == "tag")
-        items.insert(draw.randint(0, len(items)), Attachment(storage, kind, is_trusted, is_annotated=size > MIB or draw.random() < 0.7, size=size))
+        items.insert(
+            draw.randint(0, len(items)),
+            Attachment(storage, kind, is_trusted, is_annotated=size > MIB or draw.random() < 0.7, size=size),
+        )
     return Image(tuple(items))

@@ -45,11 +45,7 @@ QUESTIONS: list[tuple[str, list[str], list[Any]]] = [
     ("$results[0].findings[?score > `7`] || `[]` | length(@)", ORDER, [0]),
 ]
 # A malformed time is an error in CEL, which another alternative would outweigh. So it stands alone.
-AGE = (
-    "time_since('', '{{ $finished }}', '')",
-    ["GreaterThan", "LessThanOrEquals"],
-    ["24h"],
-)
+AGE = ("time_since('', '{{ $finished }}', '')", ["GreaterThan", "LessThanOrEquals"], ["24h"])
 
 
 def draw_document(draw: random.Random, model: Any = MODEL) -> Any:
@@ -67,9 +63,7 @@ def draw_document(draw: random.Random, model: Any = MODEL) -> Any:
         if (chance := draw.random()) < 0.7:
             members[key] = draw_document(draw, part)
         elif chance < 0.9:
-            members[key] = draw.choice(
-                [None, *ODD_SCALARS] if key == "severity" else ODD_VALUES
-            )
+            members[key] = draw.choice([None, *ODD_SCALARS] if key == "severity" else ODD_VALUES)
     return members
 
 
@@ -81,11 +75,5 @@ def draw_conditions(draw: random.Random, root: str = "") -> Object:
             "value": draw.choice(values),
         }
 
-    questions = (
-        [AGE]
-        if draw.random() < 0.08
-        else draw.sample(QUESTIONS, draw.choice([1, 1, 2]))
-    )
-    return {
-        draw.choice(["any", "all"]): [condition(*question) for question in questions]
-    }
+    questions = [AGE] if draw.random() < 0.08 else draw.sample(QUESTIONS, draw.choice([1, 1, 2]))
+    return {draw.choice(["any", "all"]): [condition(*question) for question in questions]}

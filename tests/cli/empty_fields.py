@@ -23,8 +23,20 @@ def bodies(name):
         "check-each": {"validate": {"foreach": [{"list": CONTAINERS, "pattern": {"image": "example.com/*"}}]}},
         "merge": {"mutate": {"patchStrategicMerge": label}},
         "merge-each": {"mutate": {"foreach": [{"list": CONTAINERS, "patchStrategicMerge": label}]}},
-        "patch": {"mutate": {"patchesJson6902": json.dumps([{"op": "add", "path": f"/metadata/annotations/{name}", "value": "yes"}])}},
-        "generate": {"generate": {"apiVersion": "v1", "kind": "ConfigMap", "name": name, "namespace": "shop", "data": {"data": {"a": "b"}}}},
+        "patch": {
+            "mutate": {
+                "patchesJson6902": json.dumps([{"op": "add", "path": f"/metadata/annotations/{name}", "value": "yes"}])
+            }
+        },
+        "generate": {
+            "generate": {
+                "apiVersion": "v1",
+                "kind": "ConfigMap",
+                "name": name,
+                "namespace": "shop",
+                "data": {"data": {"a": "b"}},
+            }
+        },
     }
 
 
@@ -45,9 +57,13 @@ def base(body, name):
 
 
 def spec_schema():
-    crds = json.loads(subprocess.run([BINARY, "crds", "-o", "json"], capture_output=True, text=True, check=True).stdout)["items"]
+    crds = json.loads(
+        subprocess.run([BINARY, "crds", "-o", "json"], capture_output=True, text=True, check=True).stdout
+    )["items"]
     (crd,) = [one for one in crds if one["metadata"]["name"] == "clusterpolicies.kyverno.io"]
-    (schema,) = [one["schema"]["openAPIV3Schema"]["properties"]["spec"] for one in crd["spec"]["versions"] if one["name"] == "v1"]
+    (schema,) = [
+        one["schema"]["openAPIV3Schema"]["properties"]["spec"] for one in crd["spec"]["versions"] if one["name"] == "v1"
+    ]
     return schema
 
 

@@ -19,7 +19,14 @@ SOURCE = {"kind": "GitRepository", "name": "home"}
 SYSTEM = {"namespace": "flux-system"}
 COMPONENT = {"apiVersion": "kustomize.config.k8s.io/v1alpha1", "kind": "Component"}
 WORDS = ("orders", "dispatch", "web-patch", "helm", "chart", "kind", "templates", "release")
-COMMENTS = ("kind: Deployment", "helm install a chart: --set a=b", "type: library", "dependencies:", "patch.yaml", "apiVersion: v1")
+COMMENTS = (
+    "kind: Deployment",
+    "helm install a chart: --set a=b",
+    "type: library",
+    "dependencies:",
+    "patch.yaml",
+    "apiVersion: v1",
+)
 COMMENT_MARKS = ("#", "#@")
 TEMPLATE = """apiVersion: v1
 kind: Pod
@@ -47,16 +54,27 @@ def shop_pod(name: str, is_bad: bool = False) -> Object:
 
 
 class Repository:
-    def __init__(self, seed: str, spelling: str = "", planted: frozenset[int] = frozenset(), has_holes: bool = False) -> None:
+    def __init__(
+        self, seed: str, spelling: str = "", planted: frozenset[int] = frozenset(), has_holes: bool = False
+    ) -> None:
         """`planted` are the numbers of the sites that get their mistake. An empty `spelling` is block YAML with plain names."""
         self.random = random.Random(seed)
         self.speller = random.Random(spelling) if spelling else None
         self.planted = planted
         self.sites: list[Site] = []
         self.files: dict[str, str] = {}
-        self.put("cluster/source.yaml", obj("source.toolkit.fluxcd.io/v1", "GitRepository", "home", metadata=SYSTEM, spec={"url": URL}))
-        self.put("mkdocs.yml", {"site_name": "Shop", "nav": [{self.spelled(["Installation", "Helm chart"]): "install.md"}]})
-        apps: list[Callable[[str], None]] = [self.kustomize_app, self.chart_app, self.random.choice([self.plain_app, self.kustomize_app, self.chart_app])]
+        self.put(
+            "cluster/source.yaml",
+            obj("source.toolkit.fluxcd.io/v1", "GitRepository", "home", metadata=SYSTEM, spec={"url": URL}),
+        )
+        self.put(
+            "mkdocs.yml", {"site_name": "Shop", "nav": [{self.spelled(["Installation", "Helm chart"]): "install.md"}]}
+        )
+        apps: list[Callable[[str], None]] = [
+            self.kustomize_app,
+            self.chart_app,
+            self.random.choice([self.plain_app, self.kustomize_app, self.chart_app]),
+        ]
         for number, app in enumerate(apps):
             app(f"app{number}")
         self.redirected_app()
@@ -80,7 +98,12 @@ class Repository:
         options: Object = {"quoted": {"default_style": '"'}, "flow": {"default_flow_style": True}}.get(style, {})
         text = yaml.safe_dump(document, sort_keys=style != "block", width=999, **options)
         text = text.replace('!!bool "true"', "true").replace('!!bool "false"', "false")
-        return "".join(f"{self.spelled(list(COMMENT_MARKS))} {self.spelled(list(COMMENTS))} (a note)\n" for _ in range(3)) + text if style == "comments" else text
+        return (
+            "".join(f"{self.spelled(list(COMMENT_MARKS))} {self.spelled(list(COMMENTS))} (a note)\n" for _ in range(3))
+            + text
+            if style == "comments"
+            else text
+        )
 
     def put(self, path: str, document: Any) -> None:
         self.files[path] = document if isinstance(document, str) else self.text(document)
@@ -97,7 +120,11 @@ class Repository:
         forms = ["inline", "operations"] + (["file"] if kind in ("overlay", "component") else [])
         form, name = self.random.choice(forms), self.name("change")
         file = f"{holder.rpartition('/')[0]}/{name}" if form == "file" else holder
-        field = "hostPID" if self.site(f"{kind} {form} patch", file="" if kind == "post-renderer" else file) else "enableServiceLinks"
+        field = (
+            "hostPID"
+            if self.site(f"{kind} {form} patch", file="" if kind == "post-renderer" else file)
+            else "enableServiceLinks"
+        )
         patch: Object = {"target": {"kind": "Pod", "name": target}}
         if form == "operations":
             return [{**patch, "patch": self.text([{"op": "add", "path": f"/spec/{field}", "value": True}])}]
@@ -125,15 +152,35 @@ class Repository:
             self.put(file, obj("kustomize.toolkit.fluxcd.io/v1", "Kustomization", name, metadata=SYSTEM, spec=spec))
         else:
             source = {"repoURL": URL, "path": self.path(path, file), **({"kustomize": edits} if edits else {})}
-            self.put(file, obj("argoproj.io/v1alpha1", "Application", name, metadata=SYSTEM, spec={"source": source, "destination": {"namespace": "shop"}}))
+            self.put(
+                file,
+                obj(
+                    "argoproj.io/v1alpha1",
+                    "Application",
+                    name,
+                    metadata=SYSTEM,
+                    spec={"source": source, "destination": {"namespace": "shop"}},
+                ),
+            )
         return tool
 
     def redirected_app(self) -> None:
         """Its mistakes change no manifest, but only what deploys one."""
         self.put("apps/late/first/pod.yaml", shop_pod("late"))
         self.put("apps/late/second/pod.yaml", {**shop_pod("late"), "metadata": {"name": "later"}})
-        path = "./apps/late/" + ("second" if self.site("indirectly: release of an object without a namespace", 3) else "first")
-        self.put("cluster/late.yaml", obj("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "late", metadata=SYSTEM, spec={"path": path, "sourceRef": SOURCE}))
+        path = "./apps/late/" + (
+            "second" if self.site("indirectly: release of an object without a namespace", 3) else "first"
+        )
+        self.put(
+            "cluster/late.yaml",
+            obj(
+                "kustomize.toolkit.fluxcd.io/v1",
+                "Kustomization",
+                "late",
+                metadata=SYSTEM,
+                spec={"path": path, "sourceRef": SOURCE},
+            ),
+        )
         self.put("apps/tamed/pod.yaml", shop_pod("tamed", is_bad=True))
         if not self.site("indirectly: deleted kustomization", file="apps/tamed/pod.yaml"):
             patch = {"target": {"kind": "Pod"}, "patch": self.text([{"op": "remove", "path": "/spec/hostPID"}])}
@@ -142,7 +189,9 @@ class Repository:
     def plain_app(self, name: str) -> None:
         for stem in name, name + "-more":
             self.manifest(f"apps/{name}", stem, "plain manifest")
-        if self.deploy(name, f"apps/{name}", ["none", "flux", "patching flux", "argo"]) == "flux" and self.site("repeated object", 3):
+        if self.deploy(name, f"apps/{name}", ["none", "flux", "patching flux", "argo"]) == "flux" and self.site(
+            "repeated object", 3
+        ):
             self.put(f"apps/{name}/again.yaml", shop_pod(name))
 
     def kustomize_app(self, name: str) -> None:
@@ -152,11 +201,24 @@ class Repository:
         for layer in range(layers):
             below, top = top, f"apps/{name}/overlay{layer}"
             file = self.kustomization_in(top)
-            members: Object = {"resources": ["../" + below.rpartition("/")[2], self.manifest(top, f"{name}-{layer}", "overlay manifest")], "patches": self.patches(name, "overlay", file)}
+            members: Object = {
+                "resources": [
+                    "../" + below.rpartition("/")[2],
+                    self.manifest(top, f"{name}-{layer}", "overlay manifest"),
+                ],
+                "patches": self.patches(name, "overlay", file),
+            }
             if self.random.random() < 0.6:
                 part = f"apps/{name}/component{layer}"
                 holder = self.kustomization_in(part)
-                self.put(holder, {**COMPONENT, "resources": [self.manifest(part, f"{name}-part{layer}", "component manifest")], "patches": self.patches(name, "component", holder)})
+                self.put(
+                    holder,
+                    {
+                        **COMPONENT,
+                        "resources": [self.manifest(part, f"{name}-part{layer}", "component manifest")],
+                        "patches": self.patches(name, "component", holder),
+                    },
+                )
                 members["components"] = [f"../component{layer}"]
             self.put(file, {**members, **self.random.choice([{}, {"namePrefix": "a-"}, {"nameSuffix": "-b"}])})
         # A base that nothing deploys is unchecked.
@@ -164,19 +226,35 @@ class Repository:
 
     def chart_app(self, name: str) -> None:
         chart, file = f"charts/{name}", f"cluster/{self.name(name)}"
-        tool, shape = self.random.choice(["none", "flux", "argo"]), self.random.choice(["single", "subchart", "umbrella"])
+        tool, shape = (
+            self.random.choice(["none", "flux", "argo"]),
+            self.random.choice(["single", "subchart", "umbrella"]),
+        )
         metadata: Object = {"apiVersion": "v2", "name": name, "version": "1.0.0"}
         inner = {"single": chart, "subchart": f"{chart}/charts/part", "umbrella": f"charts/{name}-part"}[shape]
         if shape != "single":
             self.put(f"{inner}/Chart.yaml", {**metadata, "name": "part"})
-            metadata["dependencies"] = [{"name": "part", "version": "1.0.0", **({"repository": f"file://../{name}-part"} if shape == "umbrella" else {})}]
+            metadata["dependencies"] = [
+                {
+                    "name": "part",
+                    "version": "1.0.0",
+                    **({"repository": f"file://../{name}-part"} if shape == "umbrella" else {}),
+                }
+            ]
         self.put(f"{chart}/Chart.yaml", metadata)
         self.put(f"{inner}/values.yaml", {"debug": self.site("default values")})
-        self.put(f"{inner}/templates/{self.name('pod')}", TEMPLATE.replace("NAME", name).replace("{{ .Values.debug }}", "true" if self.site("template") else "{{ .Values.debug }}"))
+        self.put(
+            f"{inner}/templates/{self.name('pod')}",
+            TEMPLATE.replace("NAME", name).replace(
+                "{{ .Values.debug }}", "true" if self.site("template") else "{{ .Values.debug }}"
+            ),
+        )
         for ending in "yaml", "json":
             if self.site(f"unused values in {ending}", 3):
                 self.put(f"{chart}/values-stage.{ending}", json.dumps({"debug": True}))
-        self.put("charts/library/Chart.yaml", {"apiVersion": "v2", "name": "library", "version": "1.0.0", "type": "library"})
+        self.put(
+            "charts/library/Chart.yaml", {"apiVersion": "v2", "name": "library", "version": "1.0.0", "type": "library"}
+        )
         self.put("charts/library/templates/part.yaml", '{{ define "a" }}b{{ end }}\n')
 
         def values(kind: str) -> Object:
@@ -184,24 +262,50 @@ class Repository:
             return chosen if shape == "single" else {"part": chosen}
 
         if tool == "flux":
-            self.put(f"cluster/{self.name(name + '-values')}", obj("v1", "ConfigMap", name, metadata=SYSTEM, data={"values.yaml": self.text(values("valuesFrom"))}))
-            spec = {"chart": {"spec": {"chart": self.path(chart, file), "sourceRef": SOURCE}}, "targetNamespace": "shop", "values": values("HelmRelease values"),
-                    "valuesFrom": [{"kind": "ConfigMap", "name": name}], "postRenderers": [{"kustomize": {"patches": self.patches(name, "post-renderer", file)}}]}
+            self.put(
+                f"cluster/{self.name(name + '-values')}",
+                obj("v1", "ConfigMap", name, metadata=SYSTEM, data={"values.yaml": self.text(values("valuesFrom"))}),
+            )
+            spec = {
+                "chart": {"spec": {"chart": self.path(chart, file), "sourceRef": SOURCE}},
+                "targetNamespace": "shop",
+                "values": values("HelmRelease values"),
+                "valuesFrom": [{"kind": "ConfigMap", "name": name}],
+                "postRenderers": [{"kustomize": {"patches": self.patches(name, "post-renderer", file)}}],
+            }
             self.put(file, obj("helm.toolkit.fluxcd.io/v2", "HelmRelease", name, metadata=SYSTEM, spec=spec))
         elif tool == "argo":
             given = self.name("prod")
             self.put(f"{chart}/{given}", values("values file"))
-            source = {"repoURL": URL, "path": self.path(chart, file), "helm": {"valueFiles": [given], "valuesObject": values("Application values")}}
-            self.put(file, obj("argoproj.io/v1alpha1", "Application", name, metadata=SYSTEM, spec={"source": source, "destination": {"namespace": "shop"}}))
+            source = {
+                "repoURL": URL,
+                "path": self.path(chart, file),
+                "helm": {"valueFiles": [given], "valuesObject": values("Application values")},
+            }
+            self.put(
+                file,
+                obj(
+                    "argoproj.io/v1alpha1",
+                    "Application",
+                    name,
+                    metadata=SYSTEM,
+                    spec={"source": source, "destination": {"namespace": "shop"}},
+                ),
+            )
 
     def holes(self, name: str, is_wanted: Callable[[str], bool]) -> None:
         """What deploys something that no run can render. The second app is always a chart."""
         remote = {"source": {"repoURL": "https://charts.example", "chart": "redis"}}
-        for kind, document in (("remote chart", obj("argoproj.io/v1alpha1", "Application", name, metadata=SYSTEM, spec=remote)),
-                               ("generator", obj("argoproj.io/v1alpha1", "ApplicationSet", name, metadata=SYSTEM, spec={"generators": []})),
-                               ("helmfile", {"releases": [{"name": name, "chart": "example/redis"}]}),
-                               ("ytt", YTT.replace("NAME", name)),
-                               ("script", f"helm upgrade --install {name} charts/app1 --set debug=true\n")):
+        for kind, document in (
+            ("remote chart", obj("argoproj.io/v1alpha1", "Application", name, metadata=SYSTEM, spec=remote)),
+            (
+                "generator",
+                obj("argoproj.io/v1alpha1", "ApplicationSet", name, metadata=SYSTEM, spec={"generators": []}),
+            ),
+            ("helmfile", {"releases": [{"name": name, "chart": "example/redis"}]}),
+            ("ytt", YTT.replace("NAME", name)),
+            ("script", f"helm upgrade --install {name} charts/app1 --set debug=true\n"),
+        ):
             file = f"other/{name}.sh" if kind == "script" else f"other/{self.name(name + '-' + kind.split()[0])}"
             if is_wanted(kind):
                 self.put(file, document)
@@ -209,26 +313,66 @@ class Repository:
     def partly_checked(self) -> None:
         """Holes that a baseline accepts, and that must hide no mistake in or beside them."""
         dependency = {"name": "redis", "version": "1.0.0", "repository": "https://charts.example"}
-        self.put("charts/cached/Chart.yaml", {"apiVersion": "v2", "name": "cached", "version": "1.0.0", "dependencies": [dependency]})
+        self.put(
+            "charts/cached/Chart.yaml",
+            {"apiVersion": "v2", "name": "cached", "version": "1.0.0", "dependencies": [dependency]},
+        )
         self.put("charts/cached/values.yaml", {"debug": self.site("partly: chart with a remote dependency")})
         self.put("charts/cached/templates/pod.yaml", TEMPLATE.replace("NAME", "cached"))
-        self.put("other/filled.yaml", YTT.replace("NAME", "filled") + "  hostIPC: true\n" * self.site("partly: ytt template", file="other/filled.yaml"))
+        self.put(
+            "other/filled.yaml",
+            YTT.replace("NAME", "filled")
+            + "  hostIPC: true\n" * self.site("partly: ytt template", file="other/filled.yaml"),
+        )
         for language, first in ("ytt", YTT), ("Jinja", TEMPLATE):
-            second = yaml.safe_dump(shop_pod(language.lower())) + "  hostPID: false\n  hostPID: true\n" * self.site(f"partly: repeated key in a {language} template")
+            second = yaml.safe_dump(shop_pod(language.lower())) + "  hostPID: false\n  hostPID: true\n" * self.site(
+                f"partly: repeated key in a {language} template"
+            )
             self.put(f"other/two-{language}.yaml", first.replace("NAME", "first") + "---\n" + second)
         template = {"spec": shop_pod("rolling", self.site("partly: Pods of a custom resource", 3))["spec"]}
-        self.put(f"other/{self.name('rolling')}", obj("argoproj.io/v1alpha1", "Rollout", "rolling", spec={"template": template}))
+        self.put(
+            f"other/{self.name('rolling')}",
+            obj("argoproj.io/v1alpha1", "Rollout", "rolling", spec={"template": template}),
+        )
         template = {"spec": pod(hostPID=self.site("partly: value in the Pods of a custom resource", 3))["spec"]}
-        self.put(f"other/{self.name('canary')}", obj("argoproj.io/v1alpha1", "Rollout", "canary", spec={"template": template}))
-        volume = {"name": "logs", "hostPath": {"path": "/" if self.site("partly: value of an accepted finding", file="other/logs.yaml") else "/var/log"}}
+        self.put(
+            f"other/{self.name('canary')}",
+            obj("argoproj.io/v1alpha1", "Rollout", "canary", spec={"template": template}),
+        )
+        volume = {
+            "name": "logs",
+            "hostPath": {
+                "path": "/" if self.site("partly: value of an accepted finding", file="other/logs.yaml") else "/var/log"
+            },
+        }
         self.put("other/logs.yaml", {**pod(volumes=[volume]), "metadata": {"name": "logs", "namespace": "shop"}})
-        self.put("broken/kustomization.yaml", {"resources": ["pod.yaml", "gone-too.yaml" if self.site("partly: second error of a build", 2) else "gone.yaml"]})
+        self.put(
+            "broken/kustomization.yaml",
+            {
+                "resources": [
+                    "pod.yaml",
+                    "gone-too.yaml" if self.site("partly: second error of a build", 2) else "gone.yaml",
+                ]
+            },
+        )
         self.put("broken/pod.yaml", shop_pod("broken", self.site("partly: manifest in a failing build", 2)))
         self.put("charts/tuned/Chart.yaml", {"apiVersion": "v2", "name": "tuned", "version": "1.0.0"})
         self.put("charts/tuned/values.yaml", {"debug": False})
         self.put("charts/tuned/templates/pod.yaml", TEMPLATE.replace("NAME", "tuned"))
-        helm = {"parameters": [{"name": "commit", "value": "$ARGOCD_APP_REVISION"}], "valueFiles": ["valeus.yaml" if self.site("partly: second fault of a release", 3) else "values.yaml"]}
-        self.put(f"cluster/{self.name('tuned')}", obj("argoproj.io/v1alpha1", "Application", "tuned", metadata=SYSTEM, spec={"source": {"repoURL": URL, "path": "charts/tuned", "helm": helm}}))
+        helm = {
+            "parameters": [{"name": "commit", "value": "$ARGOCD_APP_REVISION"}],
+            "valueFiles": ["valeus.yaml" if self.site("partly: second fault of a release", 3) else "values.yaml"],
+        }
+        self.put(
+            f"cluster/{self.name('tuned')}",
+            obj(
+                "argoproj.io/v1alpha1",
+                "Application",
+                "tuned",
+                metadata=SYSTEM,
+                spec={"source": {"repoURL": URL, "path": "charts/tuned", "helm": helm}},
+            ),
+        )
 
     def write(self, root: pathlib.Path) -> None:
         for path, text in self.files.items():

@@ -25,7 +25,9 @@ from unit import main as main
 use_installed_programs()
 SEED = int(os.environ.get("PORTCULLIS_SEED", "1"))
 ROUNDS = int(os.environ.get("PORTCULLIS_ROUNDS", "3"))
-POD_RULES = {"resourceRules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}]}
+POD_RULES = {
+    "resourceRules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}]
+}
 Object = dict[str, Any]
 
 
@@ -39,12 +41,19 @@ def pod(name: str = "web", image: str = "app:1", **spec: Any) -> Object:
 
 def deployment(name: str = "web", image: str = "app:1", **spec: Any) -> Object:
     template = {"metadata": {"labels": {"app": "web"}}, "spec": pod(name, image)["spec"]}
-    return obj("apps/v1", "Deployment", name, spec={"selector": {"matchLabels": {"app": "web"}}, "template": template, **spec})
+    return obj(
+        "apps/v1", "Deployment", name, spec={"selector": {"matchLabels": {"app": "web"}}, "template": template, **spec}
+    )
 
 
 def classic(name: str, kind: str = "Pod", **body: Any) -> Object:
     rule = {"name": "main", "match": {"any": [{"resources": {"kinds": [kind]}}]}, **body}
-    return obj("kyverno.io/v1", "ClusterPolicy", name, spec={"background": False, "validationFailureAction": "Enforce", "rules": [rule]})
+    return obj(
+        "kyverno.io/v1",
+        "ClusterPolicy",
+        name,
+        spec={"background": False, "validationFailureAction": "Enforce", "rules": [rule]},
+    )
 
 
 def validating(name: str, *expressions: str) -> Object:
@@ -56,7 +65,9 @@ def native(name: str, *expressions: str) -> list[Object]:
     version = "admissionregistration.k8s.io/v1"
     return [
         obj(version, "ValidatingAdmissionPolicy", name, spec=validating(name, *expressions)["spec"]),
-        obj(version, "ValidatingAdmissionPolicyBinding", name, spec={"policyName": name, "validationActions": ["Deny"]}),
+        obj(
+            version, "ValidatingAdmissionPolicyBinding", name, spec={"policyName": name, "validationActions": ["Deny"]}
+        ),
     ]
 
 
@@ -64,7 +75,10 @@ PINNED = classic("pinned", validate={"pattern": {"spec": {"containers": [{"image
 
 
 def dump(*documents: Any) -> str:
-    return "---\n".join(d if isinstance(d, str) else yaml.safe_dump(json.loads(json.dumps(d)), sort_keys=False, width=999) for d in documents)
+    return "---\n".join(
+        d if isinstance(d, str) else yaml.safe_dump(json.loads(json.dumps(d)), sort_keys=False, width=999)
+        for d in documents
+    )
 
 
 class Scenario(Case):
@@ -93,7 +107,15 @@ class Scenario(Case):
 
     def cli(self, command: str, status: int | None, *texts: str, absent: str = "\0", stdin: str = "") -> str:
         """Runs a command, checks its status and output, and returns its standard output."""
-        done = subprocess.run([BINARY, *shlex.split(command)], cwd=self.root, input=stdin, capture_output=True, text=True, timeout=600, check=False)
+        done = subprocess.run(
+            [BINARY, *shlex.split(command)],
+            cwd=self.root,
+            input=stdin,
+            capture_output=True,
+            text=True,
+            timeout=600,
+            check=False,
+        )
         output = done.stdout + done.stderr
         context = f"\nseed {SEED}: {command}\n{done.stdout[-900:]}{done.stderr[-900:]}"
         self.assertIn(done.returncode, (0, 1) if status is None else (status,), context)

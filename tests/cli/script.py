@@ -1,4 +1,5 @@
 """Fixtures for the test scripts that are plain functions with `check`. A new script uses scenario.py instead."""
+
 import atexit
 import json
 import os
@@ -12,7 +13,21 @@ from checks import check, check_equal, counts, finish, skip
 from finding import find_tests, run_test
 from tally import BINARY, ROOT
 
-__all__ = ["BINARY", "ROOT", "Result", "check", "check_equal", "check_result", "counts", "expect", "finish", "run_tests", "skip", "work", "write"]
+__all__ = [
+    "BINARY",
+    "ROOT",
+    "Result",
+    "check",
+    "check_equal",
+    "check_result",
+    "counts",
+    "expect",
+    "finish",
+    "run_tests",
+    "skip",
+    "work",
+    "write",
+]
 
 if not os.access(BINARY, os.X_OK):
     sys.exit(f"no executable at {BINARY}: run ./dev build, or name one in PORTCULLIS")
@@ -33,7 +48,9 @@ class Result:
 
     def __init__(self, done):
         self.status = done.returncode
-        self.out, self.err = (text if isinstance(text, str) else text.decode(errors="replace") for text in (done.stdout, done.stderr))
+        self.out, self.err = (
+            text if isinstance(text, str) else text.decode(errors="replace") for text in (done.stdout, done.stderr)
+        )
 
     def __str__(self):
         return f"  status {self.status}\n  stdout: {self.out[-2000:]}\n  stderr: {self.err[-1500:]}"
@@ -51,7 +68,11 @@ def check_result(name, done, status, texts, absent=(), unwrap=False):
     output = " ".join((result.out + result.err).split()) if unwrap else result.out + result.err
     missing = [text for text in texts if text not in output]
     unwanted = [text for text in absent if text in output]
-    check(name, result.status == status and not missing and not unwanted, f"expected status {status}; missing {missing}; unwanted {unwanted}\n{result}")
+    check(
+        name,
+        result.status == status and not missing and not unwanted,
+        f"expected status {status}; missing {missing}; unwanted {unwanted}\n{result}",
+    )
     return output
 
 

@@ -1,4 +1,5 @@
 """Fixtures for `portcullis serve` with a folder of policies: the server, a policy on ConfigMaps, and requests for it."""
+
 import functools
 import json
 
@@ -36,8 +37,20 @@ class Server(serving.Server):
         self.authority = certificate or work / f"{name}.crt"
         own = [] if certificate else ["--write-cert", str(self.authority)]
         own += [] if "--shutdown-delay" in options else ["--shutdown-delay", "200ms"]
-        self.command = [BINARY, "serve", "--policies", str(self.folder), "--listen", f"127.0.0.1:{self.port}",
-                        "--threads", str(threads), "--log-format", "json", *own, *options]
+        self.command = [
+            BINARY,
+            "serve",
+            "--policies",
+            str(self.folder),
+            "--listen",
+            f"127.0.0.1:{self.port}",
+            "--threads",
+            str(threads),
+            "--log-format",
+            "json",
+            *own,
+            *options,
+        ]
         self.start("/readyz" if has_sources else "/livez")
 
     @property
@@ -71,13 +84,27 @@ class Server(serving.Server):
 
 
 def review(value="1", uid="u"):
-    return json.dumps({
-        "apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview",
-        "request": {"uid": uid, "operation": "CREATE", "kind": {"group": "", "version": "v1", "kind": "ConfigMap"},
-                    "resource": {"group": "", "version": "v1", "resource": "configmaps"}, "name": "c", "namespace": "default",
-                    "userInfo": {"username": "ann"},
-                    "object": {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "c", "namespace": "default"},
-                               "data": {"a": value}}}}).encode()
+    return json.dumps(
+        {
+            "apiVersion": "admission.k8s.io/v1",
+            "kind": "AdmissionReview",
+            "request": {
+                "uid": uid,
+                "operation": "CREATE",
+                "kind": {"group": "", "version": "v1", "kind": "ConfigMap"},
+                "resource": {"group": "", "version": "v1", "resource": "configmaps"},
+                "name": "c",
+                "namespace": "default",
+                "userInfo": {"username": "ann"},
+                "object": {
+                    "apiVersion": "v1",
+                    "kind": "ConfigMap",
+                    "metadata": {"name": "c", "namespace": "default"},
+                    "data": {"a": value},
+                },
+            },
+        }
+    ).encode()
 
 
 def post(connection, body, path="/admit/validate?timeout=10s", headers=()):

@@ -1,4 +1,5 @@
 """The chart's alert rules use metrics that the server has, stay quiet on a healthy server, and fire on the fault that they name."""
+
 import json
 import re
 
@@ -53,9 +54,14 @@ WITHOUT_ALERT = """accepted_connections_total access_reviews_total admission_req
 
 
 def fires_alone(healthy, alert, pattern, faulty):
-    series = [{"series": name, "values": faulty if re.match(pattern, name) else f"{value}+0x120"} for name, value in healthy]
-    firing = {"expr": 'group by (alertname) (ALERTS{alertstate="firing"})', "eval_time": "90m",
-              "exp_samples": [{"labels": f'{{alertname="{alert}"}}', "value": 1}] if alert else []}
+    series = [
+        {"series": name, "values": faulty if re.match(pattern, name) else f"{value}+0x120"} for name, value in healthy
+    ]
+    firing = {
+        "expr": 'group by (alertname) (ALERTS{alertstate="firing"})',
+        "eval_time": "90m",
+        "exp_samples": [{"labels": f'{{alertname="{alert}"}}', "value": 1}] if alert else [],
+    }
     return {"interval": "1m", "input_series": series, "promql_expr_test": [firing]}
 
 
@@ -67,23 +73,45 @@ def check_rules(replica):
         return
     check("the replica runs the controllers", stage.wait_for(lambda: replica.metric("portcullis_controller_leader")))
     page = replica.get("/metrics")[1]
-    unread = [name for name in re.findall(r"# TYPE portcullis_(\w+)", page) if name not in WITHOUT_ALERT and f"portcullis_{name}" not in RULES.read_text()]
+    unread = [
+        name
+        for name in re.findall(r"# TYPE portcullis_(\w+)", page)
+        if name not in WITHOUT_ALERT and f"portcullis_{name}" not in RULES.read_text()
+    ]
     check("each metric of a fault has an alert", not unread, unread)
     healthy = [line.rsplit(" ", 1) for line in page.splitlines() if line.startswith(("portcullis_", "process_"))]
     # These have series only while there is a policy for the controllers.
-    for name, states in (("portcullis_controller_backlog", ("failed", "deleting", "held", "unclaimed")), ("portcullis_controller_policy_writes_total", ("",))):
+    for name, states in (
+        ("portcullis_controller_backlog", ("failed", "deleting", "held", "unclaimed")),
+        ("portcullis_controller_policy_writes_total", ("",)),
+    ):
         check(f"the server has {name}", f"# TYPE {name} " in page)
         healthy += [(f'{name}{{kind="ClusterPolicy",policy="example",state="{state}"}}', "0") for state in states]
-    healthy += [(f"portcullis_kyverno_{name}", "0") for name in ("config_missing", "running")]  # see the scenario `monitoring`
-    healthy += [(name, "0") for name in ('portcullis_policy_results_total{kind="ClusterPolicy",policy="example",result="error"}',
-                                         'portcullis_controller_policy_errors_total{kind="ClusterCleanupPolicy",policy="example"}',
-                                         'apiserver_admission_webhook_fail_open_count{name="validate-ignore.portcullis.svc"}')]
+    healthy += [
+        (f"portcullis_kyverno_{name}", "0") for name in ("config_missing", "running")
+    ]  # see the scenario `monitoring`
+    healthy += [
+        (name, "0")
+        for name in (
+            'portcullis_policy_results_total{kind="ClusterPolicy",policy="example",result="error"}',
+            'portcullis_controller_policy_errors_total{kind="ClusterCleanupPolicy",policy="example"}',
+            'apiserver_admission_webhook_fail_open_count{name="validate-ignore.portcullis.svc"}',
+        )
+    ]
     test = replica.folder / "alerts.json"
     rules = yaml.safe_load(RULES.read_text())["groups"][0]["rules"]
-    cases = {"nothing fires": (None, "$", "")} | {f"{rule['alert']} fires": (rule["alert"], *FAULTS[rule["alert"]]) for rule in rules}
-    for alert in (rule["alert"] for rule in rules if "for" not in rule and rule["expr"].endswith("> 0")):  # one event is enough for these
+    cases = {"nothing fires": (None, "$", "")} | {
+        f"{rule['alert']} fires": (rule["alert"], *FAULTS[rule["alert"]]) for rule in rules
+    }
+    for alert in (
+        rule["alert"] for rule in rules if "for" not in rule and rule["expr"].endswith("> 0")
+    ):  # one event is enough for these
         cases[f"{alert} fires for an event before the first scrape"] = (alert, FAULTS[alert][0], "_x85 1+0x35")
-        cases[f"{alert} ends after that event, in spite of missed scrapes"] = (None, FAULTS[alert][0], "1+0x20 _x12 1+0x30 _x14 1+0x40")
+        cases[f"{alert} ends after that event, in spite of missed scrapes"] = (
+            None,
+            FAULTS[alert][0],
+            "1+0x20 _x12 1+0x30 _x14 1+0x40",
+        )
     for what, case in cases.items():
         test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [fires_alone(healthy, *case)]}))
         status, output, errors = run([promtool, "test", "rules", test])

@@ -20,19 +20,12 @@ CLOSED = thing("ConfigMap", "closed", "default", data={"cel": "red", "classic": 
 
 
 def named(name):
-    return [
-        {"name": "name", "expression": f"object.metadata.name.startsWith('{name}')"}
-    ]
+    return [{"name": "name", "expression": f"object.metadata.name.startsWith('{name}')"}]
 
 
 def policies_with(key):
     tools = classic_images(key.public, **UNPINNED) | {"metadata": {"name": "tools"}}
-    extractor = {
-        "path": "/spec/containers/*/env/*",
-        "key": "name",
-        "value": "value",
-        "filter": "TOOL",
-    }
+    extractor = {"path": "/spec/containers/*/env/*", "key": "name", "value": "value", "filter": "TOOL"}
     tools["spec"]["rules"][0] |= {"name": "r", "imageExtractors": {"Pod": [extractor]}}
     tools["spec"]["rules"][0]["match"]["any"][0]["resources"]["names"] = ["tool-*"]
     lenient = [
@@ -49,25 +42,11 @@ def policies_with(key):
         ),
         validating("no-hostname", "!has(object.spec.hostname)", match=PODS),
         validating("pods-only", "!has(object.spec.hostPID)", match=PODS, autogen=OFF),
-        mutating(
-            "set-hostname",
-            SETS_HOSTNAME,
-            match=PODS,
-            autogen=OFF,
-            matchConditions=named("mutated"),
-        ),
+        mutating("set-hostname", SETS_HOSTNAME, match=PODS, autogen=OFF, matchConditions=named("mutated")),
         validating(
-            "lenient",
-            match=PODS,
-            failurePolicy="Ignore",
-            validations=lenient,
-            matchConditions=named("lenient"),
+            "lenient", match=PODS, failurePolicy="Ignore", validations=lenient, matchConditions=named("lenient")
         ),
-        validating(
-            "open-team",
-            "!globalContext.Get('teams', 'cel').includes(object.metadata.name)",
-            match=PODS,
-        ),
+        validating("open-team", "!globalContext.Get('teams', 'cel').includes(object.metadata.name)", match=PODS),
         classic(
             "classic-team",
             deny("{{ request.object.metadata.name }}", "AnyIn", "{{ closed }}"),
@@ -79,10 +58,7 @@ def policies_with(key):
 
 def entry_and_exception():
     projections = [
-        {
-            "name": name,
-            "expression": f"object.filter(c, c.metadata.name == 'closed').map(c, c.data.{name})",
-        }
+        {"name": name, "expression": f"object.filter(c, c.metadata.name == 'closed').map(c, c.data.{name})"}
         for name in CLOSED["data"]
     ]
     source = {"version": "v1", "resource": "configmaps", "namespace": "default"}
@@ -111,10 +87,7 @@ def cases_with(signed, unsigned):
         return out
 
     def with_tool(name, image):
-        env = [
-            {"name": "KIND", "value": "Not An Image"},
-            {"name": "TOOL", "value": image},
-        ]
+        env = [{"name": "KIND", "value": "Not An Image"}, {"name": "TOOL", "value": image}]
         return pod(name, containers=[{"name": "app", "image": "app:1", "env": env}])
 
     return [
@@ -137,57 +110,32 @@ def cases_with(signed, unsigned):
 def check_offline(folder, documents, cases, trust):
     def run(*words):
         return subprocess.run(
-            [stage.BINARY, *words, "--registry", trust],
-            cwd=folder,
-            capture_output=True,
-            text=True,
-            check=False,
+            [stage.BINARY, *words, "--registry", trust], cwd=folder, capture_output=True, text=True, check=False
         )
 
     results = [
-        {
-            "policy": policy,
-            "kind": sent["kind"],
-            "resources": [sent["metadata"]["name"]],
-            "result": result,
-        }
+        {"policy": policy, "kind": sent["kind"], "resources": [sent["metadata"]["name"]], "result": result}
         for sent, policy, result in cases
     ]
     test = thing(
-        "Test",
-        "t",
-        version="cli.kyverno.io/v1alpha1",
-        policies=["p.yaml"],
-        resources=["r.yaml"],
-        results=results,
+        "Test", "t", version="cli.kyverno.io/v1alpha1", policies=["p.yaml"], resources=["r.yaml"], results=results
     )
     folder.mkdir()
     (folder / "p.yaml").write_text(dump(*documents))
     (folder / "r.yaml").write_text(dump(CLOSED, *(sent for sent, _, _ in cases)))
     (folder / "kyverno-test.yaml").write_text(dump(test))
-    rows = json.loads(run("apply", "p.yaml", "-r", "r.yaml", "-o", "json").stdout)[
-        "results"
-    ]
+    rows = json.loads(run("apply", "p.yaml", "-r", "r.yaml", "-o", "json").stdout)["results"]
     found = {(row["resource"]["name"], row["policy"], row["result"]) for row in rows}
-    wanted = {
-        (sent["metadata"]["name"], policy, result) for sent, policy, result in cases
-    }
-    wrong = (wanted - found) | {
-        row for row in found - wanted if row[2] in ("fail", "error")
-    }
+    wanted = {(sent["metadata"]["name"], policy, result) for sent, policy, result in cases}
+    wrong = (wanted - found) | {row for row in found - wanted if row[2] in ("fail", "error")}
     stage.check("both generations: apply", not wrong, wrong)
     tested = run("test", ".")
-    stage.check(
-        "both generations: test", tested.returncode == 0, tested.stdout + tested.stderr
-    )
+    stage.check("both generations: test", tested.returncode == 0, tested.stdout + tested.stderr)
 
 
 def check_both_generations(site, front):
     registry = front.registry
-    key, trust = (
-        Key(registry.directory / "both.key"),
-        f"--registry-ca={registry.certificate}",
-    )
+    key, trust = (Key(registry.directory / "both.key"), f"--registry-ca={registry.certificate}")
     digests = registry.sign("both", registry.push("both"), key), registry.push("both")
     cases = cases_with(*(f"{front.address}/both@{digest}" for digest in digests))
     for sent, _, _ in cases:
@@ -203,9 +151,7 @@ def check_both_generations(site, front):
         holds = answer.is_denied_by(policy) if result == "fail" else answer.allowed
         warns = any(f"Policy {policy} error" in text for text in answer.warnings)
         stage.check(
-            f"both generations: {sent['metadata']['name']} in a cluster",
-            holds and warns == (result == "error"),
-            answer,
+            f"both generations: {sent['metadata']['name']} in a cluster", holds and warns == (result == "error"), answer
         )
     site.expect(
         "a mutation of JSON is refused",
@@ -219,9 +165,5 @@ def check_both_generations(site, front):
         CEL,
         spec=cel_images(key.public, secrets=("bank/login",))["spec"],
     )
-    site.expect(
-        "a tenant cannot name another namespace's Secret",
-        foreign,
-        "Secrets of its own namespace",
-    )
+    site.expect("a tenant cannot name another namespace's Secret", foreign, "Secrets of its own namespace")
     site.reset()

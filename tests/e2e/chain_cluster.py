@@ -1,4 +1,5 @@
 """What the scenarios of the seeded sets (../chain/README.md) share: their kinds, and each request's outcome offline and in the cluster."""
+
 import base64
 import http.server
 import json
@@ -20,7 +21,9 @@ class Converter(http.server.BaseHTTPRequestHandler):
         review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         request = review.pop("request")
         objects = [o | {"apiVersion": request["desiredAPIVersion"]} for o in request["objects"]]
-        body = json.dumps(review | {"response": {"uid": request["uid"], "result": {"status": "Success"}, "convertedObjects": objects}}).encode()
+        body = json.dumps(
+            review | {"response": {"uid": request["uid"], "result": {"status": "Success"}, "convertedObjects": objects}}
+        ).encode()
         self.send_response(200)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(body)))
@@ -33,15 +36,41 @@ class Converter(http.server.BaseHTTPRequestHandler):
 
 def conversion_webhook(folder):
     key, certificate = folder / "converter.key", folder / "converter.crt"
-    run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=converter",
-         "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate])
+    run(
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:P-256",
+            "-nodes",
+            "-subj",
+            "/CN=converter",
+            "-addext",
+            "subjectAltName=IP:127.0.0.1",
+            "-keyout",
+            key,
+            "-out",
+            certificate,
+        ]
+    )
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate, key)
     listener = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Converter)
     listener.socket = context.wrap_socket(listener.socket, server_side=True)
     threading.Thread(target=listener.serve_forever, daemon=True).start()
-    return {"strategy": "Webhook", "webhook": {"conversionReviewVersions": ["v1"], "clientConfig": {
-        "url": f"https://127.0.0.1:{listener.server_port}", "caBundle": base64.b64encode(certificate.read_bytes()).decode()}}}
+    return {
+        "strategy": "Webhook",
+        "webhook": {
+            "conversionReviewVersions": ["v1"],
+            "clientConfig": {
+                "url": f"https://127.0.0.1:{listener.server_port}",
+                "caBundle": base64.b64encode(certificate.read_bytes()).decode(),
+            },
+        },
+    }
 
 
 def write(site, name, documents):
@@ -50,16 +79,26 @@ def write(site, name, documents):
 
 
 def marks(o):
-    return o["metadata"]["labels"]["tier"], {key: value for key, value in o["metadata"]["annotations"].items() if not key.startswith("autoscaling.")}
+    return o["metadata"]["labels"]["tier"], {
+        key: value for key, value in o["metadata"]["annotations"].items() if not key.startswith("autoscaling.")
+    }
 
 
 def inputs(site, policies):
-    return [write(site, "policies.yaml", policies), "--crd", site.folder / "crds.yaml", "--namespaces", site.folder / "namespaces.yaml"]
+    return [
+        write(site, "policies.yaml", policies),
+        "--crd",
+        site.folder / "crds.yaml",
+        "--namespaces",
+        site.folder / "namespaces.yaml",
+    ]
 
 
 def warns_of_conditions(site, policies, request):
     objects = write(site, "objects.yaml", [request["object"]])
-    update = ["--operation", "UPDATE", "--old", write(site, "old.yaml", [request["oldObject"]])] * (request["operation"] == "UPDATE")
+    update = ["--operation", "UPDATE", "--old", write(site, "old.yaml", [request["oldObject"]])] * (
+        request["operation"] == "UPDATE"
+    )
     report = json.loads(run([stage.BINARY, "apply", *inputs(site, policies), "-r", objects, *update, "-o", "json"])[1])
     return any(one["result"] == "warn" and "the API server may deny" in one["message"] for one in report["results"])
 
@@ -70,8 +109,13 @@ def offline(site, policies, requests):
     created = {request["uid"]: request["object"] for request in requests if request["operation"] == "CREATE"}
     out = {}
     if created:
-        report = json.loads(run([stage.BINARY, "apply", *given, "-r", write(site, "objects.yaml", created.values()), "-o", "json"])[1])
-        out = {name: marks(o) for name, o in (created | {one["resource"]["name"]: one["object"] for one in report["patched"]}).items()}
+        report = json.loads(
+            run([stage.BINARY, "apply", *given, "-r", write(site, "objects.yaml", created.values()), "-o", "json"])[1]
+        )
+        out = {
+            name: marks(o)
+            for name, o in (created | {one["resource"]["name"]: one["object"] for one in report["patched"]}).items()
+        }
     for request in requests:
         allowed = run([stage.BINARY, "review", *given, "--request", "-"], json.dumps(request))[0] in (0, 3)
         out[request["uid"]] = allowed and out.get(request["uid"], True)
@@ -104,5 +148,8 @@ def prepare(site):
 
 def admissible(policy):
     """A wildcard also matches the creation of later policies, so they need the labels and annotations that it reads."""
-    policy["metadata"] |= {"labels": {"tier": "none", "rare": "no"}, "annotations": policy["metadata"].get("annotations", {}) | {"deny": "none", "trail": "-"}}
+    policy["metadata"] |= {
+        "labels": {"tier": "none", "rare": "no"},
+        "annotations": policy["metadata"].get("annotations", {}) | {"deny": "none", "trail": "-"},
+    }
     return policy

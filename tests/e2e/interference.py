@@ -1,4 +1,5 @@
 """A platform between the replicas and the API server that edits or refuses webhook configurations as they are written."""
+
 import io
 import json
 import random
@@ -15,7 +16,11 @@ def require(hook, selector, key, operator, *values):
 
 
 def lists_namespaces(hook):
-    return [e["values"] for e in hook.get("namespaceSelector", {}).get("matchExpressions", []) if (e["key"], e["operator"]) == (NAME_LABEL, "In")]
+    return [
+        e["values"]
+        for e in hook.get("namespaceSelector", {}).get("matchExpressions", [])
+        if (e["key"], e["operator"]) == (NAME_LABEL, "In")
+    ]
 
 
 # Each edit changes a webhook, and returns whether that weakens it.
@@ -56,7 +61,9 @@ def drop_rule(hook):
 
 
 def split_rules(hook):
-    hook["rules"] = [rule | {"operations": [operation]} for rule in reversed(hook["rules"]) for operation in rule["operations"]]
+    hook["rules"] = [
+        rule | {"operations": [operation]} for rule in reversed(hook["rules"]) for operation in rule["operations"]
+    ]
     return False
 
 
@@ -75,11 +82,25 @@ def leave(hook):
     return False
 
 
-EDITS = [exclude_namespace, exclude_again, exclude_objects, fail_open, shorten_timeout, lengthen_timeout, drop_rule, split_rules, add_condition, remove, leave]
+EDITS = [
+    exclude_namespace,
+    exclude_again,
+    exclude_objects,
+    fail_open,
+    shorten_timeout,
+    lengthen_timeout,
+    drop_rule,
+    split_rules,
+    add_condition,
+    remove,
+    leave,
+]
 
 
 def names_resource(*plurals):
-    return lambda hook: any(resource.split("/")[0] in plurals for rule in hook.get("rules", []) for resource in rule["resources"])
+    return lambda hook: any(
+        resource.split("/")[0] in plurals for rule in hook.get("rules", []) for resource in rule["resources"]
+    )
 
 
 def is_check(hook):
@@ -88,11 +109,14 @@ def is_check(hook):
 
 def refusals(plural):
     """By name, tests of whether a webhook is refused."""
-    return {"wildcards": names_resource("*"), plural: names_resource(plural, "*"),
-            "updates": lambda hook: not is_check(hook) and any("UPDATE" in rule["operations"] for rule in hook["rules"]),
-            "conditions": lambda hook: any(condition["name"] == "c" for condition in hook.get("matchConditions", [])),
-            "object selectors": lambda hook: "objectSelector" in hook,
-            "Fail": lambda hook: hook["failurePolicy"] == "Fail"}
+    return {
+        "wildcards": names_resource("*"),
+        plural: names_resource(plural, "*"),
+        "updates": lambda hook: not is_check(hook) and any("UPDATE" in rule["operations"] for rule in hook["rules"]),
+        "conditions": lambda hook: any(condition["name"] == "c" for condition in hook.get("matchConditions", [])),
+        "object selectors": lambda hook: "objectSelector" in hook,
+        "Fail": lambda hook: hook["failurePolicy"] == "Fail",
+    }
 
 
 class Platform(FaultProxy):
@@ -105,7 +129,9 @@ class Platform(FaultProxy):
         self.phases, self.status, self.description = ("mutating", "validating"), 400, "no interference"
         self.edit, self.picks, self.refuses = None, lambda hook: True, lambda hook: False
         self.writes, self.weakened = [], {}
-        self.stamps = False  # whether its annotation changes with each write; if not, a repeated write changes no resourceVersion
+        self.stamps = (
+            False  # whether its annotation changes with each write; if not, a repeated write changes no resourceVersion
+        )
 
     def draw(self, seed, drawn):
         """Even seeds edit, and odd ones refuse. Consecutive seeds go through all edits and refusals."""

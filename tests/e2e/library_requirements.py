@@ -15,49 +15,30 @@ import yaml
 from safety.objects import thing
 from stage import check
 from whole_cluster.installation import CHART
-from whole_cluster.policies import (
-    ONE_REPLICA,
-    create,
-    path,
-    refused_requests,
-    unmet,
-    wait_until_ready,
-)
+from whole_cluster.policies import ONE_REPLICA, create, path, refused_requests, unmet, wait_until_ready
 
 SET_SIZE = 12
 
 
 def values_for(*files):
-    return subprocess.run(
-        [stage.BINARY, "create", "chart-values", *files],
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+    return subprocess.run([stage.BINARY, "create", "chart-values", *files], capture_output=True, text=True, check=False)
 
 
 def documents(file):
     return [
         one
         for one in yaml.load_all(file.read_text(), yaml.CSafeLoader)
-        if isinstance(one, dict)
-        and "apiVersion" in one
-        and "name" in one.get("metadata", {})
+        if isinstance(one, dict) and "apiVersion" in one and "name" in one.get("metadata", {})
     ]
 
 
 def samples(file):
     """The objects of the policy's tests, other than policies and permissions."""
-    found = [
-        one
-        for other in sorted(file.parent.glob(".*/*.yaml"))
-        for one in documents(other)
-    ]
+    found = [one for other in sorted(file.parent.glob(".*/*.yaml")) for one in documents(other)]
     return [
         one
         for one in found
-        if "kyverno.io" not in one["apiVersion"]
-        and one["kind"] not in ("ClusterRole", "ClusterRoleBinding", "Node")
+        if "kyverno.io" not in one["apiVersion"] and one["kind"] not in ("ClusterRole", "ClusterRoleBinding", "Node")
     ]
 
 
@@ -65,9 +46,7 @@ def lacks(cluster, file):
     """All that the policies of a file lack in this installation."""
     start, problems, created = cluster.audit_log.stat().st_size, [], []
     for policy in documents(file):
-        create(
-            cluster, thing("Namespace", policy["metadata"].get("namespace", "default"))
-        )
+        create(cluster, thing("Namespace", policy["metadata"].get("namespace", "default")))
         answer = create(cluster, policy)
         problems += [text for text in answer.warnings if "add this" in text]
         if not answer.allowed:
@@ -99,15 +78,9 @@ def lacks(cluster, file):
 def play(cluster, seed):
     library = pathlib.Path(os.environ["PORTCULLIS_CORPUS"]) / "kyverno-policies"
     printed = {
-        file: values_for(file).stdout
-        for file in sorted(library.glob("**/*.yaml"))
-        if file.stem == file.parent.name
+        file: values_for(file).stdout for file in sorted(library.glob("**/*.yaml")) if file.stem == file.parent.name
     }
-    files = [
-        file
-        for file, text in printed.items()
-        if yaml.safe_load(text) or "# NOT " in text
-    ]
+    files = [file for file, text in printed.items() if yaml.safe_load(text) or "# NOT " in text]
     check("the library has policies that need a setting", files)
     random.Random(seed).shuffle(files)
     counts = collections.Counter()
@@ -123,30 +96,18 @@ def play(cluster, seed):
             create(cluster, thing("Namespace", entry.partition("@")[2]))
         for entry in given.get("registry", {}).get("secrets", []):
             create(cluster, thing("Namespace", entry.rpartition("/")[0]))
-        cluster.helm(
-            "upgrade",
-            "portcullis",
-            CHART,
-            "--reset-values",
-            "--no-hooks",
-            "--values",
-            values,
-            *ONE_REPLICA,
-        )
+        cluster.helm("upgrade", "portcullis", CHART, "--reset-values", "--no-hooks", "--values", values, *ONE_REPLICA)
         cluster.wait_for_rollout()
         for file in chosen:
             problems = lacks(cluster, file)
-            named = [
-                note for note in ("NOT GRANTED", "NOT DERIVED") if note in printed[file]
-            ]
+            named = [note for note in ("NOT GRANTED", "NOT DERIVED") if note in printed[file]]
             check(
                 f"{file.parent.relative_to(library)} needs nothing that the command did not name",
                 named or not problems,
                 problems,
             )
             counts[
-                " and ".join(named) or "nothing left open",
-                "lacked something" if problems else "lacked nothing",
+                " and ".join(named) or "nothing left open", "lacked something" if problems else "lacked nothing"
             ] += 1
             if named and problems:
                 print(f"{file.stem}, as announced: {str(problems)[:400]}")

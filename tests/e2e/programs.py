@@ -29,8 +29,10 @@ def check_version(answer: dict[str, str]) -> None:
     """Ends the test unless this response of /version is from a server of the chosen version."""
     running = "1." + (answer.get("emulationMinor") or answer["gitVersion"].split(".")[1])
     if running != version():
-        sys.exit(f"the API server in {api_server()} is Kubernetes {running}, but the tests need {version()}: "
-                 "correct KUBEBUILDER_ASSETS, or choose the version with PORTCULLIS_KUBERNETES")
+        sys.exit(
+            f"the API server in {api_server()} is Kubernetes {running}, but the tests need {version()}: "
+            "correct KUBEBUILDER_ASSETS, or choose the version with PORTCULLIS_KUBERNETES"
+        )
 
 
 def packaged(release: str) -> pathlib.Path:
@@ -43,8 +45,20 @@ def packaged(release: str) -> pathlib.Path:
             if not shutil.which("micromamba"):
                 sys.exit(f"Kubernetes {release} is installed with micromamba, which is not on the PATH")
             # The dependencies are a kubelet and its tools, which nothing here starts.
-            command = ["micromamba", "create", "-y", "-q", "-p", str(prefix), "-c", "conda-forge", "--no-deps",
-                       f"kubernetes-server={release}", f"kubernetes-client={release}", "etcd"]
+            command = [
+                "micromamba",
+                "create",
+                "-y",
+                "-q",
+                "-p",
+                str(prefix),
+                "-c",
+                "conda-forge",
+                "--no-deps",
+                f"kubernetes-server={release}",
+                f"kubernetes-client={release}",
+                "etcd",
+            ]
             if subprocess.run(command, stdout=sys.stderr).returncode:
                 sys.exit(f"conda-forge's Kubernetes {release} could not be installed")
     return prefix / "bin"
@@ -76,8 +90,12 @@ def build(*names: str) -> None:
     """Builds those of BUILD_SERVER's further programs that are missing, and the API server if it is."""
     missing = [name for name in names if not find(name)]
     if missing or not api_server():
-        print(f"building {', '.join(missing) or 'the API server'} with Go, once; this takes several minutes", flush=True)
-        if subprocess.run([str(BUILD_SERVER), "", *missing], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL).returncode:
+        print(
+            f"building {', '.join(missing) or 'the API server'} with Go, once; this takes several minutes", flush=True
+        )
+        if subprocess.run(
+            [str(BUILD_SERVER), "", *missing], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL
+        ).returncode:
             sys.exit("the build failed")
 
 

@@ -1,4 +1,5 @@
 """Counts the results of one test program, and ends it with the line that tally.py reads. A skip is never a pass, and a dead thread is a failure."""
+
 import socketserver
 import sys
 import threading

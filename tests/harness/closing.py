@@ -3,6 +3,7 @@
 Servers and proxies of the tests run in daemon threads. If one of them is inside OpenSSL while that library cleans up at exit, the
 interpreter crashes after the last test. So a program that has printed its closing line exits without that clean-up.
 """
+
 import atexit
 import os
 import sys

@@ -23,9 +23,7 @@ def find_tests(*scopes, parts=None):
     }
     if unknown := [part for part in parts if not any(part in name for name in known)]:
         sys.exit(f"no test is named {' or '.join(unknown)}")
-    tests = [
-        known[name] for name in known if any(part in name for part in parts or [""])
-    ]
+    tests = [known[name] for name in known if any(part in name for part in parts or [""])]
     if order := os.environ.get("PORTCULLIS_ORDER"):
         random.Random(order).shuffle(tests)
     return tests

@@ -1,4 +1,5 @@
 """Starts jobs that mostly wait, so that their waits overlap but their work does not."""
+
 import time
 
 PAUSE = 3  # seconds over which the load is measured

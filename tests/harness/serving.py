@@ -1,4 +1,5 @@
 """Starts `portcullis serve` on a loopback port, and talks to it."""
+
 import contextlib
 import fcntl
 import http.client
@@ -15,7 +16,9 @@ import waiting
 from tally import SLOWDOWN
 
 os.environ["PORTCULLIS_REGISTRY_HOSTS"] = "127.0.0.1,localhost"  # servers contact no public registry
-PORTS = range(*map(int, os.environ.get("PORTCULLIS_E2E_PORTS", "20000-32000").split("-")))  # tests/e2e/run gives each scenario its own
+PORTS = range(
+    *map(int, os.environ.get("PORTCULLIS_E2E_PORTS", "20000-32000").split("-"))
+)  # tests/e2e/run gives each scenario its own
 port_order = itertools.cycle(random.sample(PORTS[::2], len(PORTS[::2])))  # even ones, because etcd also takes the next
 # A test locks one byte for each port that it has chosen, so that a parallel test does not take the port before the server listens.
 reservations = os.open(f"{tempfile.gettempdir()}/portcullis-ports-{os.getuid()}", os.O_WRONLY | os.O_CREAT, 0o600)
@@ -68,7 +71,9 @@ class Server:
     def start(self, probe="/readyz"):
         """Returns when the probe succeeds. If it does not, the test ends with the server's log."""
         with open(self.log_file, "a") as log:
-            self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=log)
+            self.process = subprocess.Popen(
+                self.command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=log
+            )
         is_over = waiting.wait_for(lambda: self.process.poll() is not None or self.answers(probe), self.patience)
         if not is_over or self.process.poll() is not None:
             self.kill()

@@ -1,4 +1,5 @@
 """Runs the suites of tests/suites.yaml through their conformance runners."""
+
 import json
 import re
 
@@ -28,7 +29,14 @@ def run_suite(suite, binaries, executable, emulator):
         return Result(skips=[f"no {public} in {CORPUS} ({hint})"])
     kind = suite["kind"]
     directory = ROOT / "tests/data" / suite["data"] if "data" in suite else CORPUS / public
-    command = [*emulator, binaries / f"conformance_{kind.replace('-', '_')}", directory, "--binary", executable, "--differences"]
+    command = [
+        *emulator,
+        binaries / f"conformance_{kind.replace('-', '_')}",
+        directory,
+        "--binary",
+        executable,
+        "--differences",
+    ]
     if "families" in suite:
         command += ["--families", ",".join(suite["families"])]
     if "suites" in suite:
@@ -48,11 +56,20 @@ def run_suite(suite, binaries, executable, emulator):
     wrong += [f"listed as a known failure, but passes: {name}" for name in sorted(known - failing)]
     wrong += differences.problems(name_of(suite), found)
     used = {item["rule"] for item in found}
-    wrong += [f"tests/differences.yaml: no case needs the rule {rule['id']}" for rule in differences.RULES
-              if kind in rule["kind"] and rule["data"] == suite.get("data", public) and rule["id"] not in used]
-    differ = sum(map(int, re.findall(r"^(\d+) (?:by difference|whose recorded answer is not to be followed)", output, re.M)))
+    wrong += [
+        f"tests/differences.yaml: no case needs the rule {rule['id']}"
+        for rule in differences.RULES
+        if kind in rule["kind"] and rule["data"] == suite.get("data", public) and rule["id"] not in used
+    ]
+    differ = sum(
+        map(int, re.findall(r"^(\d+) (?:by difference|whose recorded answer is not to be followed)", output, re.M))
+    )
     most = suite.get("may_differ", int(MOST_DIFFERENCES * passed))
     if differ > most:
         wrong.append(f"{differ} cases pass by difference, at most {most} may")
-    notes = [f", {count} {what}" for count, what in ((len(failing & known), "known failures"), (differ, "by difference")) if count]
+    notes = [
+        f", {count} {what}"
+        for count, what in ((len(failing & known), "known failures"), (differ, "by difference"))
+        if count
+    ]
     return Result(passed, len(wrong), output=(output if failing else "") + "\n".join(wrong), note="".join(notes))

@@ -1,4 +1,5 @@
 """Runs test programs and adds up their closing lines: `N passed, N failed[, N skipped]`."""
+
 import contextlib
 import dataclasses
 import os
@@ -36,8 +37,15 @@ def run(command, timeout=1200 * SLOWDOWN):
     """Exit status and output. Whatever the command has started ends with it."""
     with tempfile.TemporaryFile() as log:
         try:
-            process = subprocess.Popen(command, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
-                                       env={**os.environ, "PORTCULLIS_CORPUS": str(CORPUS)})
+            process = subprocess.Popen(
+                command,
+                cwd=ROOT,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+                env={**os.environ, "PORTCULLIS_CORPUS": str(CORPUS)},
+            )
         except OSError as error:
             return 127, str(error)
         running.add(process)
@@ -113,7 +121,10 @@ class Tally:
         if failed:
             self.failures.append(name)
         if failed or result.passed:
-            print(f"{'FAIL' if failed else 'ok  '} {name}: {result.passed} passed, {failed} failed{result.note}, {seconds:.0f} s", flush=True)
+            print(
+                f"{'FAIL' if failed else 'ok  '} {name}: {result.passed} passed, {failed} failed{result.note}, {seconds:.0f} s",
+                flush=True,
+            )
 
     def finish(self):
         if self.failures:

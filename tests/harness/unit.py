@@ -1,4 +1,5 @@
 """Support for test scripts that use unittest."""
+
 import pathlib
 import subprocess
 import sys
@@ -23,13 +24,26 @@ class Case(unittest.TestCase):
 
     def call(self, *command, status=0, **options):
         """Runs a command in the directory, checks its exit status and returns its output."""
-        done = subprocess.run(command, cwd=self.directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, **options)
+        done = subprocess.run(
+            command, cwd=self.directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, **options
+        )
         self.assertEqual(done.returncode, status, done.stdout[-4000:])
         return done.stdout
 
     def commit(self):
         self.call("git", "add", "-A")
-        self.call("git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false", "commit", "-qm", "test")
+        self.call(
+            "git",
+            "-c",
+            "user.name=test",
+            "-c",
+            "user.email=test@example.com",
+            "-c",
+            "commit.gpgsign=false",
+            "commit",
+            "-qm",
+            "test",
+        )
 
 
 class Counter(unittest.TextTestResult):
@@ -41,7 +55,9 @@ class Counter(unittest.TextTestResult):
 
 
 def main():
-    result = unittest.main(exit=False, testRunner=unittest.TextTestRunner(stream=sys.stdout, verbosity=0, resultclass=Counter)).result
+    result = unittest.main(
+        exit=False, testRunner=unittest.TextTestRunner(stream=sys.stdout, verbosity=0, resultclass=Counter)
+    ).result
     failed = [test for test, _ in result.failures + result.errors] + result.unexpectedSuccesses
     checks.counts["failed"] += len({getattr(test, "test_case", test).id() for test in failed})
     for _, reason in result.skipped:

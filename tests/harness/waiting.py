@@ -1,4 +1,5 @@
 """Waits for a condition. Every timeout is multiplied by PORTCULLIS_SLOWDOWN."""
+
 import contextlib
 import http.client
 import time

@@ -1,4 +1,5 @@
 """Makes src/apiserver/rbac_table.cc from the RBAC objects of a new API server. src/apiserver/rbac_builtin.cc reads its notation."""
+
 import sys
 import textwrap
 from collections.abc import Iterator
@@ -63,7 +64,9 @@ def role_lines(kind: str, role: Object, bindings: list[Object]) -> Iterator[str]
     metadata = role["metadata"]
     into = [label.removeprefix(AGGREGATE) for label in metadata.get("labels", {}) if label.startswith(AGGREGATE)]
     if len(into) > 1 or ("aggregationRule" in role) != (metadata["name"] in AGGREGATING):
-        sys.exit(f"the notation cannot hold the aggregation of {metadata['name']}; extend it in src/apiserver/rbac_builtin.cc")
+        sys.exit(
+            f"the notation cannot hold the aggregation of {metadata['name']}; extend it in src/apiserver/rbac_builtin.cc"
+        )
     yield " into ".join([f"{kind} {full_name(metadata)}", *into])
     lines = list(rule_lines(role.get("rules") or []))
     for binding in bindings:
@@ -79,9 +82,17 @@ def table(found: dict[str, list[Object]], version: str) -> str:
     for binding in found["clusterrolebindings"] + found["rolebindings"]:
         role = full_name(binding["metadata"] | {"name": binding["roleRef"]["name"]})
         bindings.setdefault((binding["roleRef"]["kind"], role), []).append(binding)
-    cluster_roles = sorted(found["clusterroles"], key=lambda role: role["metadata"]["name"].startswith("system:controller:"))
-    lines = [line for kind, roles in (("ClusterRole", cluster_roles), ("Role", found["roles"])) for role in roles
-             for line in role_lines(kind, role, bindings.pop((kind, full_name(role["metadata"])), []))]
+    cluster_roles = sorted(
+        found["clusterroles"], key=lambda role: role["metadata"]["name"].startswith("system:controller:")
+    )
+    lines = [
+        line
+        for kind, roles in (("ClusterRole", cluster_roles), ("Role", found["roles"]))
+        for role in roles
+        for line in role_lines(kind, role, bindings.pop((kind, full_name(role["metadata"])), []))
+    ]
     if bindings:
-        sys.exit(f"the notation cannot hold the bindings to {sorted(bindings)}; extend it in src/apiserver/rbac_builtin.cc")
+        sys.exit(
+            f"the notation cannot hold the bindings to {sorted(bindings)}; extend it in src/apiserver/rbac_builtin.cc"
+        )
     return FILE % (version, "\n".join(lines))

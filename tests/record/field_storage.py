@@ -1,4 +1,5 @@
 """Makes tools/k8s_storage.txt from the Go types of Kubernetes, because an OpenAPI document does not say how a field is stored."""
+
 import functools
 import json
 import pathlib
@@ -47,7 +48,9 @@ def declarations(package: str, version: str) -> dict[str, tuple[list[tuple[str, 
             text = file.read_text()
             imports = {alias or target.rpartition("/")[2]: target for alias, target in IMPORT.findall(text)}
             found |= {name: (FIELD.findall(body), imports) for name, body in STRUCT.findall(text)}
-            found |= {name: ([(base, "")], imports) for name, base in DERIVED.findall(text)}  # as if it embedded its base
+            found |= {
+                name: ([(base, "")], imports) for name, base in DERIVED.findall(text)
+            }  # as if it embedded its base
     return found
 
 
@@ -80,8 +83,10 @@ def table(types: dict[str, Any], version: str) -> str:
         known = {field.name: field for field in fields("/".join(["k8s.io", *path]), struct, version)}
         if missing := properties.keys() - known.keys():
             sys.exit(f"the Go type of {name} lacks the fields {', '.join(sorted(missing))}")
-        lists = {"p": [key for key in sorted(properties) if known[key].is_pointer],
-                 "a": [key for key in sorted(properties) if is_always_written(known[key], properties[key])]}
+        lists = {
+            "p": [key for key in sorted(properties) if known[key].is_pointer],
+            "a": [key for key in sorted(properties) if is_always_written(known[key], properties[key])],
+        }
         if any(lists.values()):
             text += " ".join([name, *(f"{letter}={','.join(keys)}" for letter, keys in lists.items() if keys)]) + "\n"
     return text

@@ -30,7 +30,21 @@ METADATA = {
     "ownerReferences": [{"apiVersion": "v1", "kind": "Pod", "name": "a", "uid": "1", "controller": True}],
 }
 SCALARS = [None, 0, 7, 1.5, "", "x", True, False]
-VALUES = [*SCALARS, [], {}, ["x"], [1], [None], [[]], [{}], [{"a": 1}], [[{"a": 1}]], {"a": "x"}, {"a": None}, {"a": {"b": 1}}]
+VALUES = [
+    *SCALARS,
+    [],
+    {},
+    ["x"],
+    [1],
+    [None],
+    [[]],
+    [{}],
+    [{"a": 1}],
+    [[{"a": 1}]],
+    {"a": "x"},
+    {"a": None},
+    {"a": {"b": 1}},
+]
 PRESERVE = "x-kubernetes-preserve-unknown-fields"
 
 

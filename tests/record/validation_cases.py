@@ -172,7 +172,9 @@ def ask(api: Any, objects: list[Object], cases: list[Case]) -> list[Case]:
                 status, _, body = api.req("PUT", url, edited)
             if status in (400, 422) and not CLUSTER_STATE.search(body["message"]):
                 causes = body.get("details", {}).get("causes", [])
-                case.causes = [[c["field"], abridged(c["message"])] for c in causes if c.get("field", "patch") != "patch"]
+                case.causes = [
+                    [c["field"], abridged(c["message"])] for c in causes if c.get("field", "patch") != "patch"
+                ]
             elif status >= 300:
                 continue
             answered.append(case)
@@ -181,7 +183,9 @@ def ask(api: Any, objects: list[Object], cases: list[Case]) -> list[Case]:
     return answered
 
 
-def validate(binary: str, manifests: list[Object], crds: list[Object], old: list[Object], *flags: str) -> list[list[str]]:
+def validate(
+    binary: str, manifests: list[Object], crds: list[Object], old: list[Object], *flags: str
+) -> list[list[str]]:
     """The messages about each manifest, from one run of the command."""
     with tempfile.TemporaryDirectory() as work:
         command = [binary, "validate", "--no-config", "--show-secrets", "-o", "json", *flags]
@@ -221,7 +225,9 @@ def has_cause(messages: list[str], field: str, message: str) -> bool:
 def compare(binary: str, objects: list[Object], crds: list[Object], cases: list[Case]) -> Iterator[tuple[Case, str]]:
     """Each case with how the command differs from the server: in the verdict, or by lacking one of its errors."""
     # Beside the other edits of the same CRD, one without a spec would count as a patch.
-    cases = [case for case in cases if case.path != ["spec"] or objects[case.base]["kind"] != "CustomResourceDefinition"]
+    cases = [
+        case for case in cases if case.path != ["spec"] or objects[case.base]["kind"] != "CustomResourceDefinition"
+    ]
     for update in False, True:
         chosen = [case for case in cases if case.update == update]
         old = [objects[base] for base in {case.base for case in chosen} if update]

@@ -25,12 +25,23 @@ def definition(field: Object, **version: Any) -> Object:
     schema = {"openAPIV3Schema": {"type": "object", "properties": {"spec": field}}}
     spec = {"group": "example.com", "scope": "Namespaced", "names": {"kind": "A", "plural": "as"}}
     versions = [{"name": "v1", "served": True, "storage": True, "schema": schema, **version}]
-    return of("apiextensions.k8s.io/v1", "CustomResourceDefinition", "as.example.com", spec={**spec, "versions": versions})
+    return of(
+        "apiextensions.k8s.io/v1", "CustomResourceDefinition", "as.example.com", spec={**spec, "versions": versions}
+    )
 
 
 def webhook(expression: str) -> Object:
-    hook = {"name": "a.example.com", "admissionReviewVersions": ["v1"], "sideEffects": "None", "clientConfig": {"url": "https://a.example.com"}}
-    return of("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", webhooks=[{**hook, "matchConditions": [{"name": "a", "expression": expression}]}])
+    hook = {
+        "name": "a.example.com",
+        "admissionReviewVersions": ["v1"],
+        "sideEffects": "None",
+        "clientConfig": {"url": "https://a.example.com"},
+    }
+    return of(
+        "admissionregistration.k8s.io/v1",
+        "ValidatingWebhookConfiguration",
+        webhooks=[{**hook, "matchConditions": [{"name": "a", "expression": expression}]}],
+    )
 
 
 # For each section of version-cases.yaml, the objects that an item stands for.
@@ -39,14 +50,20 @@ FORMS = {
     "pod": lambda item: [of("v1", "Pod", spec={"containers": [CONTAINER]} | item)],
     "service": lambda item: [of("v1", "Service", spec={"ports": [{"port": 80}]} | item)],
     "job": lambda item: [of("batch/v1", "Job", spec=JOB | item)],
-    "cronJob": lambda item: [of("batch/v1", "CronJob", spec={"schedule": "* * * * *", "jobTemplate": {"spec": JOB}} | item)],
+    "cronJob": lambda item: [
+        of("batch/v1", "CronJob", spec={"schedule": "* * * * *", "jobTemplate": {"spec": JOB}} | item)
+    ],
     "statefulSet": lambda item: [of("apps/v1", "StatefulSet", spec=SELECTING | item)],
     "autoscaler": lambda item: [of("autoscaling/v2", "HorizontalPodAutoscaler", spec=SCALER | item)],
     "claim": lambda item: [of("v1", "PersistentVolumeClaim", spec=CLAIM | item)],
     "schema": lambda item: [definition(item)],
     "crdVersion": lambda item: [definition({"type": "string"}, **item)],
     "expression": lambda item: [
-        of("admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicy", spec={"matchConstraints": RULES, "validations": [{"expression": item}]}),
+        of(
+            "admissionregistration.k8s.io/v1",
+            "ValidatingAdmissionPolicy",
+            spec={"matchConstraints": RULES, "validations": [{"expression": item}]},
+        ),
         webhook(item),
         definition({"type": "object", "x-kubernetes-validations": [{"rule": item}]}),
     ],

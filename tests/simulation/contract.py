@@ -3,6 +3,7 @@
 
 This runs the checks against the API server in memory. tests/e2e/api_contract runs the same ones against a real server.
 """
+
 import base64
 import json
 import pathlib
@@ -37,14 +38,18 @@ class Client:
         return answer
 
     def create(self, path, name, manager="first", metadata=None, **members):
-        return self.must("POST", f"{path}?fieldManager={manager}", {"metadata": {"name": name} | (metadata or {})} | members)
+        return self.must(
+            "POST", f"{path}?fieldManager={manager}", {"metadata": {"name": name} | (metadata or {})} | members
+        )
 
     def find(self, path):
         status, answer = self.call("GET", path)
         return answer if status == 200 else None
 
     def events(self, path, since, selector):
-        text = self.send("GET", f"{path}?watch=1&timeoutSeconds=1&resourceVersion={since}&{selector}", "", "application/json")[1]
+        text = self.send(
+            "GET", f"{path}?watch=1&timeoutSeconds=1&resourceVersion={since}&{selector}", "", "application/json"
+        )[1]
         return [json.loads(line) for line in text.splitlines()]
 
     def wait(self, what, condition):
@@ -63,7 +68,16 @@ def managers(o):
 
 
 def owned_by(o):
-    return {"ownerReferences": [{"apiVersion": o["apiVersion"], "kind": o["kind"], "name": o["metadata"]["name"], "uid": o["metadata"]["uid"]}]}
+    return {
+        "ownerReferences": [
+            {
+                "apiVersion": o["apiVersion"],
+                "kind": o["kind"],
+                "name": o["metadata"]["name"],
+                "uid": o["metadata"]["uid"],
+            }
+        ]
+    }
 
 
 def deployment(api, name):
@@ -103,10 +117,17 @@ def test_an_update_without_a_change_and_a_dry_run_store_nothing(api):
 
 def test_a_selector_watch_shows_objects_enter_and_leave(api):
     made = api.create(MAPS, "watched")
-    patches = ({"metadata": {"labels": {"seen": "1"}}}, {"data": {"v": "1"}}, {"metadata": {"labels": None}}, {"data": {"v": "2"}})
+    patches = (
+        {"metadata": {"labels": {"seen": "1"}}},
+        {"data": {"v": "1"}},
+        {"metadata": {"labels": None}},
+        {"data": {"v": "2"}},
+    )
     written = [api.must("PATCH", MAPS + "/watched", patch) for patch in patches]
     events = api.events(MAPS, version(made), "labelSelector=seen")
-    assert [(one["type"], version(one["object"])) for one in events] == list(zip(("ADDED", "MODIFIED", "DELETED"), map(version, written)))
+    assert [(one["type"], version(one["object"])) for one in events] == list(
+        zip(("ADDED", "MODIFIED", "DELETED"), map(version, written))
+    )
     assert events[2]["object"]["metadata"]["labels"] == {"seen": "1"}, "it leaves in its last selected state"
 
 
@@ -215,7 +236,9 @@ def results(api):
 
 
 def aborts(simulator, **request):
-    done = subprocess.run([simulator, "--serve"], input=json.dumps(request) + "\n", capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [simulator, "--serve"], input=json.dumps(request) + "\n", capture_output=True, text=True, check=False
+    )
     return done.returncode != 0 and "does not model" in done.stderr
 
 
@@ -223,14 +246,26 @@ def main():
     if len(sys.argv) != 2:
         sys.exit(__doc__)
     with subprocess.Popen([sys.argv[1], "--serve"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:
+
         def send(method, target, body, accept):
-            print(json.dumps({"method": method, "target": target, "body": body, "accept": accept}), file=server.stdin, flush=True)
+            print(
+                json.dumps({"method": method, "target": target, "body": body, "accept": accept}),
+                file=server.stdin,
+                flush=True,
+            )
             answer = json.loads(server.stdout.readline())
             return answer["status"], answer.get("body", "")
 
         found = dict(results(Client(send, patience=0)))
-    for method, target in (("GET", "/api/v1/pods"), ("GET", MAPS + "?labelSelector=a,b"), ("DELETE", MAPS), ("PUT", MAPS + "/a?force=true")):
-        found[f"{method} {target}"] = "" if aborts(sys.argv[1], method=method, target=target) else "the server does not abort"
+    for method, target in (
+        ("GET", "/api/v1/pods"),
+        ("GET", MAPS + "?labelSelector=a,b"),
+        ("DELETE", MAPS),
+        ("PUT", MAPS + "/a?force=true"),
+    ):
+        found[f"{method} {target}"] = (
+            "" if aborts(sys.argv[1], method=method, target=target) else "the server does not abort"
+        )
     failed = [f"FAIL {name}: {problem}" for name, problem in found.items() if problem]
     print(*failed, f"{len(found) - len(failed)} passed, {len(failed)} failed", sep="\n")
     return bool(failed)

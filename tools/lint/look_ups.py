@@ -47,9 +47,7 @@ def offending_lines(source: str) -> Iterator[int]:
             continue
         start, end = start_of_chain(words, partners, at), partners.get(at + 1, at)
         # Enclosing parentheses change nothing, unless they are those of a call.
-        while partners.get(start - 1) == end + 1 and not ENDS_CALLEE.fullmatch(
-            source[tokens[start - 1].start() - 1]
-        ):
+        while partners.get(start - 1) == end + 1 and not ENDS_CALLEE.fullmatch(source[tokens[start - 1].start() - 1]):
             start, end = start - 1, end + 1
         following = words[end + 1]
         # clang-format puts a space after the star of a type or a product.

@@ -1,4 +1,5 @@
 """Decides which files the linters check: all that were added after the baseline commit."""
+
 import os
 import pathlib
 import subprocess
@@ -12,8 +13,10 @@ GENERATED = {"src/schema/k8s_table.cc", "src/schema/version_table.cc"}
 def git(*arguments: str) -> list[str]:
     done = subprocess.run(["git", "-c", "core.quotePath=false", *arguments], capture_output=True, text=True)
     if done.returncode != 0:
-        sys.exit(f"git {' '.join(arguments)}: {done.stderr.strip()}\n"
-                 "Linting needs the Git history. In a shallow clone, run: git fetch --unshallow")
+        sys.exit(
+            f"git {' '.join(arguments)}: {done.stderr.strip()}\n"
+            "Linting needs the Git history. In a shallow clone, run: git fetch --unshallow"
+        )
     return done.stdout.splitlines()
 
 
@@ -30,7 +33,9 @@ def exempt(baseline: str) -> set[str]:
     """
     paths = set(git("ls-tree", "-r", "--name-only", baseline))
     options = ["--name-status", "--find-renames=40%", "-l0", "--diff-filter=DR"]
-    changes = git("log", "--reverse", "--topo-order", "--format=", *options, f"{baseline}..HEAD") + git("diff", *options, "HEAD")
+    changes = git("log", "--reverse", "--topo-order", "--format=", *options, f"{baseline}..HEAD") + git(
+        "diff", *options, "HEAD"
+    )
     for change in filter(None, changes):
         _, before, *after = change.split("\t")
         if before in paths:

@@ -1,4 +1,5 @@
 """Runs clang-tidy. Most of its time goes to library headers, so files share a translation unit."""
+
 import concurrent.futures
 import hashlib
 import json
@@ -38,9 +39,19 @@ def check_together(names: list[str], flags: list[str]) -> str:
     with tempfile.NamedTemporaryFile("w", suffix=".cc", dir=BUILD) as unit:
         unit.writelines(f'#include "{os.path.abspath(name)}"\n' for name in names)
         unit.flush()
-        done = subprocess.run([PROGRAM, "--quiet", "--config-file=.clang-tidy",
-                               f"--header-filter=/({'|'.join(map(re.escape, names))})$", unit.name, "--", *flags],
-                              capture_output=True, text=True)
+        done = subprocess.run(
+            [
+                PROGRAM,
+                "--quiet",
+                "--config-file=.clang-tidy",
+                f"--header-filter=/({'|'.join(map(re.escape, names))})$",
+                unit.name,
+                "--",
+                *flags,
+            ],
+            capture_output=True,
+            text=True,
+        )
     if "clang-diagnostic-error" in done.stdout and len(names) > 1:  # two files may define the same name
         middle = len(names) // 2
         return check_together(names[:middle], flags) + check_together(names[middle:], flags)

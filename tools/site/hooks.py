@@ -60,10 +60,7 @@ def on_files(files: Files, config: MkDocsConfig) -> Files:
     for name in (MERMAID, "assets/mermaid/LICENSE"):
         source = name.replace("assets/mermaid", os.environ["PORTCULLIS_MERMAID"])
         site.append(File.generated(config, name, abs_src_path=source))
-    pending = [
-        "README.md",
-        *(f"docs/{file.src_uri}" for file in files.documentation_pages()),
-    ]
+    pending = ["README.md", *(f"docs/{file.src_uri}" for file in files.documentation_pages())]
     while pending:
         name = pending.pop()
         path = ROOT / name
@@ -77,9 +74,7 @@ def on_files(files: Files, config: MkDocsConfig) -> Files:
             continue  # MkDocs reports the broken link
         site.append(file)
         if file.is_documentation_page():
-            pending += [
-                target_of(name, link) for link in LINK_PATH.findall(file.content_string)
-            ]
+            pending += [target_of(name, link) for link in LINK_PATH.findall(file.content_string)]
     return site
 
 

@@ -19,9 +19,7 @@ def noting(name, ns, *versions, tenant=False):
     """A policy that notes the version in which it sees the deletion of a Gadget."""
     kinds = [f"example.com/{version}/Gadget" for version in versions]
     seen = {"seen": "{{request.oldObject.apiVersion}}"}
-    policy = generates(
-        name, ns, seen, {"kinds": kinds, "operations": ["DELETE"]}, synchronize=False
-    )
+    policy = generates(name, ns, seen, {"kinds": kinds, "operations": ["DELETE"]}, synchronize=False)
     return namespaced(policy, ns) if tenant else policy
 
 
@@ -32,9 +30,7 @@ def start_with_tenants(site, count):
     versions = definition["spec"]["versions"]
     versions += [versions[0] | {"name": name, "storage": False} for name in served[1:]]
     site.define(definition)
-    choices = [
-        one for size in (2, 3, 4) for one in itertools.combinations(served, size)
-    ]
+    choices = [one for size in (2, 3, 4) for one in itertools.combinations(served, size)]
     for i in range(count):
         site.namespace(f"a{i}")
         site.put(noting("p", f"a{i}", *choices[i], tenant=True))
@@ -50,16 +46,11 @@ def create_and_delete(site, ns, version):
 def test_rules_get_a_request_in_their_version(site, ns):
     start_with_tenants(site, TENANT_WEBHOOKS)
     for named in VERSIONS:
-        site.enact(
-            noting(f"cluster-{named}", ns, named),
-            noting(f"tenant-{named}", ns, named, tenant=True),
-        )
+        site.enact(noting(f"cluster-{named}", ns, named), noting(f"tenant-{named}", ns, named, tenant=True))
     for written in VERSIONS:
         assert create_and_delete(site, ns, written).allowed
     work_off_requests(site)
-    for owner, named, written in itertools.product(
-        ("cluster", "tenant"), VERSIONS, VERSIONS
-    ):
+    for owner, named, written in itertools.product(("cluster", "tenant"), VERSIONS, VERSIONS):
         found = data_of(site, f"{owner}-{named}-{written}", ns)
         stage.check(
             f"the {owner}'s rule for {named} runs for a request in {written}",
@@ -75,8 +66,7 @@ def test_unconverted_triggers_are_not_lost_silently(site, ns):
     site.namespace("neighbour")
     for mode, place in ("Fail", ns), ("Ignore", lenient):
         policies = [
-            noting(mode.lower(), where, named, tenant=True)
-            for where, named in (("neighbour", "v1"), (place, "v2"))
+            noting(mode.lower(), where, named, tenant=True) for where, named in (("neighbour", "v1"), (place, "v2"))
         ]
         for policy in policies:
             policy["spec"]["failurePolicy"] = mode
@@ -84,9 +74,7 @@ def test_unconverted_triggers_are_not_lost_silently(site, ns):
     why = "it names another version"
     for place, named in ("neighbour", "v1"), (ns, "v2"):
         answer = create_and_delete(site, place, named)
-        stage.check(
-            "a request in the named version is admitted", answer.allowed, answer
-        )
+        stage.check("a request in the named version is admitted", answer.allowed, answer)
     stage.check("without a warning", why not in replica.log())
     answer = create_and_delete(site, lenient, "v1")
     stage.check(
@@ -102,6 +90,4 @@ def test_unconverted_triggers_are_not_lost_silently(site, ns):
     assert site.remove(thing("Gadget", "v1", ns, "example.com/v1")).allowed
     work_off_requests(site)
     found = data_of(site, "fail-v1", ns)
-    stage.check(
-        "a rule for all versions runs", found == {"seen": "example.com/v1"}, found
-    )
+    stage.check("a rule for all versions runs", found == {"seen": "example.com/v1"}, found)

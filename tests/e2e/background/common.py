@@ -26,12 +26,30 @@ def installed():
         site.kubectl.wait_for_crds()
         site.api.discover()
         groups = ["wgpolicyk8s.io", "openreports.io", "events.k8s.io", "coordination.k8s.io"]
-        site.must_create(thing("ClusterRole", "controllers", version=RBAC + "/v1", rules=[
-            {"apiGroups": ["*"], "resources": ["*"], "verbs": ["get", "list", "watch"]},
-            {"apiGroups": ["*"], "resources": ["*/status", "*/resize", "*/scale"], "verbs": ["update"]},
-            {"apiGroups": groups, "resources": ["*"], "verbs": ["*"]},
-            {"apiGroups": [""], "resources": ["configmaps", "secrets", "pods", "services", "persistentvolumeclaims"], "verbs": ["*"]}]))
-        site.must_create(binding("controllers", "controllers", {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"}))
+        site.must_create(
+            thing(
+                "ClusterRole",
+                "controllers",
+                version=RBAC + "/v1",
+                rules=[
+                    {"apiGroups": ["*"], "resources": ["*"], "verbs": ["get", "list", "watch"]},
+                    {"apiGroups": ["*"], "resources": ["*/status", "*/resize", "*/scale"], "verbs": ["update"]},
+                    {"apiGroups": groups, "resources": ["*"], "verbs": ["*"]},
+                    {
+                        "apiGroups": [""],
+                        "resources": ["configmaps", "secrets", "pods", "services", "persistentvolumeclaims"],
+                        "verbs": ["*"],
+                    },
+                ],
+            )
+        )
+        site.must_create(
+            binding(
+                "controllers",
+                "controllers",
+                {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"},
+            )
+        )
         site.keep()
         yield site
 
@@ -44,7 +62,13 @@ def run_tests(*modules):
             print(name, flush=True)
             namespace = name.removeprefix("test_").replace("_", "-")
             site.namespace(namespace)
-            stage.run_test(name, test, site, namespace, log=lambda: "".join(replica.log()[-1500:] for replica in site.webhooks[-1:]))
+            stage.run_test(
+                name,
+                test,
+                site,
+                namespace,
+                log=lambda: "".join(replica.log()[-1500:] for replica in site.webhooks[-1:]),
+            )
             site.reset()
     stage.finish()
 
@@ -55,8 +79,12 @@ def settle(replica, timers=0, patience=180):
     That includes what its own writes cause. A grace period and the journal's timers are not queued, so `timers` says how many of the
     replica's seconds must pass as well. A change of a policy has its own events: `site.wait_ready` and `replica.generation`.
     """
+
     def state():
-        *gauges, heartbeats = replica.metrics(*(f"portcullis_controller_{name}" for name in ("leader", "queued", "writes_total", "heartbeats_total")), over=connection)
+        *gauges, heartbeats = replica.metrics(
+            *(f"portcullis_controller_{name}" for name in ("leader", "queued", "writes_total", "heartbeats_total")),
+            over=connection,
+        )
         # Earlier releases have no heartbeat. The same loop polls the Lease, eight times as slowly.
         return gauges, heartbeats or 8 * replica.proxy.calls.count(("GET", installation.LEASE))
 
@@ -66,7 +94,9 @@ def settle(replica, timers=0, patience=180):
             return False
         # The next heartbeat may come before the replica has read the last event.
         last = state()[1] + 2 + 4 * timers * stage.SLOWDOWN
-        assert eventually(lambda: (now := state())[0][2] != before[2] or now[1] >= last, patience), "the controllers are stuck"
+        assert eventually(lambda: (now := state())[0][2] != before[2] or now[1] >= last, patience), (
+            "the controllers are stuck"
+        )
         return state()[0] == before
 
     with replica.connection() as connection:
@@ -91,12 +121,21 @@ def journal(shard):
 
 
 def triggers_command(site, *words):
-    return subprocess.run([stage.BINARY, "triggers", *words, f"--kubeconfig={site.kubectl.config}"], capture_output=True, text=True, check=False)
+    return subprocess.run(
+        [stage.BINARY, "triggers", *words, f"--kubeconfig={site.kubectl.config}"],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
 
 
 def listed_items(site, state):
     """What `portcullis triggers list` shows in this state. Pending items come and go."""
-    return [item for item in json.loads(triggers_command(site, "list", "-o", "json").stdout)["items"] if item["state"] == state]
+    return [
+        item
+        for item in json.loads(triggers_command(site, "list", "-o", "json").stdout)["items"]
+        if item["state"] == state
+    ]
 
 
 def backlog(site, state):
@@ -104,13 +143,24 @@ def backlog(site, state):
 
 
 def pause(site, *replicas, position="off"):
-    site.kubectl("-n", "portcullis", "annotate", "--overwrite", "lease", "portcullis", f"portcullis/controllers={position}")
-    assert eventually(lambda: all(replica.metric("portcullis_controller_paused") == (position != "on") for replica in replicas))
+    site.kubectl(
+        "-n", "portcullis", "annotate", "--overwrite", "lease", "portcullis", f"portcullis/controllers={position}"
+    )
+    assert eventually(
+        lambda: all(replica.metric("portcullis_controller_paused") == (position != "on") for replica in replicas)
+    )
 
 
 def restore(site, backup):
     """As Velero does: it creates the object, and then patches the saved managedFields back in."""
-    site.put(backup | {"metadata": {key: value for key, value in backup["metadata"].items() if key in ("name", "namespace", "labels")}})
+    site.put(
+        backup
+        | {
+            "metadata": {
+                key: value for key, value in backup["metadata"].items() if key in ("name", "namespace", "labels")
+            }
+        }
+    )
     site.patch(backup, {"metadata": {"managedFields": backup["metadata"].get("managedFields")}})
 
 
@@ -145,23 +195,46 @@ def account(name, namespace, **labels):
 
 def rule_policy(name, namespace, match=None, **rule):
     resources = {"kinds": ["ServiceAccount"], "namespaces": [namespace]} | (match or {})
-    return thing("ClusterPolicy", name, version="kyverno.io/v1",
-                 spec={"background": False, "rules": [{"name": "r", "match": {"any": [{"resources": resources}]}} | rule]})
+    return thing(
+        "ClusterPolicy",
+        name,
+        version="kyverno.io/v1",
+        spec={"background": False, "rules": [{"name": "r", "match": {"any": [{"resources": resources}]}} | rule]},
+    )
 
 
 def generates(name, namespace, /, values=None, match=None, rule=None, **generate):
     """A synchronized ConfigMap NAME-TRIGGER."""
-    target = {"apiVersion": "v1", "kind": "ConfigMap", "name": f"{name}-{TRIGGER_NAME}", "namespace": namespace, "synchronize": True}
-    return rule_policy(name, namespace, match, generate=target | ({"data": {"data": values}} if values else {}) | generate, **(rule or {}))
+    target = {
+        "apiVersion": "v1",
+        "kind": "ConfigMap",
+        "name": f"{name}-{TRIGGER_NAME}",
+        "namespace": namespace,
+        "synchronize": True,
+    }
+    return rule_policy(
+        name,
+        namespace,
+        match,
+        generate=target | ({"data": {"data": values}} if values else {}) | generate,
+        **(rule or {}),
+    )
 
 
 def generating(name, namespace, data):
     """The same as a GeneratingPolicy; `data` is CEL."""
     made = f"{{'apiVersion': dyn('v1'), 'kind': dyn('ConfigMap'), 'metadata': dyn({{'name': '{name}-' + object.metadata.name}}), 'data': dyn({data})}}"
-    return thing("GeneratingPolicy", name, version=CEL, spec={
-        "evaluation": {"synchronize": {"enabled": True}}, "matchConstraints": rules("serviceaccounts", operations=("CREATE", "UPDATE")),
-        "matchConditions": [{"name": "here", "expression": f"object.metadata.namespace == '{namespace}'"}],
-        "generate": [{"expression": f"generator.Apply('{namespace}', [{made}])"}]})
+    return thing(
+        "GeneratingPolicy",
+        name,
+        version=CEL,
+        spec={
+            "evaluation": {"synchronize": {"enabled": True}},
+            "matchConstraints": rules("serviceaccounts", operations=("CREATE", "UPDATE")),
+            "matchConditions": [{"name": "here", "expression": f"object.metadata.namespace == '{namespace}'"}],
+            "generate": [{"expression": f"generator.Apply('{namespace}', [{made}])"}],
+        },
+    )
 
 
 def on_delete(name, namespace):

@@ -5,17 +5,7 @@ import json
 from safety.objects import thing, validating
 from stage import check, require
 
-from background.common import (
-    ALL,
-    account,
-    backlog,
-    becomes,
-    data_of,
-    generates,
-    settle,
-    start,
-    stored,
-)
+from background.common import ALL, account, backlog, becomes, data_of, generates, settle, start, stored
 from background.deleting import V1, deletions
 from background.operating import allow
 from background.overflowing import await_failure
@@ -27,30 +17,16 @@ OF_POLICY = "policy-name%3Dp"
 
 def test_recording_with_an_undecided_policy(site, ns):
     """The replica can neither see nor read a new Namespace, so it cannot tell whether a selector matches."""
-    webhook = site.replica(
-        ALL, "--controllers-role=webhook", "--exclude-usernames=excluded"
-    )
+    webhook = site.replica(ALL, "--controllers-role=webhook", "--exclude-usernames=excluded")
     unseen, policies = ns + "-new", []
     for mode in ("Fail", "Ignore"):
-        match = {
-            "operations": ["DELETE"],
-            "namespaces": [unseen],
-            "names": [mode.lower() + "*"],
-        }
+        match = {"operations": ["DELETE"], "namespaces": [unseen], "names": [mode.lower() + "*"]}
         for name, more in (
             ("plain", {}),
             ("selects", {"namespaceSelector": {"matchLabels": V1}}),
             ("misses", {"namespaceSelector": {"matchLabels": {"v": "other"}}}),
         ):
-            policies.append(
-                generates(
-                    f"{name}-{mode.lower()}",
-                    ns,
-                    V1,
-                    match | more,
-                    name=name + "-{{request.name}}",
-                )
-            )
+            policies.append(generates(f"{name}-{mode.lower()}", ns, V1, match | more, name=name + "-{{request.name}}"))
             policies[-1]["spec"]["failurePolicy"] = mode
     site.enact(*policies)
     webhook.proxy.lag = 3600
@@ -60,37 +36,24 @@ def test_recording_with_an_undecided_policy(site, ns):
 
     answer = site.remove(account("fail", unseen))
     check("Fail rejects", "could not be recorded" in answer.message, answer)
-    check(
-        "and records nothing",
-        not any(entries_of(site, shard) for shard in REQUEST_SHARDS),
-    )
+    check("and records nothing", not any(entries_of(site, shard) for shard in REQUEST_SHARDS))
     path = site.api.obj_path(account("fail-excluded", unseen))
-    check(
-        "an excluded user is admitted",
-        site.api.req("DELETE", path, user=user("excluded"))[0] == 200,
-    )
+    check("an excluded user is admitted", site.api.req("DELETE", path, user=user("excluded"))[0] == 200)
     webhook.proxy.rejected = False
     answer = site.remove(account("ignore", unseen))
     check("Ignore admits", answer.allowed and webhook.proxy.rejected, answer)
     webhook.proxy.heal()
     check("Fail admits after the outage", site.remove(account("fail", unseen)).allowed)
     work_off_requests(site)
-    check(
-        "both of its policies run",
-        data_of(site, "plain-fail", ns) == data_of(site, "selects-fail", ns) == V1,
-    )
-    check(
-        "under Ignore, the decided policy runs", data_of(site, "plain-ignore", ns) == V1
-    )
+    check("both of its policies run", data_of(site, "plain-fail", ns) == data_of(site, "selects-fail", ns) == V1)
+    check("under Ignore, the decided policy runs", data_of(site, "plain-ignore", ns) == V1)
     check(
         "and the leader decides the others",
-        [data_of(site, f"{name}-ignore", ns) for name in ("selects", "misses")]
-        == [V1, None],
+        [data_of(site, f"{name}-ignore", ns) for name in ("selects", "misses")] == [V1, None],
     )
     check(
         "none runs for the excluded user",
-        [data_of(site, f"{name}-fail-excluded", ns) for name in ("plain", "selects")]
-        == [None, None],
+        [data_of(site, f"{name}-fail-excluded", ns) for name in ("plain", "selects")] == [None, None],
     )
 
 
@@ -137,13 +100,7 @@ def test_a_removed_rule_waits_for_its_api(site, ns):
 
     allow(site, group, "networkpolicies")
     made = thing("NetworkPolicy", "p-a", ns, group + "/v1")
-    policy = generates(
-        "p",
-        ns,
-        apiVersion=made["apiVersion"],
-        kind=made["kind"],
-        data={"spec": {"podSelector": {}}},
-    )
+    policy = generates("p", ns, apiVersion=made["apiVersion"], kind=made["kind"], data={"spec": {"podSelector": {}}})
     replica = remove_in_an_outage(site, ns, policy, made)
     replica.proxy.rewrite = with_stale_group
     other = validating("other", "true")
@@ -160,23 +117,13 @@ def test_a_rule_that_returns_unseen_keeps_its_objects(site, ns):
     # An attempt reads the policy first, so none is past that point when it returns.
     replica.proxy.rejects = lambda _, target: target.endswith("/clusterpolicies/p")
     require("the next attempt", lambda: replica.proxy.rejected)
-    becomes(
-        "the deletion is due",
-        lambda: backlog(site, "deleting"),
-        [f"ConfigMap {ns}/p-a"],
-    )
+    becomes("the deletion is due", lambda: backlog(site, "deleting"), [f"ConfigMap {ns}/p-a"])
     replica.proxy.stalled |= {
-        port
-        for port, target in list(replica.proxy.watches.items())
-        if "/clusterpolicies?" in target
+        port for port, target in list(replica.proxy.watches.items()) if "/clusterpolicies?" in target
     }
     site.put(policy)
     replica.proxy.heal()
-    becomes(
-        "it is called off before the watch shows the policy",
-        lambda: backlog(site, "deleting"),
-        [],
-    )
+    becomes("it is called off before the watch shows the policy", lambda: backlog(site, "deleting"), [])
     replica.proxy.stalled.clear()
     site.wait_ready(policy)
     settle(replica)

@@ -22,7 +22,15 @@ def test_kinds_beyond_the_watch_limit(site, ns):
     settle(replica)
     check("nothing is polled below the limit", replica.metric(POLLED) == 0)
     here = [{"name": "here", "expression": "object.kind == 'Gadget'"}]
-    site.put(validating("all", "object.metadata.name != 'bad'", match=rules("*", "*"), validationActions=["Audit"], matchConditions=here))
+    site.put(
+        validating(
+            "all",
+            "object.metadata.name != 'bad'",
+            match=rules("*", "*"),
+            validationActions=["Audit"],
+            matchConditions=here,
+        )
+    )
     check("polling is shown", eventually(lambda: replica.metric(POLLED) > 0 and "some are polled" in replica.log()))
 
     site.put(*grant("gadgets", "late.example.com", "gadgets", "delete"))
@@ -32,7 +40,10 @@ def test_kinds_beyond_the_watch_limit(site, ns):
     site.put(gadget("bad"), expired := gadget("expired", **{TTL: "2020-01-01"}))
     becomes("its expired object is deleted", lambda: stored(site, expired), None)
     becomes("its violation is reported", lambda: results(site, ns).get("bad"), ["fail"])
-    check("with objects, it takes the watches of empty kinds", eventually(lambda: len({"labelSelector" in call for call in calls("watch=1")}) == 2))
+    check(
+        "with objects, it takes the watches of empty kinds",
+        eventually(lambda: len({"labelSelector" in call for call in calls("watch=1")}) == 2),
+    )
 
     site.enact(generates("made", ns, {"v": "1"}, generateExisting=True))
     site.put(thing("ServiceAccount", "trigger", ns))
@@ -43,7 +54,14 @@ def test_targets_are_merged_by_their_crd(site, ns):
     site.define(machines())
     site.put(*grant("machines", GROUP, "machines", "update patch"), machine("a"))
     start(site)
-    site.enact(mutating("adds", ADD_PART, match=rules("serviceaccounts"),
-                        evaluation={"mutateExisting": {"enabled": True}}, targetMatchConstraints=rules("machines", GROUP)))
+    site.enact(
+        mutating(
+            "adds",
+            ADD_PART,
+            match=rules("serviceaccounts"),
+            evaluation={"mutateExisting": {"enabled": True}},
+            targetMatchConstraints=rules("machines", GROUP),
+        )
+    )
     site.put(thing("ServiceAccount", "trigger", ns))
     becomes("the target keeps its item", lambda: site.get(machine())["parts"], machine("a", "b")["parts"])

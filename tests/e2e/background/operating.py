@@ -8,8 +8,25 @@ import re
 import subprocess
 
 import stage
-from background.common import (ALL, account, backlog, becomes, data_of, generates, generating, journal, pause, rule_policy, settle, start, stop, stored,
-                               triggers_command, uid_of, writes)
+from background.common import (
+    ALL,
+    account,
+    backlog,
+    becomes,
+    data_of,
+    generates,
+    generating,
+    journal,
+    pause,
+    rule_policy,
+    settle,
+    start,
+    stop,
+    stored,
+    triggers_command,
+    uid_of,
+    writes,
+)
 from background.reporting import TTL, cleanup, items
 from safety.installation import eventually
 from safety.objects import CEL, RBAC, binding, mutating, rules, thing, validating
@@ -23,37 +40,71 @@ def keys(site, *shards):
 
 
 def allow(site, group, resource):
-    site.put(thing("ClusterRole", resource, version=RBAC + "/v1", rules=[{"apiGroups": [group], "resources": [resource], "verbs": ["*"]}]),
-             binding(resource, resource, {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"}))
+    site.put(
+        thing(
+            "ClusterRole",
+            resource,
+            version=RBAC + "/v1",
+            rules=[{"apiGroups": [group], "resources": [resource], "verbs": ["*"]}],
+        ),
+        binding(resource, resource, {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"}),
+    )
 
 
 def patches(name, ns, match, data):
-    policy = rule_policy(name, ns, match, mutate={"targets": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "target", "namespace": ns}],
-                                                  "patchStrategicMerge": {"data": data}})
+    policy = rule_policy(
+        name,
+        ns,
+        match,
+        mutate={
+            "targets": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "target", "namespace": ns}],
+            "patchStrategicMerge": {"data": data},
+        },
+    )
     policy["spec"]["webhookTimeoutSeconds"] = min(10 * stage.SLOWDOWN, 30)  # a large request must be recorded within it
     return policy
 
 
 def test_pause(site, ns):
     replica = start(site)
-    site.enact(generates("sync", ns, V1), generates("once", ns, V1, synchronize=False),
-               generates("seen", ns, V1, {"operations": ["UPDATE"]}, name="seen-{{request.object.metadata.labels.n}}", synchronize=False))
+    site.enact(
+        generates("sync", ns, V1),
+        generates("once", ns, V1, synchronize=False),
+        generates(
+            "seen",
+            ns,
+            V1,
+            {"operations": ["UPDATE"]},
+            name="seen-{{request.object.metadata.labels.n}}",
+            synchronize=False,
+        ),
+    )
     site.put(account("old", ns))
     becomes("it generates", lambda: data_of(site, "sync-old", ns), V1)
     settle(replica)
     pause(site, replica)
     replica.proxy.calls.clear()
     site.remove(account("old", ns))
-    site.put(account("new", ns), account("brief", ns), cleanup(ns), thing("ConfigMap", "stale", ns, data={"state": "stale"}),
-             thing("ConfigMap", "expired", ns, labels={TTL: "1s"}, data={"state": "fresh"}))
+    site.put(
+        account("new", ns),
+        account("brief", ns),
+        cleanup(ns),
+        thing("ConfigMap", "stale", ns, data={"state": "stale"}),
+        thing("ConfigMap", "expired", ns, labels={TTL: "1s"}, data={"state": "fresh"}),
+    )
     for n in "123":
         site.patch(account("brief", ns), account("brief", ns, n=n))
     becomes("recorded requests leave room for new ones", lambda: (len(keys(site, 8)), keys(site, 4, 5)), (3, []))
     site.remove(account("brief", ns))
-    check("the journal's usage shows them", eventually(lambda: replica.metric("portcullis_controller_journal_usage_ratio") > 0))
+    check(
+        "the journal's usage shows them",
+        eventually(lambda: replica.metric("portcullis_controller_journal_usage_ratio") > 0),
+    )
     stop(replica)
     replica.start()
-    assert eventually(lambda: replica.metric("portcullis_controller_leader") and replica.metric("portcullis_controller_backlog") >= 6)
+    assert eventually(
+        lambda: replica.metric("portcullis_controller_leader") and replica.metric("portcullis_controller_backlog") >= 6
+    )
     check("waiting triggers are listed", eventually(lambda: f"ServiceAccount {ns}/new" in backlog(site, "pending")))
     written = [call for part in (f"/namespaces/{ns}/", "/events") for call in writes(replica, part)]
     check("nothing is written, also by the next leader", not written, written)
@@ -70,14 +121,22 @@ def test_a_forced_upgrade_loses_nothing(site, ns):
     site.put(account("a", ns))
     pause(site, replica)
     site.patch(account("a", ns), account("a", ns, n="1"))
-    becomes("the request waits", lambda: (len(keys(site, 8)), keys(site, 4, 5), "checkpoint" in keys(site, 0)), (1, [], True))
+    becomes(
+        "the request waits",
+        lambda: (len(keys(site, 8)), keys(site, 4, 5), "checkpoint" in keys(site, 0)),
+        (1, [], True),
+    )
     waiting, lease = keys(site, 8), thing("Lease", "portcullis", "portcullis", "coordination.k8s.io/v1")
     renewed = stored(site, lease)["spec"]["renewTime"]
     assert eventually(lambda: stored(site, lease)["spec"]["renewTime"] != renewed)  # so its holder has seen the pause
     for empty in journal(0), journal(8), lease:
         site.kubectl("replace", "-f", "-", text=json.dumps(empty))
     becomes("the journal is written back", lambda: (keys(site, 8), "checkpoint" in keys(site, 0)), (waiting, True))
-    becomes("and so is the pause", lambda: stored(site, lease)["metadata"].get("annotations", {}).get("portcullis/controllers"), "off")
+    becomes(
+        "and so is the pause",
+        lambda: stored(site, lease)["metadata"].get("annotations", {}).get("portcullis/controllers"),
+        "off",
+    )
     check("nothing has run meanwhile", not data_of(site, "seen-a", ns))
     stop(replica)
     replica.start()
@@ -89,6 +148,7 @@ def test_a_forced_upgrade_loses_nothing(site, ns):
 
 def test_a_late_write_back_undoes_nothing(site, ns):
     """The leader goes on writing the journal before its watch shows that the Secrets were replaced."""
+
     def checkpoint():
         packed = (stored(site, journal(0)) or {}).get("data", {}).get("checkpoint", "")
         return gzip.decompress(base64.b64decode(packed)).decode()
@@ -100,12 +160,16 @@ def test_a_late_write_back_undoes_nothing(site, ns):
     site.patch(account("a", ns), account("a", ns, n="1"))
     becomes("the request waits", lambda: (len(keys(site, 8)), keys(site, 4, 5), "seen" in checkpoint()), (1, [], True))
     stage.require("the events", replica.proxy.has_relayed_all)
-    replica.proxy.stalled = {port for port, target in list(replica.proxy.watches.items()) if re.search("journal-[08]&", target)}
+    replica.proxy.stalled = {
+        port for port, target in list(replica.proxy.watches.items()) if re.search("journal-[08]&", target)
+    }
     for empty in journal(0), journal(8):
         assert site.update(empty).allowed
     pause(site, replica, position="on")
     site.enact(generates("newer", ns, V1))
-    stage.require("the newer writes", lambda: "newer" in checkpoint() and "annotations" in stored(site, journal(8))["metadata"])
+    stage.require(
+        "the newer writes", lambda: "newer" in checkpoint() and "annotations" in stored(site, journal(8))["metadata"]
+    )
     settle(replica)
     replica.proxy.calls.clear()
     replica.proxy.stalled = set()
@@ -148,29 +212,53 @@ def test_failed_triggers_are_kept(site, ns):
     allow(site, "", "limitranges")
     replica = start(site)
     limits = {"kind": "LimitRange", "data": {"spec": {"limits": []}}, "synchronize": False}
-    policies = [generates("watched", ns, None, {"names": ["a"]}, **limits), generates("recorded", ns, None, {"operations": ["DELETE"]}, **limits)]
+    policies = [
+        generates("watched", ns, None, {"names": ["a"]}, **limits),
+        generates("recorded", ns, None, {"operations": ["DELETE"]}, **limits),
+    ]
     site.enact(*policies, generates("healthy", ns, V1, {"operations": ["DELETE"]}))
 
     def failures():
-        return [[c["message"][:21] for c in site.get(policy)["status"]["conditions"] if c["type"] == "TriggersSucceeded"] for policy in policies]
+        return [
+            [c["message"][:21] for c in site.get(policy)["status"]["conditions"] if c["type"] == "TriggersSucceeded"]
+            for policy in policies
+        ]
 
     replica.proxy.fail("limitranges", 403)
     site.put(account("a", ns), account("b", ns))
     site.remove(account("b", ns))
-    assert eventually(lambda: backlog(site, "failed") == [f"ServiceAccount {ns}/a", f"ServiceAccount {ns}/b"], 90), backlog(site, "failed")
+    assert eventually(lambda: backlog(site, "failed") == [f"ServiceAccount {ns}/a", f"ServiceAccount {ns}/b"], 90), (
+        backlog(site, "failed")
+    )
     listed = triggers_command(site, "list")
-    check("the list names the policy and the cause", listed.returncode == 1 and "ClusterPolicy watched, rule r" in listed.stdout and "injected" in listed.stdout, listed)
+    check(
+        "the list names the policy and the cause",
+        listed.returncode == 1 and "ClusterPolicy watched, rule r" in listed.stdout and "injected" in listed.stdout,
+        listed,
+    )
     becomes("the status shows them", failures, [["1 trigger has failed."]] * 2)
     check("the policies are still ready", all(map(site.is_ready, policies)))
-    check("so do the metrics", 'portcullis_controller_backlog{kind="ClusterPolicy",policy="watched",state="failed"} 1' in replica.get("/metrics")[1])
+    check(
+        "so do the metrics",
+        'portcullis_controller_backlog{kind="ClusterPolicy",policy="watched",state="failed"} 1'
+        in replica.get("/metrics")[1],
+    )
     becomes("they take no room from new requests", lambda: (len(keys(site, 8)), keys(site, 4, 5)), (2, []))
     check("another rule is not held up", data_of(site, "healthy-b", ns) == V1)
     seen = len(replica.proxy.calls)
-    check("an operator can retry them", triggers_command(site, "retry").returncode == 0 and eventually(lambda: any("limitranges" in call[1] for call in replica.proxy.calls[seen:])))
+    check(
+        "an operator can retry them",
+        triggers_command(site, "retry").returncode == 0
+        and eventually(lambda: any("limitranges" in call[1] for call in replica.proxy.calls[seen:])),
+    )
     stop(replica)
     replica.proxy.heal()
     replica.start()
-    becomes("the next leader has them", lambda: [bool(stored(site, thing("LimitRange", name, ns))) for name in ("watched-a", "recorded-b")], [True, True])
+    becomes(
+        "the next leader has them",
+        lambda: [bool(stored(site, thing("LimitRange", name, ns))) for name in ("watched-a", "recorded-b")],
+        [True, True],
+    )
     becomes("the status recovers", failures, [[], []])
     becomes("so does the journal", lambda: (keys(site, 8), triggers_command(site, "list").returncode), ([], 0))
 
@@ -184,32 +272,54 @@ def test_discarded_triggers_are_logged(site, ns):
     assert eventually(lambda: replica.metric("portcullis_controller_errors_total"))
     site.remove(policy)
     line = f"ClusterPolicy doomed for ServiceAccount {ns}/a"
-    check("the log names the trigger", eventually(lambda: any("is discarded" in one and line in one for one in replica.log().splitlines())), replica.log())
+    check(
+        "the log names the trigger",
+        eventually(lambda: any("is discarded" in one and line in one for one in replica.log().splitlines())),
+        replica.log(),
+    )
 
 
 def test_status_and_versions_of_custom_resources(site, ns):
     definition = stage.definition("example.com", "Store", "stores", "Namespaced")
     version = definition["spec"]["versions"][0]
-    site.define(definition | {"spec": definition["spec"] | {"versions": [version | {"name": "v1beta1"}, version | {"storage": False}]}})
+    site.define(
+        definition
+        | {"spec": definition["spec"] | {"versions": [version | {"name": "v1beta1"}, version | {"storage": False}]}}
+    )
     allow(site, "example.com", "stores")
     replica = start(site)
 
     def makes(api_version):
         return generates("made", ns, apiVersion=api_version, kind="Store", data={"spec": V1})
 
-    done = {"preconditions": {"all": [{"key": "{{ request.object.status.phase || '' }}", "operator": "Equals", "value": "Done"}]}}
+    done = {
+        "preconditions": {
+            "all": [{"key": "{{ request.object.status.phase || '' }}", "operator": "Equals", "value": "Done"}]
+        }
+    }
     site.enact(makes("example.com/v1beta1"), generates("done", ns, V1, {"kinds": ["Store"]}, done, synchronize=False))
-    made, backup = thing("Store", "made-a", ns, "example.com/v1"), thing("Store", "backup", ns, "example.com/v1", status={"phase": "New"})
+    made, backup = (
+        thing("Store", "made-a", ns, "example.com/v1"),
+        thing("Store", "backup", ns, "example.com/v1", status={"phase": "New"}),
+    )
     site.put(account("a", ns), backup)
     assert eventually(lambda: stored(site, made))
     settle(replica)
     site.patch(backup, {"status": {"phase": "Done"}})
-    becomes("without a status subresource, a change of the status is a trigger", lambda: data_of(site, "done-backup", ns), V1)
+    becomes(
+        "without a status subresource, a change of the status is a trigger",
+        lambda: data_of(site, "done-backup", ns),
+        V1,
+    )
     site.patch(makes(""), makes("example.com/v1"))
-    site.patch(definition, {"spec": {"versions": [version | {"name": "v1beta1", "served": False, "storage": False}, version]}})
+    site.patch(
+        definition, {"spec": {"versions": [version | {"name": "v1beta1", "served": False, "storage": False}, version]}}
+    )
     assert eventually(lambda: site.api.req("GET", "/apis/example.com/v1beta1/stores")[0] == 404)
     site.patch(made, {"spec": V2})
-    assert eventually(lambda: stored(site, made)["spec"] == V1, 60), "an edit is not undone after the old version is gone"
+    assert eventually(lambda: stored(site, made)["spec"] == V1, 60), (
+        "an edit is not undone after the old version is gone"
+    )
     site.remove(makes(""))
     becomes("the downstream goes with its policy", lambda: stored(site, made), None)
     becomes("no watch is left behind", lambda: replica.metric("portcullis_controller_problems"), 0)
@@ -225,19 +335,40 @@ def test_a_version_that_is_no_longer_served(site, ns):
     site.define(definition | {"spec": definition["spec"] | versions(True)})
     allow(site, "example.com", "depots")
     replica, kinds = start(site), {"kinds": ["example.com/v1beta1/Depot"]}
-    old = {"resourceRules": [{"apiGroups": ["example.com"], "apiVersions": ["v1beta1"], "resources": ["depots"], "operations": ["CREATE"]}]}
+    old = {
+        "resourceRules": [
+            {
+                "apiGroups": ["example.com"],
+                "apiVersions": ["v1beta1"],
+                "resources": ["depots"],
+                "operations": ["CREATE"],
+            }
+        ]
+    }
     target = {"apiVersion": "v1", "kind": "ConfigMap", "name": "target", "namespace": ns}
-    site.enact(generates("old-generate", ns, V1, kinds), rule_policy("old-mutate", ns, kinds, mutate={"targets": [target], "patchStrategicMerge": {"data": V1}}),
-               validating("old-scan", "false", match=old, validationActions=["Audit"]), generates("any-version", ns, V1, {"kinds": [*kinds["kinds"], "Depot"]}))
-    site.put(thing("DeletingPolicy", "old-cleanup", version=CEL, spec={"schedule": "0 0 1 1 *", "matchConstraints": old}))
+    site.enact(
+        generates("old-generate", ns, V1, kinds),
+        rule_policy("old-mutate", ns, kinds, mutate={"targets": [target], "patchStrategicMerge": {"data": V1}}),
+        validating("old-scan", "false", match=old, validationActions=["Audit"]),
+        generates("any-version", ns, V1, {"kinds": [*kinds["kinds"], "Depot"]}),
+    )
+    site.put(
+        thing("DeletingPolicy", "old-cleanup", version=CEL, spec={"schedule": "0 0 1 1 *", "matchConstraints": old})
+    )
 
     def named():
         return sorted(re.findall(r"Policy (\S+) cannot read depots.example.com", replica.get("/readyz?verbose")[1]))
 
     site.patch(definition, {"spec": versions(False)})
-    becomes("each controller names the policy that it cannot run", named, ["old-cleanup", "old-generate", "old-mutate", "old-scan"])
+    becomes(
+        "each controller names the policy that it cannot run",
+        named,
+        ["old-cleanup", "old-generate", "old-mutate", "old-scan"],
+    )
     check("... in the metric of an alert", replica.metric("portcullis_controller_problems") > 0)
-    scan = subprocess.run([stage.BINARY, "scan", f"--kubeconfig={site.kubectl.config}"], capture_output=True, text=True, check=False)
+    scan = subprocess.run(
+        [stage.BINARY, "scan", f"--kubeconfig={site.kubectl.config}"], capture_output=True, text=True, check=False
+    )
     check("so does `scan`", "old-scan cannot read depots.example.com" in scan.stdout + scan.stderr, scan)
     site.patch(definition, {"spec": versions(True)})
     becomes("the problem ends with its cause", named, [])
@@ -258,7 +389,11 @@ def test_large_update(site, ns):
     becomes("that triggers the rule", lambda: data_of(site, "target", ns), {"v": replaced})
     site.enact(patches("both", ns, updates, {"size": "{{length(request.oldObject.data.blob)}} bytes"}))
     answer = site.patch(secret, content())
-    check("if a rule needs both versions, the denial names the limit", "ClusterPolicy both" in answer.message and "the limit is 1000 KiB" in answer.message, answer)
+    check(
+        "if a rule needs both versions, the denial names the limit",
+        "ClusterPolicy both" in answer.message and "the limit is 1000 KiB" in answer.message,
+        answer,
+    )
     check("that is no lasting problem", replica.metric("portcullis_controller_problems") == 0)
 
 
@@ -269,7 +404,11 @@ def test_report_keeps_a_mutation(site, ns):
     site.put(account("a", ns))
 
     def results():
-        return [(r["result"], "patched-target" in r.get("properties", {})) for report in items(site, ns) for r in report["results"]]
+        return [
+            (r["result"], "patched-target" in r.get("properties", {}))
+            for report in items(site, ns)
+            for r in report["results"]
+        ]
 
     becomes("the mutation is reported", results, [("pass", True)])
     site.patch(account("a", ns), account("a", ns, edit="x"))
@@ -280,20 +419,39 @@ def test_report_keeps_a_mutation(site, ns):
 def test_plan_knows_mutating_policies(site, ns):
     replica = start(site)
     # A namespaced policy may not mutate what a cluster-wide one generates.
-    match = rules("configmaps", operations=("CREATE", "UPDATE")) | {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}
-    site.enact(generates("p", ns, V1), mutating("labels", "[JSONPatch{op: 'add', path: '/metadata/labels/added', value: 'yes'}]", match=match))
+    match = rules("configmaps", operations=("CREATE", "UPDATE")) | {
+        "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}
+    }
+    site.enact(
+        generates("p", ns, V1),
+        mutating("labels", "[JSONPatch{op: 'add', path: '/metadata/labels/added', value: 'yes'}]", match=match),
+    )
     site.put(account("a", ns))
-    becomes("the downstream is labelled at admission", lambda: (stored(site, thing("ConfigMap", "p-a", ns)) or {}).get("metadata", {}).get("labels", {}).get("added"), "yes")
+    becomes(
+        "the downstream is labelled at admission",
+        lambda: (stored(site, thing("ConfigMap", "p-a", ns)) or {}).get("metadata", {}).get("labels", {}).get("added"),
+        "yes",
+    )
     stop(replica)
-    plan = subprocess.run([stage.BINARY, "scan", "--plan", "--controllers=generate", "-o", "json", f"--kubeconfig={site.kubectl.config}"],
-                          capture_output=True, text=True, check=False)
+    plan = subprocess.run(
+        [stage.BINARY, "scan", "--plan", "--controllers=generate", "-o", "json", f"--kubeconfig={site.kubectl.config}"],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     check("the plan does not remove the label", json.loads(plan.stdout)["changes"] == [], plan)
 
 
 def test_journal_of_the_first_format(site, ns):
     """The checkpoint has no `paired` and no `removed`, and the requests are of versions 1 and 2."""
-    policies = [generates("once", ns, V1, synchronize=False), generates("gone", ns, V1, {"operations": ["DELETE"]}),
-                generates("was", ns, {"v": "{{request.oldObject.metadata.labels.v}}"}, {"operations": ["UPDATE"]}, synchronize=False), generating("cel", ns, "{'v': '1'}")]
+    policies = [
+        generates("once", ns, V1, synchronize=False),
+        generates("gone", ns, V1, {"operations": ["DELETE"]}),
+        generates(
+            "was", ns, {"v": "{{request.oldObject.metadata.labels.v}}"}, {"operations": ["UPDATE"]}, synchronize=False
+        ),
+        generating("cel", ns, "{'v': '1'}"),
+    ]
     replica = start(site)
     site.enact(*policies)
     site.put(account("handled", ns, v="old"))
@@ -310,8 +468,15 @@ def test_journal_of_the_first_format(site, ns):
     assert eventually(lambda: site.patch(account("missed", ns), account("missed", ns, v="new")).allowed)
 
     def entry(version, rule, operation, name, **request):
-        request |= {"uid": name, "kind": {"group": "", "version": "v1", "kind": "ServiceAccount"}, "name": name, "namespace": ns, "operation": operation,
-                    "resource": {"group": "", "version": "v1", "resource": "serviceaccounts"}, "userInfo": {"username": "someone"}}
+        request |= {
+            "uid": name,
+            "kind": {"group": "", "version": "v1", "kind": "ServiceAccount"},
+            "name": name,
+            "namespace": ns,
+            "operation": operation,
+            "resource": {"group": "", "version": "v1", "resource": "serviceaccounts"},
+            "userInfo": {"username": "someone"},
+        }
         return {"version": version, "time": 1, "rules": [f"ClusterPolicy//{rule}/r"], "request": request}
 
     def packed(value):
@@ -319,14 +484,29 @@ def test_journal_of_the_first_format(site, ns):
 
     deleted = account("deleted", ns)
     deleted["metadata"]["uid"] = "uid-of-deleted"
-    undo = [{"op": "replace", "path": "/metadata/labels/v", "value": "undone"},
-            {"op": "replace", "path": "/metadata/resourceVersion", "value": before["metadata"]["resourceVersion"]}]
+    undo = [
+        {"op": "replace", "path": "/metadata/labels/v", "value": "undone"},
+        {"op": "replace", "path": "/metadata/resourceVersion", "value": before["metadata"]["resourceVersion"]},
+    ]
     site.patch(journal(0), {"data": {"checkpoint": packed(checkpoint)}})
     site.remove(journal(4))
-    site.put(journal(4) | {"data": {"a.1.a": packed(entry(1, "gone", "DELETE", "deleted", oldObject=deleted)),
-                                    "b.1.b": packed(entry(2, "was", "UPDATE", "missed", object=stored(site, account("missed", ns))) | {"undo": undo})}})
+    site.put(
+        journal(4)
+        | {
+            "data": {
+                "a.1.a": packed(entry(1, "gone", "DELETE", "deleted", oldObject=deleted)),
+                "b.1.b": packed(
+                    entry(2, "was", "UPDATE", "missed", object=stored(site, account("missed", ns))) | {"undo": undo}
+                ),
+            }
+        }
+    )
     replica = site.replica(ALL)
-    becomes("the checkpoint and both requests count", lambda: [data_of(site, name, ns) for name in ("once-missed", "gone-deleted", "was-missed")], [V1, V1, {"v": "undone"}])
+    becomes(
+        "the checkpoint and both requests count",
+        lambda: [data_of(site, name, ns) for name in ("once-missed", "gone-deleted", "was-missed")],
+        [V1, V1, {"v": "undone"}],
+    )
     settle(replica)
     check("what was handled is not repeated", data_of(site, "once-handled", ns) is None)
     assert uid_of(site, thing("ConfigMap", "cel-handled", ns))
@@ -342,4 +522,8 @@ def test_a_failed_request_ends_with_its_object(site, ns):
     assert eventually(lambda: len(backlog(site, "failed")) == 2, 90), backlog(site, "failed")
     site.remove(account("goes", ns))
     becomes("only the other one is still tried", lambda: backlog(site, "failed"), [f"ServiceAccount {ns}/stays"])
-    check("the log names it", any("its object is gone" in line and f"{ns}/goes" in line for line in replica.log().splitlines()), replica.log()[-1000:])
+    check(
+        "the log names it",
+        any("its object is gone" in line and f"{ns}/goes" in line for line in replica.log().splitlines()),
+        replica.log()[-1000:],
+    )

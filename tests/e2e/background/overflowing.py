@@ -6,18 +6,7 @@ import random
 from safety.objects import thing
 from stage import check, require
 
-from background.common import (
-    ALL,
-    account,
-    backlog,
-    becomes,
-    data_of,
-    generates,
-    journal,
-    pause,
-    settle,
-    start,
-)
+from background.common import ALL, account, backlog, becomes, data_of, generates, journal, pause, settle, start
 from background.deleting import RANDOM, V1, deletions
 from background.labels import namespaced
 from background.recording import REQUEST_SHARDS, entries_of, fill_journal
@@ -44,18 +33,12 @@ def delete_secret(site, name, ns, size):
 def await_failure(replica, *parts):
     """Waits for a line of the log that has all parts."""
     require(
-        f"{parts} in the log",
-        lambda: any(
-            all(part in line for part in parts) for line in replica.log().splitlines()
-        ),
+        f"{parts} in the log", lambda: any(all(part in line for part in parts) for line in replica.log().splitlines())
     )
 
 
 def await_no_requests(site):
-    require(
-        "the leader to take the requests",
-        lambda: not any(entries_of(site, shard) for shard in REQUEST_SHARDS),
-    )
+    require("the leader to take the requests", lambda: not any(entries_of(site, shard) for shard in REQUEST_SHARDS))
 
 
 def generated(site, ns, names):
@@ -84,45 +67,29 @@ def test_a_replica_holds_requests_up_to_its_limit(site, ns):
     )
     site.patch(TENANT_REQUESTS, {"data": {"filler": None}})
     site.replica(ALL, "--controllers-role=worker", asked=False)
-    becomes(
-        "the held requests run", lambda: generated(site, ns, sizes), [*"abc", "small"]
-    )
+    becomes("the held requests run", lambda: generated(site, ns, sizes), [*"abc", "small"])
     check("the other two are counted", webhook.metric(DROPPED) == 2)
 
 
 def test_a_pause_drops_only_optional_records(site, ns):
     replica = start(site)
-    site.enact(
-        generates("p", ns, V1, DELETED_SECRETS), generates("password", ns, RANDOM)
-    )
+    site.enact(generates("p", ns, V1, DELETED_SECRETS), generates("password", ns, RANDOM))
     site.put(account("a", ns))
     drawn = require("the password", lambda: data_of(site, "password-a", ns))
     settle(replica)
     pause(site, replica)
     delete_secret(site, "moved", ns, 600_000)
     await_no_requests(site)
-    check(
-        "an update is admitted",
-        site.patch(account("a", ns), account("a", ns, edit="1")).allowed,
-    )
+    check("an update is admitted", site.patch(account("a", ns), account("a", ns, edit="1")).allowed)
     await_failure(replica, f"{ns}/a", "too many requests wait for the end of the pause")
     delete_secret(site, "left", ns, 600_000)
-    require(
-        "the leader to see the second deletion",
-        lambda: f"Secret {ns}/left" in backlog(site, "pending"),
-    )
-    becomes(
-        "it stays among the new requests",
-        lambda: sum(len(entries_of(site, shard)) for shard in REQUEST_SHARDS),
-        1,
-    )
+    require("the leader to see the second deletion", lambda: f"Secret {ns}/left" in backlog(site, "pending"))
+    becomes("it stays among the new requests", lambda: sum(len(entries_of(site, shard)) for shard in REQUEST_SHARDS), 1)
     pause(site, replica, position="on")
     names = ["moved", "left"]
     becomes("both deletions run", lambda: generated(site, ns, names), names)
     settle(replica)
-    check(
-        "the dropped update draws no password", data_of(site, "password-a", ns) == drawn
-    )
+    check("the dropped update draws no password", data_of(site, "password-a", ns) == drawn)
     check("only it is counted", replica.metric(DROPPED) == 1)
 
 

@@ -8,7 +8,20 @@ import os
 import random
 import time
 
-from background.common import ALL, account, becomes, data_of, generates, journal, on_delete, settle, start, stop, stored, writes
+from background.common import (
+    ALL,
+    account,
+    becomes,
+    data_of,
+    generates,
+    journal,
+    on_delete,
+    settle,
+    start,
+    stop,
+    stored,
+    writes,
+)
 from background.generating import V1, V2
 from safety.installation import eventually
 from safety.objects import classic, rules, thing, validating
@@ -41,9 +54,16 @@ def work_off_requests(site):
 def test_recorded_requests(site, ns):
     webhook = site.replica(ALL, "--controllers-role=webhook")
     by = {"by": "{{request.userInfo.username}}"}
-    site.enact(generates("owner", ns, by, {"operations": ["CREATE"]}), generates("changed", ns, by, {"operations": ["UPDATE"]}, synchronize=False),
-               generates("deleted", ns, by, {"operations": ["DELETE"]}),
-               validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=("CREATE", "UPDATE", "DELETE"))))
+    site.enact(
+        generates("owner", ns, by, {"operations": ["CREATE"]}),
+        generates("changed", ns, by, {"operations": ["UPDATE"]}, synchronize=False),
+        generates("deleted", ns, by, {"operations": ["DELETE"]}),
+        validating(
+            "guard",
+            "request.userInfo.username != 'denied'",
+            match=rules("serviceaccounts", operations=("CREATE", "UPDATE", "DELETE")),
+        ),
+    )
     check("a dry run passes", site.create(account("dry", ns)).allowed)
     site.create(account("never", ns), dry=False, user=user("denied"))
     site.put(account("b", ns), account("c", ns))
@@ -55,12 +75,17 @@ def test_recorded_requests(site, ns):
     site.patch(account("a", ns), account("a", ns, edit="again"), user=user("second"))
     site.api.req("DELETE", site.api.obj_path(account("c", ns)), user=user("denied"))
     webhook.proxy.fail("-journal-", 500)
-    check("what cannot be recorded is not admitted", "could not be recorded" in site.create(account("lost", ns), dry=False).message)
+    check(
+        "what cannot be recorded is not admitted",
+        "could not be recorded" in site.create(account("lost", ns), dry=False).message,
+    )
     webhook.kill()
 
     worker = site.replica(ALL, "--controllers-role=worker", "--shutdown-delay=0s", asked=False)
     for name in ("owner-a", "changed-a", "deleted-b"):
-        becomes(f"{name} has the user of the stored request", lambda name=name: data_of(site, name, ns), {"by": "first"})
+        becomes(
+            f"{name} has the user of the stored request", lambda name=name: data_of(site, name, ns), {"by": "first"}
+        )
     stop(worker)
     site.remove(thing("ConfigMap", "owner-a", ns))
     worker.start()
@@ -72,10 +97,24 @@ def test_recorded_requests(site, ns):
 def test_a_request_waits_for_its_resource(site, ns):
     """Discovery lacks an aggregated API while its server is down."""
     replica = start(site)
-    request = {"uid": "1", "kind": {"group": "down.example.com", "version": "v1", "kind": "Thing"}, "name": "a", "namespace": ns, "operation": "CREATE",
-               "resource": {"group": "down.example.com", "version": "v1", "resource": "things"}, "userInfo": {"username": "ann"}}
-    entry = json.dumps({"version": 1, "time": int(time.time()) - 60, "rules": ["ClusterPolicy//p/r"], "request": request})
-    secret = thing("Secret", "portcullis-journal-4", "portcullis", data={"0123456789abcdef.1.1": base64.b64encode(gzip.compress(entry.encode())).decode()})
+    request = {
+        "uid": "1",
+        "kind": {"group": "down.example.com", "version": "v1", "kind": "Thing"},
+        "name": "a",
+        "namespace": ns,
+        "operation": "CREATE",
+        "resource": {"group": "down.example.com", "version": "v1", "resource": "things"},
+        "userInfo": {"username": "ann"},
+    }
+    entry = json.dumps(
+        {"version": 1, "time": int(time.time()) - 60, "rules": ["ClusterPolicy//p/r"], "request": request}
+    )
+    secret = thing(
+        "Secret",
+        "portcullis-journal-4",
+        "portcullis",
+        data={"0123456789abcdef.1.1": base64.b64encode(gzip.compress(entry.encode())).decode()},
+    )
     site.put(secret)
     check("the log says why", eventually(lambda: "its resource is not served" in replica.log()), replica.log()[-1000:])
     check("and the request is kept", stored(site, secret).get("data") == secret["data"])
@@ -83,14 +122,35 @@ def test_a_request_waits_for_its_resource(site, ns):
 
 def test_journal_is_neither_filled_nor_misled(site, ns):
     site.replica(ALL, "--controllers-role=webhook")
-    large = thing("Secret", "large", ns, labels=V1, data={"k": base64.b64encode(random.Random(1).randbytes(600_000)).decode()})
+    large = thing(
+        "Secret", "large", ns, labels=V1, data={"k": base64.b64encode(random.Random(1).randbytes(600_000)).decode()}
+    )
     site.put(large, account("a", ns))
-    site.enact(generates("was", ns, {"v": "{{request.oldObject.metadata.labels.v}}"}, {"kinds": ["Secret"], "operations": ["UPDATE"]}, synchronize=False),
-               generates("deleted", ns, V1, {"operations": ["DELETE"]}, {"exclude": {"any": [{"subjects": [{"kind": "User", "name": "excluded"}]}]}}),
-               validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["DELETE"])))
+    site.enact(
+        generates(
+            "was",
+            ns,
+            {"v": "{{request.oldObject.metadata.labels.v}}"},
+            {"kinds": ["Secret"], "operations": ["UPDATE"]},
+            synchronize=False,
+        ),
+        generates(
+            "deleted",
+            ns,
+            V1,
+            {"operations": ["DELETE"]},
+            {"exclude": {"any": [{"subjects": [{"kind": "User", "name": "excluded"}]}]}},
+        ),
+        validating(
+            "guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["DELETE"])
+        ),
+    )
     check("updates without a change take no room", all(site.patch(large, {}).allowed for _ in range(3)))
     check("a large object is recorded once", site.patch(large, {"metadata": {"labels": V2}}).allowed)
-    assert [site.api.req("DELETE", site.api.obj_path(account("a", ns)), user=user(name))[0] == 200 for name in ("denied", "excluded")] == [False, True]
+    assert [
+        site.api.req("DELETE", site.api.obj_path(account("a", ns)), user=user(name))[0] == 200
+        for name in ("denied", "excluded")
+    ] == [False, True]
     worker = site.replica(ALL, "--controllers-role=worker", asked=False)
     becomes("its old version is restored", lambda: data_of(site, "was-large", ns), V1)
     settle(worker)
@@ -102,17 +162,29 @@ def test_full_journal_loses_no_trigger(site, ns):
     site.put(*(account(name, ns) for name in names))
     fill_journal(site)
     webhook = site.replica(ALL, "--controllers-role=webhook")
-    site.enact(on_delete("p", ns), validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["DELETE"])))
+    site.enact(
+        on_delete("p", ns),
+        validating(
+            "guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["DELETE"])
+        ),
+    )
     deleted = set()
     for name in rng.sample(names, 30):
         by = rng.choice(["denied", "allowed", "allowed"])
-        assert (site.api.req("DELETE", site.api.obj_path(account(name, ns)), user=user(by))[0] == 200) == (by == "allowed")
+        assert (site.api.req("DELETE", site.api.obj_path(account(name, ns)), user=user(by))[0] == 200) == (
+            by == "allowed"
+        )
         deleted |= {name} if by == "allowed" else set()
-    check("the replica holds the requests", eventually(lambda: webhook.metric("portcullis_controller_queued") >= len(deleted)))
+    check(
+        "the replica holds the requests",
+        eventually(lambda: webhook.metric("portcullis_controller_queued") >= len(deleted)),
+    )
     site.replica(ALL, "--controllers-role=worker", asked=False)
     for shard in REQUEST_SHARDS:
         site.patch(shard, {"data": {"filler": None}})
-    becomes("each stored deletion generates", lambda: {name for name in names if data_of(site, f"p-{name}", ns)}, deleted)
+    becomes(
+        "each stored deletion generates", lambda: {name for name in names if data_of(site, f"p-{name}", ns)}, deleted
+    )
     check("nothing is counted as lost", webhook.metric("portcullis_controller_dropped_total") == 0)
 
 
@@ -125,23 +197,41 @@ def test_lost_triggers_are_named_or_rejected(site, ns):
     check("a GeneratingPolicy admits by default", site.remove(account("a", ns)).allowed)
     site.patch(policy, {"metadata": {"annotations": {"portcullis/failure-policy": "Fail"}}})
     assert eventually(lambda: any(hook["name"].startswith("record-fail") for hook in site.registered()))
-    check("with the annotation it rejects", eventually(lambda: site.put(account("d", ns)) or "could not be recorded" in site.remove(account("d", ns)).message))
+    check(
+        "with the annotation it rejects",
+        eventually(
+            lambda: site.put(account("d", ns)) or "could not be recorded" in site.remove(account("d", ns)).message
+        ),
+    )
     check("a request that fails its matchConditions needs no journal", site.remove(account("c", "default")).allowed)
     stop(webhook)
-    check("a shutdown names what it could not write", f"the lost trigger DELETE serviceaccounts {ns}/a" in webhook.log(), webhook.log()[-1500:])
+    check(
+        "a shutdown names what it could not write",
+        f"the lost trigger DELETE serviceaccounts {ns}/a" in webhook.log(),
+        webhook.log()[-1500:],
+    )
 
 
 def test_excluded_users_are_not_mistaken_for_rejected_ones(site, ns):
     webhook = site.replica(ALL, "--controllers-role=webhook", "--exclude-usernames=excluded")
     site.put(*(account(name, ns) for name in "abcd"))
-    site.enact(generates("deleted", ns, V1, {"operations": ["DELETE"]}), generates("changed", ns, V1, {"operations": ["UPDATE"]}, synchronize=False),
-               validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["UPDATE", "DELETE"])))
+    site.enact(
+        generates("deleted", ns, V1, {"operations": ["DELETE"]}),
+        generates("changed", ns, V1, {"operations": ["UPDATE"]}, synchronize=False),
+        validating(
+            "guard",
+            "request.userInfo.username != 'denied'",
+            match=rules("serviceaccounts", operations=["UPDATE", "DELETE"]),
+        ),
+    )
 
     def delete(name, by):
         return site.api.req("DELETE", site.api.obj_path(account(name, ns)), user=user(by))[0] == 200
 
     assert [delete("a", by) for by in ("denied", "excluded")] == [False, True]
-    assert [site.patch(account("b", ns), account("b", ns, edit="x"), user=user(by)).allowed for by in ("denied", "excluded")] == [False, True]
+    assert [
+        site.patch(account("b", ns), account("b", ns, edit="x"), user=user(by)).allowed for by in ("denied", "excluded")
+    ] == [False, True]
     assert delete("c", "allowed")
     webhook.proxy.fail("-journal-", 500)
     check("an excluded user is admitted without the journal", delete("d", "excluded"))
@@ -151,14 +241,29 @@ def test_excluded_users_are_not_mistaken_for_rejected_ones(site, ns):
     settle(worker)
     for name in ("deleted-a", "changed-b", "deleted-d"):
         check(f"{name} is not generated", data_of(site, name, ns) is None)
-    check("the entries are removed", not any(stored(site, shard).get("data") for shard in REQUEST_SHARDS if stored(site, shard)), writes(worker, "journal"))
+    check(
+        "the entries are removed",
+        not any(stored(site, shard).get("data") for shard in REQUEST_SHARDS if stored(site, shard)),
+        writes(worker, "journal"),
+    )
 
 
 def test_a_generate_rule_sees_the_stored_version(site, ns):
     replica, trigger = start(site), account("a", ns)
     site.put(trigger)
-    site.enact(generates("run", ns, V1, {"operations": ["UPDATE"]}, name="run-{{request.object.metadata.resourceVersion}}", synchronize=False))
-    replica.proxy.fail(f"/{ns}/serviceaccounts/a", 500)  # so that the leader looks at the first update only after the second
+    site.enact(
+        generates(
+            "run",
+            ns,
+            V1,
+            {"operations": ["UPDATE"]},
+            name="run-{{request.object.metadata.resourceVersion}}",
+            synchronize=False,
+        )
+    )
+    replica.proxy.fail(
+        f"/{ns}/serviceaccounts/a", 500
+    )  # so that the leader looks at the first update only after the second
     versions = []
     for value in "12":
         site.patch(trigger, account("a", ns, edit=value))
@@ -173,12 +278,21 @@ def test_only_stored_updates_run(site, ns):
     states = [{"a": a, "b": b} for a in "xy" for b in "xy"]
     site.replica(ALL, "--controllers-role=webhook")
     site.put(*(account(name, ns, **states[0]) for name in names))
-    site.enact(generates("run", ns, V1, {"operations": ["UPDATE"]}, name="{{request.userInfo.username}}", synchronize=False),
-               validating("guard", "!request.userInfo.username.startsWith('denied')", match=rules("serviceaccounts", operations=["UPDATE"])))
+    site.enact(
+        generates("run", ns, V1, {"operations": ["UPDATE"]}, name="{{request.userInfo.username}}", synchronize=False),
+        validating(
+            "guard",
+            "!request.userInfo.username.startsWith('denied')",
+            match=rules("serviceaccounts", operations=["UPDATE"]),
+        ),
+    )
     for name in names:
         state = states[0]
         for allowed in [*rng.choices([True, False], k=4), True]:
-            wanted, by = rng.choice([other for other in states if other != state]), f"{'allowed' if allowed else 'denied'}-{len(expected)}"
+            wanted, by = (
+                rng.choice([other for other in states if other != state]),
+                f"{'allowed' if allowed else 'denied'}-{len(expected)}",
+            )
             assert site.patch(account(name, ns), account(name, ns, **wanted), user=user(by)).allowed == allowed
             expected[by], state = V1 if allowed else None, wanted if allowed else state
     work_off_requests(site)
@@ -188,16 +302,30 @@ def test_only_stored_updates_run(site, ns):
 
 def test_a_rejected_update_displaces_no_stored_one(site, ns):
     """For every pair of updates: one is rejected, the other is stored, and a request that is not recorded stores the first after all."""
+
     def labelled(name, state):
         return account(name, ns, a=state[0], b=state[1])
 
-    cases = {"-".join([order, *pair]): pair for order in ("first", "last") for pair in itertools.permutations(["xy", "yx", "yy"], 2)}
-    first = [{"key": "{{request.oldObject.metadata.labels." + label + "}}", "operator": "Equals", "value": "x"} for label in "ab"]
+    cases = {
+        "-".join([order, *pair]): pair
+        for order in ("first", "last")
+        for pair in itertools.permutations(["xy", "yx", "yy"], 2)
+    }
+    first = [
+        {"key": "{{request.oldObject.metadata.labels." + label + "}}", "operator": "Equals", "value": "x"}
+        for label in "ab"
+    ]
     target = "{{request.object.metadata.name}}-{{request.object.metadata.labels.a}}{{request.object.metadata.labels.b}}"
     site.replica(ALL, "--controllers-role=webhook")
     site.put(*(labelled(name, "xx") for name in cases))
-    site.enact(generates("run", ns, V1, {"operations": ["UPDATE"]}, {"preconditions": {"all": first}}, name=target, synchronize=False),
-               validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["UPDATE"])))
+    site.enact(
+        generates(
+            "run", ns, V1, {"operations": ["UPDATE"]}, {"preconditions": {"all": first}}, name=target, synchronize=False
+        ),
+        validating(
+            "guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["UPDATE"])
+        ),
+    )
     for name, (rejected, kept) in cases.items():
         for state, by in (rejected, "denied"), (kept, "allowed"), (rejected, "allowed"):
             assert site.patch(account(name, ns), labelled(name, state), user=user(by)).allowed == (by == "allowed")
@@ -218,8 +346,18 @@ def test_a_kubelets_deletion_triggers_rules(site, ns):
     pod = thing("Pod", "evicted", ns, spec={"nodeName": "one", "containers": [{"name": "c", "image": "app:1"}]})
     site.put(pod)
     deletions = {"kinds": ["Pod"], "operations": ["DELETE"]}
-    site.enact(generates("gone", ns, {"by": "{{ request.userInfo.username }}"}, deletions, synchronize=False), classic("keeps", match=deletions))
-    check("the Pod is evicted", site.api.req("POST", site.api.obj_path(pod) + "/eviction", thing("Eviction", "evicted", ns, "policy/v1"))[0] == 201)
+    site.enact(
+        generates("gone", ns, {"by": "{{ request.userInfo.username }}"}, deletions, synchronize=False),
+        classic("keeps", match=deletions),
+    )
+    check(
+        "the Pod is evicted",
+        site.api.req("POST", site.api.obj_path(pod) + "/eviction", thing("Eviction", "evicted", ns, "policy/v1"))[0]
+        == 201,
+    )
     kubelet = {"username": "system:node:one", "groups": ["system:nodes", "system:masters"]}
-    check("the kubelet removes it", site.api.req("DELETE", site.api.obj_path(pod) + "?gracePeriodSeconds=0", user=kubelet)[0] == 200)
+    check(
+        "the kubelet removes it",
+        site.api.req("DELETE", site.api.obj_path(pod) + "?gracePeriodSeconds=0", user=kubelet)[0] == 200,
+    )
     becomes("the rule runs for its request", lambda: data_of(site, "gone-evicted", ns), {"by": kubelet["username"]})

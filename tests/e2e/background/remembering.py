@@ -3,7 +3,22 @@
 import itertools
 import time
 
-from background.common import ALL, GRACE, LABEL, account, backlog, becomes, data_of, generates, journal, settle, start, stop, stored, writes
+from background.common import (
+    ALL,
+    GRACE,
+    LABEL,
+    account,
+    backlog,
+    becomes,
+    data_of,
+    generates,
+    journal,
+    settle,
+    start,
+    stop,
+    stored,
+    writes,
+)
 from background.holding import COMPAT, V1, V2
 from background.recording import REQUEST_SHARDS, entries_of, fill_journal, user
 from safety.installation import eventually
@@ -14,7 +29,13 @@ PARTS = {"checkpoint": [0], "origins": [1, 2, 3], "requests": [4, 5]}
 
 
 def owner_policy(name, ns):
-    return generates(name, ns, {"by": "{{request.userInfo.username}}"}, {"operations": ["CREATE"]}, name="of-{{request.object.metadata.name}}")
+    return generates(
+        name,
+        ns,
+        {"by": "{{request.userInfo.username}}"},
+        {"operations": ["CREATE"]},
+        name="of-{{request.object.metadata.name}}",
+    )
 
 
 def held(site, ns):
@@ -31,7 +52,9 @@ def start_worker(site, ns):
 
 
 def fail_writes(worker, part):
-    worker.proxy.rejects = lambda method, target: method != "GET" and target.endswith(tuple(f"-journal-{shard}" for shard in PARTS[part]))
+    worker.proxy.rejects = lambda method, target: (
+        method != "GET" and target.endswith(tuple(f"-journal-{shard}" for shard in PARTS[part]))
+    )
 
 
 def generate(site, ns, name):
@@ -74,7 +97,9 @@ def test_a_requester_outlives_a_renaming_with_failed_writes(site, ns):
         fail_writes(worker, "origins")
         if not fails_at_once:
             worker.proxy.calls.clear()
-            worker.proxy.rejects = lambda *call, is_write=worker.proxy.rejects: is_write(*call) and writes(worker, "/configmaps/of-a")
+            worker.proxy.rejects = lambda *call, is_write=worker.proxy.rejects: (
+                is_write(*call) and writes(worker, "/configmaps/of-a")
+            )
         site.remove(owner_policy(old, ns))
         assert eventually(lambda: worker.proxy.rejected)
         replace_leader(worker)
@@ -87,13 +112,24 @@ def test_no_room_for_requesters_holds_up_no_request(site, ns):
     worker = start_worker(site, ns)
     fill_journal(site, map(journal, PARTS["origins"]))
     generate(site, ns, "a")
-    check("the request leaves the journal", eventually(lambda: not any(entries_of(site, shard) for shard in REQUEST_SHARDS)))
-    check("the full Secret is reported", eventually(lambda: "write the Secret portcullis-journal-" in worker.log()), worker.log())
+    check(
+        "the request leaves the journal",
+        eventually(lambda: not any(entries_of(site, shard) for shard in REQUEST_SHARDS)),
+    )
+    check(
+        "the full Secret is reported",
+        eventually(lambda: "write the Secret portcullis-journal-" in worker.log()),
+        worker.log(),
+    )
     check_synchronized(site, ns, "a")
     check("nothing is held while the requester is known", not held(site, ns), held(site, ns))
     replace_leader(worker)
     becomes("the next leader lists the object", lambda: held(site, ns), ["of-a"])
-    check("and logs that once", sum("it is not synchronized" in line and f"{ns}/of-a" in line for line in worker.log().splitlines()) == 1, worker.log())
+    check(
+        "and logs that once",
+        sum("it is not synchronized" in line and f"{ns}/of-a" in line for line in worker.log().splitlines()) == 1,
+        worker.log(),
+    )
 
 
 def test_an_object_without_its_request_is_listed(site, ns):
@@ -132,7 +168,11 @@ def test_every_rule_follows_or_says_so(site, ns):
     becomes("all are generated", lambda: len(unchanged()), len(shapes))
     for name, (_, _, value) in shapes.items():
         site.patch(policy(name, V1), policy(name, {"v": value}))
-    becomes("exactly the unchanged ones are listed", lambda: [shapes[name[:-2]] for name in sorted(unchanged() ^ set(held(site, ns)))], [])
+    becomes(
+        "exactly the unchanged ones are listed",
+        lambda: [shapes[name[:-2]] for name in sorted(unchanged() ^ set(held(site, ns)))],
+        [],
+    )
     check("none is deleted", all(data_of(site, f"{name}-a", ns) for name in shapes))
 
 
@@ -140,9 +180,18 @@ def test_a_requester_outlives_denied_writes(site, ns):
     """A policy denies with the same status as a full Secret."""
     worker, version = start_worker(site, ns), "admissionregistration.k8s.io/v1"
     names = [journal(shard)["metadata"]["name"] for shard in PARTS["origins"]]
-    binding = thing("ValidatingAdmissionPolicyBinding", ns, version=version, spec={"policyName": ns, "validationActions": ["Deny"]})
-    policy = thing("ValidatingAdmissionPolicy", ns, version=version, spec={
-        "matchConstraints": rules("secrets", operations=("CREATE", "UPDATE")), "validations": [{"expression": f"!(object.metadata.name in {names})"}]})
+    binding = thing(
+        "ValidatingAdmissionPolicyBinding", ns, version=version, spec={"policyName": ns, "validationActions": ["Deny"]}
+    )
+    policy = thing(
+        "ValidatingAdmissionPolicy",
+        ns,
+        version=version,
+        spec={
+            "matchConstraints": rules("secrets", operations=("CREATE", "UPDATE")),
+            "validations": [{"expression": f"!(object.metadata.name in {names})"}],
+        },
+    )
     site.put(policy, binding)
     assert eventually(lambda: site.create(journal(1)).is_denied_by("failed expression"))
     generate(site, ns, "a")
@@ -266,6 +315,9 @@ def test_a_takeover_that_waits_prevents_deletion(site, ns):
     def deletions():
         return [call for call in writes(replica, "/configmaps/of-") if call[0] == "DELETE"]
 
-    check("the takeovers are listed as failed", eventually(lambda: deletions() or len(backlog(site, "failed")) >= 160, 180))
+    check(
+        "the takeovers are listed as failed",
+        eventually(lambda: deletions() or len(backlog(site, "failed")) >= 160, 180),
+    )
     time.sleep(8)  # the removed rule's next attempt
     check("nothing is deleted", not deletions(), len(deletions()))

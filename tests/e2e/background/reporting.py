@@ -21,16 +21,27 @@ def items(site, ns, resource="policyreports", version="wgpolicyk8s.io/v1alpha2")
 
 
 def results(site, ns, *kind):
-    return {report["scope"]["name"]: [result["result"] for result in report["results"]] for report in items(site, ns, *kind)}
+    return {
+        report["scope"]["name"]: [result["result"] for result in report["results"]] for report in items(site, ns, *kind)
+    }
 
 
 def violations(replica, policy):
     lines = replica.get("/metrics")[1].splitlines()
-    return [line.split()[1] for line in lines if line.startswith("portcullis_controller_violations{") and f'policy="{policy}"' in line]
+    return [
+        line.split()[1]
+        for line in lines
+        if line.startswith("portcullis_controller_violations{") and f'policy="{policy}"' in line
+    ]
 
 
 def audit(ns):
-    return validating("audit", NOT_BAD, match={"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}, validationActions=["Audit"])
+    return validating(
+        "audit",
+        NOT_BAD,
+        match={"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}},
+        validationActions=["Audit"],
+    )
 
 
 def test_a_new_leader_corrects_an_error(site, ns):
@@ -53,12 +64,33 @@ def test_results_of_admission_go_with_their_scope(site, ns):
     in_ns = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}
     unscanned = {"validationActions": ["Audit"], "evaluation": {"background": {"enabled": False}}}
     selector = {"matchExpressions": [{"key": "selected", "operator": "Exists"}]}
-    by_user = {"any": [{"resources": {"kinds": ["ConfigMap"], "namespaces": [ns], "selector": selector}, "subjects": [{"kind": "Group", "name": "system:authenticated"}]}]}
+    by_user = {
+        "any": [
+            {
+                "resources": {"kinds": ["ConfigMap"], "namespaces": [ns], "selector": selector},
+                "subjects": [{"kind": "Group", "name": "system:authenticated"}],
+            }
+        ]
+    }
     policies = [
         validating("selector", "false", match=in_ns | {"objectSelector": selector}, **unscanned),
-        validating("condition", "false", match=in_ns, matchConditions=[{"name": "c", "expression": "has(object.metadata.labels.selected)"}], **unscanned),
-        thing("ClusterPolicy", "by-user", version="kyverno.io/v1", spec={"background": False, "rules": [
-            {"name": "r", "match": by_user, "validate": {"failureAction": "Audit", "deny": {}}}]})]
+        validating(
+            "condition",
+            "false",
+            match=in_ns,
+            matchConditions=[{"name": "c", "expression": "has(object.metadata.labels.selected)"}],
+            **unscanned,
+        ),
+        thing(
+            "ClusterPolicy",
+            "by-user",
+            version="kyverno.io/v1",
+            spec={
+                "background": False,
+                "rules": [{"name": "r", "match": by_user, "validate": {"failureAction": "Audit", "deny": {}}}],
+            },
+        ),
+    ]
     replica = start(site)
     site.enact(*policies)
     site.put(*(thing("ConfigMap", name, ns, labels={"selected": "", "other": ""}) for name in ("leaves", "stays")))
@@ -67,7 +99,9 @@ def test_results_of_admission_go_with_their_scope(site, ns):
     becomes("results go when the object leaves the scope", lambda: results(site, ns), {"stays": ["fail"] * 3})
     settle(replica)
     check("the others stay", results(site, ns) == {"stays": ["fail"] * 3}, results(site, ns))
-    becomes("only they are counted", lambda: violations(replica, "selector") + violations(replica, "by-user"), ["1", "1"])
+    becomes(
+        "only they are counted", lambda: violations(replica, "selector") + violations(replica, "by-user"), ["1", "1"]
+    )
 
 
 def test_reports_are_written_once(site, ns):
@@ -80,14 +114,28 @@ def test_reports_are_written_once(site, ns):
     replica.start()
     seen = len(replica.proxy.calls)
     assert eventually(lambda: replica.proxy.calls[seen:].count(("GET", "/api/v1/configmaps?limit=100")) >= 3)
-    check("a restart and a rescan write nothing", len(writes(replica, f"{ns}/policyreports")) == 2, writes(replica, "reports"))
+    check(
+        "a restart and a rescan write nothing",
+        len(writes(replica, f"{ns}/policyreports")) == 2,
+        writes(replica, "reports"),
+    )
     stop(replica)
 
     replica = start(site, "--exception-namespace=*")
     expiry = datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=10)
-    site.put(thing("PolicyException", "brief", ns, CEL, spec={
-        "policyRefs": [{"name": "audit", "kind": "ValidatingPolicy"}], "expiresAt": expiry.strftime("%FT%TZ"),
-        "matchConditions": [{"name": "bad", "expression": "object.metadata.name == 'bad'"}]}))
+    site.put(
+        thing(
+            "PolicyException",
+            "brief",
+            ns,
+            CEL,
+            spec={
+                "policyRefs": [{"name": "audit", "kind": "ValidatingPolicy"}],
+                "expiresAt": expiry.strftime("%FT%TZ"),
+                "matchConditions": [{"name": "bad", "expression": "object.metadata.name == 'bad'"}],
+            },
+        )
+    )
     becomes("an exception counts", lambda: results(site, ns), wanted | {"bad": ["skip"]})
     site.api.req("DELETE", f"/apis/wgpolicyk8s.io/v1alpha2/namespaces/{ns}/policyreports")
     becomes("it expires, and deleted reports return", lambda: results(site, ns), wanted)
@@ -99,7 +147,9 @@ def test_scan_writes_current_results_from_pages(site, ns):
     rng, names = random.Random(3), [f"c{i:03}" for i in range(320)]
     site.put(*(thing("ConfigMap", name, ns) for name in names))
     replica = start(site)
-    replica.proxy.fault = lambda target: "hang" if "configmaps?limit=100&continue=" in target and writes(replica, f"{ns}/policyreports") else None
+    replica.proxy.fault = lambda target: (
+        "hang" if "configmaps?limit=100&continue=" in target and writes(replica, f"{ns}/policyreports") else None
+    )
     site.put(audit(ns))
     assert eventually(lambda: results(site, ns))
     changed = rng.sample(names, 30)
@@ -110,7 +160,11 @@ def test_scan_writes_current_results_from_pages(site, ns):
     replica.proxy.heal()
     settle(replica)
     check("an outdated page overwrites no newer result", results(site, ns) == wanted)
-    read = {target.rpartition("/")[2] for method, target in replica.proxy.calls if method == "GET" and f"{ns}/configmaps/" in target}
+    read = {
+        target.rpartition("/")[2]
+        for method, target in replica.proxy.calls
+        if method == "GET" and f"{ns}/configmaps/" in target
+    }
     check("only changed objects are read again", read == set(changed), read)
 
 
@@ -118,24 +172,39 @@ def test_admission_results_of_any_replica(site, ns):
     kind = ("reports", "openreports.io/v1alpha1")
     site.replica(ALL, "--open-reports", "--controllers-role=webhook")
     site.replica(ALL, "--open-reports", "--controllers-role=worker", asked=False)
-    quotes = {"failureAction": "Audit", "message": "it is {{ base64_decode(request.object.data.key) }}"} | deny(1, "Equals", 1)
+    quotes = {"failureAction": "Audit", "message": "it is {{ base64_decode(request.object.data.key) }}"} | deny(
+        1, "Equals", 1
+    )
     here = {"kinds": ["Secret"], "namespaces": [ns]}
-    site.enact(classic("at-admission", quotes, match=here), classic("in-scans", quotes, match=here, spec={"background": True}),
-               validating("guard", NOT_BAD, ns, rules("secrets")))
+    site.enact(
+        classic("at-admission", quotes, match=here),
+        classic("in-scans", quotes, match=here, spec={"background": True}),
+        validating("guard", NOT_BAD, ns, rules("secrets")),
+    )
     for _ in range(5):
         site.create(thing("Secret", "denied", ns, labels={"bad": ""}, stringData={"key": "other"}), dry=False)
     site.put(thing("Secret", "stored", ns, stringData={"key": "hunter2-hunter2"}))
-    becomes("both kinds of results share a report", lambda: results(site, ns, *kind), {"stored": ["pass", "fail", "fail"]})
+    becomes(
+        "both kinds of results share a report", lambda: results(site, ns, *kind), {"stored": ["pass", "fail", "fail"]}
+    )
 
     def events():
         return items(site, ns, "events", "events.k8s.io/v1")
 
-    becomes("repeated denials are one event", lambda: [e.get("series", {}).get("count") for e in events() if e["action"] == "Resource Blocked"], [5])
+    becomes(
+        "repeated denials are one event",
+        lambda: [e.get("series", {}).get("count") for e in events() if e["action"] == "Resource Blocked"],
+        [5],
+    )
     site.enact(classic("refuses", match=here | {"names": ["refused"]}))
 
     def blockers():
         site.create(thing("Secret", "refused", ns, stringData={"key": "other"}), dry=False)
-        found = [e for e in items(site, "default", "events", "events.k8s.io/v1") if f"Secret {ns}/refused" in e.get("note", "")]
+        found = [
+            e
+            for e in items(site, "default", "events", "events.k8s.io/v1")
+            if f"Secret {ns}/refused" in e.get("note", "")
+        ]
         return {e["regarding"]["name"] for e in found if e["action"] == "Resource Blocked" or "(blocked)" in e["note"]}
 
     becomes("no Audit policy claims a denial", blockers, {"refuses"})
@@ -145,22 +214,39 @@ def test_admission_results_of_any_replica(site, ns):
 
 def test_shutdown_writes_admission_results(site, ns):
     replica = start(site)
-    site.enact(classic("at-admission", {"failureAction": "Audit"} | deny(1, "Equals", 1), match={"kinds": ["Secret"], "namespaces": [ns]}))
+    site.enact(
+        classic(
+            "at-admission",
+            {"failureAction": "Audit"} | deny(1, "Equals", 1),
+            match={"kinds": ["Secret"], "namespaces": [ns]},
+        )
+    )
     site.put(thing("Secret", "last", ns))
     stop(replica)
     check("the last request is reported", results(site, ns) == {"last": ["fail"]}, results(site, ns))
 
 
 def cleanup(ns):
-    return thing("CleanupPolicy", "stale", ns, "kyverno.io/v2", spec={
-        "schedule": "@every 1s", "match": {"any": [{"resources": {"kinds": ["ConfigMap"]}}]},
-        "conditions": {"all": [{"key": "{{target.data.state}}", "operator": "Equals", "value": "stale"}]}})
+    return thing(
+        "CleanupPolicy",
+        "stale",
+        ns,
+        "kyverno.io/v2",
+        spec={
+            "schedule": "@every 1s",
+            "match": {"any": [{"resources": {"kinds": ["ConfigMap"]}}]},
+            "conditions": {"all": [{"key": "{{target.data.state}}", "operator": "Equals", "value": "stale"}]},
+        },
+    )
 
 
 def test_a_new_schedule_has_missed_nothing(site, ns):
     replica = start(site)
     policy = cleanup(ns)
-    site.put(thing("ConfigMap", "stale", ns, data={"state": "stale"}), policy | {"spec": policy["spec"] | {"schedule": "0 0 29 2 *"}})
+    site.put(
+        thing("ConfigMap", "stale", ns, data={"state": "stale"}),
+        policy | {"spec": policy["spec"] | {"schedule": "0 0 29 2 *"}},
+    )
     settle(replica, 9)
     site.patch(policy, {"spec": {"schedule": "@every 8s"}})
     time.sleep(2)  # `eventually` would wait longer under a sanitizer, until the schedule is due
@@ -170,10 +256,23 @@ def test_a_new_schedule_has_missed_nothing(site, ns):
 
 def test_deletes_only_when_named_and_what_was_evaluated(site, ns):
     stale, fresh = {"state": "stale"}, {"state": "fresh"}
-    goes = [thing("ConfigMap", "stale", ns, data=stale), thing("ConfigMap", "expired", ns, labels={TTL: "1s"}, data=fresh)]
-    replaced = [thing("ConfigMap", "replaced-1", ns, data=stale), thing("ConfigMap", "replaced-2", ns, labels={TTL: "2020-01-01"}, data=fresh)]
-    stays = [thing("ConfigMap", "filtered", ns, data=stale), thing("ConfigMap", "elsewhere", "default", data=stale), thing("ConfigMap", "error", ns),
-             *(thing("ConfigMap", f"ttl-{ttl}", ns, labels={TTL: ttl}, data=fresh) for ttl in ("3d", "soon", "99999999999999999999d"))]
+    goes = [
+        thing("ConfigMap", "stale", ns, data=stale),
+        thing("ConfigMap", "expired", ns, labels={TTL: "1s"}, data=fresh),
+    ]
+    replaced = [
+        thing("ConfigMap", "replaced-1", ns, data=stale),
+        thing("ConfigMap", "replaced-2", ns, labels={TTL: "2020-01-01"}, data=fresh),
+    ]
+    stays = [
+        thing("ConfigMap", "filtered", ns, data=stale),
+        thing("ConfigMap", "elsewhere", "default", data=stale),
+        thing("ConfigMap", "error", ns),
+        *(
+            thing("ConfigMap", f"ttl-{ttl}", ns, labels={TTL: ttl}, data=fresh)
+            for ttl in ("3d", "soon", "99999999999999999999d")
+        ),
+    ]
 
     def present(objects):
         return [data_of(site, o["metadata"]["name"], o["metadata"]["namespace"]) is not None for o in objects]
@@ -184,7 +283,9 @@ def test_deletes_only_when_named_and_what_was_evaluated(site, ns):
     check("an idle policy is shown", replica.metric("portcullis_idle_policies") == 1)
     stop(replica)
     replica = start(site, "--cleanup-account=nobody")
-    assert eventually(lambda: all(f"nobody may not delete ConfigMap {ns}/{name}" in replica.log() for name in ("stale", "expired")))
+    assert eventually(
+        lambda: all(f"nobody may not delete ConfigMap {ns}/{name}" in replica.log() for name in ("stale", "expired"))
+    )
     stop(replica)
     check("nothing is deleted without the controller or the permission", all(present(goes + replaced)))
 
@@ -198,10 +299,22 @@ def test_deletes_only_when_named_and_what_was_evaluated(site, ns):
         site.put(thing("ConfigMap", o["metadata"]["name"], ns, data=fresh))
     proxy.heal()
     becomes("selected objects go", lambda: present(goes), [False, False])
-    check("the log names them", eventually(lambda: all(f'"object":"ConfigMap {ns}/{name}"' in site.webhooks[-1].log() for name in ("stale", "expired"))))
+    check(
+        "the log names them",
+        eventually(
+            lambda: all(f'"object":"ConfigMap {ns}/{name}"' in site.webhooks[-1].log() for name in ("stale", "expired"))
+        ),
+    )
     last = require("the end of a run", lambda: site.get(cleanup(ns)).get("status", {}).get("lastExecutionTime"))
-    check("the status follows the schedule", eventually(lambda: site.get(cleanup(ns))["status"]["lastExecutionTime"] > last))
-    check("a new object of the same name stays, and so do the others", all(present(replaced + stays)), present(replaced + stays))
+    check(
+        "the status follows the schedule",
+        eventually(lambda: site.get(cleanup(ns))["status"]["lastExecutionTime"] > last),
+    )
+    check(
+        "a new object of the same name stays, and so do the others",
+        all(present(replaced + stays)),
+        present(replaced + stays),
+    )
 
 
 def test_cleanup_with_failures_and_little_permission(site, ns):
@@ -211,7 +324,10 @@ def test_cleanup_with_failures_and_little_permission(site, ns):
     site.put(lease, thing("ConfigMap", "stuck", ns, data={"state": "stale"}), cleanup(ns))
     check("a run ends although one object cannot be deleted", eventually(lambda: site.get(cleanup(ns)).get("status")))
     becomes("a Lease expires", lambda: stored(site, lease), None)
-    check("neither needs the verb get", not [call for call in replica.proxy.calls if call[0] == "GET" and call[1].endswith(("/stuck", "/expired"))])
+    check(
+        "neither needs the verb get",
+        not [call for call in replica.proxy.calls if call[0] == "GET" and call[1].endswith(("/stuck", "/expired"))],
+    )
 
 
 def test_a_tenants_edit_or_exception_reads_only_its_namespace(site, ns):
@@ -221,37 +337,72 @@ def test_a_tenants_edit_or_exception_reads_only_its_namespace(site, ns):
     replica = start(site, "--exception-namespace=*")
     mine, theirs = (validating("tenant", "true", namespace=space, validationActions=["Audit"]) for space in (ns, other))
     # Its reports are about a kind that no policy scans.
-    site.enact(mine, theirs, classic("mutates", match={"kinds": ["ServiceAccount"], "namespaces": [other]},
-                                     mutate={"patchStrategicMerge": {"metadata": {"labels": {"a": "b"}}}}))
+    site.enact(
+        mine,
+        theirs,
+        classic(
+            "mutates",
+            match={"kinds": ["ServiceAccount"], "namespaces": [other]},
+            mutate={"patchStrategicMerge": {"metadata": {"labels": {"a": "b"}}}},
+        ),
+    )
     site.put(thing("ServiceAccount", "mutated", other))
-    becomes("both are reported", lambda: (results(site, ns), results(site, other)), ({"one": ["pass"]}, {"one": ["pass"], "mutated": ["pass"]}))
+    becomes(
+        "both are reported",
+        lambda: (results(site, ns), results(site, other)),
+        ({"one": ["pass"]}, {"one": ["pass"], "mutated": ["pass"]}),
+    )
     settle(replica, 4)
     # It names the policies of both namespaces.
-    exception = thing("PolicyException", "mine", ns, CEL, spec={
-        "policyRefs": [{"name": "tenant", "kind": mine["kind"]}],
-        "matchConditions": [{"name": "here", "expression": f"object.metadata.namespace == '{ns}'"}]})
-    for what, change, wanted in (("an edit", lambda: site.patch(mine, {"spec": {"validations": [{"expression": "false"}]}}), {"one": ["fail"]}),
-                                 ("an exception", lambda: site.put(exception), {"one": ["skip"]}),
-                                 ("its removal", lambda: site.remove(exception), {"one": ["fail"]}),
-                                 ("a deletion", lambda: site.remove(mine), {})):
+    exception = thing(
+        "PolicyException",
+        "mine",
+        ns,
+        CEL,
+        spec={
+            "policyRefs": [{"name": "tenant", "kind": mine["kind"]}],
+            "matchConditions": [{"name": "here", "expression": f"object.metadata.namespace == '{ns}'"}],
+        },
+    )
+    for what, change, wanted in (
+        ("an edit", lambda: site.patch(mine, {"spec": {"validations": [{"expression": "false"}]}}), {"one": ["fail"]}),
+        ("an exception", lambda: site.put(exception), {"one": ["skip"]}),
+        ("its removal", lambda: site.remove(exception), {"one": ["fail"]}),
+        ("a deletion", lambda: site.remove(mine), {}),
+    ):
         before = len(replica.proxy.calls)
         change()
         becomes(f"{what} changes the tenant's report", lambda: results(site, ns), wanted)
         settle(replica)
-        reads = [target for _, target in replica.proxy.calls[before:] if "watch=1" not in target and
-                 any(resource in target for resource in ("/configmaps", "/serviceaccounts", "/policyreports"))]
-        check(f"{what} reads nothing elsewhere", reads and all(f"/namespaces/{ns}/" in target for target in reads), reads)
+        reads = [
+            target
+            for _, target in replica.proxy.calls[before:]
+            if "watch=1" not in target
+            and any(resource in target for resource in ("/configmaps", "/serviceaccounts", "/policyreports"))
+        ]
+        check(
+            f"{what} reads nothing elsewhere", reads and all(f"/namespaces/{ns}/" in target for target in reads), reads
+        )
 
 
 def test_large_objects_are_scanned_in_bounded_memory(site, ns):
     """PORTCULLIS_E2E_SECRETS=1000 is the long run."""
     count = int(os.environ.get("PORTCULLIS_E2E_SECRETS", "40"))
     data = {"release": base64.b64encode(b"release " * 125_000).decode()}
-    site.put(*(thing("Secret", f"{size}-{number}", ns, data=data if size == "large" else {})
-               for size in ("a-small", "large", "small") for number in range(count if size == "large" else 5)))
+    site.put(
+        *(
+            thing("Secret", f"{size}-{number}", ns, data=data if size == "large" else {})
+            for size in ("a-small", "large", "small")
+            for number in range(count if size == "large" else 5)
+        )
+    )
     replica = start(site)
     in_ns = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}
     site.enact(validating("secrets", "true", match=rules("secrets") | in_ns, validationActions=["Audit"]))
-    check("each Secret has a report", eventually(lambda: time.sleep(1) or len(items(site, ns)) == count + 10, 60 + count), len(items(site, ns)))
+    check(
+        "each Secret has a report",
+        eventually(lambda: time.sleep(1) or len(items(site, ns)) == count + 10, 60 + count),
+        len(items(site, ns)),
+    )
     print(f"{count} Secrets of 1 MB: {replica.peak_mib():.0f} MiB")
     check_memory(replica, 128)

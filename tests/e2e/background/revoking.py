@@ -36,21 +36,12 @@ BINDINGS = grant("bindings", RBAC, "*", "create update delete bind")
 def access(role, *users):
     return {
         "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": role},
-        "subjects": [
-            {"apiGroup": RBAC, "kind": "User", "name": user} for user in users
-        ],
+        "subjects": [{"apiGroup": RBAC, "kind": "User", "name": user} for user in users],
     }
 
 
 def binds(ns, role, match=None):
-    return generates(
-        "access",
-        ns,
-        match=match,
-        apiVersion=RBAC + "/v1",
-        kind="RoleBinding",
-        data=access(role, "ann"),
-    )
+    return generates("access", ns, match=match, apiVersion=RBAC + "/v1", kind="RoleBinding", data=access(role, "ann"))
 
 
 def binding_of(trigger, ns):
@@ -69,20 +60,13 @@ def has_ended(site, policy):
 
 
 def on_bindings(*operations):
-    return {
-        "resourceRules": [
-            rules("rolebindings", operations=operations)["resourceRules"][0]
-            | {"apiGroups": [RBAC]}
-        ]
-    }
+    return {"resourceRules": [rules("rolebindings", operations=operations)["resourceRules"][0] | {"apiGroups": [RBAC]}]}
 
 
 def test_a_binding_gets_its_new_role_despite_a_crash(site, ns):
     site.put(*BINDINGS)
     replica = start(site, GRACE + "1h")
-    guard = validating(
-        "guard", "object.roleRef.name != 'view'", match=on_bindings("CREATE")
-    )
+    guard = validating("guard", "object.roleRef.name != 'view'", match=on_bindings("CREATE"))
     site.enact(binds(ns, "admin"), guard)
     site.put(account("a", ns))
     becomes("the rule binds", lambda: role_of(site, ns), "admin")
@@ -93,58 +77,35 @@ def test_a_binding_gets_its_new_role_despite_a_crash(site, ns):
     site.remove(binds(ns, "admin"))
     site.enact(binds(ns, "view"))
     becomes(
-        "a refusal is listed",
-        lambda: (
-            "still grants the old role admin" in triggers_command(site, "list").stdout
-        ),
-        True,
+        "a refusal is listed", lambda: "still grants the old role admin" in triggers_command(site, "list").stdout, True
     )
     check("and leaves the binding", uid_of(site, binding_of("a", ns)) == first)
 
-    replica.proxy.fault = lambda target: (
-        500 if target.endswith("/rolebindings?fieldManager=portcullis") else None
-    )
+    replica.proxy.fault = lambda target: 500 if target.endswith("/rolebindings?fieldManager=portcullis") else None
     site.remove(guard)
-    require(
-        "the binding is deleted",
-        lambda: triggers_command(site, "retry") and not role_of(site, ns),
-    )
+    require("the binding is deleted", lambda: triggers_command(site, "retry") and not role_of(site, ns))
     replica.kill()
     replica.proxy.heal()
-    site.remove(
-        thing("Lease", "portcullis-controllers", "portcullis", "coordination.k8s.io/v1")
-    )
+    site.remove(thing("Lease", "portcullis-controllers", "portcullis", "coordination.k8s.io/v1"))
     replica.start()
     becomes("the next leader creates it", lambda: role_of(site, ns), "view")
 
     site.patch(binds(ns, "view"), binds(ns, "edit"))
-    becomes(
-        "an edit of the rule changes the role too", lambda: role_of(site, ns), "edit"
-    )
+    becomes("an edit of the rule changes the role too", lambda: role_of(site, ns), "edit")
     last = uid_of(site, binding_of("a", ns))
     site.enact(
-        mutating(
-            "cap",
-            "[JSONPatch{op: 'replace', path: '/roleRef/name', value: 'edit'}]",
-            match=on_bindings("CREATE"),
-        )
+        mutating("cap", "[JSONPatch{op: 'replace', path: '/roleRef/name', value: 'edit'}]", match=on_bindings("CREATE"))
     )
     probe = binding_of("probe", ns) | access("admin", "ann")
     target = site.api.obj_path(probe, False) + "?dryRun=All"
     require(
         "the API server calls the new webhook",
-        lambda: (
-            site.api.req("POST", target, probe)[2].get("roleRef", {}).get("name")
-            == "edit"
-        ),
+        lambda: site.api.req("POST", target, probe)[2].get("roleRef", {}).get("name") == "edit",
     )
     site.patch(binds(ns, "edit"), binds(ns, "admin"))
     site.wait_ready(binds(ns, "admin"))
     settle(replica)
-    check(
-        "a binding stays if admission would give it the same role again",
-        uid_of(site, binding_of("a", ns)) == last,
-    )
+    check("a binding stays if admission would give it the same role again", uid_of(site, binding_of("a", ns)) == last)
 
 
 def test_opting_out_keeps_content_but_no_access(site, ns):
@@ -155,9 +116,7 @@ def test_opting_out_keeps_content_but_no_access(site, ns):
         generates("data", ns, V1, selected),
         generates("same", ns, V1, selected),
         binds(ns, "admin", selected),
-        generates(
-            "clone", ns, None, selected, clone={"namespace": ns, "name": "source"}
-        ),
+        generates("clone", ns, None, selected, clone={"namespace": ns, "name": "source"}),
     )
     site.put(account("a", ns, on="yes"), account("b", ns, on="yes"))
     settle(replica, timers=1)  # timestamps have whole seconds
@@ -197,16 +156,8 @@ def test_opting_out_keeps_content_but_no_access(site, ns):
     apply("b")
     site.remove(account("b", ns))
     replica.start()
-    becomes(
-        "also when a new leader finds the trigger deleted",
-        lambda: left("b"),
-        ["data-b"],
-    )
-    becomes(
-        "both are listed",
-        lambda: backlog(site, "unclaimed"),
-        [f"ConfigMap {ns}/data-{name}" for name in "ab"],
-    )
+    becomes("also when a new leader finds the trigger deleted", lambda: left("b"), ["data-b"])
+    becomes("both are listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/data-{name}" for name in "ab"])
 
 
 def test_neither_a_finalizer_nor_a_tenant_keeps_access(site, ns):
@@ -224,9 +175,7 @@ def test_neither_a_finalizer_nor_a_tenant_keeps_access(site, ns):
         assert site.patch(binding_of(name, ns), kept).allowed and subjects(name)
     site.api.req("DELETE", site.api.obj_path(binding_of("b", ns)))
     site.remove(account("a", ns))
-    becomes(
-        "a binding with a finalizer loses its subjects", lambda: subjects("a"), None
-    )
+    becomes("a binding with a finalizer loses its subjects", lambda: subjects("a"), None)
 
     def successor(trigger, role, **changes):
         policy = binds(ns, role, {"names": [trigger]})
@@ -239,9 +188,7 @@ def test_neither_a_finalizer_nor_a_tenant_keeps_access(site, ns):
         namespaced(successor("e", "view", name="{{request.object.missing}}"), ns),
     )
     site.remove(binds(ns, "admin"))
-    becomes(
-        "the others end with their rule", lambda: list(filter(subjects, "bcde")), []
-    )
+    becomes("the others end with their rule", lambda: list(filter(subjects, "bcde")), [])
 
 
 def test_a_clone_without_its_source_label_still_follows(site, ns):
@@ -252,14 +199,9 @@ def test_a_clone_without_its_source_label_still_follows(site, ns):
     site.put(account("a", ns))
     settle(replica)
     pause(site, replica)
-    assert site.patch(
-        clone, {"metadata": {"labels": {LABEL + "source-uid": None}}}
-    ).allowed
+    assert site.patch(clone, {"metadata": {"labels": {LABEL + "source-uid": None}}}).allowed
     target = site.api.obj_path(clone) + "?fieldManager=team&force=true"
-    assert (
-        site.api.req("PATCH", target, clone, ctype="application/apply-patch+yaml")[0]
-        == 200
-    )
+    assert site.api.req("PATCH", target, clone, ctype="application/apply-patch+yaml")[0] == 200
     pause(site, replica, position="on")
     becomes("the manifest is undone", lambda: data_of(site, "p-a", ns), V1)
 
@@ -275,9 +217,7 @@ def test_a_loaded_rule_says_that_it_lacks_a_permission(site, ns):
     site.remove(account("a", ns))
     replica.proxy.fail("/rolebindings?", 403)
     replica.start()
-    becomes(
-        "it lists a failure", lambda: backlog(site, "failed"), ["ClusterPolicy access"]
-    )
+    becomes("it lists a failure", lambda: backlog(site, "failed"), ["ClusterPolicy access"])
     site.put(BINDINGS[1])
     replica.proxy.heal()
     becomes(
@@ -304,21 +244,11 @@ def test_an_object_without_its_request_outlives_a_renaming(site, ns):
     settle(replica)
     for policy in old:
         site.remove(policy)
-    becomes(
-        "a rule that needs no request takes its object along",
-        lambda: data_of(site, "plain-a", ns),
-        None,
-    )
+    becomes("a rule that needs no request takes its object along", lambda: data_of(site, "plain-a", ns), None)
     require("the other rule ends", lambda: has_ended(site, "owner"))
     site.remove(last)
-    becomes(
-        "so does one without a successor", lambda: data_of(site, "last-a", ns), None
-    )
-    becomes(
-        "the other object stays",
-        lambda: backlog(site, "unclaimed"),
-        [f"ConfigMap {ns}/owner-a"],
-    )
+    becomes("so does one without a successor", lambda: data_of(site, "last-a", ns), None)
+    becomes("the other object stays", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/owner-a"])
 
 
 def test_a_removed_rule_says_that_it_lacks_a_permission(site, ns):
@@ -328,11 +258,7 @@ def test_a_removed_rule_says_that_it_lacks_a_permission(site, ns):
     site.put(account("a", ns))
     settle(replica)
     site.remove(binds(ns, "admin"))
-    becomes(
-        "the deletion waits",
-        lambda: backlog(site, "deleting"),
-        [f"RoleBinding {ns}/access-a"],
-    )
+    becomes("the deletion waits", lambda: backlog(site, "deleting"), [f"RoleBinding {ns}/access-a"])
     settle(replica, timers=1)  # timestamps have whole seconds
     # An edit in the grace period must not keep the binding.
     assert site.patch(binding_of("a", ns), access("admin", "ann", "bob")).allowed
@@ -341,25 +267,18 @@ def test_a_removed_rule_says_that_it_lacks_a_permission(site, ns):
     replica.proxy.fail("/rolebindings?", 403)  # the tests' role may list every kind
     replica.command[replica.command.index(GRACE + "1h")] = GRACE + "1s"
     replica.start()
-    becomes(
-        "the next leader lists a failure",
-        lambda: backlog(site, "failed"),
-        ["ClusterPolicy access"],
-    )
+    becomes("the next leader lists a failure", lambda: backlog(site, "failed"), ["ClusterPolicy access"])
     site.put(BINDINGS[1])
     replica.proxy.heal()
     becomes(
-        "and finishes when the permission is back",
-        lambda: (role_of(site, ns), backlog(site, "failed")),
-        (None, []),
+        "and finishes when the permission is back", lambda: (role_of(site, ns), backlog(site, "failed")), (None, [])
     )
 
 
 def test_a_later_policy_lists_old_clones(site, ns):
     replica, source = start(site), thing("ConfigMap", "source", ns, data=V1)
     first, second = (
-        generates(name, ns, name="clone", clone={"namespace": ns, "name": "source"})
-        for name in ("first", "second")
+        generates(name, ns, name="clone", clone={"namespace": ns, "name": "source"}) for name in ("first", "second")
     )
     site.put(source)
     site.enact(first)
@@ -373,11 +292,7 @@ def test_a_later_policy_lists_old_clones(site, ns):
     replica.proxy.heal()
     site.enact(second)
     site.patch(source, {"data": V2})
-    becomes(
-        "the old clone is listed",
-        lambda: backlog(site, "unclaimed"),
-        [f"ConfigMap {ns}/clone"],
-    )
+    becomes("the old clone is listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/clone"])
     [clone] = require("the listed clone", lambda: listed_items(site, "unclaimed"))
     site.kubectl(*shlex.split(clone["command"])[1:])
     becomes(
@@ -389,21 +304,11 @@ def test_a_later_policy_lists_old_clones(site, ns):
 
 def test_labels_on_another_kind_start_no_rule(site, ns):
     site.put(account("a", ns), thing("Secret", "source", ns))
-    site.put(
-        generates("p", ns, kind="Secret", clone={"namespace": ns, "name": "source"})
-    )
+    site.put(generates("p", ns, kind="Secret", clone={"namespace": ns, "name": "source"}))
     labelled = as_kyverno(site, "p", site.get(account("a", ns)), "note", ns)
     replica = start(site)
     site.patch(labelled, {"metadata": {"labels": {LABEL + "source-uid": "gone"}}})
     settle(replica, timers=1)
-    check(
-        "nothing is cloned",
-        not writes(replica, f"/namespaces/{ns}/secrets"),
-        replica.log()[-1000:],
-    )
+    check("nothing is cloned", not writes(replica, f"/namespaces/{ns}/secrets"), replica.log()[-1000:])
     site.patch(account("a", ns), account("a", ns, edit="x"))
-    becomes(
-        "until a request matches the rule",
-        lambda: bool(stored(site, thing("Secret", "p-a", ns))),
-        True,
-    )
+    becomes("until a request matches the rule", lambda: bool(stored(site, thing("Secret", "p-a", ns))), True)

@@ -5,18 +5,7 @@ import json
 from safety.objects import CEL, RBAC, grant, rules, thing
 from stage import check, require
 
-from background.common import (
-    account,
-    backlog,
-    becomes,
-    data_of,
-    generates,
-    settle,
-    start,
-    stop,
-    stored,
-    uid_of,
-)
+from background.common import account, backlog, becomes, data_of, generates, settle, start, stop, stored, uid_of
 from background.overflowing import await_failure
 from background.permitting import is_deleted
 from background.reporting import audit, results
@@ -28,15 +17,9 @@ def test_cleanup_spares_exempt_objects(site, ns):
     stale = {"stale": "yes"}
     webhooks = {
         selector: {"matchExpressions": [{"key": key, "operator": "DoesNotExist"}]}
-        for selector, key in (
-            ("namespaceSelector", "system"),
-            ("objectSelector", "skip"),
-        )
+        for selector, key in (("namespaceSelector", "system"), ("objectSelector", "skip"))
     }
-    goes = [
-        thing("Namespace", "selected", labels=stale),
-        thing("ConfigMap", "plain", ns, labels=stale),
-    ]
+    goes = [thing("Namespace", "selected", labels=stale), thing("ConfigMap", "plain", ns, labels=stale)]
     stays = [
         thing("Namespace", "unselected", labels=stale | {"system": "yes"}),
         thing("ConfigMap", "inside", "unselected", labels=stale),
@@ -45,9 +28,7 @@ def test_cleanup_spares_exempt_objects(site, ns):
     ]
     exception = {
         "policyRefs": [{"name": "tidy", "kind": "DeletingPolicy"}],
-        "matchConditions": [
-            {"name": "named", "expression": "object.metadata.name == 'excepted'"}
-        ],
+        "matchConditions": [{"name": "named", "expression": "object.metadata.name == 'excepted'"}],
     }
     match = rules() | {"objectSelector": {"matchLabels": stale}}
     match["resourceRules"][0]["resources"].append("namespaces")
@@ -94,12 +75,7 @@ def test_a_removed_file_or_an_exclusion_deletes_nothing(site, ns):
     (folder / "removed.yaml").unlink()
     policy["spec"]["rules"][0]["generate"]["data"]["data"] = V2
     (folder / "loaded.yaml").write_text(json.dumps(policy))
-    replica = start(
-        site,
-        f"--policies={folder}",
-        "--exclude-namespaces=left-out",
-        "--deletion-grace-period=0s",
-    )
+    replica = start(site, f"--policies={folder}", "--exclude-namespaces=left-out", "--deletion-grace-period=0s")
     require(
         "the object of the excluded trigger to be listed",
         lambda: f"ConfigMap {ns}/loaded-out" in backlog(site, "unclaimed"),
@@ -180,19 +156,12 @@ def test_reports_of_another_tool_stay(site, ns):
 
     taken = thing("ConfigMap", "taken", ns)
     site.put(taken, thing("ConfigMap", "free", ns), audit(ns))
-    theirs = [
-        report(uid_of(site, taken), "taken", "scanner"),
-        report("orphan", "gone", "scanner"),
-    ]
+    theirs = [report(uid_of(site, taken), "taken", "scanner"), report("orphan", "gone", "scanner")]
     site.put(*theirs)
     replica = start(site)
     await_failure(replica, f"{ns}/taken", "belongs to another tool")
     untouched = {"taken": ["warn"], "gone": ["warn"]}
-    becomes(
-        "only a free name gets a report",
-        lambda: results(site, ns),
-        untouched | {"free": ["pass"]},
-    )
+    becomes("only a free name gets a report", lambda: results(site, ns), untouched | {"free": ["pass"]})
 
     # The tool takes an orphan over just as the leader is about to delete it.
     claimed = report("claimed", "also-gone", "kyverno")
@@ -204,9 +173,7 @@ def test_reports_of_another_tool_stay(site, ns):
     replica.proxy.heal()
     site.put(report("ours", "gone-too", "kyverno"))
     site.remove(audit(ns))
-    require(
-        "our reports to go", lambda: not results(site, ns).keys() & {"free", "gone-too"}
-    )
+    require("our reports to go", lambda: not results(site, ns).keys() & {"free", "gone-too"})
     settle(replica)
     found = results(site, ns)
     check("theirs stay", found == untouched | {"also-gone": ["warn"]}, found)

@@ -17,27 +17,16 @@ def test_a_failing_kind_stops_no_other_scan(site, ns):
         validating("maps", match=live, validationActions=["Audit"]),
         validating("limits", match=rules("limitranges"), validationActions=["Audit"]),
     )
-    replica = site.replica(
-        "--controllers=reports", "--shutdown-delay=0s", "--resync-interval=1s"
-    )
+    replica = site.replica("--controllers=reports", "--shutdown-delay=0s", "--resync-interval=1s")
     becomes("the first scan", lambda: results(site, ns), {"l": ["fail"]})
     replica.proxy.fail("/limitranges?limit", 500)
-    require(
-        "a scan that fails",
-        lambda: replica.metric("portcullis_controller_scan_problems"),
-    )
+    require("a scan that fails", lambda: replica.metric("portcullis_controller_scan_problems"))
     replica.proxy.fail("/limitranges?limit", "hang")
     # Only the periodic scan notices the labels of a Namespace.
     site.patch(thing("Namespace", ns), {"metadata": {"labels": {"stage": "live"}}})
-    becomes(
-        "the other kind is scanned again", lambda: results(site, ns).get("c"), ["fail"]
-    )
+    becomes("the other kind is scanned again", lambda: results(site, ns).get("c"), ["fail"])
     replica.proxy.heal()
-    becomes(
-        "the kind recovers",
-        lambda: replica.metric("portcullis_controller_scan_problems"),
-        0,
-    )
+    becomes("the kind recovers", lambda: replica.metric("portcullis_controller_scan_problems"), 0)
 
 
 def test_a_pause_keeps_work_only_for_what_exists(site, ns):
@@ -55,9 +44,7 @@ def test_a_pause_keeps_work_only_for_what_exists(site, ns):
     site.enact(validating("later", match=rules("limitranges")))
     pause(site, replica, position="on")
     becomes(
-        "a result outlives the policies that it was found with",
-        lambda: results(site, ns),
-        {"stays": ["pass", "pass"]},
+        "a result outlives the policies that it was found with", lambda: results(site, ns), {"stays": ["pass", "pass"]}
     )
 
 
@@ -67,10 +54,7 @@ def test_a_deleted_namespace_is_no_lost_work(site, ns):
         site.put(thing("ConfigMap", name, ns))
         require(
             "the write",
-            lambda: any(
-                verb == "POST" and "policyreports" in target
-                for verb, target in replica.proxy.calls[first:]
-            ),
+            lambda: any(verb == "POST" and "policyreports" in target for verb, target in replica.proxy.calls[first:]),
         )
         settle(replica)
         return replica.metric("portcullis_controller_dropped_total")

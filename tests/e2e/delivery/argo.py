@@ -48,11 +48,7 @@ def errors(application: Object) -> str:
     """Why the comparison or the last sync of its present values has failed."""
     status = application.get("status", {})
     sync = status.get("operationState", {}).get("syncResult", {})
-    results = (
-        sync.get("resources", [])
-        if sync.get("source") == application["spec"]["source"]
-        else []
-    )
+    results = sync.get("resources", []) if sync.get("source") == application["spec"]["source"] else []
     return " | ".join(
         [
             one["message"]
@@ -75,10 +71,10 @@ def is_deployed(application: Object) -> bool:
 
 def is_synced(application: Object) -> bool:
     status = application["status"]
-    return "operation" not in application and (
-        status["sync"]["status"],
-        status["health"]["status"],
-    ) == ("Synced", "Healthy")
+    return "operation" not in application and (status["sync"]["status"], status["health"]["status"]) == (
+        "Synced",
+        "Healthy",
+    )
 
 
 class ArgoCD:
@@ -86,9 +82,7 @@ class ArgoCD:
         self.cluster, self.folder = cluster, cluster.work / "git"
         self.heads: dict[str, str] = {}  # the last commit of each repository, by URL
 
-    def application(
-        self, name: str, namespace: str, values: Object | None = None
-    ) -> Object:
+    def application(self, name: str, namespace: str, values: Object | None = None) -> Object:
         """The manual's example, for the repository `name`. With `values`, that holds a chart."""
         made = example()
         made["metadata"]["name"] = name
@@ -104,22 +98,12 @@ class ArgoCD:
 
     def commit(self, repository: str) -> None:
         folder = self.folder / repository
-        git = (
-            "git",
-            "-C",
-            str(folder),
-            "-c",
-            "user.name=test",
-            "-c",
-            "user.email=test@example.com",
-        )
+        git = ("git", "-C", str(folder), "-c", "user.name=test", "-c", "user.email=test@example.com")
         self.cluster.run(*git, "init", "--initial-branch=main")
         self.cluster.run(*git, "add", "--all", "--force")
         if self.cluster.run(*git, "status", "--porcelain"):
             self.cluster.run(*git, "commit", "--message=Change")
-        self.heads[folder.as_uri()] = self.cluster.run(
-            *git, "rev-parse", "HEAD"
-        ).strip()
+        self.heads[folder.as_uri()] = self.cluster.run(*git, "rev-parse", "HEAD").strip()
 
     def push_chart(self, repository: str, chart: pathlib.Path) -> None:
         target = self.folder / repository / example()["spec"]["source"]["path"]
@@ -131,18 +115,14 @@ class ArgoCD:
         """Argo CD learns of the commit in `wait`, or after some minutes."""
         (self.folder / repository).mkdir(parents=True, exist_ok=True)
         for name, objects in files.items():
-            (self.folder / repository / f"{name}.yaml").write_text(
-                yaml.safe_dump_all(objects)
-            )
+            (self.folder / repository / f"{name}.yaml").write_text(yaml.safe_dump_all(objects))
         self.commit(repository)
 
     def declare(self, **files: list[Object]) -> None:
         """Commits files of Applications, and returns when the root has applied and pruned them."""
         self.push("root", **files)
         root = self.application("root", HOME)
-        root["spec"]["syncPolicy"] = {
-            "automated": {"prune": True, "selfHeal": True, "allowEmpty": True}
-        }
+        root["spec"]["syncPolicy"] = {"automated": {"prune": True, "selfHeal": True, "allowEmpty": True}}
         del root["metadata"]["annotations"]
         self.cluster.call("POST", APPLICATIONS, root)
         self.wait("root")
@@ -154,12 +134,7 @@ class ArgoCD:
         answer = self.cluster.request("PATCH", f"{APPLICATIONS}/{name}", patch)
         assert answer.allowed, answer
 
-    def wait(
-        self,
-        name: str,
-        condition: Callable[[Object], object] = is_synced,
-        refresh: str = "normal",
-    ) -> Object:
+    def wait(self, name: str, condition: Callable[[Object], object] = is_synced, refresh: str = "normal") -> Object:
         """Returns the Application once its status is about the last commit, and meets the condition."""
         request = "argocd.argoproj.io/refresh"
         self.patch(name, {"metadata": {"annotations": {request: refresh}}})
@@ -169,10 +144,7 @@ class ArgoCD:
             nonlocal seen
             time.sleep(0.5)
             seen = self.get(name)
-            sync, source = (
-                seen.get("status", {}).get("sync", {}),
-                seen["spec"]["source"],
-            )
+            sync, source = (seen.get("status", {}).get("sync", {}), seen["spec"]["source"])
             return (
                 request not in seen["metadata"].get("annotations", {})
                 and sync.get("comparedTo", {}).get("source") == source
@@ -181,12 +153,8 @@ class ArgoCD:
             )
 
         if not eventually(is_there, PATIENCE):
-            (path := self.cluster.work / f"application-{name}.yaml").write_text(
-                yaml.safe_dump(seen)
-            )
-            sys.exit(
-                f"the Application {name} is not as expected; see {path}. {errors(seen)}"
-            )
+            (path := self.cluster.work / f"application-{name}.yaml").write_text(yaml.safe_dump(seen))
+            sys.exit(f"the Application {name} is not as expected; see {path}. {errors(seen)}")
         return seen
 
     def terminate(self, name: str) -> None:
@@ -199,10 +167,7 @@ class ArgoCD:
                 self.cluster.call(
                     "PATCH",
                     f"{APPLICATIONS}/{name}",
-                    {
-                        "metadata": unchanged,
-                        "status": {"operationState": {"phase": "Terminating"}},
-                    },
+                    {"metadata": unchanged, "status": {"operationState": {"phase": "Terminating"}}},
                 )
             return "operation" not in now
 
@@ -218,17 +183,9 @@ def create_objects(cluster: WholeCluster, manifest: pathlib.Path) -> None:
     (path := cluster.work / "argocd.yaml").write_text(
         yaml.dump_all([thing("Namespace", HOME), *objects], Dumper=yaml.CSafeDumper)
     )
-    cluster.run(
-        "kubectl",
-        "create",
-        f"--namespace={HOME}",
-        "--validate=false",
-        f"--filename={path}",
-    )
+    cluster.run("kubectl", "create", f"--namespace={HOME}", "--validate=false", f"--filename={path}")
     cluster.call(
-        "PATCH",
-        f"/api/v1/namespaces/{HOME}/secrets/argocd-secret",
-        {"stringData": {"server.secretkey": "test"}},
+        "PATCH", f"/api/v1/namespaces/{HOME}/secrets/argocd-secret", {"stringData": {"server.secretkey": "test"}}
     )
     everything = {
         "sourceRepos": ["*"],
@@ -237,10 +194,7 @@ def create_objects(cluster: WholeCluster, manifest: pathlib.Path) -> None:
     }
     project = thing("AppProject", "default", HOME, VERSION, spec=everything)
     cluster.require(
-        "the project",
-        lambda: cluster.call(
-            "POST", f"/apis/{VERSION}/namespaces/{HOME}/appprojects", project
-        ),
+        "the project", lambda: cluster.call("POST", f"/apis/{VERSION}/namespaces/{HOME}/appprojects", project)
     )
 
 
@@ -250,22 +204,10 @@ def running(cluster: WholeCluster, directory: pathlib.Path) -> Iterator[ArgoCD]:
         sys.exit(f"{directory} lacks {', '.join(missing)}")
     create_objects(cluster, directory / "core-install.yaml")
     token = cluster.run(
-        "kubectl",
-        "create",
-        "token",
-        "argocd-application-controller",
-        f"--namespace={HOME}",
-        "--duration=24h",
+        "kubectl", "create", "token", "argocd-application-controller", f"--namespace={HOME}", "--duration=24h"
     )
     kubeconfig = cluster.write_kubeconfig(HOME, token.strip())
-    cluster.run(
-        "kubectl",
-        f"--kubeconfig={kubeconfig}",
-        "config",
-        "set-context",
-        "--current",
-        f"--namespace={HOME}",
-    )
+    cluster.run("kubectl", f"--kubeconfig={kubeconfig}", "config", "set-context", "--current", f"--namespace={HOME}")
     (data := cluster.work / HOME).mkdir()
     environment = [
         f"PATH={directory}:{pathlib.Path(find_helm()).parent}:{cluster.environment['PATH']}",
@@ -275,25 +217,12 @@ def running(cluster: WholeCluster, directory: pathlib.Path) -> Iterator[ArgoCD]:
         f"ARGOCD_ASK_PASS_SOCK={data}/ask-pass",
         *(
             f"{name}={data}"
-            for name in (
-                "TMPDIR",
-                "ARGOCD_TLS_DATA_PATH",
-                "ARGOCD_SSH_DATA_PATH",
-                "ARGOCD_PLUGINSOCKFILEPATH",
-            )
+            for name in ("TMPDIR", "ARGOCD_TLS_DATA_PATH", "ARGOCD_SSH_DATA_PATH", "ARGOCD_PLUGINSOCKFILEPATH")
         ),
     ]
-    commands = {
-        "redis": [str(directory / "redis-server"), "--bind", "127.0.0.1", "--save", ""]
-    }
+    commands = {"redis": [str(directory / "redis-server"), "--bind", "127.0.0.1", "--save", ""]}
     for name, flags in PROGRAMS.items():
-        commands[name] = [
-            "env",
-            *environment,
-            f"ARGOCD_BINARY_NAME={name}",
-            "argocd",
-            *flags,
-        ]
+        commands[name] = ["env", *environment, f"ARGOCD_BINARY_NAME={name}", "argocd", *flags]
     with contextlib.ExitStack() as stack:
         for name, command in commands.items():
             stack.enter_context(cluster.process(command, cluster.work / f"{name}.log"))

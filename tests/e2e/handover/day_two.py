@@ -19,10 +19,7 @@ EDITED = ("held", "Secret team-edited/password")
 def listed(cluster: WholeCluster) -> set[tuple[str, str]]:
     """The state and name of each object that does not follow its rule."""
     done = subprocess.run(
-        [stage.BINARY, "triggers", "list", "-o", "json"],
-        env=cluster.environment,
-        capture_output=True,
-        check=False,
+        [stage.BINARY, "triggers", "list", "-o", "json"], env=cluster.environment, capture_output=True, check=False
     )
     return {
         (item["state"], item["object"])
@@ -41,36 +38,22 @@ def edit_a_password(cluster: WholeCluster, stream: Stream) -> None:
 
 def pause(cluster: WholeCluster, is_paused: bool) -> None:
     def is_noticed() -> bool:
-        told = cluster.call("GET", f"{LEASES}/portcullis-controllers")["metadata"].get(
-            "annotations", {}
-        )
+        told = cluster.call("GET", f"{LEASES}/portcullis-controllers")["metadata"].get("annotations", {})
         return bool((told.get("portcullis/leader-is-paused") == "true") == is_paused)
 
     cluster.call(
         "PATCH",
         f"{LEASES}/portcullis",
-        {
-            "metadata": {
-                "annotations": {"portcullis/controllers": "off" if is_paused else None}
-            }
-        },
+        {"metadata": {"annotations": {"portcullis/controllers": "off" if is_paused else None}}},
     )
     cluster.require("the switch of the controllers", is_noticed)
 
 
 def restore(cluster: WholeCluster, stream: Stream, team: str) -> None:
     def saved(o: Object) -> Object:
-        return o | {
-            "metadata": {
-                key: o["metadata"][key] for key in ("name", "namespace", "labels")
-            }
-        }
+        return o | {"metadata": {key: o["metadata"][key] for key in ("name", "namespace", "labels")}}
 
-    backup = {
-        path: saved(o)
-        for path, o in list(stream.objects.items())
-        if o["metadata"]["namespace"] == team
-    }
+    backup = {path: saved(o) for path, o in list(stream.objects.items()) if o["metadata"]["namespace"] == team}
     stream.deleted.append(team)
     cluster.call("DELETE", f"/api/v1/namespaces/{team}")
     cluster.require(
@@ -82,21 +65,13 @@ def restore(cluster: WholeCluster, stream: Stream, team: str) -> None:
     )
     stream.deleted.remove(team)
     pause(cluster, True)
-    uid = cluster.call("POST", "/api/v1/namespaces", thing("Namespace", team))[
-        "metadata"
-    ]["uid"]
+    uid = cluster.call("POST", "/api/v1/namespaces", thing("Namespace", team))["metadata"]["uid"]
     for path, o in backup.items():
         cluster.call("POST", path.rpartition("/")[0], o)
     pause(cluster, False)
     password = f"/api/v1/namespaces/{team}/secrets/password"
-    cluster.require(
-        "the takeover",
-        lambda: uid in cluster.call("GET", password)["metadata"]["labels"].values(),
-    )
-    check(
-        "a restored password stays",
-        cluster.call("GET", password)["data"] == backup[password]["data"],
-    )
+    cluster.require("the takeover", lambda: uid in cluster.call("GET", password)["metadata"]["labels"].values())
+    check("a restored password stays", cluster.call("GET", password)["data"] == backup[password]["data"])
 
 
 def play(cluster: WholeCluster, stream: Stream) -> None:
@@ -105,25 +80,17 @@ def play(cluster: WholeCluster, stream: Stream) -> None:
     before, (restored, excluded) = listed(cluster), stream.teams[-2:]
     restore(cluster, stream, restored)
     stream.level += 1
-    cluster.call(
-        "PATCH",
-        "/api/v1/namespaces/sources/configmaps/shared",
-        {"data": {"level": str(stream.level)}},
-    )
+    cluster.call("PATCH", "/api/v1/namespaces/sources/configmaps/shared", {"data": {"level": str(stream.level)}})
     stream.check_generated(stage.PATIENCE)
 
     policy = material.for_teams("settings", data={"data": {"level": "2"}})
-    policy["spec"]["rules"][0]["exclude"] = {
-        "any": [{"resources": {"names": [excluded]}}]
-    }
+    policy["spec"]["rules"][0]["exclude"] = {"any": [{"resources": {"names": [excluded]}}]}
     cluster.call("DELETE", f"{POLICIES}/settings")
     cluster.call("POST", POLICIES, policy)
     settings = f"/api/v1/namespaces/{restored}/configmaps/settings"
     check(
         "a restored object follows the recreated policy",
-        eventually(
-            lambda: stream.objects[settings]["data"] == {"level": "2"}, stage.PATIENCE
-        ),
+        eventually(lambda: stream.objects[settings]["data"] == {"level": "2"}, stage.PATIENCE),
     )
     due = {("deleting", f"ConfigMap {excluded}/settings")}
     check(

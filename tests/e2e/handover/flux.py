@@ -22,7 +22,12 @@ from whole_cluster.installation import CHART, WholeCluster
 
 HOME = "flux-system"
 SOURCES, KUSTOMIZE, HELM = "source.toolkit.fluxcd.io/v1", "kustomize.toolkit.fluxcd.io/v1", "helm.toolkit.fluxcd.io/v2"
-PLURALS = {"GitRepository": "gitrepositories", "HelmChart": "helmcharts", "Kustomization": "kustomizations", "HelmRelease": "helmreleases"}
+PLURALS = {
+    "GitRepository": "gitrepositories",
+    "HelmChart": "helmcharts",
+    "Kustomization": "kustomizations",
+    "HelmRelease": "helmreleases",
+}
 CHARTED_POLICY = classic("from-chart", match={"namespaces": ["stream"], "names": ["never"]})
 
 
@@ -32,13 +37,36 @@ def address(o: Object) -> str:
 
 def kustomization(name: str) -> Object:
     """Of the repository with the same name."""
-    return thing("Kustomization", name, HOME, KUSTOMIZE, spec={"interval": "1h", "retryInterval": "5s", "prune": True, "sourceRef": {"kind": "GitRepository", "name": name}})
+    return thing(
+        "Kustomization",
+        name,
+        HOME,
+        KUSTOMIZE,
+        spec={
+            "interval": "1h",
+            "retryInterval": "5s",
+            "prune": True,
+            "sourceRef": {"kind": "GitRepository", "name": name},
+        },
+    )
 
 
 def release(name: str, namespace: str, values: Object) -> Object:
     """Of the chart with the same name."""
-    return thing("HelmRelease", name, HOME, HELM, spec={"interval": "30s", "releaseName": name, "targetNamespace": namespace, "values": values,
-                                                        "chartRef": {"kind": "HelmChart", "name": name}, "driftDetection": {"mode": "enabled"}})
+    return thing(
+        "HelmRelease",
+        name,
+        HOME,
+        HELM,
+        spec={
+            "interval": "30s",
+            "releaseName": name,
+            "targetNamespace": namespace,
+            "values": values,
+            "chartRef": {"kind": "HelmChart", "name": name},
+            "driftDetection": {"mode": "enabled"},
+        },
+    )
 
 
 def archive(files: dict[str, str]) -> bytes:
@@ -66,9 +94,26 @@ class Flux:
         (self.folder / digest).write_bytes(content)
         self.cluster.call("POST", address(source).rpartition("/")[0], source)
         now, revision = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()), revision or f"main@sha1:{digest[:40]}"
-        status = {"observedGeneration": 1,
-                  "conditions": [{"type": "Ready", "status": "True", "reason": "Succeeded", "message": "", "lastTransitionTime": now, "observedGeneration": 1}],
-                  "artifact": {"path": digest, "url": f"http://127.0.0.1:{self.port}/{digest}", "revision": revision, "digest": f"sha256:{digest}", "lastUpdateTime": now}}
+        status = {
+            "observedGeneration": 1,
+            "conditions": [
+                {
+                    "type": "Ready",
+                    "status": "True",
+                    "reason": "Succeeded",
+                    "message": "",
+                    "lastTransitionTime": now,
+                    "observedGeneration": 1,
+                }
+            ],
+            "artifact": {
+                "path": digest,
+                "url": f"http://127.0.0.1:{self.port}/{digest}",
+                "revision": revision,
+                "digest": f"sha256:{digest}",
+                "lastUpdateTime": now,
+            },
+        }
         answer = self.cluster.request("PATCH", address(source) + "/status", {"status": status})
         assert answer.allowed, answer
         return revision
@@ -82,14 +127,22 @@ class Flux:
         self.publish_chart(name, (self.folder / f"{name}-1.0.0.tgz").read_bytes())
 
     def push(self, name: str, objects: list[Object]) -> str:
-        source = thing("GitRepository", name, HOME, SOURCES, spec={"url": f"https://git.example.com/{name}", "interval": "1h"})
+        source = thing(
+            "GitRepository", name, HOME, SOURCES, spec={"url": f"https://git.example.com/{name}", "interval": "1h"}
+        )
         return self.publish(source, archive({"all.yaml": yaml.safe_dump_all(objects)}))
 
     def ready(self, o: Object) -> str:
-        """"True" or "False" once its controller has dealt with the current spec."""
+        """ "True" or "False" once its controller has dealt with the current spec."""
         stored = self.cluster.call("GET", address(o))
-        return next((one["status"] for one in stored.get("status", {}).get("conditions", [])
-                     if one["type"] == "Ready" and one["observedGeneration"] == stored["metadata"]["generation"]), "Unknown")
+        return next(
+            (
+                one["status"]
+                for one in stored.get("status", {}).get("conditions", [])
+                if one["type"] == "Ready" and one["observedGeneration"] == stored["metadata"]["generation"]
+            ),
+            "Unknown",
+        )
 
     def commit(self, expected: str = "True", **files: list[Object]) -> None:
         """Replaces these files; an empty one is removed. Returns when what they deploy has the `expected` readiness."""
@@ -97,15 +150,29 @@ class Flux:
         revision = self.push("cluster", [o for objects in self.tree.values() for o in objects])
         root = kustomization("cluster")
         self.cluster.call("POST", address(root).rpartition("/")[0], root)
-        self.cluster.require("the commit", lambda: self.cluster.call("GET", address(root)).get("status", {}).get("lastAppliedRevision") == revision)
-        for o in (o for objects in files.values() for o in objects if o["kind"] in PLURALS and not o["spec"].get("suspend")):
-            self.cluster.require(f"{o['kind']} {o['metadata']['name']}", lambda o=o: self.ready(o) == expected or time.sleep(0.5))
+        self.cluster.require(
+            "the commit",
+            lambda: self.cluster.call("GET", address(root)).get("status", {}).get("lastAppliedRevision") == revision,
+        )
+        for o in (
+            o for objects in files.values() for o in objects if o["kind"] in PLURALS and not o["spec"].get("suspend")
+        ):
+            self.cluster.require(
+                f"{o['kind']} {o['metadata']['name']}", lambda o=o: self.ready(o) == expected or time.sleep(0.5)
+            )
 
     def commit_policies(self, objects: list[Object]) -> None:
         """Those objects in a Kustomization, and one more policy in a chart."""
         self.push("policies", objects)
-        self.publish_chart("policies", archive({"policies/Chart.yaml": "{apiVersion: v2, name: policies, version: 1.0.0}",
-                                                "policies/templates/policy.yaml": yaml.safe_dump(CHARTED_POLICY)}))
+        self.publish_chart(
+            "policies",
+            archive(
+                {
+                    "policies/Chart.yaml": "{apiVersion: v2, name: policies, version: 1.0.0}",
+                    "policies/templates/policy.yaml": yaml.safe_dump(CHARTED_POLICY),
+                }
+            ),
+        )
         self.commit(policies=[kustomization("policies"), release("policies", HOME, {})])
 
 
@@ -115,13 +182,23 @@ def running(cluster: WholeCluster, directory: pathlib.Path, kyverno_chart: pathl
     folder.mkdir()
     cluster.run("kubectl", "create", f"--filename={directory}/crds")
     cluster.run("kubectl", "create", "namespace", HOME)
-    cluster.require("Flux's kinds", lambda: all(cluster.call("GET", f"/apis/{group}") for group in (SOURCES, KUSTOMIZE, HELM)))
+    cluster.require(
+        "Flux's kinds", lambda: all(cluster.call("GET", f"/apis/{group}") for group in (SOURCES, KUSTOMIZE, HELM))
+    )
     with contextlib.ExitStack() as stack:
-        files = stack.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(QuietFiles, directory=str(folder))))
+        files = stack.enter_context(
+            http.server.ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(QuietFiles, directory=str(folder)))
+        )
         threading.Thread(target=files.serve_forever, daemon=True).start()
         stack.callback(files.shutdown)
         for name in ("kustomize-controller", "helm-controller"):
-            command = [str(directory / name), "--metrics-addr=0", "--health-addr=0", "--requeue-dependency=2s", "--max-retry-delay=5s"]
+            command = [
+                str(directory / name),
+                "--metrics-addr=0",
+                "--health-addr=0",
+                "--requeue-dependency=2s",
+                "--max-retry-delay=5s",
+            ]
             stack.enter_context(cluster.process(command, cluster.work / f"{name}.log"))
         flux = Flux(cluster, folder, files.server_port)
         flux.package("kyverno", kyverno_chart)

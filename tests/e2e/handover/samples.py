@@ -31,7 +31,11 @@ class Samples:
         """Before the policies, which may forbid them."""
         for namespace in self.policies:
             self.cluster.call("POST", "/api/v1/namespaces", thing("Namespace", namespace))
-            self.cluster.call("POST", manifests.collection("Deployment", namespace), manifests.workload("Deployment", namespace, manifests.plain(), 1))
+            self.cluster.call(
+                "POST",
+                manifests.collection("Deployment", namespace),
+                manifests.workload("Deployment", namespace, manifests.plain(), 1),
+            )
 
     def documents(self) -> list[Object]:
         return [policy.confined(namespace, enforces=True) for namespace, policy in self.policies.items()]
@@ -40,13 +44,17 @@ class Samples:
         found = {}
         for namespace, policy in self.policies.items():
             deployments = manifests.collection("Deployment", namespace)
-            found[namespace, "label"] = outcome(self.cluster, "PATCH", deployments + "/web", {"metadata": {"labels": {"new": "yes"}}})
+            found[namespace, "label"] = outcome(
+                self.cluster, "PATCH", deployments + "/web", {"metadata": {"labels": {"new": "yes"}}}
+            )
             variants = policy.pair or policy.variants()[1:] or policy.variants()
             for number, variant in enumerate((variants[0], variants[-1])):  # a good one and a bad one, by their names
                 workload = manifests.workload("Deployment", namespace, variant, 1)
                 workload["metadata"]["name"] = "new"
                 found[namespace, f"Deployment {number}"] = outcome(self.cluster, "POST", deployments, workload)
-                found[namespace, f"Pod {number}"] = outcome(self.cluster, "POST", manifests.collection("Pod", namespace), manifests.pod_of(workload))
+                found[namespace, f"Pod {number}"] = outcome(
+                    self.cluster, "POST", manifests.collection("Pod", namespace), manifests.pod_of(workload)
+                )
         return found
 
     def compare(self, before: dict[tuple[str, str], Object], plan: Object) -> None:
@@ -55,8 +63,13 @@ class Samples:
         different = [key for key in before if before[key] | {"message": ""} != after[key] | {"message": ""}]
         for namespace, request in different:
             policy = self.policies[namespace]
-            check(f"the plan names {policy.name}, which treats {request} differently", policy.confined(namespace, True)["metadata"]["name"] in named,
-                  f"Kyverno: {json.dumps(before[namespace, request])[:1400]}\nPortcullis: {json.dumps(after[namespace, request])[:1400]}")
+            check(
+                f"the plan names {policy.name}, which treats {request} differently",
+                policy.confined(namespace, True)["metadata"]["name"] in named,
+                f"Kyverno: {json.dumps(before[namespace, request])[:1400]}\nPortcullis: {json.dumps(after[namespace, request])[:1400]}",
+            )
         if before:
-            print(f"{len(before)} sample requests, {sum('rejected' in one for one in before.values())} rejected by Kyverno, {len(different)} with another outcome: "
-                  f"{sorted({self.policies[namespace].name for namespace, _ in different})}")
+            print(
+                f"{len(before)} sample requests, {sum('rejected' in one for one in before.values())} rejected by Kyverno, {len(different)} with another outcome: "
+                f"{sorted({self.policies[namespace].name for namespace, _ in different})}"
+            )

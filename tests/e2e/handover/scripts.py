@@ -31,17 +31,28 @@ OWN_VALUES = {"replicas": 1, "autoscaling": {"enabled": False}, "arguments": ["-
 class Scripts:
     def __init__(self, cluster: WholeCluster, patience: int) -> None:
         self.cluster, self.patience = cluster, patience
-        self.folder, self.commands, tools = cluster.work / "migration", cluster.work / "commands", cluster.work / "shims"
+        self.folder, self.commands, tools = (
+            cluster.work / "migration",
+            cluster.work / "commands",
+            cluster.work / "shims",
+        )
         tools.mkdir()
         for name, program in {"kubectl": f"{cluster.binaries}/kubectl", "helm": find_helm()}.items():
             (tools / name).write_text(SHIM.format(program=program))
             (tools / name).chmod(0o755)
-        self.environment = cluster.environment | {"PATH": f"{tools}:{cluster.environment['PATH']}", "PORTCULLIS": os.path.abspath(stage.BINARY),
-                                                  "COMMANDS": str(self.commands), "MIGRATE_TIMEOUT": f"{patience}s",
-                                                  "MIGRATE_ACCEPT_NEW_VALUES": "yes", "MIGRATE_ACCEPT_CHANGES": "yes"}
+        self.environment = cluster.environment | {
+            "PATH": f"{tools}:{cluster.environment['PATH']}",
+            "PORTCULLIS": os.path.abspath(stage.BINARY),
+            "COMMANDS": str(self.commands),
+            "MIGRATE_TIMEOUT": f"{patience}s",
+            "MIGRATE_ACCEPT_NEW_VALUES": "yes",
+            "MIGRATE_ACCEPT_CHANGES": "yes",
+        }
 
     def migrate(self, *words: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run([stage.BINARY, "migrate", *words], env=self.cluster.environment, capture_output=True, text=True, check=False)
+        return subprocess.run(
+            [stage.BINARY, "migrate", *words], env=self.cluster.environment, capture_output=True, text=True, check=False
+        )
 
     def plan(self, has_defaults: bool) -> Object:
         done = self.migrate("plan", "-o", str(self.folder), f"--chart={CHART}", "--image=portcullis")
@@ -67,8 +78,14 @@ class Scripts:
         log = self.cluster.work / "scripts.log"
         with open(log, "a") as out:
             print(f"==== {time.strftime('%T')} {name}", file=out, flush=True)
-            script = subprocess.Popen(["bash", self.folder / name], env=self.environment | {"STOP_AFTER": str(stop_after)}, stdin=subprocess.DEVNULL,
-                                      stdout=out, stderr=out, start_new_session=True)
+            script = subprocess.Popen(
+                ["bash", self.folder / name],
+                env=self.environment | {"STOP_AFTER": str(stop_after)},
+                stdin=subprocess.DEVNULL,
+                stdout=out,
+                stderr=out,
+                start_new_session=True,
+            )
         try:
             status = script.wait(4 * self.patience)
         finally:

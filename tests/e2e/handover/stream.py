@@ -19,12 +19,19 @@ SLOW_TEAM = "team-slow"
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/portcullis/leases"
 HAND_OVER = 20  # seconds before and after a change of leader in which Portcullis may not see a deletion
 KEPT_TEAMS = 6  # every second older one is deleted
-WATCHED = ("/api/v1/configmaps", "/api/v1/secrets", "/apis/rbac.authorization.k8s.io/v1/rolebindings", "/apis/networking.k8s.io/v1/networkpolicies")
+WATCHED = (
+    "/api/v1/configmaps",
+    "/api/v1/secrets",
+    "/apis/rbac.authorization.k8s.io/v1/rolebindings",
+    "/apis/networking.k8s.io/v1/networkpolicies",
+)
 
 
 def covers(whole: object, part: object) -> bool:
     if isinstance(part, dict):
-        return isinstance(whole, dict) and all(key in whole and covers(whole[key], value) for key, value in part.items())
+        return isinstance(whole, dict) and all(
+            key in whole and covers(whole[key], value) for key, value in part.items()
+        )
     return whole == part
 
 
@@ -49,7 +56,9 @@ class Stream(threading.Thread):
         cluster.follow(LEASES, self.on_lease)
         self.running, self.in_round = threading.Event(), threading.Lock()
         for collection in WATCHED:
-            cluster.follow(collection, lambda event, o, collection=collection: self.on_object(path_of(collection, o), event, o))
+            cluster.follow(
+                collection, lambda event, o, collection=collection: self.on_object(path_of(collection, o), event, o)
+            )
 
     def fault(self, kind: str, detail: object) -> None:
         self.faults.setdefault(kind, []).append(f"{time.strftime('%T')} {self.step}: {str(detail)[:300]}")
@@ -62,7 +71,11 @@ class Stream(threading.Thread):
 
     def left_over(self) -> set[str]:
         """The deleted Namespaces that may stay in the inventory. Portcullis holds a deletion whose cause no leader saw."""
-        return self.revived | {name for name, at in list(self.deleted_at.items()) if any(abs(at - change) < HAND_OVER for change in self.leader_changes)}
+        return self.revived | {
+            name
+            for name, at in list(self.deleted_at.items())
+            if any(abs(at - change) < HAND_OVER for change in self.leader_changes)
+        }
 
     def on_object(self, path: str, event: str, o: Object) -> None:
         if "generate.kyverno.io/policy-name" not in o["metadata"].get("labels", {}) and not path.endswith("/seen"):
@@ -71,7 +84,11 @@ class Stream(threading.Thread):
         if o["metadata"]["namespace"] == "inventory" and name in self.deleted:
             if event == "DELETED":
                 self.removed.add(name)
-            elif event == "ADDED" and name in self.removed and [entry["manager"] for entry in o["metadata"]["managedFields"]] == ["background-controller"]:
+            elif (
+                event == "ADDED"
+                and name in self.removed
+                and [entry["manager"] for entry in o["metadata"]["managedFields"]] == ["background-controller"]
+            ):
                 self.revived.add(name)
         if event == "DELETED":
             self.objects.pop(path, None)
@@ -80,7 +97,11 @@ class Stream(threading.Thread):
             return
         self.objects[path] = o
         # Kyverno draws new values whenever it looks at a trigger again.
-        writers = [entry["manager"] for entry in o["metadata"].get("managedFields", []) if "f:value" in entry.get("fieldsV1", {}).get("f:data", {})]
+        writers = [
+            entry["manager"]
+            for entry in o["metadata"].get("managedFields", [])
+            if "f:value" in entry.get("fieldsV1", {}).get("f:data", {})
+        ]
         if before and "/secrets/" in path and secret_value(before) != secret_value(o) and "portcullis" in writers:
             self.fault("changed", path)
 
@@ -101,20 +122,26 @@ class Stream(threading.Thread):
         valid = self.send("POST", MAPS + "?dryRun=All", thing("ConfigMap", "valid"))
         if valid and "marked" not in valid["metadata"].get("labels", {}):
             self.fault("unmutated", valid["metadata"])
-        if self.rounds % 8 == 0 and self.send("POST", "/api/v1/namespaces", thing("Namespace", name := f"team-{self.rounds // 8}")):
+        if self.rounds % 8 == 0 and self.send(
+            "POST", "/api/v1/namespaces", thing("Namespace", name := f"team-{self.rounds // 8}")
+        ):
             self.teams.append(name)
         if self.rounds % 16 == 4 and len(self.teams) > KEPT_TEAMS:
             self.deleted.append(self.teams.pop(-KEPT_TEAMS))
             self.deleted_at[self.deleted[-1]] = time.monotonic()
             self.send("DELETE", f"/api/v1/namespaces/{self.deleted[-1]}")
-        if self.rounds % 48 == 22 and self.send("PATCH", path_of("/api/v1/configmaps", SOURCE), {"data": {"level": str(self.level + 1)}}):
+        if self.rounds % 48 == 22 and self.send(
+            "PATCH", path_of("/api/v1/configmaps", SOURCE), {"data": {"level": str(self.level + 1)}}
+        ):
             self.level += 1
 
     def create_slow_team(self) -> None:
         held = thing("Namespace", SLOW_TEAM)
         held["metadata"]["finalizers"] = ["example.com/held"]
         self.send("POST", "/api/v1/namespaces", held)
-        self.cluster.require("its inventory", lambda: f"/api/v1/namespaces/inventory/configmaps/{SLOW_TEAM}" in self.objects)
+        self.cluster.require(
+            "its inventory", lambda: f"/api/v1/namespaces/inventory/configmaps/{SLOW_TEAM}" in self.objects
+        )
 
     def delete_slow_team(self) -> None:
         """It stays terminating, so the engine that comes next sees neither the request nor its end."""
@@ -144,7 +171,10 @@ class Stream(threading.Thread):
         """During the block, no generated object is about to be created, or to be deleted with its Namespace."""
         self.halt()
         self.check_generated(seconds)
-        self.cluster.require("the emptying of deleted Namespaces", lambda: not any(o["metadata"]["namespace"] in self.deleted for o in list(self.objects.values())))
+        self.cluster.require(
+            "the emptying of deleted Namespaces",
+            lambda: not any(o["metadata"]["namespace"] in self.deleted for o in list(self.objects.values())),
+        )
         yield
         self.running.set()
 
@@ -153,21 +183,39 @@ class Stream(threading.Thread):
         self.cluster.require("the stream", lambda: self.rounds >= target)
 
     def defects(self, teams: list[str], deleted: list[str], level: int) -> list[str]:
-        found = [f"{name} is still in the inventory" for name in set(deleted) - self.left_over() if f"/api/v1/namespaces/inventory/configmaps/{name}" in self.objects]
+        found = [
+            f"{name} is still in the inventory"
+            for name in set(deleted) - self.left_over()
+            if f"/api/v1/namespaces/inventory/configmaps/{name}" in self.objects
+        ]
         for name in set(teams) - set(self.deleted):
             for one in self.generated:
                 wanted = json.loads(json.dumps(one.has).replace('"{}"', json.dumps(name)))
                 if not covers(self.objects.get(one.path.format(name)), wanted):
                     found.append(f"{one.policy} has not generated for {name}")
-        return found + [f"{path} is stale" for path, o in list(self.objects.items())
-                        if path.endswith("/shared") and o["metadata"]["namespace"] not in self.deleted and int(o["data"]["level"]) < level]
+        return found + [
+            f"{path} is stale"
+            for path, o in list(self.objects.items())
+            if path.endswith("/shared")
+            and o["metadata"]["namespace"] not in self.deleted
+            and int(o["data"]["level"]) < level
+        ]
 
     def check_generated(self, seconds: float) -> None:
         """Everything that has been asked for until now."""
         asked = list(self.teams), list(self.deleted), self.level
-        check(f"{self.step}: no generated object is missing or stale", eventually(lambda: not self.defects(*asked), seconds), self.defects(*asked))
+        check(
+            f"{self.step}: no generated object is missing or stale",
+            eventually(lambda: not self.defects(*asked), seconds),
+            self.defects(*asked),
+        )
 
     def check_faults(self) -> None:
-        for kind, what in {"admitted": "no forbidden object is admitted", "rejected": "no valid request is rejected", "unmutated": "every valid object is mutated",
-                           "deleted": "no generated object is deleted", "changed": "Portcullis changes no random value"}.items():
+        for kind, what in {
+            "admitted": "no forbidden object is admitted",
+            "rejected": "no valid request is rejected",
+            "unmutated": "every valid object is mutated",
+            "deleted": "no generated object is deleted",
+            "changed": "Portcullis changes no random value",
+        }.items():
             check(what, kind not in self.faults, f"{len(self.faults.get(kind, []))} times: {self.faults.get(kind)}")

@@ -15,8 +15,11 @@ CONFIG = "/api/v1/namespaces/kyverno/configmaps/kyverno"
 SWEPT = [
     "/apis/kyverno.io/v1/clusterpolicies",
     "/apis/kyverno.io/v1/policies",
-    *(f"/apis/policies.kyverno.io/v1/{scope}{kind}policies"
-      for scope in ("", "namespaced") for kind in ("validating", "mutating", "generating", "imagevalidating")),
+    *(
+        f"/apis/policies.kyverno.io/v1/{scope}{kind}policies"
+        for scope in ("", "namespaced")
+        for kind in ("validating", "mutating", "generating", "imagevalidating")
+    ),
     *(f"/api/v1/namespaces/default/{kind}" for kind in ("pods", "configmaps", "secrets")),
     "/api/v1/namespaces",
 ]
@@ -25,8 +28,12 @@ SWEPT = [
 @contextlib.contextmanager
 def restored(cluster: ControlPlane) -> Iterator[None]:
     def present() -> list[str]:
-        return [path_of(collection, item) for collection in SWEPT for item in cluster.items(collection)
-                if not item["metadata"]["name"].startswith("chainsaw-")]
+        return [
+            path_of(collection, item)
+            for collection in SWEPT
+            for item in cluster.items(collection)
+            if not item["metadata"]["name"].startswith("chainsaw-")
+        ]
 
     before, config = set(present()), cluster.call("GET", CONFIG)
     yield
@@ -35,14 +42,21 @@ def restored(cluster: ControlPlane) -> Iterator[None]:
         cluster.call("DELETE", path)
     cluster.call("PUT", CONFIG, config | {"metadata": config["metadata"] | {"resourceVersion": ""}})
     cluster.write_kubeconfig("suite")
-    _ = eventually(lambda: not any(cluster.call("GET", path) for path in left), 15)  # some suites leave a finalizer that nobody removes
+    _ = eventually(
+        lambda: not any(cluster.call("GET", path) for path in left), 15
+    )  # some suites leave a finalizer that nobody removes
 
 
 def first_error(log: str) -> str:
     """The first failed operation, with chainsaw's diff."""
     error = re.search(r"\|([^|\n]*\| [A-Z]+ +)\| ERROR +\|(.*(?:\n(?!.*\| \d\d:).*){0,45})", log)
     text = " ".join(error.groups()) if error else log[-600:]
-    return "\n".join(line.removeprefix(" " * 8)[:400] for line in text.splitlines() if line.strip(" -") not in ("", "=== ERROR")) or "no output"
+    return (
+        "\n".join(
+            line.removeprefix(" " * 8)[:400] for line in text.splitlines() if line.strip(" -") not in ("", "=== ERROR")
+        )
+        or "no output"
+    )
 
 
 def hidden_admission(log: str) -> str:
@@ -50,7 +64,11 @@ def hidden_admission(log: str) -> str:
     write = r"\| (?:CREATE|PATCH) +\| OK .*\n.*"
     conflict = r"=== ERROR\n +Operation cannot be fulfilled on .*\n.*"
     found = re.search(write + write + conflict + r"\|([^|\n]*\| APPLY +)\| DONE +\|(.*)", log)
-    return f"{found[1]} {found[2]}\nthe object was admitted; the expected error was a later write conflict" if found else ""
+    return (
+        f"{found[1]} {found[2]}\nthe object was admitted; the expected error was a later write conflict"
+        if found
+        else ""
+    )
 
 
 def failing_step(error: str) -> str:
@@ -61,7 +79,11 @@ def failing_step(error: str) -> str:
 
 def shorten_sleeps(suite: pathlib.Path, seconds: float) -> None:
     test = suite / "chainsaw-test.yaml"
-    test.write_text(re.sub(r"(sleep:\s+duration: )(\d+)s", lambda found: f"{found[1]}{min(int(found[2]), seconds)}s", test.read_text()))
+    test.write_text(
+        re.sub(
+            r"(sleep:\s+duration: )(\d+)s", lambda found: f"{found[1]}{min(int(found[2]), seconds)}s", test.read_text()
+        )
+    )
 
 
 def play(cluster: ControlPlane, suite: str, timeout: int | None, server_log: pathlib.Path) -> str:

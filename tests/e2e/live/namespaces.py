@@ -17,7 +17,11 @@ STORED_AS = {"ingresses": "ingress", "replicationcontrollers": "controllers"}
 
 def stored_resources(namespace: str) -> set[str]:
     """The resources that have objects in the namespace. One call to etcd saves the API server about sixty."""
-    query = {"key": base64.b64encode(b"/registry/").decode(), "range_end": base64.b64encode(b"/registry0").decode(), "keys_only": True}
+    query = {
+        "key": base64.b64encode(b"/registry/").decode(),
+        "range_end": base64.b64encode(b"/registry0").decode(),
+        "keys_only": True,
+    }
     with contextlib.closing(http.client.HTTPConnection("127.0.0.1", PORTS.etcd)) as etcd:
         etcd.request("POST", "/v3/kv/range", json.dumps(query))
         keys = [base64.b64decode(entry["key"]).decode().split("/") for entry in json.load(etcd.getresponse())["kvs"]]
@@ -30,7 +34,12 @@ def collections_in(cluster: ControlPlane, namespace: str) -> list[str]:
     if not stored:
         return []
     urls: dict[tuple[str, str], str] = {}
-    for group in [group for root in ("/api", "/apis") for page in cluster.stream(root, DISCOVERY) for group in page.get("items", [])]:
+    for group in [
+        group
+        for root in ("/api", "/apis")
+        for page in cluster.stream(root, DISCOVERY)
+        for group in page.get("items", [])
+    ]:
         prefix = f"/apis/{group['metadata']['name']}" if group["metadata"].get("name") else "/api"
         for version in group["versions"]:
             for resource in version.get("resources", []):
@@ -42,7 +51,11 @@ def collections_in(cluster: ControlPlane, namespace: str) -> list[str]:
 
 def finish_namespace(cluster: ControlPlane, path: str, namespace: Object) -> None:
     """Empties a deleted Namespace without the real controller's five-second delay. That controller handles whatever remains."""
-    if "deletionTimestamp" not in namespace["metadata"] or namespace["status"].get("conditions") or not namespace["spec"].get("finalizers"):
+    if (
+        "deletionTimestamp" not in namespace["metadata"]
+        or namespace["status"].get("conditions")
+        or not namespace["spec"].get("finalizers")
+    ):
         return
     for _ in range(8):
         time.sleep(0.1)
@@ -55,4 +68,7 @@ def finish_namespace(cluster: ControlPlane, path: str, namespace: Object) -> Non
 
 
 def start(cluster: ControlPlane) -> None:
-    cluster.follow(NAMESPACES, lambda event, o: None if event == "DELETED" else finish_namespace(cluster, path_of(NAMESPACES, o), o))
+    cluster.follow(
+        NAMESPACES,
+        lambda event, o: None if event == "DELETED" else finish_namespace(cluster, path_of(NAMESPACES, o), o),
+    )

@@ -13,7 +13,9 @@ class Release:
     def __init__(self, cluster: WholeCluster, corpus: pathlib.Path, own_crds: bool) -> None:
         self.cluster = cluster
         crds = [] if own_crds else (corpus / "crds").rglob("*.yaml")
-        cluster.run("kubectl", "create", "--validate=false", *(f"--filename={path}" for path in [*crds, HERE / "kyverno.yaml"]))
+        cluster.run(
+            "kubectl", "create", "--validate=false", *(f"--filename={path}" for path in [*crds, HERE / "kyverno.yaml"])
+        )
         cluster.install(f"--values={HERE}/values.yaml")
         for role in ("view", "portcullis-aggregated-admission"):  # policies ask what this account may do
             cluster.bind(role, "User", "system:serviceaccount:kyverno:kyverno-admission-controller")
@@ -22,6 +24,14 @@ class Release:
 
     def use_flags(self, wanted: tuple[str, ...], extra: list[str]) -> None:
         """Rolls the server out with the chart's flags, `extra`, and those of `wanted` that it has."""
-        arguments = [*self.containers[0]["args"], *(flag for flag in wanted if flag.split("=")[0] in self.usage), *extra]
-        self.cluster.call("PATCH", DEPLOYMENT, {"spec": {"template": {"spec": {"containers": [self.containers[0] | {"args": arguments}]}}}})
+        arguments = [
+            *self.containers[0]["args"],
+            *(flag for flag in wanted if flag.split("=")[0] in self.usage),
+            *extra,
+        ]
+        self.cluster.call(
+            "PATCH",
+            DEPLOYMENT,
+            {"spec": {"template": {"spec": {"containers": [self.containers[0] | {"args": arguments}]}}}},
+        )
         self.cluster.wait_for_rollout()

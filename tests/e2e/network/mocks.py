@@ -39,17 +39,13 @@ def drop_packets(target: Any) -> None:
 class Relay:
     """Stands in front of a real server on loopback. With `tls` it ends TLS, so that it can stall in the middle of an answer."""
 
-    def __init__(
-        self, addresses: list[str], port: int, target: int, tls: ssl.SSLContext | None
-    ) -> None:
+    def __init__(self, addresses: list[str], port: int, target: int, tls: ssl.SSLContext | None) -> None:
         self.addresses, self.port, self.target, self.tls = addresses, port, target, tls
         self.onward_tls: ssl.SSLContext | None = None
         self.is_proxy = False
         self.rewrite: Callable[[bytes], bytes] = lambda request: request
         self.servers: list[asyncio.Server] = []
-        self.clients: dict[
-            asyncio.StreamWriter, Any
-        ] = {}  # with the tasks that serve them
+        self.clients: dict[asyncio.StreamWriter, Any] = {}  # with the tasks that serve them
         self.fail(Fault.NONE)
 
     def fail(self, fault: Fault) -> None:
@@ -74,16 +70,12 @@ class Relay:
             self.interrupt(client)
         self.servers = []
         for address in [] if fault is Fault.REFUSED else self.addresses:
-            server = await asyncio.start_server(
-                self.serve, address, self.port, ssl=self.tls
-            )
+            server = await asyncio.start_server(self.serve, address, self.port, ssl=self.tls)
             self.servers.append(server)
             if fault is Fault.DROPPED or (fault is Fault.DEAD_IPV6 and ":" in address):
                 drop_packets(server.sockets[0])
 
-    async def serve(
-        self, requests: asyncio.StreamReader, client: asyncio.StreamWriter
-    ) -> None:
+    async def serve(self, requests: asyncio.StreamReader, client: asyncio.StreamWriter) -> None:
         self.clients[client] = asyncio.current_task()
         with contextlib.suppress(OSError, EOFError), contextlib.closing(client):
             if self.fault in (Fault.REFUSED, Fault.DROPPED):
@@ -91,9 +83,7 @@ class Relay:
             if self.is_proxy:
                 await requests.readuntil(b"\r\n\r\n")
                 client.write(b"HTTP/1.1 200 OK\r\n\r\n")
-            answers, server = await asyncio.open_connection(
-                "127.0.0.1", self.target, ssl=self.onward_tls
-            )
+            answers, server = await asyncio.open_connection("127.0.0.1", self.target, ssl=self.onward_tls)
             answering = asyncio.create_task(self.answer(answers, client))
             try:
                 while data := await requests.read(65536):
@@ -103,9 +93,7 @@ class Relay:
                 server.close()
         del self.clients[client]
 
-    async def answer(
-        self, answers: asyncio.StreamReader, client: asyncio.StreamWriter
-    ) -> None:
+    async def answer(self, answers: asyncio.StreamReader, client: asyncio.StreamWriter) -> None:
         with contextlib.suppress(OSError):
             while (data := await answers.read(65536)) and not client.is_closing():
                 if self.fault is Fault.STALLED:
@@ -134,9 +122,7 @@ class NameServer:
 
     def answer(self, port: socket.socket) -> None:
         query, client = port.recvfrom(1500)
-        if self.fault is Fault.DROPPED or (
-            self.fault is Fault.DEAD_IPV6 and port.family == socket.AF_INET6
-        ):
+        if self.fault is Fault.DROPPED or (self.fault is Fault.DEAD_IPV6 and port.family == socket.AF_INET6):
             return
         end, labels = 12, []
         while size := query[end]:
@@ -151,14 +137,8 @@ class NameServer:
         found = (
             []
             if flags
-            else [
-                socket.inet_pton(family, one)
-                for one in self.names[name]
-                if (":" in one) == (kind == aaaa)
-            ]
+            else [socket.inet_pton(family, one) for one in self.names[name] if (":" in one) == (kind == aaaa)]
         )
         header = query[:2] + struct.pack(">5H", 0x8180 | flags, 1, len(found), 0, 0)
-        records = [
-            struct.pack(">3HIH", 0xC00C, kind, 1, 30, len(one)) + one for one in found
-        ]
+        records = [struct.pack(">3HIH", 0xC00C, kind, 1, 30, len(one)) + one for one in found]
         port.sendto(header + query[12 : end + 5] + b"".join(records), client)

@@ -27,9 +27,7 @@ from scenario import Object, classic, pod
 from whole_cluster.isolation import LOCAL_PODS
 
 CLOUD_REGISTRY = "test-docker.pkg.dev"
-LOCAL_POLICY = classic(
-    "local", "ConfigMap", validate={"message": "local says no", "deny": {}}
-)
+LOCAL_POLICY = classic("local", "ConfigMap", validate={"message": "local says no", "deny": {}})
 
 
 def add_address(address: str) -> None:
@@ -48,15 +46,7 @@ class Replica(Webhook):
         servers = "".join(f"nameserver {one}\n" for one in self.scene.dns.addresses)
         settings.write_text(f"{servers}options timeout:{self.scene.dns_timeout}\n")
         mount = 'mount --bind "$0" /etc/resolv.conf && exec env "$@"'
-        self.command[:0] = [
-            "unshare",
-            "--mount",
-            "sh",
-            "-c",
-            mount,
-            settings,
-            *self.scene.environment,
-        ]
+        self.command[:0] = ["unshare", "--mount", "sh", "-c", mount, settings, *self.scene.environment]
         super().start(probe)
 
     def status(self, field: str) -> int:
@@ -67,16 +57,12 @@ class Replica(Webhook):
 class Scene:
     """A subclass starts `replica`, whose policy admits `good` and denies `bad`, and chooses the `neighbour` that fails."""
 
-    named: (
-        str | None
-    )  # what the message of an outage must contain; None: there must be no outage
+    named: str | None  # what the message of an outage must contain; None: there must be no outage
     uses_default: tuple[Fault, ...] = ()  # the faults that choose a lookup's `default`
     with_default: Object | None = None  # an object whose lookup has one
     neighbour: Relay | NameServer
 
-    def __init__(
-        self, number: int, registry: Registry, key: Key, dns_timeout: int
-    ) -> None:
+    def __init__(self, number: int, registry: Registry, key: Key, dns_timeout: int) -> None:
         self.registry, self.key, self.dns_timeout = registry, key, dns_timeout
         self.address = f"{LOCAL_PODS}.{number + 2}"
         self.folder = registry.directory / f"scene-{number}"
@@ -111,13 +97,7 @@ class Scene:
         (self.folder / "token").write_text(self.token)
         certificate, key = self.folder / "ca.crt", Key(self.folder / "key").path
         names = f"subjectAltName=DNS:*.example.test,DNS:{CLOUD_REGISTRY}"
-        openssl(
-            *f"req -x509 -subj /CN={self.token} -addext {names}".split(),
-            "-key",
-            key,
-            "-out",
-            certificate,
-        )
+        openssl(*f"req -x509 -subj /CN={self.token} -addext {names}".split(), "-key", key, "-out", certificate)
         self.tls.load_cert_chain(certificate, key)
         self.reset_connections()
 
@@ -136,53 +116,29 @@ class Scene:
         host = f"{name}.example.test"
         self.dns.names[host] = [*IPV6, self.address]
         self.neighbour = Relay(
-            [*self.dns.names[host], "127.0.0.1"],
-            stage.free_port(),
-            target,
-            self.tls if has_tls else None,
+            [*self.dns.names[host], "127.0.0.1"], stage.free_port(), target, self.tls if has_tls else None
         )
         self.relays.append(self.neighbour)
         return f"{host}:{self.neighbour.port}"
 
     def serve(self, policies: list[Object], *flags: str) -> None:
         common = f"--registry-hosts=*.example.test,{CLOUD_REGISTRY} --allow-http=*.example.test --image-cache-ttl=0s"
-        self.replica = Replica(
-            self,
-            policies,
-            *common.split(),
-            f"--registry-ca={self.folder}/ca.crt",
-            *flags,
-        )
+        self.replica = Replica(self, policies, *common.split(), f"--registry-ca={self.folder}/ca.crt", *flags)
 
     def verify_images(self, host: str, *flags: str) -> None:
-        self.good, self.bad = (
-            pod(image=f"{host}/signed:v1"),
-            pod(image=f"{host}/unsigned:v1"),
-        )
+        self.good, self.bad = (pod(image=f"{host}/signed:v1"), pod(image=f"{host}/unsigned:v1"))
         self.serve([classic_images(self.key.public, imageReferences=["*"])], *flags)
 
     def look_up(self, call: Object, *flags: str) -> None:
         """The answer to `call` names the one object that is allowed."""
         self.good, self.bad = pod("good"), pod("bad")
         self.with_default = pod("by-default") | {"kind": "Secret"}
-        other = {
-            "key": "{{ request.name }}",
-            "operator": "NotEquals",
-            "value": "{{ answer.data.name }}",
-        }
+        other = {"key": "{{ request.name }}", "operator": "NotEquals", "value": "{{ answer.data.name }}"}
         validate = {"deny": {"conditions": {"all": [other]}}}
-        calls = {
-            "Pod": call,
-            "Secret": call | {"default": {"data": {"name": "by-default"}}},
-        }
+        calls = {"Pod": call, "Secret": call | {"default": {"data": {"name": "by-default"}}}}
         self.serve(
             [
-                classic(
-                    kind.lower(),
-                    kind,
-                    context=[{"name": "answer", "apiCall": one}],
-                    validate=validate,
-                )
+                classic(kind.lower(), kind, context=[{"name": "answer", "apiCall": one}], validate=validate)
                 for kind, one in calls.items()
             ],
             *flags,
@@ -196,26 +152,12 @@ class ApiServer(Scene):
     def start(self) -> None:
         host = self.publish("api", stage.server.PORTS.api)
         self.relays[0].onward_tls = stage.probe_trust()
-        self.relays[0].rewrite = lambda request: request.replace(
-            self.token.encode(), b"admintoken"
-        )
+        self.relays[0].rewrite = lambda request: request.replace(self.token.encode(), b"admintoken")
         cluster = {"server": f"https://{host}", "certificate-authority": "ca.crt"}
-        entries = {
-            "cluster": cluster,
-            "user": {"tokenFile": "token"},
-            "context": {"cluster": "a", "user": "a"},
-        }
-        config = {
-            kind + "s": [{"name": "a", kind: one}] for kind, one in entries.items()
-        }
-        (self.folder / "config").write_text(
-            json.dumps(config | {"current-context": "a"})
-        )
-        self.look_up(
-            {"urlPath": ApiServer.named},
-            f"--kubeconfig={self.folder}/config",
-            "--look-up=configmaps",
-        )
+        entries = {"cluster": cluster, "user": {"tokenFile": "token"}, "context": {"cluster": "a", "user": "a"}}
+        config = {kind + "s": [{"name": "a", kind: one}] for kind, one in entries.items()}
+        (self.folder / "config").write_text(json.dumps(config | {"current-context": "a"}))
+        self.look_up({"urlPath": ApiServer.named}, f"--kubeconfig={self.folder}/config", "--look-up=configmaps")
 
 
 class DnsOfApiServer(ApiServer):
@@ -258,31 +200,19 @@ class CloudLogin(Scene):
 
     def start(self) -> None:
         self.dns.names[CLOUD_REGISTRY] = [self.address]
-        self.relays.append(
-            Relay([self.address], 443, self.front(self.log_in), self.tls)
-        )
-        agent = self.front(
-            lambda _: reply({"access_token": self.token, "expires_in": 3600})
-        )
-        self.environment = [
-            "GCE_METADATA_HOST=" + self.publish("agent", agent, has_tls=False)
-        ]
+        self.relays.append(Relay([self.address], 443, self.front(self.log_in), self.tls))
+        agent = self.front(lambda _: reply({"access_token": self.token, "expires_in": 3600}))
+        self.environment = ["GCE_METADATA_HOST=" + self.publish("agent", agent, has_tls=False)]
         self.verify_images(CLOUD_REGISTRY, "--registry-providers=google")
 
     def log_in(self, request: Request) -> Response | None:
         given = request.headers["Authorization"]
-        may_read = self.is_public or given == "Basic " + b64(
-            f"oauth2accesstoken:{self.token}"
-        )
+        may_read = self.is_public or given == "Basic " + b64(f"oauth2accesstoken:{self.token}")
         if request.path.startswith("/token") and may_read:
             return reply({"token": self.token})
         if given == f"Bearer {self.token}":
             return None
-        return problem(
-            401,
-            "UNAUTHORIZED",
-            WWW_Authenticate=f'Bearer realm="https://{CLOUD_REGISTRY}/token"',
-        )
+        return problem(401, "UNAUTHORIZED", WWW_Authenticate=f'Bearer realm="https://{CLOUD_REGISTRY}/token"')
 
 
 class CloudLoginForPublicImage(CloudLogin):
@@ -295,25 +225,15 @@ class Sigstore(Scene):
 
     def start(self) -> None:
         host = self.publish("registry", self.front())
-        [case] = [
-            one for one in recorded("cases") if one["name"] == "cel-keyless-bundle"
-        ]
+        [case] = [one for one in recorded("cases") if one["name"] == "cel-keyless-bundle"]
         case = json.loads(json.dumps(case).replace("REGISTRY", host))
-        root = case["policy"][0]["spec"]["attestors"][0]["cosign"].pop("trustedRoot")[
-            "value"
-        ]
+        root = case["policy"][0]["spec"]["attestors"][0]["cosign"].pop("trustedRoot")["value"]
         files = tuf_repository(root.encode(), self.key, self.key)
         (self.folder / "root.json").write_bytes(files["/root.json"])
-        mirror = self.front(
-            lambda request: (
-                (200, {}, files[request.path]) if request.path in files else None
-            )
-        )
+        mirror = self.front(lambda request: (200, {}, files[request.path]) if request.path in files else None)
         self.good, self.bad = case["resource"][0], pod(image=f"{host}/unsigned:v1")
         self.serve(
-            case["policy"],
-            "--tuf-mirror=https://" + self.publish("tuf", mirror),
-            f"--tuf-root={self.folder}/root.json",
+            case["policy"], "--tuf-mirror=https://" + self.publish("tuf", mirror), f"--tuf-root={self.folder}/root.json"
         )
 
 
@@ -322,9 +242,7 @@ class HttpCall(Scene):
     uses_default = (Fault.REFUSED, Fault.DROPPED, Fault.STALLED)
 
     def start(self) -> None:
-        host = self.publish(
-            "service", self.front(lambda _: reply({"data": {"name": "good"}}))
-        )
+        host = self.publish("service", self.front(lambda _: reply({"data": {"name": "good"}})))
         self.look_up({"service": {"url": f"https://{host}/"}})
 
 

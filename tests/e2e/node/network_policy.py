@@ -12,8 +12,10 @@ from node.real_cluster import API_PORT, HOST, RealCluster
 from node.release import Release
 
 PROGRAM = "kube-network-policies"
-READS = [{"apiGroups": [""], "resources": ["pods", "namespaces"], "verbs": ["list", "watch"]},
-         {"apiGroups": ["networking.k8s.io"], "resources": ["networkpolicies"], "verbs": ["list", "watch"]}]
+READS = [
+    {"apiGroups": [""], "resources": ["pods", "namespaces"], "verbs": ["list", "watch"]},
+    {"apiGroups": ["networking.k8s.io"], "resources": ["networkpolicies"], "verbs": ["list", "watch"]},
+]
 WEBHOOK_PORT, OTHER_PORT = 9443, 8080
 NEEDED = {API_PORT, 53, 443, 80}  # the API server, DNS, registries, and revocation lists
 NOT_NEEDED = {22, OTHER_PORT}
@@ -25,28 +27,62 @@ def start_controller(cluster: RealCluster) -> None:
     cluster.create("/api/v1/namespaces/kube-system/serviceaccounts", {"metadata": {"name": PROGRAM}})
     cluster.create(f"{RBAC}/clusterroles", {"metadata": {"name": PROGRAM}, "rules": READS})
     cluster.bind(PROGRAM, "User", f"system:serviceaccount:kube-system:{PROGRAM}")
-    container = {"command": [f"/{PROGRAM}", "--disable-nri", "--metrics-bind-address=127.0.0.1:9080"], "securityContext": {"privileged": True},
-                 "volumeMounts": [{"name": "program", "mountPath": f"/{PROGRAM}"}]}
-    cluster.create(pods.collection("kube-system"), pods.pod(
-        PROGRAM, container, hostNetwork=True, serviceAccountName=PROGRAM, priorityClassName="system-node-critical", tolerations=[{"operator": "Exists"}],
-        volumes=[{"name": "program", "hostPath": {"path": f"/seed/{PROGRAM}"}}]))
+    container = {
+        "command": [f"/{PROGRAM}", "--disable-nri", "--metrics-bind-address=127.0.0.1:9080"],
+        "securityContext": {"privileged": True},
+        "volumeMounts": [{"name": "program", "mountPath": f"/{PROGRAM}"}],
+    }
+    cluster.create(
+        pods.collection("kube-system"),
+        pods.pod(
+            PROGRAM,
+            container,
+            hostNetwork=True,
+            serviceAccountName=PROGRAM,
+            priorityClassName="system-node-critical",
+            tolerations=[{"operator": "Exists"}],
+            volumes=[{"name": "program", "hostPath": {"path": f"/seed/{PROGRAM}"}}],
+        ),
+    )
     pods.wait_until_ready(cluster, "kube-system", PROGRAM)
 
 
 def open_ports(cluster: RealCluster, pod: Object, address: str, ports: set[int]) -> set[int]:
     """Those to which the Pod's container `idle` can connect."""
-    script = "".join(f"nc -w {CONNECT_SECONDS} {address} {port} -e sleep 0 && echo {port} & " for port in ports) + "wait"
-    output = cluster.run("kubectl", "exec", "--namespace", pod["metadata"]["namespace"], pod["metadata"]["name"], "--container=idle", "--", "sh", "-c", script)
+    script = (
+        "".join(f"nc -w {CONNECT_SECONDS} {address} {port} -e sleep 0 && echo {port} & " for port in ports) + "wait"
+    )
+    output = cluster.run(
+        "kubectl",
+        "exec",
+        "--namespace",
+        pod["metadata"]["namespace"],
+        pod["metadata"]["name"],
+        "--container=idle",
+        "--",
+        "sh",
+        "-c",
+        script,
+    )
     return set(map(int, output.split()))
 
 
 def add_listener(cluster: RealCluster, replica: Object) -> None:
     """An ephemeral container shares the replica's network, and so its NetworkPolicy."""
     path = path_of(pods.collection(RELEASE_NAMESPACE), replica)
-    container = {"name": "idle", "image": pods.IMAGE, "command": ["nc", "-ll", "-p", str(OTHER_PORT), "-e", "sleep", "0"]}
+    container = {
+        "name": "idle",
+        "image": pods.IMAGE,
+        "command": ["nc", "-ll", "-p", str(OTHER_PORT), "-e", "sleep", "0"],
+    }
     cluster.call("PATCH", f"{path}/ephemeralcontainers", {"spec": {"ephemeralContainers": [container]}})
-    cluster.require("the ephemeral container", lambda: any(
-        "running" in status["state"] for status in cluster.call("GET", path)["status"].get("ephemeralContainerStatuses", [])))
+    cluster.require(
+        "the ephemeral container",
+        lambda: any(
+            "running" in status["state"]
+            for status in cluster.call("GET", path)["status"].get("ephemeralContainerStatuses", [])
+        ),
+    )
     cluster.require("its listener", lambda: open_ports(cluster, replica, "127.0.0.1", {OTHER_PORT}))
 
 
@@ -71,6 +107,9 @@ def network_policy(release: Release) -> None:
 
     release.deploy(release.current, f"--set=networkPolicy.ingressFrom[0].ipBlock.cidr={HOST}/32")
     check("ingressFrom keeps the replicas", address in [pod["status"]["podIP"] for pod in release.replicas()])
-    check("ingressFrom shuts out another Pod", eventually(lambda: not open_ports(cluster, neighbour, address, {WEBHOOK_PORT}), 4 * CONNECT_SECONDS))
+    check(
+        "ingressFrom shuts out another Pod",
+        eventually(lambda: not open_ports(cluster, neighbour, address, {WEBHOOK_PORT}), 4 * CONNECT_SECONDS),
+    )
     steps.check_enforcement(release, "when only the API server may connect")
     release.deploy(release.current)

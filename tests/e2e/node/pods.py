@@ -10,14 +10,21 @@ def collection(namespace: str) -> str:
 
 
 def pod(name: str, container: Object | None = None, **spec: object) -> Object:
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": {"app": name}},
-            "spec": {"containers": [{"name": "idle", "image": IMAGE} | (container or {})], **spec}}
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {"name": name, "labels": {"app": name}},
+        "spec": {"containers": [{"name": "idle", "image": IMAGE} | (container or {})], **spec},
+    }
 
 
 def controller(of: Object, **spec: object) -> Object:
     """A Deployment, DaemonSet or Job of that Pod."""
     metadata = dict(of["metadata"])
-    return {"metadata": {"name": metadata.pop("name")}, "spec": {"template": {"metadata": metadata, "spec": of["spec"]}, **spec}}
+    return {
+        "metadata": {"name": metadata.pop("name")},
+        "spec": {"template": {"metadata": metadata, "spec": of["spec"]}, **spec},
+    }
 
 
 def selector(name: str) -> Object:
@@ -35,7 +42,10 @@ def find(cluster: ControlPlane, namespace: str, name: str) -> list[Object]:
 
 
 def has_ready_condition(item: Object) -> bool:
-    return any((condition["type"], condition["status"]) == ("Ready", "True") for condition in item.get("status", {}).get("conditions", []))
+    return any(
+        (condition["type"], condition["status"]) == ("Ready", "True")
+        for condition in item.get("status", {}).get("conditions", [])
+    )
 
 
 def is_ready(found: Object) -> bool:
@@ -43,9 +53,14 @@ def is_ready(found: Object) -> bool:
 
 
 def wait_until_ready(cluster: ControlPlane, namespace: str, *names: str) -> None:
-    cluster.require(f"the Pods {', '.join(names)}", lambda: all(any(map(is_ready, find(cluster, namespace, name))) for name in names))
+    cluster.require(
+        f"the Pods {', '.join(names)}",
+        lambda: all(any(map(is_ready, find(cluster, namespace, name))) for name in names),
+    )
 
 
 def create_namespace(cluster: ControlPlane, name: str) -> None:
     cluster.call("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
-    cluster.require(f"the namespace {name}", lambda: cluster.call("GET", f"/api/v1/namespaces/{name}/serviceaccounts/default"))
+    cluster.require(
+        f"the namespace {name}", lambda: cluster.call("GET", f"/api/v1/namespaces/{name}/serviceaccounts/default")
+    )

@@ -28,7 +28,11 @@ SERVICES, PODS = "10.96.0.0/16", "10.244.0.0/24"
 API_PORT = 6443  # as with kubeadm; the chart's NetworkPolicy names it
 KERNEL_OPTIONS = "root=/dev/nvme0n1 rootwait rw init=/init console=ttyS0 quiet mitigations=off tsc=reliable init_on_alloc=0 norandmaps"
 # The name and the addresses in each certificate. The API server also presents its own to the kubelet.
-CERTIFICATES = {"apiserver": ("apiserver", ["127.0.0.1", HOST, "10.96.0.1"]), "kubelet": (NAME, [GUEST]), "proxy": ("system:kube-proxy", [GUEST])}
+CERTIFICATES = {
+    "apiserver": ("apiserver", ["127.0.0.1", HOST, "10.96.0.1"]),
+    "kubelet": (NAME, [GUEST]),
+    "proxy": ("system:kube-proxy", [GUEST]),
+}
 BOOTSTRAPPERS = "system:bootstrappers:kubeadm:default-node-token"
 TOKEN_ID = "abcdef"
 
@@ -37,14 +41,21 @@ def built_guest() -> pathlib.Path:
     """The directory with the guest's kernel and disk, which are built on first use."""
     recipe = b"".join(path.read_bytes() for path in [HERE / "build-guest", *sorted((HERE / "guest").iterdir())])
     folder = stage.CACHE / f"guest-{hashlib.sha256(recipe).hexdigest()[:12]}"
-    if not (folder / "disk").exists() and subprocess.run([HERE / "build-guest", folder], stdin=subprocess.DEVNULL).returncode:
+    if (
+        not (folder / "disk").exists()
+        and subprocess.run([HERE / "build-guest", folder], stdin=subprocess.DEVNULL).returncode
+    ):
         sys.exit("the guest could not be built")
     return folder
 
 
 def install_programs() -> None:
     """Must be called while there is still a network."""
-    if not shutil.which("qemu-system-x86_64") or not shutil.which("micromamba") or not os.access("/dev/net/tun", os.W_OK):
+    if (
+        not shutil.which("qemu-system-x86_64")
+        or not shutil.which("micromamba")
+        or not os.access("/dev/net/tun", os.W_OK)
+    ):
         sys.exit("a real node needs /dev/net/tun, micromamba, and the packages that `./dev e2e node` installs")
     programs.build()
     for name in ("kube-controller-manager", "kube-scheduler"):
@@ -57,23 +68,56 @@ class RealCluster(ControlPlane):
 
     def connect(self) -> None:
         """Webhook calls go to the Service's address, and so through the guest's kube-proxy."""
-        for command in ("tuntap add tap0 mode tap", f"address add {HOST}/24 dev tap0", "link set tap0 up",
-                        f"route add {SERVICES} via {GUEST}", f"route add {PODS} via {GUEST}"):
+        for command in (
+            "tuntap add tap0 mode tap",
+            f"address add {HOST}/24 dev tap0",
+            "link set tap0 up",
+            f"route add {SERVICES} via {GUEST}",
+            f"route add {PODS} via {GUEST}",
+        ):
             self.run("ip", *command.split())
 
     def issue_certificates(self) -> None:
         pki = self.work / "pki"
         server.make_keys(pki)
         for file, (name, addresses) in CERTIFICATES.items():
-            self.run("openssl", "req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", f"/CN={name}",
-                     "-CA", pki / "ca.crt", "-CAkey", pki / "ca.key", "-keyout", pki / f"{file}.key", "-out", pki / f"{file}.crt",
-                     "-addext", "basicConstraints=CA:false", "-addext", "subjectAltName=" + ",".join(f"IP:{one}" for one in addresses))
+            self.run(
+                "openssl",
+                "req",
+                "-newkey",
+                "ec",
+                "-pkeyopt",
+                "ec_paramgen_curve:prime256v1",
+                "-nodes",
+                "-subj",
+                f"/CN={name}",
+                "-CA",
+                pki / "ca.crt",
+                "-CAkey",
+                pki / "ca.key",
+                "-keyout",
+                pki / f"{file}.key",
+                "-out",
+                pki / f"{file}.crt",
+                "-addext",
+                "basicConstraints=CA:false",
+                "-addext",
+                "subjectAltName=" + ",".join(f"IP:{one}" for one in addresses),
+            )
 
     def api_server_flags(self) -> Object:
         certificate, key = self.work / "pki/apiserver.crt", self.work / "pki/apiserver.key"
-        return {"bind-address": "0.0.0.0", "advertise-address": HOST, "endpoint-reconciler-type": "lease", "enable-aggregator-routing": "false",
-                "tls-cert-file": certificate, "tls-private-key-file": key, "kubelet-client-certificate": certificate, "kubelet-client-key": key,
-                "kubelet-preferred-address-types": "InternalIP"}
+        return {
+            "bind-address": "0.0.0.0",
+            "advertise-address": HOST,
+            "endpoint-reconciler-type": "lease",
+            "enable-aggregator-routing": "false",
+            "tls-cert-file": certificate,
+            "tls-private-key-file": key,
+            "kubelet-client-certificate": certificate,
+            "kubelet-client-key": key,
+            "kubelet-preferred-address-types": "InternalIP",
+        }
 
     def create(self, collection: str, item: Object) -> Object:
         answer = self.request("POST", collection, item)
@@ -85,9 +129,19 @@ class RealCluster(ControlPlane):
     def create_bootstrap_token(self) -> str:
         """The kubelet gets its client certificate with this token, as after `kubeadm join`."""
         secret = secrets.token_hex(8)
-        self.create("/api/v1/namespaces/kube-system/secrets", {
-            "metadata": {"name": f"bootstrap-token-{TOKEN_ID}"}, "type": "bootstrap.kubernetes.io/token",
-            "stringData": {"token-id": TOKEN_ID, "token-secret": secret, "usage-bootstrap-authentication": "true", "auth-extra-groups": BOOTSTRAPPERS}})
+        self.create(
+            "/api/v1/namespaces/kube-system/secrets",
+            {
+                "metadata": {"name": f"bootstrap-token-{TOKEN_ID}"},
+                "type": "bootstrap.kubernetes.io/token",
+                "stringData": {
+                    "token-id": TOKEN_ID,
+                    "token-secret": secret,
+                    "usage-bootstrap-authentication": "true",
+                    "auth-extra-groups": BOOTSTRAPPERS,
+                },
+            },
+        )
         for role in ("system:node-bootstrapper", "system:certificates.k8s.io:certificatesigningrequests:nodeclient"):
             self.bind(role, "Group", BOOTSTRAPPERS)
         return f"{TOKEN_ID}.{secret}"
@@ -95,13 +149,40 @@ class RealCluster(ControlPlane):
     def write_seed(self, files: dict[str, pathlib.Path]) -> None:
         """A tar file that the guest unpacks into /seed at its first boot."""
         pki = self.work / "pki"
-        users = {"bootstrap": {"token": self.create_bootstrap_token()}, "proxy": {"client-certificate": "proxy.crt", "client-key": "proxy.key"}}
+        users = {
+            "bootstrap": {"token": self.create_bootstrap_token()},
+            "proxy": {"client-certificate": "proxy.crt", "client-key": "proxy.key"},
+        }
         for name, user in users.items():
-            (pki / f"{name}.kubeconfig").write_text(json.dumps({
-                "apiVersion": "v1", "kind": "Config", "current-context": "c", "users": [{"name": "c", "user": user}],
-                "clusters": [{"name": "c", "cluster": {"server": f"https://{HOST}:{API_PORT}", "certificate-authority": "ca.crt"}}],
-                "contexts": [{"name": "c", "context": {"cluster": "c", "user": "c"}}]}))
-        credentials = {name: pki / name for name in ("ca.crt", "kubelet.crt", "kubelet.key", "bootstrap.kubeconfig", "proxy.crt", "proxy.key", "proxy.kubeconfig")}
+            (pki / f"{name}.kubeconfig").write_text(
+                json.dumps(
+                    {
+                        "apiVersion": "v1",
+                        "kind": "Config",
+                        "current-context": "c",
+                        "users": [{"name": "c", "user": user}],
+                        "clusters": [
+                            {
+                                "name": "c",
+                                "cluster": {"server": f"https://{HOST}:{API_PORT}", "certificate-authority": "ca.crt"},
+                            }
+                        ],
+                        "contexts": [{"name": "c", "context": {"cluster": "c", "user": "c"}}],
+                    }
+                )
+            )
+        credentials = {
+            name: pki / name
+            for name in (
+                "ca.crt",
+                "kubelet.crt",
+                "kubelet.key",
+                "bootstrap.kubeconfig",
+                "proxy.crt",
+                "proxy.key",
+                "proxy.kubeconfig",
+            )
+        }
         with tarfile.open(self.work / "seed", "w", format=tarfile.GNU_FORMAT, dereference=True) as seed:
             for name, path in (credentials | files).items():
                 seed.add(path, name)
@@ -114,12 +195,41 @@ class RealCluster(ControlPlane):
         built = built_guest()
         # The chart's probes time out after a few seconds. With -icount, the guest's clock counts 4 ns for each instruction, so it slows down with a busy host.
         # Its only network is the tap device. QEMU's user networking would forward DNS and connections.
-        command = ["nice", "-n", "-5", "qemu-system-x86_64", "-nodefaults", "-display", "none", "-accel", "tcg", "-cpu", "Westmere", "-m", "3G",
-                   "-icount", "shift=2", "-kernel", str(built / "kernel"), "-append", KERNEL_OPTIONS,
-                   "-drive", f"file={built}/disk,format=raw,snapshot=on,if=none,id=root", "-device", "nvme,drive=root,serial=root",
-                   "-drive", "file=seed,format=raw,readonly=on,if=virtio",
-                   "-netdev", "tap,id=net,ifname=tap0,script=no,downscript=no", "-device", "virtio-net-pci,netdev=net,romfile=",
-                   "-serial", "file:guest.log", "-monitor", "pipe:monitor"]
+        command = [
+            "nice",
+            "-n",
+            "-5",
+            "qemu-system-x86_64",
+            "-nodefaults",
+            "-display",
+            "none",
+            "-accel",
+            "tcg",
+            "-cpu",
+            "Westmere",
+            "-m",
+            "3G",
+            "-icount",
+            "shift=2",
+            "-kernel",
+            str(built / "kernel"),
+            "-append",
+            KERNEL_OPTIONS,
+            "-drive",
+            f"file={built}/disk,format=raw,snapshot=on,if=none,id=root",
+            "-device",
+            "nvme,drive=root,serial=root",
+            "-drive",
+            "file=seed,format=raw,readonly=on,if=virtio",
+            "-netdev",
+            "tap,id=net,ifname=tap0,script=no,downscript=no",
+            "-device",
+            "virtio-net-pci,netdev=net,romfile=",
+            "-serial",
+            "file:guest.log",
+            "-monitor",
+            "pipe:monitor",
+        ]
         os.mkfifo(self.work / "monitor.in")
         (self.work / "monitor.out").touch()
         with self.process(command, self.work / "qemu.log") as qemu:
@@ -166,5 +276,9 @@ def control_plane(work: pathlib.Path | None) -> Iterator[RealCluster]:
     server.PORTS.api = API_PORT
     cluster.connect()
     cluster.issue_certificates()
-    with cluster.tidied(keep_logs=bool(work)), cluster.api_server(audit=True, overrides=cluster.api_server_flags()), cluster.controllers():
+    with (
+        cluster.tidied(keep_logs=bool(work)),
+        cluster.api_server(audit=True, overrides=cluster.api_server_flags()),
+        cluster.controllers(),
+    ):
         yield cluster

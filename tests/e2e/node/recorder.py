@@ -41,6 +41,7 @@ def named_items(value: Any, path: str) -> Object:
 
 def milestones(old: Object, new: Object) -> Iterator[str]:
     """The changes of a Pod's status that belong to a preemption, an eviction or the Pod's end."""
+
     def is_target(status: Object) -> bool:
         return any(condition["type"] == "DisruptionTarget" for condition in status.get("conditions", []))
 
@@ -54,12 +55,16 @@ def shape(request: Object) -> list[str]:
     old, new = request["oldObject"] or {}, request["object"] or {}
     found = []
     if request["operation"] == "UPDATE":
-        found = sorted(field for name in old.keys() | new.keys() for field in differences(old.get(name), new.get(name), name))
+        found = sorted(
+            field for name in old.keys() | new.keys() for field in differences(old.get(name), new.get(name), name)
+        )
     if request["kind"]["kind"] == "Pod" and request.get("subResource") == "status":
         found += milestones(old["status"], new["status"])
     elif request["kind"]["kind"] == "Pod":
         metadata = (old or new)["metadata"]
-        found += ["(terminating)"] * ("deletionTimestamp" in metadata) + ["(mirror)"] * ("kubernetes.io/config.mirror" in metadata.get("annotations", {}))
+        found += ["(terminating)"] * ("deletionTimestamp" in metadata) + ["(mirror)"] * (
+            "kubernetes.io/config.mirror" in metadata.get("annotations", {})
+        )
     if request["operation"] == "DELETE" and request["options"].get("gracePeriodSeconds") == 0:
         found.append("(no grace period)")
     return found
@@ -69,7 +74,12 @@ def summary(request: Object) -> tuple[str, ...]:
     """Sender, operation, resource and shape. Of the requests with one summary, the first is kept."""
     resource = "/".join(filter(None, [request["resource"]["resource"], request.get("subResource")]))
     group = request["resource"]["group"]
-    return request["userInfo"]["username"], request["operation"], f"{resource} ({group})" if group else resource, " ".join(shape(request))
+    return (
+        request["userInfo"]["username"],
+        request["operation"],
+        f"{resource} ({group})" if group else resource,
+        " ".join(shape(request)),
+    )
 
 
 class Recorder(http.server.ThreadingHTTPServer):
@@ -88,7 +98,14 @@ class Recorder(http.server.ThreadingHTTPServer):
     def lines(self) -> list[Object]:
         """A mutating webhook sees an object before the API server has prepared it. Its request is kept if that gives another shape."""
         validating = dict(self.kept["validating"])
-        return [*validating.values(), *(line | {"webhook": "mutating"} for key, line in list(self.kept["mutating"].items()) if key not in validating)]
+        return [
+            *validating.values(),
+            *(
+                line | {"webhook": "mutating"}
+                for key, line in list(self.kept["mutating"].items())
+                if key not in validating
+            ),
+        ]
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -96,7 +113,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
     server: Recorder
 
     def handle(self) -> None:
-        with contextlib.suppress(OSError, json.JSONDecodeError):  # the API server drops a call when its own client has gone
+        with contextlib.suppress(
+            OSError, json.JSONDecodeError
+        ):  # the API server drops a call when its own client has gone
             super().handle()
 
     def do_POST(self) -> None:
@@ -123,12 +142,36 @@ def recording(cluster: ControlPlane) -> Iterator[Recorder]:
         recorder.socket = context.wrap_socket(recorder.socket, server_side=True, do_handshake_on_connect=False)
         threading.Thread(target=recorder.serve_forever, daemon=True).start()
         for webhook in recorder.kept:
-            cluster.call("POST", f"/apis/{stage.ADM}/{webhook}webhookconfigurations", {"metadata": {"name": "recorder"}, "webhooks": [{
-                "name": "recorder.example.com", "failurePolicy": "Ignore", "sideEffects": "None", "admissionReviewVersions": ["v1"], "timeoutSeconds": 30,
-                "rules": [{"apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*/*"], "operations": ["*"]}],
-                "clientConfig": {"url": f"https://127.0.0.1:{server.PORTS.hook}/{webhook}", "caBundle": base64.b64encode((pki / "ca.crt").read_bytes()).decode()}}]})
-        cluster.require("the recorder", lambda: cluster.call("POST", "/api/v1/namespaces/default/configmaps?dryRun=All", stage.config_map("probe"))
-                        and recorder.called == recorder.kept.keys())
+            cluster.call(
+                "POST",
+                f"/apis/{stage.ADM}/{webhook}webhookconfigurations",
+                {
+                    "metadata": {"name": "recorder"},
+                    "webhooks": [
+                        {
+                            "name": "recorder.example.com",
+                            "failurePolicy": "Ignore",
+                            "sideEffects": "None",
+                            "admissionReviewVersions": ["v1"],
+                            "timeoutSeconds": 30,
+                            "rules": [
+                                {"apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*/*"], "operations": ["*"]}
+                            ],
+                            "clientConfig": {
+                                "url": f"https://127.0.0.1:{server.PORTS.hook}/{webhook}",
+                                "caBundle": base64.b64encode((pki / "ca.crt").read_bytes()).decode(),
+                            },
+                        }
+                    ],
+                },
+            )
+        cluster.require(
+            "the recorder",
+            lambda: (
+                cluster.call("POST", "/api/v1/namespaces/default/configmaps?dryRun=All", stage.config_map("probe"))
+                and recorder.called == recorder.kept.keys()
+            ),
+        )
         try:
             yield recorder
         finally:

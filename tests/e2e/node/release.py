@@ -20,8 +20,12 @@ from node.real_cluster import RealCluster
 EARLIER_COMMIT = "8c449c8c"
 LIBRARY = pathlib.Path(os.environ.get("PORTCULLIS_CORPUS") or stage.CACHE / "corpus") / "kyverno-policies"
 # By name, with their folders. The first has a `deny` rule without `operations`, and the second a plain pattern.
-POLICIES = {"allowed-annotations": "other", "disallow-host-namespaces": "pod-security/baseline",
-            "protect-node-taints": "other", "restrict-node-label-creation": "other"}
+POLICIES = {
+    "allowed-annotations": "other",
+    "disallow-host-namespaces": "pod-security/baseline",
+    "protect-node-taints": "other",
+    "restrict-node-label-creation": "other",
+}
 CLUSTER_POLICIES = "/apis/kyverno.io/v1/clusterpolicies"
 CONFIGURATIONS = [f"/apis/{stage.ADM}/{kind}webhookconfigurations" for kind in ("validating", "mutating")]
 DEPLOYMENT = f"{DEPLOYMENTS}/portcullis"
@@ -38,7 +42,9 @@ class Build:
 
     def write_image(self, folder: pathlib.Path) -> pathlib.Path:
         archive = folder / f"{self.name}.tar"
-        subprocess.run([stage.ROOT / "package/make-image", self.executable, archive], stdout=subprocess.DEVNULL, check=True)
+        subprocess.run(
+            [stage.ROOT / "package/make-image", self.executable, archive], stdout=subprocess.DEVNULL, check=True
+        )
         return archive
 
 
@@ -54,7 +60,9 @@ def earlier_build() -> Build:
         tree.with_suffix(".new").rename(tree)
         archive.unlink()
     executable = pathlib.Path(os.environ.get("PORTCULLIS_EARLIER") or tree / "build/release/bin/portcullis")
-    if not executable.exists() and (os.environ.get("PORTCULLIS_EARLIER") or subprocess.run([tree / "dev", "build"]).returncode):
+    if not executable.exists() and (
+        os.environ.get("PORTCULLIS_EARLIER") or subprocess.run([tree / "dev", "build"]).returncode
+    ):
         sys.exit(f"no executable of commit {EARLIER_COMMIT} at {executable}")
     return Build("earlier", executable, tree / "deploy/chart")
 
@@ -73,12 +81,23 @@ class Release:
         self.cluster, self.current, self.earlier, self.options = cluster, current, earlier, options
 
     def helm(self, *arguments: str | pathlib.Path) -> None:
-        self.cluster.run(str(find_helm()), *arguments, f"--namespace={NAMESPACE}", f"--timeout={self.cluster.patience}s")
+        self.cluster.run(
+            str(find_helm()), *arguments, f"--namespace={NAMESPACE}", f"--timeout={self.cluster.patience}s"
+        )
 
     def deploy(self, build: Build, *options: str) -> None:
         """Installs or upgrades."""
-        self.helm("upgrade", "--install", "portcullis", build.chart, "--create-namespace", "--reset-values",
-                  f"--set=image=localhost/{build.name}:1,replicas={REPLICAS}", *self.options, *options)
+        self.helm(
+            "upgrade",
+            "--install",
+            "portcullis",
+            build.chart,
+            "--create-namespace",
+            "--reset-values",
+            f"--set=image=localhost/{build.name}:1,replicas={REPLICAS}",
+            *self.options,
+            *options,
+        )
         self.cluster.require("Portcullis", self.is_ready)
 
     def uninstall(self) -> None:
@@ -92,26 +111,39 @@ class Release:
         return self.cluster.items(f"{pods.collection(NAMESPACE)}?labelSelector=app.kubernetes.io/name=portcullis")
 
     def is_ready(self) -> bool:
-        return has_rolled_out(self.cluster.call("GET", DEPLOYMENT)) and [pods.is_ready(pod) for pod in self.replicas()] == [True] * REPLICAS
+        return (
+            has_rolled_out(self.cluster.call("GET", DEPLOYMENT))
+            and [pods.is_ready(pod) for pod in self.replicas()] == [True] * REPLICAS
+        )
 
     def scale(self, replicas: int) -> None:
         """The autoscaler leaves a Deployment without replicas alone."""
         self.cluster.call("PATCH", f"{DEPLOYMENT}/scale", {"spec": {"replicas": replicas}})
 
     def configurations(self) -> list[str]:
-        return [f"{collection}/{item['metadata']['name']}" for collection in CONFIGURATIONS for item in self.cluster.items(collection)]
+        return [
+            f"{collection}/{item['metadata']['name']}"
+            for collection in CONFIGURATIONS
+            for item in self.cluster.items(collection)
+        ]
 
     def try_pod(self, pod: Object, user: Object | None = None) -> stage.Answer:
         return self.cluster.request("POST", pods.collection("default") + "?dryRun=All", pod, user)
 
     def enforce(self) -> None:
         """Creates the policies that are missing, and returns when they are in force."""
+
         def is_ready(name: str) -> bool:
-            policy = self.cluster.call("GET", f"{CLUSTER_POLICIES}/{name}") or self.cluster.call("POST", CLUSTER_POLICIES, enforcing(name))
+            policy = self.cluster.call("GET", f"{CLUSTER_POLICIES}/{name}") or self.cluster.call(
+                "POST", CLUSTER_POLICIES, enforcing(name)
+            )
             return pods.has_ready_condition(policy)
 
         self.cluster.require("the policies", lambda: all(map(is_ready, POLICIES)))
         self.cluster.require("their webhook", lambda: DENIED in self.try_pod(FORBIDDEN_POD).message)
 
     def lift(self, name: str) -> None:
-        self.cluster.require(f"the deletion of {name}", lambda: self.cluster.request("DELETE", f"{CLUSTER_POLICIES}/{name}").status in (200, 404))
+        self.cluster.require(
+            f"the deletion of {name}",
+            lambda: self.cluster.request("DELETE", f"{CLUSTER_POLICIES}/{name}").status in (200, 404),
+        )

@@ -14,12 +14,27 @@ from node.release import CLUSTER_POLICIES, DENIED, FORBIDDEN_POD, REPLICAS, UNAN
 NAMESPACE = "shop"
 PODS, JOBS = pods.collection(NAMESPACE), f"/apis/batch/v1/namespaces/{NAMESPACE}/jobs"
 KUBELET = kubelet_of(NAME)
-ADMINISTRATOR = {"username": USERS["suite"][0], "groups": [USERS["suite"][1]]}  # bound to cluster-admin, which protect-node-taints exempts
+ADMINISTRATOR = {
+    "username": USERS["suite"][0],
+    "groups": [USERS["suite"][1]],
+}  # bound to cluster-admin, which protect-node-taints exempts
 NODE_CONTROLLER, SCHEDULER = "system:serviceaccount:kube-system:node-controller", "system:kube-scheduler"
 # It would deny the kubelet's last status update, and the removal of a Job's finalizer.
-FROZEN = {"apiVersion": "kyverno.io/v1", "kind": "ClusterPolicy", "metadata": {"name": "frozen"}, "spec": {"background": False, "rules": [{
-    "name": "no-updates", "match": {"any": [{"resources": {"kinds": ["Pod", "Pod/status"], "operations": ["UPDATE"]}}]},
-    "validate": {"failureAction": "Enforce", "allowExistingViolations": False, "deny": {}}}]}}
+FROZEN = {
+    "apiVersion": "kyverno.io/v1",
+    "kind": "ClusterPolicy",
+    "metadata": {"name": "frozen"},
+    "spec": {
+        "background": False,
+        "rules": [
+            {
+                "name": "no-updates",
+                "match": {"any": [{"resources": {"kinds": ["Pod", "Pod/status"], "operations": ["UPDATE"]}}]},
+                "validate": {"failureAction": "Enforce", "allowExistingViolations": False, "deny": {}},
+            }
+        ],
+    },
+}
 
 
 class Refusals:
@@ -30,7 +45,11 @@ class Refusals:
         self.entries: list[Object] = []
 
     def find(self, user: str, resource: str, text: str) -> str:
-        self.entries += [entry for entry in self.reader.new_entries() if "objectRef" in entry and "message" in entry.get("responseStatus", {})]
+        self.entries += [
+            entry
+            for entry in self.reader.new_entries()
+            if "objectRef" in entry and "message" in entry.get("responseStatus", {})
+        ]
         for entry in self.entries:
             message = entry["responseStatus"]["message"]
             if (entry["user"]["username"], entry["objectRef"].get("resource")) == (user, resource) and text in message:
@@ -41,7 +60,9 @@ class Refusals:
         """Waits for the condition, and ends the step if it does not come. `unless`: the user, resource and message of a refusal that prevents it."""
         is_over = eventually(lambda: self.find(*unless) or condition(), self.cluster.patience)
         if (refusal := self.find(*unless)) or not is_over:
-            raise SystemExit(f"expected that {what}, but {'a webhook refused ' + refusal if refusal else 'the wait timed out'}")
+            raise SystemExit(
+                f"expected that {what}, but {'a webhook refused ' + refusal if refusal else 'the wait timed out'}"
+            )
         check(what, True)
 
 
@@ -84,7 +105,13 @@ def install(release: Release) -> None:
 def node_requests(release: Release) -> None:
     """What a node may do to finish an eviction does not let it escape the policies."""
     cluster = release.cluster
-    owner = {"apiVersion": "v1", "kind": "Node", "name": NAME, "uid": cluster.call("GET", NODE)["metadata"]["uid"], "controller": True}
+    owner = {
+        "apiVersion": "v1",
+        "kind": "Node",
+        "name": NAME,
+        "uid": cluster.call("GET", NODE)["metadata"]["uid"],
+        "controller": True,
+    }
     mirror = pods.pod("mirror", nodeName=NAME)
     mirror["metadata"] |= {"annotations": {"kubernetes.io/config.mirror": "1"}, "ownerReferences": [owner]}
     answer = verdict(release, lambda: release.try_pod(mirror, KUBELET))
@@ -94,8 +121,15 @@ def node_requests(release: Release) -> None:
     check("the node cannot create a forbidden mirror Pod", answer.is_denied_by("disallow-host-namespaces"), answer)
     # This webhook fails open for nodes, so one admitted request may only mean that a call has failed.
     relabel = {"metadata": {"labels": {"foo": "bar"}}}
-    check("the node cannot change its labels against a policy", eventually(
-        lambda: cluster.request("PATCH", f"{NODE}?dryRun=All", relabel, KUBELET).is_denied_by("restrict-node-label-creation"), stage.PATIENCE))
+    check(
+        "the node cannot change its labels against a policy",
+        eventually(
+            lambda: cluster.request("PATCH", f"{NODE}?dryRun=All", relabel, KUBELET).is_denied_by(
+                "restrict-node-label-creation"
+            ),
+            stage.PATIENCE,
+        ),
+    )
 
 
 def drain(release: Release) -> None:
@@ -111,18 +145,35 @@ def drain(release: Release) -> None:
     pods.wait_until_ready(cluster, NAMESPACE, "old", "old-job")
     release.enforce()
     cluster.require("allowed-annotations", lambda: release.try_pod(old).is_denied_by("allowed-annotations"))
-    cluster.require("the creation of frozen", lambda: cluster.request("POST", CLUSTER_POLICIES, FROZEN).status in (201, 409))
-    cluster.require("frozen", lambda: cluster.request("PATCH", f"{PODS}/old/status?dryRun=All", {"status": {"reason": "a"}}).is_denied_by("frozen"))
+    cluster.require(
+        "the creation of frozen", lambda: cluster.request("POST", CLUSTER_POLICIES, FROZEN).status in (201, 409)
+    )
+    cluster.require(
+        "frozen",
+        lambda: cluster.request("PATCH", f"{PODS}/old/status?dryRun=All", {"status": {"reason": "a"}}).is_denied_by(
+            "frozen"
+        ),
+    )
 
     refusals = Refusals(cluster)
     verdict(release, lambda: cluster.request("PATCH", NODE, {"spec": {"unschedulable": True}}, ADMINISTRATOR))
-    with cluster.process(["kubectl", "drain", NAME, "--force", "--pod-selector=app in (old, old-job)"], cluster.work / "drain.log") as kubectl:
-        refusals.expect("kubectl drain ends", lambda: kubectl.poll() is not None, unless=(KUBELET["username"], "pods", DENIED))
-    check("the drain succeeds", kubectl.returncode == 0 and not cluster.items(PODS), (cluster.work / "drain.log").read_text())
+    with cluster.process(
+        ["kubectl", "drain", NAME, "--force", "--pod-selector=app in (old, old-job)"], cluster.work / "drain.log"
+    ) as kubectl:
+        refusals.expect(
+            "kubectl drain ends", lambda: kubectl.poll() is not None, unless=(KUBELET["username"], "pods", DENIED)
+        )
+    check(
+        "the drain succeeds",
+        kubectl.returncode == 0 and not cluster.items(PODS),
+        (cluster.work / "drain.log").read_text(),
+    )
     release.lift("frozen")
     refusals.expect("the cordoned node gets its taint", cluster.taints, unless=(NODE_CONTROLLER, "nodes", DENIED))
     verdict(release, lambda: cluster.request("PATCH", NODE, {"spec": {"unschedulable": None}}, ADMINISTRATOR))
-    refusals.expect("the uncordoned node loses its taint", cluster.is_schedulable, unless=(NODE_CONTROLLER, "nodes", DENIED))
+    refusals.expect(
+        "the uncordoned node loses its taint", cluster.is_schedulable, unless=(NODE_CONTROLLER, "nodes", DENIED)
+    )
 
 
 def preemption(release: Release) -> None:
@@ -135,13 +186,20 @@ def preemption(release: Release) -> None:
     check_fails_closed(release, "while there is no replica")
     refusals = Refusals(cluster)
     release.scale(REPLICAS)
-    refusals.expect("the scheduler deletes the victim", lambda: all("deletionTimestamp" in pod["metadata"] for pod in cluster.items(PODS)),
-                    unless=(SCHEDULER, "pods", UNANSWERED))
-    refusals.expect("the victim is removed", lambda: not cluster.items(PODS), unless=(KUBELET["username"], "pods", UNANSWERED))
+    refusals.expect(
+        "the scheduler deletes the victim",
+        lambda: all("deletionTimestamp" in pod["metadata"] for pod in cluster.items(PODS)),
+        unless=(SCHEDULER, "pods", UNANSWERED),
+    )
+    refusals.expect(
+        "the victim is removed", lambda: not cluster.items(PODS), unless=(KUBELET["username"], "pods", UNANSWERED)
+    )
 
 
 def check_return(release: Release, refusals: Refusals) -> None:
-    refusals.expect("the node loses its taints", release.cluster.is_schedulable, unless=(NODE_CONTROLLER, "nodes", DENIED))
+    refusals.expect(
+        "the node loses its taints", release.cluster.is_schedulable, unless=(NODE_CONTROLLER, "nodes", DENIED)
+    )
     start(release, PODS, pods.pod("afterwards"))
     pods.wait_until_ready(release.cluster, NAMESPACE, "afterwards")
 
@@ -186,4 +244,7 @@ def upgrade(release: Release) -> None:
 def uninstall(release: Release) -> None:
     release.uninstall()
     check("uninstalling leaves no webhook configuration", not release.configurations(), release.configurations())
-    check("a forbidden Pod is admitted after uninstalling", eventually(lambda: release.try_pod(FORBIDDEN_POD).allowed, stage.PATIENCE))
+    check(
+        "a forbidden Pod is admitted after uninstalling",
+        eventually(lambda: release.try_pod(FORBIDDEN_POD).allowed, stage.PATIENCE),
+    )

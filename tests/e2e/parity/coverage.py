@@ -61,9 +61,7 @@ def written_paths(value: object, path: str) -> Iterator[str]:
 
 
 def is_input(group: str, kind: str) -> bool:
-    return group.endswith("kyverno.io") and (
-        "Policy" in kind or kind == "GlobalContextEntry"
-    )
+    return group.endswith("kyverno.io") and ("Policy" in kind or kind == "GlobalContextEntry")
 
 
 def fields_in(directory: pathlib.Path) -> set[str]:
@@ -97,52 +95,31 @@ def crd_fields(directory: pathlib.Path) -> set[str]:
 
 def config_keys() -> set[str]:
     """Those that `migrate plan` knows. It reports any other key of an installation."""
-    (listed,) = re.findall(
-        r"kKnownKeys =([^;]*);", (ROOT / "src/migrate/inventory.cc").read_text()
-    )
+    (listed,) = re.findall(r"kKnownKeys =([^;]*);", (ROOT / "src/migrate/inventory.cc").read_text())
     return {f"ConfigMap.{key}" for key in re.findall(r"\w+", listed)}
 
 
 def request_fields() -> set[str]:
     """Those that a real API server has sent."""
     lines = (ROOT / "tests/data/housekeeping/requests.jsonl").read_text().splitlines()
-    return {
-        f"AdmissionRequest.{key}"
-        for line in lines
-        for key in json.loads(line)["request"]
-    }
+    return {f"AdmissionRequest.{key}" for line in lines for key in json.loads(line)["request"]}
 
 
 def request_reads(documents: list[Json]) -> set[str]:
-    text = "\n---\n".join(
-        json.dumps(one | {"metadata": {"name": f"p{at}"}})
-        for at, one in enumerate(documents)
-    )
+    text = "\n---\n".join(json.dumps(one | {"metadata": {"name": f"p{at}"}}) for at, one in enumerate(documents))
     done = subprocess.run(
-        [PORTCULLIS.program, "migrate", "check", "-", "--rules"],
-        input=text,
-        capture_output=True,
-        text=True,
+        [PORTCULLIS.program, "migrate", "check", "-", "--rules"], input=text, capture_output=True, text=True
     )
     paths = {read["path"] for rule in json.loads(done.stdout) for read in rule["reads"]}
-    return {
-        "AdmissionRequest." + path.removeprefix("request/").partition("/")[0]
-        for path in paths
-    }
+    return {"AdmissionRequest." + path.removeprefix("request/").partition("/")[0] for path in paths}
 
 
 def drawn() -> set[str]:
     paths, documents = set[str](), list[Json]()
-    for case in (
-        SUITES[suite].draw(seed)
-        for suite, count in SEEDS.items()
-        for seed in range(count)
-    ):
+    for case in (SUITES[suite].draw(seed) for suite, count in SEEDS.items() for seed in range(count)):
         documents += case["documents"]
         paths.update(written_paths(case.get("config"), "ConfigMap"))
-        for item in case["documents"] + [
-            request["object"] for request in case["requests"] if "object" in request
-        ]:
+        for item in case["documents"] + [request["object"] for request in case["requests"] if "object" in request]:
             if "kyverno.io/" in item.get("apiVersion", ""):
                 paths.update(written_paths(item.get("spec"), root_of(item["kind"])))
     return set(map(name_of, paths)) | request_reads(documents)

@@ -6,12 +6,7 @@ from . import cases, classic, options, reads, requesters, simple
 from .cluster import collection, thing
 from .dice import DEV, ID, PROD, Dice, Json
 
-CLUSTER_KINDS = {
-    "Namespace": "v1",
-    "Node": "v1",
-    "ClusterRole": requesters.RBAC,
-    "Tenant": "x.acme.io/v1",
-}
+CLUSTER_KINDS = {"Namespace": "v1", "Node": "v1", "ClusterRole": requesters.RBAC, "Tenant": "x.acme.io/v1"}
 USERS = list(cases.USERS | cases.PLATFORM_USERS)
 
 
@@ -24,9 +19,7 @@ def cluster_request(d: Dice, kind: str, number: int) -> Json:
         "object": item,
     }
     if request["operation"] == "UPDATE":
-        request["patch"] = {
-            "metadata": {"labels": d.one({"team": None}, {"env": d.one("prod", "dev")})}
-        }
+        request["patch"] = {"metadata": {"labels": d.one({"team": None}, {"env": d.one("prod", "dev")})}}
     return request
 
 
@@ -36,16 +29,10 @@ def cluster_scoped(d: Dice) -> Json:
     selector = classic.selector(d, "env", ("prod", "dev"))
     match = {"match": {"any": [{"resources": {"kinds": [kind]}}]}}
     if d.chance(0.25):
-        constraints = simple.constraints(
-            CLUSTER_KINDS[kind], collection(requests[0]["object"]).rpartition("/")[2]
-        )
-        constraints["resourceRules"][0] |= d.maybe(
-            0.3, scope=d.one("Cluster", "Namespaced", "*")
-        )
+        constraints = simple.constraints(CLUSTER_KINDS[kind], collection(requests[0]["object"]).rpartition("/")[2])
+        constraints["resourceRules"][0] |= d.maybe(0.3, scope=d.one("Cluster", "Namespaced", "*"))
         constraints |= d.maybe(0.4, namespaceSelector=selector, objectSelector=selector)
-        documents = [
-            simple.cel_policy("Pod", d.chance(0.3), matchConstraints=constraints)
-        ]
+        documents = [simple.cel_policy("Pod", d.chance(0.3), matchConstraints=constraints)]
     elif d.chance(0.35):
         documents = [options.with_actions(d, [simple.team_rule(kind) | match])]
     else:
@@ -56,25 +43,15 @@ def cluster_scoped(d: Dice) -> Json:
             {"namespaceSelector": selector},
         )
         documents = requesters.narrowed(
-            d,
-            simple.any_rule(d, kind) | match,
-            d.one({"resources": where}, requesters.who(d)),
+            d, simple.any_rule(d, kind) | match, d.one({"resources": where}, requesters.who(d))
         )
-    return {
-        "setup": requesters.bindings(d),
-        "documents": documents,
-        "requests": requests,
-    }
+    return {"setup": requesters.bindings(d), "documents": documents, "requests": requests}
 
 
 def config(d: Dice) -> Json:
     """It never exempts the player's own user or the canary."""
-    not_dev = {
-        "matchExpressions": [{"key": "env", "operator": "NotIn", "values": ["dev"]}]
-    }
-    not_web = {
-        "matchExpressions": [{"key": "app", "operator": "NotIn", "values": ["web"]}]
-    }
+    not_dev = {"matchExpressions": [{"key": "env", "operator": "NotIn", "values": ["dev"]}]}
+    not_web = {"matchExpressions": [{"key": "app", "operator": "NotIn", "values": ["web"]}]}
     filters = (
         f"[*,{DEV},*]",
         "[Pod,*,test-*]",
@@ -86,20 +63,12 @@ def config(d: Dice) -> Json:
     return d.maybe(
         0.25,
         resourceFilters=" ".join(d.few(*filters)),
-        excludeUsernames=",".join(
-            d.few("bob", "system:*", "!system:kube-scheduler", "oidc:*", "!alice")
-        ),
-        excludeGroups=",".join(
-            d.few("system:nodes", "dev", "system:serviceaccounts:*", "!ops")
-        ),
+        excludeUsernames=",".join(d.few("bob", "system:*", "!system:kube-scheduler", "oidc:*", "!alice")),
+        excludeGroups=",".join(d.few("system:nodes", "dev", "system:serviceaccounts:*", "!ops")),
         excludeRoles=f"{d.one(PROD, '*')}:{d.choice(requesters.ROLES)}",
         excludeClusterRoles=",".join(d.few(*requesters.ROLES)),
-        webhooks=json.dumps(
-            d.maybe(0.7, namespaceSelector=not_dev, objectSelector=not_web)
-        ),
-        matchConditions=json.dumps(
-            [{"name": "c0", "expression": "request.userInfo.username != 'alice'"}]
-        ),
+        webhooks=json.dumps(d.maybe(0.7, namespaceSelector=not_dev, objectSelector=not_web)),
+        matchConditions=json.dumps([{"name": "c0", "expression": "request.userInfo.username != 'alice'"}]),
         defaultRegistry=d.one("mirror.example.com", "mirror.example.com/hub"),
         enableDefaultRegistryMutation=d.one("true", "false"),
         maxContextSize=d.one("1Mi", "0"),
@@ -109,36 +78,16 @@ def config(d: Dice) -> Json:
 def configured(d: Dice) -> Json:
     part = d.one("registry", "path", "reference")
     rule = d.one(
-        simple.team_rule("Pod"),
-        simple.annotating_rule(
-            "Pod", f"is {{{{ images.containers.app.{part} || '' }}}}"
-        ),
+        simple.team_rule("Pod"), simple.annotating_rule("Pod", f"is {{{{ images.containers.app.{part} || '' }}}}")
     )
     documents = d.few(
-        simple.classic_policy(
-            rule,
-            **d.maybe(
-                0.25, webhookConfiguration={"matchConditions": options.conditions(d)}
-            ),
-        ),
-        simple.cel_policy(
-            "Pod", d.chance(0.4), **d.maybe(0.25, matchConditions=options.conditions(d))
-        ),
+        simple.classic_policy(rule, **d.maybe(0.25, webhookConfiguration={"matchConditions": options.conditions(d)})),
+        simple.cel_policy("Pod", d.chance(0.4), **d.maybe(0.25, matchConditions=options.conditions(d))),
     )
-    requests = [
-        request | d.maybe(0.3, user=d.choice(USERS))
-        for request in reads.requests(d, "Pod")
-    ]
-    return {
-        "config": config(d),
-        "setup": requesters.bindings(d),
-        "documents": documents,
-        "requests": requests,
-    }
+    requests = [request | d.maybe(0.3, user=d.choice(USERS)) for request in reads.requests(d, "Pod")]
+    return {"config": config(d), "setup": requesters.bindings(d), "documents": documents, "requests": requests}
 
 
 def draw(seed: int) -> Json:
     theme = (cluster_scoped, configured)[seed % 2]
-    return cases.unshared(
-        {"id": str(seed), "theme": theme.__name__} | theme(Dice(seed))
-    )
+    return cases.unshared({"id": str(seed), "theme": theme.__name__} | theme(Dice(seed)))

@@ -15,7 +15,12 @@ def with_rows(inputs: list[list[Mismatch]]) -> list[list[Mismatch]]:
     questions = [json.dumps(mismatch.question) + "\n" for found in inputs for mismatch in found]
     if not questions:
         return inputs
-    done = subprocess.run([PORTCULLIS.program, "migrate", "check", "--mismatches", "-", "--table", TABLE], input="".join(questions), capture_output=True, text=True)
+    done = subprocess.run(
+        [PORTCULLIS.program, "migrate", "check", "--mismatches", "-", "--table", TABLE],
+        input="".join(questions),
+        capture_output=True,
+        text=True,
+    )
     if done.returncode not in (0, 1) or len(lines := done.stdout.splitlines()) != len(questions):
         sys.exit(f"the table of differences gives no answer: {done.stderr}")
     rows = ((json.loads(line)["rows"] or [{"id": ""}])[0]["id"] for line in lines)

@@ -18,28 +18,13 @@ REQUEST_VALUES: dict[str, object] = {
 
 
 def conditions(d: Dice) -> list[Json]:
-    return [
-        {
-            "name": "c0",
-            "expression": d.one(
-                "request.userInfo.username != 'bob'", "request.operation == 'CREATE'"
-            ),
-        }
-    ]
+    return [{"name": "c0", "expression": d.one("request.userInfo.username != 'bob'", "request.operation == 'CREATE'")}]
 
 
 def overrides(d: Dice) -> list[Json]:
-    places: list[Json] = [
-        {"namespaces": [DEV]},
-        {"namespaces": ["*-prod"]},
-        {"namespaces": ["*"]},
-        {},
-    ]
+    places: list[Json] = [{"namespaces": [DEV]}, {"namespaces": ["*-prod"]}, {"namespaces": ["*"]}, {}]
     places += [{"namespaceSelector": classic.selector(d, "env", ("prod", "dev"))}]
-    return [
-        {"action": d.one("Audit", "Audit", "Enforce")} | place
-        for place in d.few(*places)
-    ]
+    return [{"action": d.one("Audit", "Audit", "Enforce")} | place for place in d.few(*places)]
 
 
 def with_actions(d: Dice, rules: list[Json]) -> Json:
@@ -49,13 +34,9 @@ def with_actions(d: Dice, rules: list[Json]) -> Json:
         validate |= d.maybe(0.7, failureAction=d.one("Enforce", "Enforce", "Audit"))
         validate |= d.maybe(0.25, failureActionOverrides=overrides(d))
     spec = d.maybe(
-        0.8,
-        validationFailureAction=d.one("Enforce", "Audit"),
-        validationFailureActionOverrides=overrides(d),
+        0.8, validationFailureAction=d.one("Enforce", "Audit"), validationFailureActionOverrides=overrides(d)
     )
-    spec |= d.maybe(
-        0.15, emitWarning=True, webhookConfiguration={"matchConditions": conditions(d)}
-    )
+    spec |= d.maybe(0.15, emitWarning=True, webhookConfiguration={"matchConditions": conditions(d)})
     return simple.classic_policy(*rules, **spec)
 
 
@@ -66,31 +47,15 @@ def actions(d: Dice) -> Json:
 
 
 def cel_check(d: Dice) -> Json:
-    check: Json = {
-        "expressions": [
-            {"expression": simple.HAS_TEAM, "message": "no"}
-            | d.maybe(0.3, reason="Forbidden")
-        ]
-    }
+    check: Json = {"expressions": [{"expression": simple.HAS_TEAM, "message": "no"} | d.maybe(0.3, reason="Forbidden")]}
     if d.chance(0.6):
         reference: Json = d.one(
-            {"name": "limits"},
-            {"name": "absent"},
-            {"selector": {"matchLabels": {"tier": "front"}}},
+            {"name": "limits"}, {"name": "absent"}, {"selector": {"matchLabels": {"tier": "front"}}}
         )
-        reference |= {"parameterNotFoundAction": d.one("Allow", "Deny")} | d.maybe(
-            0.5, namespace=PROD
-        )
-        check |= {
-            "paramKind": {"apiVersion": "v1", "kind": "ConfigMap"},
-            "paramRef": reference,
-        }
-        check["expressions"][0]["expression"] = (
-            "params.data.label in object.metadata.?labels.orValue({})"
-        )
-    return check | d.maybe(
-        0.2, auditAnnotations=[{"key": "seen", "valueExpression": "'yes'"}]
-    )
+        reference |= {"parameterNotFoundAction": d.one("Allow", "Deny")} | d.maybe(0.5, namespace=PROD)
+        check |= {"paramKind": {"apiVersion": "v1", "kind": "ConfigMap"}, "paramRef": reference}
+        check["expressions"][0]["expression"] = "params.data.label in object.metadata.?labels.orValue({})"
+    return check | d.maybe(0.2, auditAnnotations=[{"key": "seen", "valueExpression": "'yes'"}])
 
 
 def classic_options(d: Dice) -> Json:
@@ -102,57 +67,28 @@ def classic_options(d: Dice) -> Json:
         "pattern": d.one(pattern, {"image": "nginx*"}),
     }
     rule["validate"] |= d.one(
-        {"pattern": pattern},
-        {"foreach": [loop]},
-        {"assert": {"object": pattern}},
-        *[{"cel": cel_check(d)}] * 3,
+        {"pattern": pattern}, {"foreach": [loop]}, {"assert": {"object": pattern}}, *[{"cel": cel_check(d)}] * 3
     )
     rule |= d.maybe(0.4 * ("cel" in rule["validate"]), celPreconditions=conditions(d))
-    rule |= d.maybe(
-        0.2, skipBackgroundRequests=False, reportProperties={"owner": "core"}
-    )
-    webhook = d.maybe(
-        0.5,
-        failurePolicy=d.one("Ignore", "Fail"),
-        timeoutSeconds=25,
-        matchConditions=conditions(d),
-    )
+    rule |= d.maybe(0.2, skipBackgroundRequests=False, reportProperties={"owner": "core"})
+    webhook = d.maybe(0.5, failurePolicy=d.one("Ignore", "Fail"), timeoutSeconds=25, matchConditions=conditions(d))
     spec = d.one(
-        {},
-        {"webhookConfiguration": webhook},
-        {"webhookConfiguration": webhook},
-        {"webhookTimeoutSeconds": 25},
+        {}, {"webhookConfiguration": webhook}, {"webhookConfiguration": webhook}, {"webhookTimeoutSeconds": 25}
     )
-    spec |= d.one(
-        *[{}] * 8, {"admission": False, "background": True}, {"schemaValidation": False}
-    )
+    spec |= d.one(*[{}] * 8, {"admission": False, "background": True}, {"schemaValidation": False})
     setup = [reads.config_map("limits", PROD, {"label": "app"}, tier="front")]
-    return {
-        "setup": setup,
-        "documents": [simple.classic_policy(rule, **spec)],
-        "requests": reads.requests(d, "Pod"),
-    }
+    return {"setup": setup, "documents": [simple.classic_policy(rule, **spec)], "requests": reads.requests(d, "Pod")}
 
 
 def cel_options(d: Dice) -> Json:
     mutates = d.chance(0.3)
     evaluation = d.maybe(
-        0.4,
-        admission={"enabled": d.chance(0.6)},
-        background={"enabled": d.chance(0.5)},
-        mode="Kubernetes",
+        0.4, admission={"enabled": d.chance(0.6)}, background={"enabled": d.chance(0.5)}, mode="Kubernetes"
     )
-    evaluation |= d.maybe(
-        0.4 * mutates,
-        skipBackgroundRequests=d.chance(0.5),
-        useServerSideApply=d.chance(0.5),
-    )
+    evaluation |= d.maybe(0.4 * mutates, skipBackgroundRequests=d.chance(0.5), useServerSideApply=d.chance(0.5))
     annotations = [{"key": "seen", "valueExpression": "'yes'"}]
     spec = d.maybe(
-        0.5,
-        evaluation=evaluation,
-        webhookConfiguration={"timeoutSeconds": 25},
-        auditAnnotations=annotations,
+        0.5, evaluation=evaluation, webhookConfiguration={"timeoutSeconds": 25}, auditAnnotations=annotations
     )
     if not mutates:
         test = d.one(
@@ -160,46 +96,30 @@ def cel_options(d: Dice) -> Json:
             "object.spec.containers.all(c, c.image.startsWith('ghcr.io/') || string(c.image) in exceptions.allowedImages)",
             "object.spec.containers.all(c, c.name == 'app' || string(c.name) in exceptions.allowedValues)",
         )
-        spec["validations"] = [
-            {"expression": test, "message": "no"} | d.maybe(0.3, reason="Forbidden")
-        ]
+        spec["validations"] = [{"expression": test, "message": "no"} | d.maybe(0.3, reason="Forbidden")]
     policy = simple.cel_policy("Pod", mutates, **spec)
     exempt = {
         "policyRefs": [{"name": policy["metadata"]["name"], "kind": policy["kind"]}],
         "matchConditions": conditions(d),
     }
-    exempt |= d.maybe(
-        0.3,
-        images=["nginx", "nginx:latest"],
-        allowedValues=["proxy"],
-        reportResult="pass",
-    )
+    exempt |= d.maybe(0.3, images=["nginx", "nginx:latest"], allowedValues=["proxy"], reportResult="pass")
     exempt |= d.maybe(
         0.25,
         expiresAt=d.one("2001-01-01T00:00:00Z", "2201-01-01T00:00:00Z"),
         evaluationMode=d.one("Kubernetes", "JSON"),
     )
     exception = thing("PolicyException", f"{ID}-p1", PROD, cel.API, spec=exempt)
-    return {
-        "documents": [policy, *[exception] * d.chance(0.7)],
-        "requests": reads.requests(d, "Pod"),
-    }
+    return {"documents": [policy, *[exception] * d.chance(0.7)], "requests": reads.requests(d, "Pod")}
 
 
 def sent_otherwise(d: Dice, request: Json) -> Json:
     """Some updates become a PUT or a server-side apply, and some requests are no dry runs."""
-    request = request | {
-        "query": d.one("dryRun=All&", "dryRun=All&", "")
-        + "fieldManager="
-        + d.one("helm", "flux")
-    }
+    request = request | {"query": d.one("dryRun=All&", "dryRun=All&", "") + "fieldManager=" + d.one("helm", "flux")}
     if request["operation"] != "UPDATE":
         return request
     whole = {"patch": request["object"] | {"binaryData": {"new": "eA=="}}}
     return request | d.one(
-        {},
-        whole | {"method": "PUT"},
-        whole | {"headers": {"Content-Type": "application/apply-patch+yaml"}},
+        {}, whole | {"method": "PUT"}, whole | {"headers": {"Content-Type": "application/apply-patch+yaml"}}
     )
 
 
@@ -211,19 +131,8 @@ def request_fields(d: Dice) -> Json:
     rule = simple.team_rule("ConfigMap")
     del rule["validate"]["pattern"]
     denial = reads.denies(
-        d,
-        (
-            f"request.{path} || {'`false`' if value is True else absent}",
-            ("Equals", "NotEquals"),
-            value,
-        ),
+        d, (f"request.{path} || {'`false`' if value is True else absent}", ("Equals", "NotEquals"), value)
     )
     rule["validate"] |= d.one(denial["validate"], {"cel": {"expressions": validations}})
-    policy = d.one(
-        *[simple.classic_policy(rule)] * 2,
-        simple.cel_policy("ConfigMap", False, validations=validations),
-    )
-    return {
-        "documents": [policy],
-        "requests": [sent_otherwise(d, one) for one in reads.requests(d, "ConfigMap")],
-    }
+    policy = d.one(*[simple.classic_policy(rule)] * 2, simple.cel_policy("ConfigMap", False, validations=validations))
+    return {"documents": [policy], "requests": [sent_otherwise(d, one) for one in reads.requests(d, "ConfigMap")]}

@@ -26,7 +26,9 @@ def file_of(directory: pathlib.Path, suite: str, engine: str = "") -> pathlib.Pa
 def load(directory: pathlib.Path, suite: str) -> list[tuple[Json, Json]]:
     inputs, answers = read(file_of(directory, suite)), read(file_of(directory, suite, "kyverno"))
     if [item["id"] for item in inputs] != [answer["id"] for answer in answers]:
-        sys.exit(f"{file_of(directory, suite, 'kyverno')}: these are not the answers to {file_of(directory, suite).name}")
+        sys.exit(
+            f"{file_of(directory, suite, 'kyverno')}: these are not the answers to {file_of(directory, suite).name}"
+        )
     return list(zip(inputs, answers))
 
 

@@ -9,12 +9,18 @@ from .sequence_policies import encoded
 
 def left_by_user(before: Json, step: Json, answer: Json) -> Json:
     """The Secrets just after the step, before any controller has acted."""
-    if step["role"] not in ("downstream", "target") or answer["outcome"] != "admitted" or (step["role"] == "downstream" and not before):
+    if (
+        step["role"] not in ("downstream", "target")
+        or answer["outcome"] != "admitted"
+        or (step["role"] == "downstream" and not before)
+    ):
         return before
     name = min(before) if step["role"] == "downstream" else step["object"]["metadata"]["name"]
     if step["operation"] == "DELETE":
         return {key: data for key, data in before.items() if key != name}
-    return before | {name: (before.get(name) or {}) | {key: encoded(text) for key, text in step["object"]["stringData"].items()}}
+    return before | {
+        name: (before.get(name) or {}) | {key: encoded(text) for key, text in step["object"]["stringData"].items()}
+    }
 
 
 def change_of(their_start: Json | None, theirs: Json | None, our_start: Json | None, ours: Json | None) -> str:
@@ -34,11 +40,16 @@ def mismatches(sequence: Json, kyverno: Json, ours: Json) -> Iterator[Mismatch]:
     states: list[Json] = [{}, {}]
     apart: set[str] = set()  # Secrets that a step has edited under only one engine, because it came first only there
     for at, (step, *answers) in enumerate(zip(sequence["requests"], kyverno["answers"], ours["answers"], strict=True)):
-        steps, (a, b) = sequence["requests"][:at + 1], answers
+        steps, (a, b) = sequence["requests"][: at + 1], answers
         latest = {one["role"]: one["object"] for one in steps if one["role"] in ("policy", "exception")}
         question = {"documents": list(latest.values()), "request": step, "steps": steps, "kyverno": a, "ours": b}
         if a["outcome"] != b["outcome"]:
-            yield Mismatch(f"{a['outcome']}/{b['outcome']}", at, f"{a['message']} | {b['message']}", question | {"direction": direction_of(a, b), "change": ""})
+            yield Mismatch(
+                f"{a['outcome']}/{b['outcome']}",
+                at,
+                f"{a['message']} | {b['message']}",
+                question | {"direction": direction_of(a, b), "change": ""},
+            )
             return
         only_ours = states[1].keys() - states[0].keys()  # restoring one of these is no new difference
         if step["role"] == "downstream" and all(states) and min(states[0]) != min(states[1]):
@@ -50,4 +61,9 @@ def mismatches(sequence: Json, kyverno: Json, ours: Json) -> Iterator[Mismatch]:
             change = change_of(*versions)
             if change and not (change == "created" and name in only_ours):
                 detail = f"{step['operation']} {step['role']}: {name} was {versions[2]}, and is {versions[1]} | {versions[3]}"
-                yield Mismatch(change, at, detail, question | {"direction": "other-object", "change": change, "name": name, "before": starts[1]})
+                yield Mismatch(
+                    change,
+                    at,
+                    detail,
+                    question | {"direction": "other-object", "change": change, "name": name, "before": starts[1]},
+                )

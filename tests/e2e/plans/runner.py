@@ -1,4 +1,5 @@
 """Runs the scripts of a plan against the simulation, and checks after each that the invariants have held."""
+
 import base64
 import json
 import shlex
@@ -13,9 +14,20 @@ from plans.simulation import Simulation
 
 def helm_record(name, place, namespace, **more):
     """Of a release of Kyverno's chart, which is installed into `namespace`."""
-    release = {"name": name, "namespace": namespace, "version": 1, "info": {"status": "deployed"}, "chart": {"metadata": {"name": "kyverno"}}} | more
-    return thing("Secret", f"sh.helm.release.v1.{name}.v1", place, labels={"owner": "helm", "name": name},
-                 stringData={"release": base64.b64encode(json.dumps(release).encode()).decode()})
+    release = {
+        "name": name,
+        "namespace": namespace,
+        "version": 1,
+        "info": {"status": "deployed"},
+        "chart": {"metadata": {"name": "kyverno"}},
+    } | more
+    return thing(
+        "Secret",
+        f"sh.helm.release.v1.{name}.v1",
+        place,
+        labels={"owner": "helm", "name": name},
+        stringData={"release": base64.b64encode(json.dumps(release).encode()).decode()},
+    )
 
 
 class Runner:
@@ -25,15 +37,22 @@ class Runner:
         self.site, self.plan, self.tools = site, plan, site.cluster.folder / "tools"
         self.simulation = Simulation(site, "gate")
         self.environment = site.kubectl.environment | {
-            "PATH": f"{self.tools}:{site.kubectl.environment['PATH']}", "MIGRATE_TIMEOUT": "60s",
+            "PATH": f"{self.tools}:{site.kubectl.environment['PATH']}",
+            "MIGRATE_TIMEOUT": "60s",
             "MIGRATE_SKIP_PROBE": "yes",  # no Pod runs here
-            "HELM_KUBECONTEXT": "other", "HELM_KUBEAPISERVER": "https://127.0.0.1:1"}  # they must not count
+            "HELM_KUBECONTEXT": "other",
+            "HELM_KUBEAPISERVER": "https://127.0.0.1:1",
+        }  # they must not count
         # kubectl and helm fail when the file `budget` has counted down to 0. Nothing sleeps long.
         self.tools.mkdir(exist_ok=True)
         budget = shlex.quote(str(self.tools / "budget"))
         counted = f'left=$(<{budget}); echo $((left - 1)) > {budget}; ((left > 0)) || exit 1\nexec %s "$@"'
         kubectl = shutil.which("kubectl", path=site.kubectl.environment["PATH"])
-        for name, text in {"kubectl": counted % kubectl, "helm": counted % helm, "sleep": f"exec {shutil.which('sleep')} 0.1"}.items():
+        for name, text in {
+            "kubectl": counted % kubectl,
+            "helm": counted % helm,
+            "sleep": f"exec {shutil.which('sleep')} 0.1",
+        }.items():
             (self.tools / name).write_text(f"#!/bin/bash\n{text}\n")
             (self.tools / name).chmod(0o755)
 
@@ -62,7 +81,11 @@ class Runner:
 
     def succeeds(self, name, phase, engine, **variables):
         status, text, state = self.script(name, **variables)
-        check(f"{name} ends in the phase {phase}", (status, state["phase"], state["enforcing"], state["controllers"]) == (0, phase, [engine], [engine]), text[-2500:])
+        check(
+            f"{name} ends in the phase {phase}",
+            (status, state["phase"], state["enforcing"], state["controllers"]) == (0, phase, [engine], [engine]),
+            text[-2500:],
+        )
         check("and the next step is safe", state["next"]["safe"], state)
         return text
 

@@ -2,6 +2,7 @@
 
 It keeps its own account of who enforces and who runs controllers, so it judges the scripts independently of `migrate status`.
 """
+
 import datetime
 import threading
 
@@ -11,9 +12,23 @@ from safety.objects import thing
 KYVERNO_LABEL = {"webhook.kyverno.io/managed-by": "kyverno"}
 TYPES = ("Validating", "Mutating")
 # It matches no request.
-HOOK = {"name": "none.example.com", "clientConfig": {"url": "https://127.0.0.1:1"}, "sideEffects": "None", "admissionReviewVersions": ["v1"]}
-KYVERNO_WEBHOOKS = [thing(f"{kind}WebhookConfiguration", f"kyverno-resource-{kind.lower()}-webhook-cfg", None, stage.ADM, KYVERNO_LABEL, webhooks=[HOOK])
-                    for kind in TYPES]
+HOOK = {
+    "name": "none.example.com",
+    "clientConfig": {"url": "https://127.0.0.1:1"},
+    "sideEffects": "None",
+    "admissionReviewVersions": ["v1"],
+}
+KYVERNO_WEBHOOKS = [
+    thing(
+        f"{kind}WebhookConfiguration",
+        f"kyverno-resource-{kind.lower()}-webhook-cfg",
+        None,
+        stage.ADM,
+        KYVERNO_LABEL,
+        webhooks=[HOOK],
+    )
+    for kind in TYPES
+]
 OWN_WEBHOOKS = thing("ValidatingWebhookConfiguration", "portcullis", version=stage.ADM, webhooks=[HOOK])
 
 
@@ -22,7 +37,9 @@ def arguments(pod):
 
 
 def runs_controllers(pod):
-    return "--pause-controllers" not in arguments(pod) and any(word.startswith("--controllers=") for word in arguments(pod))
+    return "--pause-controllers" not in arguments(pod) and any(
+        word.startswith("--controllers=") for word in arguments(pod)
+    )
 
 
 class Simulation(threading.Thread):
@@ -52,22 +69,38 @@ class Simulation(threading.Thread):
         old = [name for name in self.pods if name.startswith(metadata["name"] + ".") and name != wanted]
         if wanted and wanted not in self.pods:
             if metadata["name"] not in self.stuck:
-                self.pods[wanted] = thing("Pod", wanted, metadata["namespace"], labels=spec["template"]["metadata"]["labels"],
-                                          spec={"containers": [{key: value for key, value in one.items() if key in ("name", "image", "args", "env")}
-                                                               for one in spec["template"]["spec"]["containers"]]})
+                self.pods[wanted] = thing(
+                    "Pod",
+                    wanted,
+                    metadata["namespace"],
+                    labels=spec["template"]["metadata"]["labels"],
+                    spec={
+                        "containers": [
+                            {key: value for key, value in one.items() if key in ("name", "image", "args", "env")}
+                            for one in spec["template"]["spec"]["containers"]
+                        ]
+                    },
+                )
                 answer = self.cluster.create(self.pods[wanted], dry=False)
                 assert answer.allowed, answer  # `must_create` would end this thread without a message
         elif deployment["status"].get("observedGeneration") != metadata["generation"]:
             # As in Kubernetes, the status does not count Pods that are stopping.
-            counts = dict.fromkeys(("replicas", "updatedReplicas", "readyReplicas", "availableReplicas"), spec["replicas"])
-            self.cluster.patch(deployment | {"apiVersion": "apps/v1", "kind": "Deployment"},
-                               {"status": counts | {"observedGeneration": metadata["generation"]}}, "/status")
+            counts = dict.fromkeys(
+                ("replicas", "updatedReplicas", "readyReplicas", "availableReplicas"), spec["replicas"]
+            )
+            self.cluster.patch(
+                deployment | {"apiVersion": "apps/v1", "kind": "Deployment"},
+                {"status": counts | {"observedGeneration": metadata["generation"]}},
+                "/status",
+            )
         elif old:
             self.cluster.remove(self.pods.pop(old[0]))
 
     def step(self):
         deployments = self.cluster.api.req("GET", "/apis/apps/v1/deployments")[2]["items"]
-        for name in [name for name in self.pods if not any(name.startswith(o["metadata"]["name"] + ".") for o in deployments)]:
+        for name in [
+            name for name in self.pods if not any(name.startswith(o["metadata"]["name"] + ".") for o in deployments)
+        ]:
             self.cluster.remove(self.pods.pop(name))
         if self.running("kyverno-admission"):
             for configuration in KYVERNO_WEBHOOKS:
@@ -82,7 +115,9 @@ class Simulation(threading.Thread):
                 self.cluster.patch(OWN_WEBHOOKS, {"metadata": {"annotations": mode}})
         if self.running("portcullis-controllers.") and self.rounds % 4 == 0:
             now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
-            self.cluster.patch(self.lease("portcullis-controllers"), {"spec": {"holderIdentity": "pod", "renewTime": now}})
+            self.cluster.patch(
+                self.lease("portcullis-controllers"), {"spec": {"holderIdentity": "pod", "renewTime": now}}
+            )
         for deployment in deployments:
             self.roll(deployment)
 
@@ -90,10 +125,16 @@ class Simulation(threading.Thread):
         """Those that enforce, and those that run controllers."""
         servers = self.running("portcullis.")
         is_paused = "portcullis/controllers" in self.switches()
-        enforces = {"kyverno": self.running("kyverno-admission") and all(map(self.site.get, KYVERNO_WEBHOOKS)),
-                    "portcullis": servers and self.site.get(OWN_WEBHOOKS) and not any("--observe" in arguments(pod) for pod in servers)}
-        works = {"kyverno": len(self.running("kyverno-")) > len(self.running("kyverno-admission")),
-                 "portcullis": not is_paused and any(map(runs_controllers, self.running("portcullis")))}
+        enforces = {
+            "kyverno": self.running("kyverno-admission") and all(map(self.site.get, KYVERNO_WEBHOOKS)),
+            "portcullis": servers
+            and self.site.get(OWN_WEBHOOKS)
+            and not any("--observe" in arguments(pod) for pod in servers),
+        }
+        works = {
+            "kyverno": len(self.running("kyverno-")) > len(self.running("kyverno-admission")),
+            "portcullis": not is_paused and any(map(runs_controllers, self.running("portcullis"))),
+        }
         return [[name for name, holds in facts.items() if holds] for facts in (enforces, works)]
 
     def run(self):

@@ -17,47 +17,25 @@ def plan(site, directory):
 
 
 def attention(document, code=None):
-    return [
-        one
-        for one in document["findings"]
-        if one["level"] == "attention" and code in (None, one["code"])
-    ]
+    return [one for one in document["findings"] if one["level"] == "attention" and code in (None, one["code"])]
 
 
 def test_default_installation_of_1_20(site, directory, put):
     config = NEW.config_map()
-    config["data"] |= {
-        "enableUpdateRequestCleanup": "false",
-        "updateRequestCleanupTTL": "1h",
-    }
-    put(
-        config,
-        NEW.deployment(
-            "admission",
-            "--protectGenerationLabels=true",
-            "--enableDecisionTraces=false",
-        ),
-    )
+    config["data"] |= {"enableUpdateRequestCleanup": "false", "updateRequestCleanupTTL": "1h"}
+    put(config, NEW.deployment("admission", "--protectGenerationLabels=true", "--enableDecisionTraces=false"))
     document = plan(site, directory)
     check(
         "it needs no attention",
         not attention(document) and "protectGenerationLabels" not in document["values"],
         document,
     )
-    put(
-        NEW.deployment(
-            "admission", "--protectGenerationLabels=false", "--enableDecisionTraces"
-        )
-    )
+    put(NEW.deployment("admission", "--protectGenerationLabels=false", "--enableDecisionTraces"))
     document = plan(site, directory)
-    check(
-        "the label protection stays off",
-        document["values"]["protectGenerationLabels"] is False,
-    )
+    check("the label protection stays off", document["values"]["protectGenerationLabels"] is False)
     check(
         "traces have a replacement",
-        ["portcullis explain" in one["message"] for one in attention(document)]
-        == [True],
+        ["portcullis explain" in one["message"] for one in attention(document)] == [True],
         attention(document),
     )
 
@@ -77,26 +55,13 @@ def test_sleeping_policies(site, directory, put):
         "generateExisting": True,
         "data": {"data": {"a": "b"}},
     }
-    exempting = {
-        "exceptions": [{"policyName": "denies", "ruleNames": ["r"]}],
-        "match": matching("old-2"),
-    }
+    exempting = {"exceptions": [{"policyName": "denies", "ruleNames": ["r"]}], "match": matching("old-2")}
     put(
-        NEW.own(
-            "cleanup-controller",
-            rbac(
-                "ClusterRole",
-                "may-clean",
-                rules=[rule("configmaps", [*READ, "delete"])],
-            ),
-        ),
+        NEW.own("cleanup-controller", rbac("ClusterRole", "may-clean", rules=[rule("configmaps", [*READ, "delete"])])),
         *(config_map(name, "shop") for name in ("old-1", "old-2")),
         denies := classic("denies", match={"names": ["old-*"]}),
         classic(
-            "audits",
-            {"failureAction": "Audit", "deny": {}},
-            match={"names": ["old-1"]},
-            spec={"background": True},
+            "audits", {"failureAction": "Audit", "deny": {}}, match={"names": ["old-1"]}, spec={"background": True}
         ),
         classic(
             "marks",
@@ -108,15 +73,7 @@ def test_sleeping_policies(site, directory, put):
             "ClusterPolicy",
             "makes",
             version="kyverno.io/v1",
-            spec={
-                "rules": [
-                    {
-                        "name": "r",
-                        "match": matching("shop", "Namespace"),
-                        "generate": made,
-                    }
-                ]
-            },
+            spec={"rules": [{"name": "r", "match": matching("shop", "Namespace"), "generate": made}]},
         ),
         thing("PolicyException", "spares", "sec", "kyverno.io/v2", spec=exempting),
         sweeps := thing(
@@ -126,10 +83,7 @@ def test_sleeping_policies(site, directory, put):
             spec={"schedule": "0 3 * * *", "match": matching("old-1")},
         ),
     )
-    check(
-        "under 1.19 they are awake",
-        not attention(plan(site, directory), "policy-asleep") and stages() == 5,
-    )
+    check("under 1.19 they are awake", not attention(plan(site, directory), "policy-asleep") and stages() == 5)
     unsupported = {
         "type": "Ready",
         "status": "False",
@@ -138,17 +92,12 @@ def test_sleeping_policies(site, directory, put):
         "lastTransitionTime": "2026-01-01T00:00:00Z",
     }
     site.cluster.patch(denies, {"status": {"conditions": [unsupported]}}, "/status")
-    check(
-        "their status outweighs the image's tag",
-        attention(plan(site, directory), "policy-asleep"),
-    )
+    check("their status outweighs the image's tag", attention(plan(site, directory), "policy-asleep"))
     site.put(denies)
     site.install(NEW)
     document = plan(site, directory)
     effects = {
-        (one["subject"], one["message"].split()[2], *one["objects"])
-        for one in attention(document)
-        if one["objects"]
+        (one["subject"], one["message"].split()[2], *one["objects"]) for one in attention(document) if one["objects"]
     }
     wanted = {
         ("ClusterPolicy denies", "deny", "ConfigMap shop/old-1"),
@@ -158,24 +107,17 @@ def test_sleeping_policies(site, directory, put):
         ("PolicyException sec/spares", "exempt", "ConfigMap shop/old-2"),
         ("ClusterCleanupPolicy sweeps", "delete", "ConfigMap shop/old-1"),
     }
-    check(
-        "under 1.20 each is listed with its effect",
-        effects == wanted,
-        attention(document),
-    )
+    check("under 1.20 each is listed with its effect", effects == wanted, attention(document))
     check(
         "and with its rules",
-        "delete the configmaps that it matches, on the schedule 0 3"
-        in json.dumps(document),
+        "delete the configmaps that it matches, on the schedule 0 3" in json.dumps(document),
         attention(document),
     )
     check("no stage that enforces is left to commit", stages() == 1)
 
     accepted = directory / "accepted-policies.txt"
     accepted.write_text(
-        (directory / "sleeping-policies.txt")
-        .read_text()
-        .replace("ClusterCleanupPolicy", "# ClusterCleanupPolicy")
+        (directory / "sleeping-policies.txt").read_text().replace("ClusterCleanupPolicy", "# ClusterCleanupPolicy")
     )
     subjects = {one["subject"] for one in attention(plan(site, directory))}
     check(
@@ -184,20 +126,14 @@ def test_sleeping_policies(site, directory, put):
         subjects,
     )
     site.cluster.remove(sweeps)
-    check(
-        "once it is deleted, the plan is whole",
-        not attention(plan(site, directory)) and stages() == 5,
-    )
+    check("once it is deleted, the plan is whole", not attention(plan(site, directory)) and stages() == 5)
     accepted.unlink()
 
 
 def test_pod_settings(site, directory, put):
     admission = NEW.deployment("admission")
     template = admission["spec"]["template"]
-    template["metadata"]["annotations"] = {
-        "example.com/checks": "token",
-        "kubectl.kubernetes.io/restartedAt": "today",
-    }
+    template["metadata"]["annotations"] = {"example.com/checks": "token", "kubectl.kubernetes.io/restartedAt": "today"}
     template["metadata"]["labels"]["team"] = "platform"
     template["spec"]["imagePullSecrets"] = [{"name": "mirror"}]
     put(admission)
@@ -232,46 +168,23 @@ def test_flux_dependents(site, directory, put):
     def kustomization(name, *entries, **spec):
         status = {"inventory": {"entries": [{"id": entry} for entry in entries]}}
         return thing(
-            "Kustomization",
-            name,
-            "default",
-            KUSTOMIZE + "/v1",
-            owned_by(KUSTOMIZE, "root"),
-            spec=spec,
-            status=status,
+            "Kustomization", name, "default", KUSTOMIZE + "/v1", owned_by(KUSTOMIZE, "root"), spec=spec, status=status
         )
 
     def waiting(step):
-        reasons = site.migrate("status", "--before", step, "--plan", directory)[1][
-            "next"
-        ]["reasons"]
-        return {
-            reason.partition(" waits for ")[0]
-            for reason in reasons
-            if " waits for " in reason
-        }
+        reasons = site.migrate("status", "--before", step, "--plan", directory)[1]["next"]["reasons"]
+        return {reason.partition(" waits for ")[0] for reason in reasons if " waits for " in reason}
 
     site.cluster.define(
         stage.definition(HELM, "HelmRelease", "helmreleases", "Namespaced"),
         stage.definition(KUSTOMIZE, "Kustomization", "kustomizations", "Namespaced"),
     )
-    site.cluster.patch(
-        NEW.deployment("admission"), {"metadata": {"labels": owned_by(HELM, "engine")}}
-    )
+    site.cluster.patch(NEW.deployment("admission"), {"metadata": {"labels": owned_by(HELM, "engine")}})
     dependents = [
-        release(
-            "store", "shop", dependsOn=[{"name": "engine", "namespace": "default"}]
-        ),
+        release("store", "shop", dependsOn=[{"name": "engine", "namespace": "default"}]),
         kustomization("policies", dependsOn=[{"name": "security"}]),
         kustomization(
-            "checks",
-            healthChecks=[
-                {
-                    "kind": "Deployment",
-                    "name": "kyverno-reports-controller",
-                    "namespace": "sec",
-                }
-            ],
+            "checks", healthChecks=[{"kind": "Deployment", "name": "kyverno-reports-controller", "namespace": "sec"}]
         ),
     ]
     put(
@@ -283,33 +196,19 @@ def test_flux_dependents(site, directory, put):
             healthChecks=[{"kind": "HelmRelease", "name": "engine"}],
         ),
         root := kustomization(
-            "root",
-            f"default_security_{KUSTOMIZE}_Kustomization",
-            f"default_policies_{KUSTOMIZE}_Kustomization",
+            "root", f"default_security_{KUSTOMIZE}_Kustomization", f"default_policies_{KUSTOMIZE}_Kustomization"
         ),
         kustomization("apps", dependsOn=[{"name": "root"}]),
         release("namesake", "shop", dependsOn=[{"name": "engine"}]),
         *dependents,
     )
-    wanted = {
-        "HelmRelease shop/store",
-        "Kustomization default/policies",
-        "Kustomization default/checks",
-    }
-    named = {
-        one["subject"] for one in attention(plan(site, directory), "flux-dependent")
-    }
+    wanted = {"HelmRelease shop/store", "Kustomization default/policies", "Kustomization default/checks"}
+    named = {one["subject"] for one in attention(plan(site, directory), "flux-dependent")}
     check("what would stall is named", named == wanted, named)
     site.cluster.remove(NEW.deployment("admission"))
-    check(
-        "also after the uninstall",
-        waiting("remove-from-git") == wanted,
-        waiting("remove-from-git"),
-    )
+    check("also after the uninstall", waiting("remove-from-git") == wanted, waiting("remove-from-git"))
     for o in dependents:
-        site.cluster.patch(
-            o, {"spec": {"dependsOn": [{"name": "portcullis"}], "healthChecks": None}}
-        )
+        site.cluster.patch(o, {"spec": {"dependsOn": [{"name": "portcullis"}], "healthChecks": None}})
     check("until it waits for Portcullis", not waiting("remove-from-git"))
     site.cluster.remove(root)
     check(

@@ -28,17 +28,29 @@ def large_crd(number):
 
 def test_costly_policies(site):
     replica = site.replica()
-    grows = validating("grows", "'aaaaaaaa'" + ".replace('a', 'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa')" * 4 + ".size() > 0",
-                       validationActions=["Audit"])
-    site.enact(*(quadratic(f"costly-{i}") for i in range(4)), grows, quadratic("tenant", namespace="default"),
-               classic("guard", deny("{{ request.object.metadata.name }}", "Equals", "bad"), spec=IGNORE), validating("other", NOT_BAD, **IGNORE))
+    grows = validating(
+        "grows",
+        "'aaaaaaaa'" + ".replace('a', 'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa')" * 4 + ".size() > 0",
+        validationActions=["Audit"],
+    )
+    site.enact(
+        *(quadratic(f"costly-{i}") for i in range(4)),
+        grows,
+        quadratic("tenant", namespace="default"),
+        classic("guard", deny("{{ request.object.metadata.name }}", "Equals", "bad"), spec=IGNORE),
+        validating("other", NOT_BAD, **IGNORE),
+    )
 
     def send(name):
         return site.create(config_map(name, **entries(1500)), api=server.Api())
 
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         answers = list(pool.map(send, ["bad", "good"] * 4))
-    check("the policy after them denies", all("guard says no" in a.message for a in answers[::2]), [a.message for a in answers])
+    check(
+        "the policy after them denies",
+        all("guard says no" in a.message for a in answers[::2]),
+        [a.message for a in answers],
+    )
     check("... and allows", all(a.allowed for a in answers[1::2]), [a.message for a in answers])
     check_memory(replica, 200)
 
@@ -60,14 +72,24 @@ def test_slow_request_blocks_nobody(site):
         require("the slow requests to begin", lambda: replica.metric("process_cpu_seconds_total") > before + 0.05)
         check("probes are answered", replica.ready())
         site.expect("quick requests are answered", config_map("c", labels={"bad": "1"}), "quick says no")
-        check("... before the slow ones, although those outnumber the threads", not any(request.done() for request in running))
-        check("a spent budget follows failurePolicy Ignore", all(request.result().allowed for request in running), [str(r.result()) for r in running])
+        check(
+            "... before the slow ones, although those outnumber the threads",
+            not any(request.done() for request in running),
+        )
+        check(
+            "a spent budget follows failurePolicy Ignore",
+            all(request.result().allowed for request in running),
+            [str(r.result()) for r in running],
+        )
 
 
 def test_ignore_failures(site):
     site.replica("--ignore-failures")
-    site.enact(validating("missing", "object.data.size == 'small'"), validating("lookup", "resource.List('v1', 'pods', '').items.size() == 0"),
-               classic("variable", deny("{{ request.object.data.size }}", "Equals", "huge")))
+    site.enact(
+        validating("missing", "object.data.size == 'small'"),
+        validating("lookup", "resource.List('v1', 'pods', '').items.size() == 0"),
+        classic("variable", deny("{{ request.object.data.size }}", "Equals", "huge")),
+    )
     site.expect("errors do not deny", config_map("c"))
     site.expect("violations do", config_map("c", size="large"), "missing says no")
 
@@ -78,14 +100,24 @@ def test_cache_overflow_reads_live(site):
     site.namespace("small")
 
     def with_param(name, /, **ref):
-        cel = {"paramKind": {"apiVersion": "v1", "kind": "ConfigMap"}, "paramRef": ref | {"parameterNotFoundAction": "Allow"},
-               "expressions": [{"expression": "params.data.open == 'yes'", "message": f"{name} says no"}]}
+        cel = {
+            "paramKind": {"apiVersion": "v1", "kind": "ConfigMap"},
+            "paramRef": ref | {"parameterNotFoundAction": "Allow"},
+            "expressions": [{"expression": "params.data.open == 'yes'", "message": f"{name} says no"}],
+        }
         return classic(name, {"cel": cel}, match={"kinds": ["Secret"]})
 
     limits, secret = config_map("limits", "small", {"a": "b"}, open="yes"), thing("Secret", "s", "small")
     site.put(limits)
-    site.enact(with_param("named", name="limits"), with_param("labelled", selector={"matchLabels": {"a": "b"}}),
-               validating("listed", "dyn(resource.List('v1', 'configmaps', 'small').items).all(c, c.data.open == 'yes')", match=rules("secrets")))
+    site.enact(
+        with_param("named", name="limits"),
+        with_param("labelled", selector={"matchLabels": {"a": "b"}}),
+        validating(
+            "listed",
+            "dyn(resource.List('v1', 'configmaps', 'small').items).all(c, c.data.open == 'yes')",
+            match=rules("secrets"),
+        ),
+    )
     before = replica.peak_mib()
     site.put(*(config_map(f"large-{i}", "bulk", text="x" * 1_000_000) for i in range(40)))
     check("the overflow is logged", eventually(lambda: "too large to cache" in replica.log()), replica.log())

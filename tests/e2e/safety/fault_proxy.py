@@ -29,13 +29,22 @@ class OpenWatch:
 
     def objects(self, api, **options):
         """Their UIDs and resourceVersions; None if the resource or that version is no longer served."""
-        status, _, found = api.req("GET", f"{self.path}?{urllib.parse.urlencode(self.selectors | options)}",
-                                   accept="application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1")
-        return {(item["metadata"]["uid"], item["metadata"]["resourceVersion"]) for item in found["items"] or []} if status == 200 else None
+        status, _, found = api.req(
+            "GET",
+            f"{self.path}?{urllib.parse.urlencode(self.selectors | options)}",
+            accept="application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
+        )
+        return (
+            {(item["metadata"]["uid"], item["metadata"]["resourceVersion"]) for item in found["items"] or []}
+            if status == 200
+            else None
+        )
 
     def is_current(self, api):
         event = self.last_event
-        version = json.loads(event)["object"].get("metadata", {}).get("resourceVersion") if event else self.first_version
+        version = (
+            json.loads(event)["object"].get("metadata", {}).get("resourceVersion") if event else self.first_version
+        )
         if not version:  # an error, with which it ends
             return False
         if self.shown[0] != version:
@@ -77,7 +86,9 @@ class FaultProxy(http.server.ThreadingHTTPServer):
 
     def has_relayed_all(self):
         """Whether each watch that is open and not stalled has shown the replica the objects as they are now."""
-        return all(watch.is_current(self.api) for port, watch in list(self.open_watches.items()) if port not in self.stalled)
+        return all(
+            watch.is_current(self.api) for port, watch in list(self.open_watches.items()) if port not in self.stalled
+        )
 
     def handle_error(self, *_):
         """Replicas are killed, and cancel their watches."""
@@ -95,7 +106,9 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
         pass
 
     def handle(self):
-        self.upstream = http.client.HTTPSConnection("127.0.0.1", server.PORTS.api, context=self.server.upstream_trust, timeout=60)
+        self.upstream = http.client.HTTPSConnection(
+            "127.0.0.1", server.PORTS.api, context=self.server.upstream_trust, timeout=60
+        )
         super().handle()
         self.upstream.close()
 
@@ -136,7 +149,9 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
 
     def stream(self, response):
         events, upstream = queue.Queue(), self.upstream
-        self.upstream = http.client.HTTPSConnection("127.0.0.1", server.PORTS.api, context=self.server.upstream_trust, timeout=60)
+        self.upstream = http.client.HTTPSConnection(
+            "127.0.0.1", server.PORTS.api, context=self.server.upstream_trust, timeout=60
+        )
 
         def read():
             with contextlib.suppress(OSError, http.client.HTTPException), contextlib.closing(upstream):
@@ -165,7 +180,9 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
                 raise ConnectionResetError
             with contextlib.suppress(queue.Empty):
                 arrived, line = events.get(timeout=0.25)
-                while (time.monotonic() < arrived + self.server.lag or port in self.server.stalled) and not client.poll(0):
+                while (time.monotonic() < arrived + self.server.lag or port in self.server.stalled) and not client.poll(
+                    0
+                ):
                     time.sleep(0.1)
                 if not line:
                     return

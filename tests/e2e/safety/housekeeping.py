@@ -13,33 +13,78 @@ def user(name, *groups):
 
 
 def controller(name, namespace="kube-system"):
-    return user(f"system:serviceaccount:{namespace}:{name}", "system:serviceaccounts", f"system:serviceaccounts:{namespace}")
+    return user(
+        f"system:serviceaccount:{namespace}:{name}", "system:serviceaccounts", f"system:serviceaccounts:{namespace}"
+    )
 
 
 KUBELET, OTHER_KUBELET = user("system:node:one", "system:nodes"), user("system:node:two", "system:nodes")
-SCHEDULER, NODE_CONTROLLER, COLLECTOR = user("system:kube-scheduler"), controller("node-controller"), controller("pod-garbage-collector")
-RUNNING, TERMINATING = (thing("Pod", name, "default", spec={"nodeName": "one", "containers": [{"name": "c", "image": "app:1"}]})
-                        for name in ("running", "terminating"))
-OWN_TAINT, UNREACHABLE = ({"key": key, "effect": "NoSchedule"} for key in ("dedicated", "node.kubernetes.io/unreachable"))
+SCHEDULER, NODE_CONTROLLER, COLLECTOR = (
+    user("system:kube-scheduler"),
+    controller("node-controller"),
+    controller("pod-garbage-collector"),
+)
+RUNNING, TERMINATING = (
+    thing("Pod", name, "default", spec={"nodeName": "one", "containers": [{"name": "c", "image": "app:1"}]})
+    for name in ("running", "terminating")
+)
+OWN_TAINT, UNREACHABLE = (
+    {"key": key, "effect": "NoSchedule"} for key in ("dedicated", "node.kubernetes.io/unreachable")
+)
 NODE = thing("Node", "one", spec={"taints": [OWN_TAINT, UNREACHABLE]})
-LIFTED, FAILED, LABELLED = {"spec": {"taints": [OWN_TAINT]}}, {"status": {"phase": "Failed"}}, {"metadata": {"labels": {"a": "b"}}}
+LIFTED, FAILED, LABELLED = (
+    {"spec": {"taints": [OWN_TAINT]}},
+    {"status": {"phase": "Failed"}},
+    {"metadata": {"labels": {"a": "b"}}},
+)
 LOST = {"status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}
 
 # Each is the object, a subresource, a patch or None for a deletion, and the sender.
-NEVER_DENIED = [(TERMINATING, "/status", FAILED, KUBELET), (TERMINATING, "", None, KUBELET), (TERMINATING, "", None, COLLECTOR), (NODE, "", LIFTED, NODE_CONTROLLER),
-                (TERMINATING, "/status", FAILED, COLLECTOR), (RUNNING, "/status", FAILED, NODE_CONTROLLER), (NODE, "/status", LOST, NODE_CONTROLLER)]
+NEVER_DENIED = [
+    (TERMINATING, "/status", FAILED, KUBELET),
+    (TERMINATING, "", None, KUBELET),
+    (TERMINATING, "", None, COLLECTOR),
+    (NODE, "", LIFTED, NODE_CONTROLLER),
+    (TERMINATING, "/status", FAILED, COLLECTOR),
+    (RUNNING, "/status", FAILED, NODE_CONTROLLER),
+    (NODE, "/status", LOST, NODE_CONTROLLER),
+]
 ADMITTED_IN_OUTAGE = [
-    (NODE, "/status", LOST | LABELLED, NODE_CONTROLLER), (NODE, "/status", LOST, KUBELET),
-    (RUNNING, "", None, SCHEDULER), (RUNNING, "/status", FAILED, SCHEDULER), (NODE, "", LIFTED, KUBELET),
-    (NODE, "", LABELLED, KUBELET), (NODE, "", LIFTED | LABELLED, NODE_CONTROLLER), (NODE, "", {"spec": {"taints": []}}, NODE_CONTROLLER),
-    (NODE, "", {"spec": LIFTED["spec"] | {"unschedulable": True}}, NODE_CONTROLLER), (NODE, "", LIFTED, controller("node-controller", "default"))]
+    (NODE, "/status", LOST | LABELLED, NODE_CONTROLLER),
+    (NODE, "/status", LOST, KUBELET),
+    (RUNNING, "", None, SCHEDULER),
+    (RUNNING, "/status", FAILED, SCHEDULER),
+    (NODE, "", LIFTED, KUBELET),
+    (NODE, "", LABELLED, KUBELET),
+    (NODE, "", LIFTED | LABELLED, NODE_CONTROLLER),
+    (NODE, "", {"spec": {"taints": []}}, NODE_CONTROLLER),
+    (NODE, "", {"spec": LIFTED["spec"] | {"unschedulable": True}}, NODE_CONTROLLER),
+    (NODE, "", LIFTED, controller("node-controller", "default")),
+]
 JUDGED = [
-    (RUNNING, "", None, KUBELET), (RUNNING, "/status", FAILED, COLLECTOR), (RUNNING, "", None, COLLECTOR), (TERMINATING, "", None, OTHER_KUBELET), (TERMINATING, "", None, user("system:node:one")),
-    (TERMINATING, "", None, controller("pod-garbage-collector", "default")), (TERMINATING, "", None, controller("generic-garbage-collector")),
-    (TERMINATING, "", None, user("admin")), (RUNNING, "/status", FAILED, KUBELET), (TERMINATING, "/status", FAILED, OTHER_KUBELET),
-    (TERMINATING, "/status", FAILED | LABELLED, KUBELET), (RUNNING, "/status", FAILED | LABELLED, SCHEDULER), (NODE, "", LIFTED, user("admin"))]
-POD_REQUESTS = {"resourceRules": rules("pods", operations=["DELETE"])["resourceRules"] + rules("pods/status", operations=["UPDATE"])["resourceRules"]}
-NODE_UPDATES = {"resourceRules": [rule for name in ("nodes", "nodes/status") for rule in rules(name, operations=["UPDATE"])["resourceRules"]]}
+    (RUNNING, "", None, KUBELET),
+    (RUNNING, "/status", FAILED, COLLECTOR),
+    (RUNNING, "", None, COLLECTOR),
+    (TERMINATING, "", None, OTHER_KUBELET),
+    (TERMINATING, "", None, user("system:node:one")),
+    (TERMINATING, "", None, controller("pod-garbage-collector", "default")),
+    (TERMINATING, "", None, controller("generic-garbage-collector")),
+    (TERMINATING, "", None, user("admin")),
+    (RUNNING, "/status", FAILED, KUBELET),
+    (TERMINATING, "/status", FAILED, OTHER_KUBELET),
+    (TERMINATING, "/status", FAILED | LABELLED, KUBELET),
+    (RUNNING, "/status", FAILED | LABELLED, SCHEDULER),
+    (NODE, "", LIFTED, user("admin")),
+]
+POD_REQUESTS = {
+    "resourceRules": rules("pods", operations=["DELETE"])["resourceRules"]
+    + rules("pods/status", operations=["UPDATE"])["resourceRules"]
+}
+NODE_UPDATES = {
+    "resourceRules": [
+        rule for name in ("nodes", "nodes/status") for rule in rules(name, operations=["UPDATE"])["resourceRules"]
+    ]
+}
 NO_CONTROLLERS = {"podControllers": {"controllers": []}}
 
 
@@ -65,7 +110,13 @@ def set_scene(site):
 
 def test_a_warning_with_control_characters_arrives(site):
     site.replica()
-    site.enact(validating("tabs", validationActions=["Warn"], validations=[{"expression": "false", "messageExpression": "string(object.data.text)"}]))
+    site.enact(
+        validating(
+            "tabs",
+            validationActions=["Warn"],
+            validations=[{"expression": "false", "messageExpression": "string(object.data.text)"}],
+        )
+    )
     warnings = eventually(lambda: site.create(config_map("c", text="a\tb\x7fc\x85d")).warnings) or []
     check("they become spaces", any("a b c d" in warning for warning in warnings), warnings)
 
@@ -75,9 +126,12 @@ def test_each_entry_has_its_effect(site):
     replica = site.replica()
     # The match condition fails in the API server for a deletion, which has no new object.
     named = [{"name": "named", "expression": "object.metadata.name != ''"}]
-    site.enact(classic("rule", match={"kinds": ["Pod", "Pod/status"], "operations": ["UPDATE", "DELETE"]}),
-               validating("pods", match=POD_REQUESTS, autogen=NO_CONTROLLERS), validating("nodes", match=NODE_UPDATES),
-               mutating("relabels", "Object{metadata: Object.metadata{labels: {'seen': 'yes'}}}", match=NODE_UPDATES))
+    site.enact(
+        classic("rule", match={"kinds": ["Pod", "Pod/status"], "operations": ["UPDATE", "DELETE"]}),
+        validating("pods", match=POD_REQUESTS, autogen=NO_CONTROLLERS),
+        validating("nodes", match=NODE_UPDATES),
+        mutating("relabels", "Object{metadata: Object.metadata{labels: {'seen': 'yes'}}}", match=NODE_UPDATES),
+    )
     expect(site, NEVER_DENIED, None, "while a replica answers")
     expect(site, ADMITTED_IN_OUTAGE + JUDGED, "says no", "while a replica answers")
     site.enact(validating("failing", "true", match=POD_REQUESTS, matchConditions=named, autogen=NO_CONTROLLERS))
@@ -86,7 +140,10 @@ def test_each_entry_has_its_effect(site):
     assert eventually(lambda: not native_policies.in_webhook(site, "failing"))
     replica.kill()
     expect(site, NEVER_DENIED + ADMITTED_IN_OUTAGE, None, "during an outage")
-    check("the API server has dropped the deleted policy's webhook", eventually(lambda: "failed calling" in send(site, *JUDGED[0]).message))
+    check(
+        "the API server has dropped the deleted policy's webhook",
+        eventually(lambda: "failed calling" in send(site, *JUDGED[0]).message),
+    )
     expect(site, JUDGED, "failed calling webhook", "during an outage")
 
 
@@ -98,24 +155,45 @@ def test_controllers_finish_the_deletion_of_any_kind(site):
     site.put(ending, owned)
     site.remove(ending)
     native_policies.start(site)
-    released, orphaned, edited = {"metadata": {"finalizers": None}}, {"metadata": {"ownerReferences": None}}, {"data": {"a": "2"}}
+    released, orphaned, edited = (
+        {"metadata": {"finalizers": None}},
+        {"metadata": {"ownerReferences": None}},
+        {"data": {"a": "2"}},
+    )
     collector = controller("generic-garbage-collector")
-    tidying = [(ending, "", released, collector), (ending, "", released, controller("pvc-protection-controller")), (owned, "", orphaned, collector)]
-    misses = [(ending, "", released | edited, collector), (owned, "", orphaned | edited, collector), (owned, "", released, collector),
-              (ending, "", released, controller("pvc-protection-controller", "default")), (ending, "", released, user("admin")),
-              (owned, "", orphaned, controller("job-controller"))]
-    updates, failing = rules("configmaps", operations=["UPDATE"]), [{"name": "failing", "expression": "object.data.absent == ''"}]
+    tidying = [
+        (ending, "", released, collector),
+        (ending, "", released, controller("pvc-protection-controller")),
+        (owned, "", orphaned, collector),
+    ]
+    misses = [
+        (ending, "", released | edited, collector),
+        (owned, "", orphaned | edited, collector),
+        (owned, "", released, collector),
+        (ending, "", released, controller("pvc-protection-controller", "default")),
+        (ending, "", released, user("admin")),
+        (owned, "", orphaned, controller("job-controller")),
+    ]
+    updates, failing = (
+        rules("configmaps", operations=["UPDATE"]),
+        [{"name": "failing", "expression": "object.data.absent == ''"}],
+    )
     # Each policy's denial comes before that of the one above it, and the last two come from the API server itself.
-    for policy, denial in ((validating("frozen", match=updates), "frozen says no"),
-                           (validating("conditional", match=updates, matchConditions=failing), "no such key: absent"),
-                           (validating("native", match=updates, **native_policies.autogen()), "vpol-native")):
+    for policy, denial in (
+        (validating("frozen", match=updates), "frozen says no"),
+        (validating("conditional", match=updates, matchConditions=failing), "no such key: absent"),
+        (validating("native", match=updates, **native_policies.autogen()), "vpol-native"),
+    ):
         site.enact(policy)
         assert eventually(lambda denial=denial: denial in send(site, *misses[0]).message), send(site, *misses[0])
         expect(site, tidying, None, f"tidying up under {policy['metadata']['name']}")
         expect(site, misses, denial, "a near miss")
     for o in (owned, ending):
         site.remove(o)
-        check("the object goes with its finalizer", site.patch(o, released, user=collector).allowed and site.api.req("GET", site.api.obj_path(o))[0] == 404)
+        check(
+            "the object goes with its finalizer",
+            site.patch(o, released, user=collector).allowed and site.api.req("GET", site.api.obj_path(o))[0] == 404,
+        )
 
 
 def test_the_permissions_of_portcullis_can_be_restored_in_an_outage(site):
@@ -123,7 +201,13 @@ def test_the_permissions_of_portcullis_can_be_restored_in_an_outage(site):
         return thing("ClusterRole", name, None, "rbac.authorization.k8s.io/v1")
 
     def binding(name):
-        return thing("ClusterRoleBinding", name, None, "rbac.authorization.k8s.io/v1", roleRef={"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "portcullis"})
+        return thing(
+            "ClusterRoleBinding",
+            name,
+            None,
+            "rbac.authorization.k8s.io/v1",
+            roleRef={"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "portcullis"},
+        )
 
     replica = site.replica()
     site.enact(validating("rbac", match=rules("*", "rbac.authorization.k8s.io", ["CREATE", "UPDATE", "DELETE"])))
@@ -155,6 +239,8 @@ def test_a_pattern_rule_is_not_asked_about_deletions(site):
     policy = classic("labelled", {"pattern": {"metadata": {"labels": {"team": "?*"}}}})
     policy["spec"]["rules"][0]["match"] = {"any": [{"resources": {"kinds": ["Pod"]}}]}
     site.enact(policy)
-    site.expect("it denies a creation", RUNNING | {"metadata": {"name": "new", "namespace": "default"}}, "labelled says no")
+    site.expect(
+        "it denies a creation", RUNNING | {"metadata": {"name": "new", "namespace": "default"}}, "labelled says no"
+    )
     replica.kill()
     expect(site, [(RUNNING, "", None, user("admin"))], None, "during an outage")

@@ -30,11 +30,21 @@ class Replica(stage.Webhook):
         self.port, self.proxy = port, proxy
         config = json.loads(site.account.config.read_text())
         if proxy:
-            config["clusters"][0]["cluster"] = {"server": f"https://127.0.0.1:{proxy.server_port}", "certificate-authority": "ca.crt",
-                                                "tls-server-name": "localhost"}
+            config["clusters"][0]["cluster"] = {
+                "server": f"https://127.0.0.1:{proxy.server_port}",
+                "certificate-authority": "ca.crt",
+                "tls-server-name": "localhost",
+            }
         (self.folder / "config").write_text(json.dumps(config))
-        self.command = [binary or stage.BINARY, "serve", f"--kubeconfig={self.folder}/config", f"--listen=127.0.0.1:{port}", "--threads=2",
-                        f"--register=portcullis/portcullis:{site.port}", *options]
+        self.command = [
+            binary or stage.BINARY,
+            "serve",
+            f"--kubeconfig={self.folder}/config",
+            f"--listen=127.0.0.1:{port}",
+            "--threads=2",
+            f"--register=portcullis/portcullis:{site.port}",
+            *options,
+        ]
         site.webhooks.append(self)
         self.start()
 
@@ -55,13 +65,21 @@ class Site(stage.Stage):
         self.api.req("DELETE", "/api/v1/namespaces/portcullis/services/portcullis")
         self.service("portcullis/portcullis")
         self.account = Account(self, self.kubectl)
-        read = {"apiGroups": [""], "resources": ["configmaps", "secrets", "services"], "verbs": ["get", "list", "watch"]}
+        read = {
+            "apiGroups": [""],
+            "resources": ["configmaps", "secrets", "services"],
+            "verbs": ["get", "list", "watch"],
+        }
         self.must_create(thing("ClusterRole", "reads", version=RBAC + "/v1", rules=[read]))
-        self.must_create(binding("reads", "reads", {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"}))
+        self.must_create(
+            binding("reads", "reads", {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"})
+        )
         self.keep()
 
     def install(self, directory):
-        status, _, errors = self.kubectl("apply", "--server-side", "--validate=false", "-k", stage.ROOT / "deploy" / directory)
+        status, _, errors = self.kubectl(
+            "apply", "--server-side", "--validate=false", "-k", stage.ROOT / "deploy" / directory
+        )
         if status != 0:
             sys.exit(errors)
         if directory == "crds":
@@ -71,7 +89,9 @@ class Site(stage.Stage):
     def replica(self, *options, asked=True, proxy=None, direct=False, memory="256MiB", binary=None):
         """`asked`: the Service leads to it."""
         proxy = None if direct else proxy or FaultProxy(self.work)
-        return Replica(self, self.port if asked else stage.free_port(), [f"--memory-limit={memory}", *options], proxy, binary)
+        return Replica(
+            self, self.port if asked else stage.free_port(), [f"--memory-limit={memory}", *options], proxy, binary
+        )
 
     def put(self, *objects):
         for o in objects:
@@ -85,8 +105,12 @@ class Site(stage.Stage):
         stored = self.get(policy)
         status = stored.get("status", {})
         conditions = status.get("conditionStatus", status).get("conditions", [])
-        return any(c["type"] in ("Ready", "WebhookConfigured") and c["status"] == "True" and c["observedGeneration"] == stored["metadata"]["generation"]
-                   for c in conditions)
+        return any(
+            c["type"] in ("Ready", "WebhookConfigured")
+            and c["status"] == "True"
+            and c["observedGeneration"] == stored["metadata"]["generation"]
+            for c in conditions
+        )
 
     def wait_ready(self, *policies):
         for policy in policies:
@@ -115,7 +139,9 @@ class Site(stage.Stage):
             if replica.process.poll() is None:
                 replica.proxy.heal()
                 replica.process.send_signal(stage.signal.SIGINT)
-                stage.check("the replica stops cleanly", replica.process.wait(stage.PATIENCE) == 0, replica.log()[-3000:])
+                stage.check(
+                    "the replica stops cleanly", replica.process.wait(stage.PATIENCE) == 0, replica.log()[-3000:]
+                )
             elif replica.process.returncode not in (0, -stage.signal.SIGKILL):
                 stage.check("the replica has not crashed", False, replica.log()[-3000:])
         storage.remove(added := storage.keys() - self.kept)

@@ -16,8 +16,20 @@ def test_invalid_policies(site):
     site.replica()
     site.enact(validating("good", "true"))
     site.expect("an invalid policy is rejected", validating("typo", "oldObjet.a"), "oldObjet")
-    site.expect("so is an invalid exception", thing("PolicyException", "e", "default", "policies.kyverno.io/v1", spec={
-        "policyRefs": [{"name": "good", "kind": "ValidatingPolicy"}], "matchConditions": [{"name": "a", "expression": "objet.a"}]}), "objet")
+    site.expect(
+        "so is an invalid exception",
+        thing(
+            "PolicyException",
+            "e",
+            "default",
+            "policies.kyverno.io/v1",
+            spec={
+                "policyRefs": [{"name": "good", "kind": "ValidatingPolicy"}],
+                "matchConditions": [{"name": "a", "expression": "objet.a"}],
+            },
+        ),
+        "objet",
+    )
     site.expect("one that was stored earlier fails closed", config_map("locked"), "failurePolicy")
     site.expect("... within its preconditions", config_map("other"))
     conditions = eventually(lambda: site.get(broken).get("status", {}).get("conditions"))
@@ -27,7 +39,11 @@ def test_invalid_policies(site):
 def test_policies_can_be_repaired(site):
     for match in (rules("*/*", "*", CHANGES), rules("validatingpolicies", "policies.kyverno.io", CHANGES)):
         for is_down in (False, True):
-            first, second, plain = validating("first", match=match), validating("second", match=match), validating("plain")
+            first, second, plain = (
+                validating("first", match=match),
+                validating("second", match=match),
+                validating("plain"),
+            )
             site.put(first, second, plain)
             replica = site.replica()
             site.wait_ready(first, second)
@@ -35,8 +51,16 @@ def test_policies_can_be_repaired(site):
             check("only a policy that names policies guards them", site.remove(plain).allowed != is_guarded)
             if is_down:
                 replica.kill()
-            answers = [site.patch(first, {"spec": {"validations": [{"expression": "1 > 2"}]}}), site.remove(first), site.remove(second)]
-            check(f"repair and deletion, down={is_down}, {match}", all(a.allowed for a in answers), list(map(str, answers)))
+            answers = [
+                site.patch(first, {"spec": {"validations": [{"expression": "1 > 2"}]}}),
+                site.remove(first),
+                site.remove(second),
+            ]
+            check(
+                f"repair and deletion, down={is_down}, {match}",
+                all(a.allowed for a in answers),
+                list(map(str, answers)),
+            )
             site.reset()
 
 
@@ -70,8 +94,17 @@ def test_wildcards(site):
 def test_filters_and_kyverno_config(site):
     namespaces = thing("Namespace", "kyverno"), thing("Namespace", "skipped", labels={"skip": "yes"})
     selector = {"namespaceSelector": {"matchExpressions": [{"key": "skip", "operator": "DoesNotExist"}]}}
-    config = config_map("kyverno", "kyverno", resourceFilters="[ConfigMap,*,free-*]", excludeGroups="ops", excludeUsernames="!intern", matchConditions="[",
-                        webhooks=json.dumps(selector), defaultRegistry="mirror.example.com", webhookLabels='{"team": "platform"}')
+    config = config_map(
+        "kyverno",
+        "kyverno",
+        resourceFilters="[ConfigMap,*,free-*]",
+        excludeGroups="ops",
+        excludeUsernames="!intern",
+        matchConditions="[",
+        webhooks=json.dumps(selector),
+        defaultRegistry="mirror.example.com",
+        webhookLabels='{"team": "platform"}',
+    )
     image = classic("image", {"message": "{{ image_normalize('web') }}", "deny": {}}, match={"kinds": ["Secret"]})
 
     def member(name):
@@ -94,12 +127,17 @@ def test_filters_and_kyverno_config(site):
     site.expect("a cancelled exemption", config_map("c"), "never says no", user=member("intern"))
     site.expect("webhooks", config_map("c", "skipped"))
     site.expect("defaultRegistry", thing("Secret", "s", "default"), "mirror.example.com/web:latest")
-    check("webhookLabels", site.api.req("GET", CONFIGURATIONS % "validating")[2]["metadata"]["labels"].get("team") == "platform")
+    check(
+        "webhookLabels",
+        site.api.req("GET", CONFIGURATIONS % "validating")[2]["metadata"]["labels"].get("team") == "platform",
+    )
     check("an invalid setting is reported", "data.matchConditions" in replica.log(), replica.log()[-1000:])
     idle = "[ConfigMap] [ConfigMap,default] [ConfigMap, *, *] [ConfigMap,*,*,*] [[ConfigMap,*,kept]"
     site.patch(config, {"data": {"resourceFilters": idle, "defaultRegistry": "mirror.example.com:5000"}})
-    check("a change needs no restart, and a filter that matches nothing in Kyverno exempts nothing",
-          eventually(lambda: site.create(config_map("free-1")).is_denied_by("never")))
+    check(
+        "a change needs no restart, and a filter that matches nothing in Kyverno exempts nothing",
+        eventually(lambda: site.create(config_map("free-1")).is_denied_by("never")),
+    )
     site.expect("the filter beside those", config_map("kept"))
     site.expect("a defaultRegistry that Kyverno ignores", thing("Secret", "s", "default"), "docker.io/web:latest")
     check("... is reported", "data.defaultRegistry" in replica.log(), replica.log()[-1000:])

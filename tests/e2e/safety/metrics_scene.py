@@ -2,16 +2,7 @@
 
 import re
 
-from safety.objects import (
-    CEL,
-    NOT_BAD,
-    classic,
-    deny,
-    mutating,
-    rules,
-    thing,
-    validating,
-)
+from safety.objects import CEL, NOT_BAD, classic, deny, mutating, rules, thing, validating
 from stage import ROOT
 
 PAGE = ROOT / "tests/data/kyverno-metrics.txt"
@@ -26,29 +17,16 @@ MADE = "[{'apiVersion': dyn('v1'), 'kind': dyn('ConfigMap'), 'metadata': dyn({'n
 
 POLICIES = [
     classic("classic", IS_BAD, match=SELECTED),
-    classic(
-        "tenant", {"failureAction": "Audit", "deny": {}}, NAMESPACE, {"names": ["good"]}
-    ),
-    classic(
-        "classic-mark",
-        match=SELECTED,
-        mutate={"patchStrategicMerge": {"data": {"seen": "yes"}}},
-    ),
+    classic("tenant", {"failureAction": "Audit", "deny": {}}, NAMESPACE, {"names": ["good"]}),
+    classic("classic-mark", match=SELECTED, mutate={"patchStrategicMerge": {"data": {"seen": "yes"}}}),
     validating("cel", NOT_BAD, match=SECRETS),
     validating("cel-tenant", "false", NAMESPACE, ACCOUNTS, validationActions=["Audit"]),
-    mutating(
-        "cel-mark",
-        'Object{metadata: Object.metadata{labels: {"seen": "yes"}}}',
-        match=SECRETS,
-    ),
+    mutating("cel-mark", 'Object{metadata: Object.metadata{labels: {"seen": "yes"}}}', match=SECRETS),
     thing(
         "GeneratingPolicy",
         "cel-make",
         version=CEL,
-        spec={
-            "matchConstraints": ACCOUNTS,
-            "generate": [{"expression": f"generator.Apply('{NAMESPACE}', {MADE})"}],
-        },
+        spec={"matchConstraints": ACCOUNTS, "generate": [{"expression": f"generator.Apply('{NAMESPACE}', {MADE})"}]},
     ),
     validating(
         "images",
@@ -56,11 +34,7 @@ POLICIES = [
         match=MARKED | rules("pods"),
         matchImageReferences=[{"glob": "*/other:*"}],
         attestors=[{"name": "unused", "notary": {}}],
-        validationConfigurations={
-            "mutateDigest": False,
-            "verifyDigest": False,
-            "required": False,
-        },
+        validationConfigurations={"mutateDigest": False, "verifyDigest": False, "required": False},
     )
     | {"kind": "ImageValidatingPolicy"},
 ]
@@ -74,11 +48,7 @@ REQUESTS = [
     (thing("ServiceAccount", "good", NAMESPACE, labels=LABELS), True),
     (
         thing(
-            "Pod",
-            "bad",
-            NAMESPACE,
-            labels=LABELS,
-            spec={"containers": [{"name": "c", "image": "127.0.0.1:1/web:1"}]},
+            "Pod", "bad", NAMESPACE, labels=LABELS, spec={"containers": [{"name": "c", "image": "127.0.0.1:1/web:1"}]}
         ),
         False,
     ),
@@ -88,10 +58,6 @@ REQUESTS = [
 def series_of(page):
     """Maps each name and set of labels to its value. The labels of Kyverno's exporter are left out, and so are empty ones, as in Prometheus."""
     return {
-        (name, frozenset(re.findall(r'\b(?!otel_)(\w+)="([^"]+)"', labels))): float(
-            value
-        )
-        for name, labels, value in re.findall(
-            r"^(kyverno_\w+){(.*)} (\S+)$", page, re.M
-        )
+        (name, frozenset(re.findall(r'\b(?!otel_)(\w+)="([^"]+)"', labels))): float(value)
+        for name, labels, value in re.findall(r"^(kyverno_\w+){(.*)} (\S+)$", page, re.M)
     }

@@ -59,8 +59,11 @@ def restart_after_hand_over(site, replica, marked):
 def test_hand_over_has_no_gap(site):
     replica = start(site)
     policy = validating("moved", NOT_BAD)
-    marker = mutating("marker", "[JSONPatch{op: 'add', path: '/data/marks', value: object.data.marks + 'x'}]",
-                      match={"objectSelector": {"matchLabels": {"mark": ""}}})
+    marker = mutating(
+        "marker",
+        "[JSONPatch{op: 'add', path: '/data/marks', value: object.data.marks + 'x'}]",
+        match={"objectSelector": {"matchLabels": {"mark": ""}}},
+    )
     marked = config_map("c", labels={"mark": ""}, marks="")
     site.enact(policy, marker)
     moving = [policy, marker] if stage.has_kubernetes("1.36", "the hand-over of a mutation") else [policy]
@@ -73,31 +76,66 @@ def test_hand_over_has_no_gap(site):
     with stage.Load(1, send) as load:
         site.patch(policy, {"spec": autogen()})
         site.patch(marker, {"spec": autogen(kind="mutating")})
-        check("they are generated", eventually(lambda: all(outcome(site, one) is True for one in moving)), replica.log())
+        check(
+            "they are generated", eventually(lambda: all(outcome(site, one) is True for one in moving)), replica.log()
+        )
         check("the validation has left the webhook", not in_webhook(site, "moved"), site.registered())
-        check("so has the mutation, if it can", bool(site.registered("mutating")) != (marker in moving), site.registered("mutating"))
+        check(
+            "so has the mutation, if it can",
+            bool(site.registered("mutating")) != (marker in moving),
+            site.registered("mutating"),
+        )
         if marker in moving:
             replica = restart_after_hand_over(site, replica, marked)
         else:
-            check("the status says why it stays", eventually(lambda: "does not serve" in str(outcome(site, marker))), outcome(site, marker))
+            check(
+                "the status says why it stays",
+                eventually(lambda: "does not serve" in str(outcome(site, marker))),
+                outcome(site, marker),
+            )
 
         replica.proxy.fail("webhookconfigurations/portcullis", 500)
-        site.patch(policy, {"spec": {"validations": [{"expression": NOT_BAD + " && hash.md5('a') != ''", "message": "moved says no"}]}})
+        site.patch(
+            policy,
+            {
+                "spec": {
+                    "validations": [{"expression": NOT_BAD + " && hash.md5('a') != ''", "message": "moved says no"}]
+                }
+            },
+        )
         site.patch(marker, {"spec": autogen(False, "mutating")})
-        check("it stays while the webhook cannot be registered", not eventually(lambda: "spec" not in site.get(native("vpol-moved")), 4))
+        check(
+            "it stays while the webhook cannot be registered",
+            not eventually(lambda: "spec" not in site.get(native("vpol-moved")), 4),
+        )
         replica.proxy.heal()
-        check("then the native objects go", eventually(lambda: all("spec" not in site.get(o) for o in native_objects(*moving))), replica.log())
+        check(
+            "then the native objects go",
+            eventually(lambda: all("spec" not in site.get(o) for o in native_objects(*moving))),
+            replica.log(),
+        )
         check("the webhook takes over", eventually(lambda: "admission webhook" in site.create(BAD).message))
         check("the status says why", "undeclared reference" in outcome(site, policy), outcome(site, policy))
         load.wait(20)
-    gaps = [(str(bad), str(mark)) for _, _, (bad, mark) in load.answers if "moved says no" not in bad.message or not mark.document["data"]["marks"]]
+    gaps = [
+        (str(bad), str(mark))
+        for _, _, (bad, mark) in load.answers
+        if "moved says no" not in bad.message or not mark.document["data"]["marks"]
+    ]
     check("every request was denied or mutated", not gaps, gaps[:2])
 
 
 def random_filter(chance, fields):
-    choices = {"kinds": chance.sample(KINDS, chance.randint(1, 2)), "names": [chance.choice(NAMES)], "namespaces": [chance.choice(NAMESPACES)],
-               "selector": {"matchLabels": {"tier": "1"}}}
-    return {"resources": {field: choices[field] for field in fields.split()} | {"operations": chance.choice([["CREATE"]] * 4 + [["UPDATE"]])}}
+    choices = {
+        "kinds": chance.sample(KINDS, chance.randint(1, 2)),
+        "names": [chance.choice(NAMES)],
+        "namespaces": [chance.choice(NAMESPACES)],
+        "selector": {"matchLabels": {"tier": "1"}},
+    }
+    return {
+        "resources": {field: choices[field] for field in fields.split()}
+        | {"operations": chance.choice([["CREATE"]] * 4 + [["UPDATE"]])}
+    }
 
 
 def random_classic(chance, name, expression):
@@ -106,7 +144,10 @@ def random_classic(chance, name, expression):
 
     policy = classic(name, {"cel": {"generate": True, "expressions": [{"expression": expression}]}})
     policy["spec"]["rules"][0]["match"] = block("kinds", "kinds", "kinds names", "kinds namespaces", "kinds selector")
-    exception = {"exceptions": [{"policyName": name, "ruleNames": ["r"]}], "match": block("kinds names", "kinds names", "namespaces")}
+    exception = {
+        "exceptions": [{"policyName": name, "ruleNames": ["r"]}],
+        "match": block("kinds names", "kinds names", "namespaces"),
+    }
     if chance.random() < 0.3:
         policy["spec"]["rules"][0]["exclude"] = block("namespaces")
     for alternative in exception["match"]["any"]:
@@ -115,29 +156,59 @@ def random_classic(chance, name, expression):
 
 
 def random_cel(chance, name, expression):
-    tests = ["object.metadata.name == 'a' // a comment", "request.namespace == 'native' || false", "object.metadata.?labels.?tier.orValue('') == '1'"]
+    tests = [
+        "object.metadata.name == 'a' // a comment",
+        "request.namespace == 'native' || false",
+        "object.metadata.?labels.?tier.orValue('') == '1'",
+    ]
     match = {"resourceRules": rules()["resourceRules"] + rules("secrets")["resourceRules"]}
     policy = validating(name, expression + " || object.kind in exceptions.allowedValues", match=match, **autogen())
-    exception = {"policyRefs": [{"kind": "ValidatingPolicy", "name": name}],
-                 "matchConditions": [{"name": f"c{i}", "expression": test} for i, test in enumerate(chance.sample(tests, chance.randint(1, 3)))],
-                 "allowedValues": chance.choice([[], ["Secret", "', 'ConfigMap", '", "ConfigMap']])}
+    exception = {
+        "policyRefs": [{"kind": "ValidatingPolicy", "name": name}],
+        "matchConditions": [
+            {"name": f"c{i}", "expression": test} for i, test in enumerate(chance.sample(tests, chance.randint(1, 3)))
+        ],
+        "allowedValues": chance.choice([[], ["Secret", "', 'ConfigMap", '", "ConfigMap']]),
+    }
     return policy, thing("PolicyException", name, "default", CEL, spec=exception)
 
 
 def test_translations_decide_as_the_webhook(site):
     chance = random.Random(19)
     site.namespace("native")
-    pairs = [(random_classic if i % 3 else random_cel)(chance, f"p{i}", f"object.metadata.?labels.?policy.orValue('') != 'p{i}'") for i in range(18)]
+    pairs = [
+        (random_classic if i % 3 else random_cel)(
+            chance, f"p{i}", f"object.metadata.?labels.?policy.orValue('') != 'p{i}'"
+        )
+        for i in range(18)
+    ]
     policies = [policy for policy, _ in pairs]
-    refused = {"already exists": validating("taken", NOT_BAD, **autogen()), "expiresAt": validating("expiring", "true", **autogen())}
+    refused = {
+        "already exists": validating("taken", NOT_BAD, **autogen()),
+        "expiresAt": validating("expiring", "true", **autogen()),
+    }
     expiring = {"policyRefs": [{"kind": "ValidatingPolicy", "name": "expiring"}], "expiresAt": "2099-01-01T00:00:00Z"}
-    foreign = thing("ValidatingAdmissionPolicy", "vpol-taken", version=ADM, labels={"app.kubernetes.io/managed-by": "kyverno"},
-                    spec={"matchConstraints": rules(), "validations": [{"expression": "false"}]})
-    site.put(*itertools.chain(*pairs), *refused.values(), foreign, thing("PolicyException", "expiring", "default", CEL, spec=expiring))
+    foreign = thing(
+        "ValidatingAdmissionPolicy",
+        "vpol-taken",
+        version=ADM,
+        labels={"app.kubernetes.io/managed-by": "kyverno"},
+        spec={"matchConstraints": rules(), "validations": [{"expression": "false"}]},
+    )
+    site.put(
+        *itertools.chain(*pairs),
+        *refused.values(),
+        foreign,
+        thing("PolicyException", "expiring", "default", CEL, spec=expiring),
+    )
 
     def verdicts():
-        return {(i, kind, name, namespace, tier): site.create(thing(kind, name, namespace, labels={"policy": f"p{i}", "tier": tier})).allowed
-                for i, kind, name, namespace, tier in itertools.product(range(len(pairs)), KINDS, NAMES, NAMESPACES, "12")}
+        return {
+            (i, kind, name, namespace, tier): site.create(
+                thing(kind, name, namespace, labels={"policy": f"p{i}", "tier": tier})
+            ).allowed
+            for i, kind, name, namespace, tier in itertools.product(range(len(pairs)), KINDS, NAMES, NAMESPACES, "12")
+        }
 
     replica = site.replica("--exception-namespace=*")
     site.wait_ready(*policies)
@@ -146,9 +217,16 @@ def test_translations_decide_as_the_webhook(site):
     replica.process.send_signal(stage.signal.SIGINT)
     replica.process.wait()
     replica = start(site)
-    check("each is generated or says why not", all(eventually(lambda p=p: outcome(site, p)) for p in policies), replica.log())
-    check("most have left the webhook", eventually(lambda: sum(in_webhook(site, p["metadata"]["name"]) for p in policies) <= 7),
-          [outcome(site, p) for p in policies])
+    check(
+        "each is generated or says why not",
+        all(eventually(lambda p=p: outcome(site, p)) for p in policies),
+        replica.log(),
+    )
+    check(
+        "most have left the webhook",
+        eventually(lambda: sum(in_webhook(site, p["metadata"]["name"]) for p in policies) <= 7),
+        [outcome(site, p) for p in policies],
+    )
     wrong = [(case, pairs[case[0]]) for case, allowed in verdicts().items() if allowed != expected[case]]
     check("the verdicts are the same", not wrong, wrong[:1])
     for reason, policy in refused.items():

@@ -15,18 +15,31 @@ def test_frozen_replica_catches_up(site):
     policy = validating("moving", failurePolicy="Ignore")
     site.enact(policy)
     site.expect("a replica that never got the event enforces a ready policy", config_map("c"), "moving says no")
-    for change in ({"failurePolicy": "Fail"}, {"matchConditions": [{"name": "all", "expression": "true"}]}, {"failurePolicy": "Ignore"}):
+    for change in (
+        {"failurePolicy": "Fail"},
+        {"matchConditions": [{"name": "all", "expression": "true"}]},
+        {"failurePolicy": "Ignore"},
+    ):
         site.patch(policy, {"spec": change})
         answers = []
-        require("the changed policy", lambda answers=answers: answers.append(site.create(config_map("c"))) or site.is_ready(policy))
-        check(f"nothing is admitted during {change}", all("moving says no" in a.message for a in answers), list(map(str, answers)))
+        require(
+            "the changed policy",
+            lambda answers=answers: answers.append(site.create(config_map("c"))) or site.is_ready(policy),
+        )
+        check(
+            f"nothing is admitted during {change}",
+            all("moving says no" in a.message for a in answers),
+            list(map(str, answers)),
+        )
     site.patch(policy, {"spec": validating("edited", failurePolicy="Fail")["spec"]})
     site.wait_ready(policy)
     site.expect("an edit is enforced once it is ready", config_map("c"), "edited says no")
 
     asked.proxy.fail("/", 503)
     site.enact(validating("unseen", match=rules("secrets"), webhookConfiguration={"timeoutSeconds": 4}))
-    site.expect("a replica that cannot catch up gives no verdict", thing("Secret", "s", "default"), "failed calling webhook")
+    site.expect(
+        "a replica that cannot catch up gives no verdict", thing("Secret", "s", "default"), "failed calling webhook"
+    )
     check("... and counts it", eventually(lambda: 'reason="stale"} 1' in asked.get("/metrics")[1]))
 
 
@@ -41,7 +54,10 @@ def test_stale_configuration(site):
     check("no status without a webhook", not site.is_ready(new), site.get(new))
     site.remove(old)
     answers = []
-    check("the successor is enforced", eventually(lambda: answers.append(site.create(config_map("c"))) or "new says no" in answers[-1].message))
+    check(
+        "the successor is enforced",
+        eventually(lambda: answers.append(site.create(config_map("c"))) or "new says no" in answers[-1].message),
+    )
     check("... without a gap", all(answer.is_denied_by("says no") for answer in answers), list(map(str, answers)))
 
 
@@ -65,12 +81,20 @@ def test_errors_keep_state(site):
     proxy.fail("rolebindings", 403)
     replica = site.replica(proxy=proxy)
     site.wait_ready(policy)
-    site.expect("roles that were never read are not taken as none", config_map("c"), "failed calling webhook", user=user)
+    site.expect(
+        "roles that were never read are not taken as none", config_map("c"), "failed calling webhook", user=user
+    )
     proxy.heal()
-    check("... and are read later", eventually(lambda: "admins says no" in site.create(config_map("c"), user=user).message))
+    check(
+        "... and are read later",
+        eventually(lambda: "admins says no" in site.create(config_map("c"), user=user).message),
+    )
     for status in (403, 404, 410, 500):
         proxy.fail("/", status)
-        check(f"{status} erases nothing", not eventually(lambda: "admins says no" not in site.create(config_map("c"), user=user).message, 1.5))
+        check(
+            f"{status} erases nothing",
+            not eventually(lambda: "admins says no" not in site.create(config_map("c"), user=user).message, 1.5),
+        )
     check("... and is reported", replica.metric("portcullis_source_problems") > 0)
 
 
@@ -81,7 +105,11 @@ def test_backoff(site):
     proxy.calls.clear()
     time.sleep(4)
     check("Retry-After is obeyed", sum("/roles?" in target for _, target in proxy.calls) == 1, proxy.calls)
-    check("ERROR events back off", 1 <= sum("/rolebindings?limit" in target for _, target in proxy.calls) <= 6, proxy.calls)
+    check(
+        "ERROR events back off",
+        1 <= sum("/rolebindings?limit" in target for _, target in proxy.calls) <= 6,
+        proxy.calls,
+    )
 
 
 def test_dead_connection(site):
@@ -95,7 +123,10 @@ def test_kinds_installed_later(site):
     site.replica()
     site.install("crds")
     site.put(validating("late"))
-    check("a new kind does not wait for periodic discovery", eventually(lambda: "late says no" in site.create(config_map("c")).message, 12))
+    check(
+        "a new kind does not wait for periodic discovery",
+        eventually(lambda: "late says no" in site.create(config_map("c")).message, 12),
+    )
 
 
 def test_status(site):
@@ -103,7 +134,11 @@ def test_status(site):
     replica.proxy.fail("/status", 403)
     policy = classic("quiet")
     site.put(policy)
-    check("a missing permission is a warning", eventually(lambda: "cannot write policy status" in replica.log()), replica.log()[-1000:])
+    check(
+        "a missing permission is a warning",
+        eventually(lambda: "cannot write policy status" in replica.log()),
+        replica.log()[-1000:],
+    )
     site.expect("... and the policy is enforced", config_map("c"), "quiet says no")
     replica.proxy.heal()
     site.wait_ready(policy)
@@ -111,4 +146,8 @@ def test_status(site):
     site.wait_ready(policy)
     replica.proxy.calls.clear()
     time.sleep(2.5)
-    check("nothing is written at rest", all(method == "GET" or "/leases" in target for method, target in replica.proxy.calls), replica.proxy.calls)
+    check(
+        "nothing is written at rest",
+        all(method == "GET" or "/leases" in target for method, target in replica.proxy.calls),
+        replica.proxy.calls,
+    )

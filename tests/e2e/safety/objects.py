@@ -11,12 +11,19 @@ def thing(kind, name, namespace=None, version="v1", labels=None, **fields):
 
 
 def rules(resource="configmaps", group="", operations=("CREATE",)):
-    return {"resourceRules": [{"apiGroups": [group], "apiVersions": ["*"], "operations": list(operations), "resources": [resource]}]}
+    return {
+        "resourceRules": [
+            {"apiGroups": [group], "apiVersions": ["*"], "operations": list(operations), "resources": [resource]}
+        ]
+    }
 
 
 def validating(name, expression="false", namespace=None, match=None, **spec):
-    spec = {"validationActions": ["Deny"], "matchConstraints": rules() | (match or {}),
-            "validations": [{"expression": expression, "message": f"{name} says no"}]} | spec
+    spec = {
+        "validationActions": ["Deny"],
+        "matchConstraints": rules() | (match or {}),
+        "validations": [{"expression": expression, "message": f"{name} says no"}],
+    } | spec
     return thing(("Namespaced" if namespace else "") + "ValidatingPolicy", name, namespace, CEL, spec=spec)
 
 
@@ -35,10 +42,19 @@ def deny(key, operator, value):
 
 def classic(name, check=None, namespace=None, match=None, spec=None, **rule):
     """`check` goes into `validate`, `match` into `resources`."""
-    rule = {"name": "r", "match": {"any": [{"resources": {"kinds": ["ConfigMap"], "operations": ["CREATE"]} | (match or {})}]}} | rule
+    rule = {
+        "name": "r",
+        "match": {"any": [{"resources": {"kinds": ["ConfigMap"], "operations": ["CREATE"]} | (match or {})}]},
+    } | rule
     if "mutate" not in rule:
         rule["validate"] = {"failureAction": "Enforce", "message": f"{name} says no"} | (check or {"deny": {}})
-    return thing("Policy" if namespace else "ClusterPolicy", name, namespace, "kyverno.io/v1", spec={"background": False, "rules": [rule]} | (spec or {}))
+    return thing(
+        "Policy" if namespace else "ClusterPolicy",
+        name,
+        namespace,
+        "kyverno.io/v1",
+        spec={"background": False, "rules": [rule]} | (spec or {}),
+    )
 
 
 def quadratic(name, action="Audit", **options):
@@ -52,7 +68,9 @@ def slow(name, rounds, **options):
     """Passes after `rounds` times 90,000 loop steps, with little memory."""
     policy = validating(name, **options)
     policy["spec"]["variables"] = [{"name": "numbers", "expression": "lists.range(300)"}]
-    policy["spec"]["validations"] = [{"expression": "variables.numbers.all(a, variables.numbers.all(b, a + b >= 0))"}] * rounds
+    policy["spec"]["validations"] = [
+        {"expression": "variables.numbers.all(a, variables.numbers.all(b, a + b >= 0))"}
+    ] * rounds
     return policy
 
 
@@ -61,10 +79,23 @@ def entries(count):
 
 
 def binding(name, role, subject):
-    return thing("ClusterRoleBinding", name, version=RBAC + "/v1", roleRef={"apiGroup": RBAC, "kind": "ClusterRole", "name": role}, subjects=[subject])
+    return thing(
+        "ClusterRoleBinding",
+        name,
+        version=RBAC + "/v1",
+        roleRef={"apiGroup": RBAC, "kind": "ClusterRole", "name": role},
+        subjects=[subject],
+    )
 
 
 def grant(name, group, resource, verbs, subject=None):
     """A ClusterRole and its binding, by default for the server."""
-    role = thing("ClusterRole", name, version=RBAC + "/v1", rules=[{"apiGroups": [group], "resources": [resource], "verbs": verbs.split()}])
-    return role, binding(name, name, subject or {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"})
+    role = thing(
+        "ClusterRole",
+        name,
+        version=RBAC + "/v1",
+        rules=[{"apiGroups": [group], "resources": [resource], "verbs": verbs.split()}],
+    )
+    return role, binding(
+        name, name, subject or {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"}
+    )

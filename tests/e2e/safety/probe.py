@@ -16,10 +16,7 @@ METRIC = "portcullis_webhook_unreachable"
 PROBE = ("POST", LEASE.rpartition("/")[0] + "?dryRun=All")
 QUICK = "--shutdown-delay=0s"
 EARLIER = os.environ.get("PORTCULLIS_EARLIER")
-POLICIES = (
-    validating("cel", failurePolicy="Ignore"),
-    classic("classic", spec={"failurePolicy": "Ignore"}),
-)
+POLICIES = (validating("cel", failurePolicy="Ignore"), classic("classic", spec={"failurePolicy": "Ignore"}))
 
 
 def lease(name, **labels):
@@ -27,11 +24,7 @@ def lease(name, **labels):
 
 
 def verdict(site):
-    return (
-        site.get(lease("portcullis"))["metadata"]
-        .get("annotations", {})
-        .get("portcullis/webhook-called")
-    )
+    return site.get(lease("portcullis"))["metadata"].get("annotations", {}).get("portcullis/webhook-called")
 
 
 def complaints(site):
@@ -46,9 +39,7 @@ def complaints(site):
 
 def documented_command_succeeds(site):
     [words] = re.findall(
-        r"^kubectl (.*webhook-called.*) --timeout",
-        (stage.ROOT / "docs/server-monitoring.md").read_text(),
-        re.M,
+        r"^kubectl (.*webhook-called.*) --timeout", (stage.ROOT / "docs/server-monitoring.md").read_text(), re.M
     )
     return site.kubectl(*shlex.split(words), "--timeout=0")[0] == 0
 
@@ -59,10 +50,7 @@ def blocked_leader(site):
     with socket.create_server(("127.0.0.1", site.port)):
         leader = site.replica(QUICK, asked=False)
         site.wait_ready(*POLICIES)
-        stage.require(
-            "the condition",
-            lambda: len(complaints(site)) == 2 and verdict(site) == "false",
-        )
+        stage.require("the condition", lambda: len(complaints(site)) == 2 and verdict(site) == "false")
     return leader
 
 
@@ -80,44 +68,29 @@ def test_a_blocked_webhook_is_reported(site):
             text[-1000:],
         )
     check("the metric is set", leader.metric(METRIC) == 1)
-    check(
-        "policies and replica stay ready",
-        all(map(site.is_ready, POLICIES)) and leader.get("/readyz")[0] == 200,
-    )
+    check("policies and replica stay ready", all(map(site.is_ready, POLICIES)) and leader.get("/readyz")[0] == 200)
     check("the documented command fails", not documented_command_succeeds(site))
 
     stop(leader)
     leader = site.replica(QUICK, asked=False)
     stage.require("a probe", lambda: PROBE in leader.proxy.calls)
-    check(
-        "a new leader keeps the finding",
-        leader.metric(METRIC) == 1 and len(complaints(site)) == 2,
-    )
+    check("a new leader keeps the finding", leader.metric(METRIC) == 1 and len(complaints(site)) == 2)
     follower = site.replica(QUICK)
     check(
         "another replica's answer ends it",
-        eventually(lambda: verdict(site) == "true" and not complaints(site))
-        and leader.metric(METRIC) == 0,
+        eventually(lambda: verdict(site) == "true" and not complaints(site)) and leader.metric(METRIC) == 0,
         leader.log()[-1000:],
     )
     check("the documented command succeeds", documented_command_succeeds(site))
     check("only the leader probes", PROBE not in follower.proxy.calls)
     check(
         "probes are not counted as requests",
-        follower.metric(
-            'portcullis_admission_requests_total{operation="CREATE",allowed="false"}'
-        )
-        == 0,
+        follower.metric('portcullis_admission_requests_total{operation="CREATE",allowed="false"}') == 0,
     )
 
-    ours = {
-        "username": "system:serviceaccount:portcullis:portcullis",
-        "groups": ["system:masters"],
-    }
+    ours = {"username": "system:serviceaccount:portcullis:portcullis", "groups": ["system:masters"]}
     labelled = lease("labelled", **{"portcullis/probe": "portcullis"})
-    site.expect(
-        "the webhook gets our dry run", labelled, "this denial is expected", user=ours
-    )
+    site.expect("the webhook gets our dry run", labelled, "this denial is expected", user=ours)
     site.expect("but not that of another user", labelled)
     site.expect("nor one without the label", lease("plain"), user=ours)
     site.expect(
@@ -126,27 +99,13 @@ def test_a_blocked_webhook_is_reported(site):
         user=ours,
     )
     site.expect("nor a real write", labelled, dry=False, user=ours)
-    check(
-        "nor a renewal",
-        site.patch(
-            labelled, {"spec": {"holderIdentity": "a"}}, "?dryRun=All", user=ours
-        ).allowed,
-    )
+    check("nor a renewal", site.patch(labelled, {"spec": {"holderIdentity": "a"}}, "?dryRun=All", user=ours).allowed)
 
-    site.patch(
-        lease("portcullis"),
-        {"metadata": {"annotations": {"portcullis/webhooks": "off"}}},
-    )
-    stage.require(
-        "the emergency stop",
-        lambda: not site.registered() and verdict(site) == "unknown",
-    )
+    site.patch(lease("portcullis"), {"metadata": {"annotations": {"portcullis/webhooks": "off"}}})
+    stage.require("the emergency stop", lambda: not site.registered() and verdict(site) == "unknown")
     leader.proxy.calls.clear()
     stage.require("a renewal", lambda: ("PUT", LEASE) in leader.proxy.calls)
-    check(
-        "the emergency stop has no probe",
-        PROBE not in leader.proxy.calls and leader.metric(METRIC) == 0,
-    )
+    check("the emergency stop has no probe", PROBE not in leader.proxy.calls and leader.metric(METRIC) == 0)
 
 
 def test_a_refused_probe_blames_no_firewall(site):
@@ -155,11 +114,7 @@ def test_a_refused_probe_blames_no_firewall(site):
     replica = site.replica(QUICK, proxy=proxy)
     check(
         "the log says that nothing is known",
-        eventually(
-            lambda: (
-                "cannot check whether" in replica.log() and verdict(site) == "unknown"
-            )
-        )
+        eventually(lambda: "cannot check whether" in replica.log() and verdict(site) == "unknown")
         and replica.metric(METRIC) == 0,
     )
     stop(replica)
@@ -172,24 +127,11 @@ if EARLIER:
     def test_rollback_to_a_release_without_the_probe(site):
         leader = blocked_leader(site)
         earlier = site.replica(QUICK, binary=EARLIER)
-        check(
-            "an earlier replica answers the probe",
-            eventually(lambda: not complaints(site)),
-            leader.log()[-1000:],
-        )
+        check("an earlier replica answers the probe", eventually(lambda: not complaints(site)), leader.log()[-1000:])
         stop(earlier)
-        check(
-            "a later failure is noticed too",
-            eventually(lambda: len(complaints(site)) == 2),
-        )
+        check("a later failure is noticed too", eventually(lambda: len(complaints(site)) == 2))
         stop(leader)
         site.replica(binary=EARLIER)
-        check(
-            "an earlier leader removes the condition",
-            eventually(lambda: not complaints(site)),
-        )
-        check(
-            "... and the webhook",
-            not any(hook["name"].startswith("probe.") for hook in site.registered()),
-        )
+        check("an earlier leader removes the condition", eventually(lambda: not complaints(site)))
+        check("... and the webhook", not any(hook["name"].startswith("probe.") for hook in site.registered()))
         site.expect("... and enforces the policies", stage.config_map("c"), "says no")

@@ -25,10 +25,7 @@ def lease_calls(replica):
 def wait_for_beats(replica):
     """The replica acts on what it has seen after each look at the Lease."""
     count = len(lease_calls(replica))
-    check(
-        "the replica goes on",
-        stage.wait_for(lambda: len(lease_calls(replica)) >= count + 2),
-    )
+    check("the replica goes on", stage.wait_for(lambda: len(lease_calls(replica)) >= count + 2))
 
 
 def switch_off(site):
@@ -44,18 +41,12 @@ def test_a_leader_hands_over_after_another_write_to_the_lease(site):
 
     def write_first(target):
         if target == LEASE and lease_calls(replica)[-2:] == ["PUT", "PUT"]:
-            edit = {
-                "metadata": {"annotations": {"example.com/edit": str(next(numbers))}}
-            }
+            edit = {"metadata": {"annotations": {"example.com/edit": str(next(numbers))}}}
             check("somebody else writes the Lease", site.patch(lease, edit).allowed)
 
     replica.proxy.fault = write_first
     replica.process.send_signal(signal.SIGINT)
-    check(
-        "the replica stops cleanly",
-        replica.process.wait(stage.PATIENCE) == 0,
-        replica.log()[-2000:],
-    )
+    check("the replica stops cleanly", replica.process.wait(stage.PATIENCE) == 0, replica.log()[-2000:])
     left = site.get(lease)
     check("the Lease is free", not left["spec"].get("holderIdentity"), left["spec"])
 
@@ -63,15 +54,8 @@ def test_a_leader_hands_over_after_another_write_to_the_lease(site):
 def test_uninstalling_leaves_no_key_behind(site):
     """Policies that clone Secrets give the replicas the right to create their own Secret again."""
     create = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["create"]}
-    account = {
-        "kind": "ServiceAccount",
-        "name": "portcullis",
-        "namespace": "portcullis",
-    }
-    site.put(
-        thing("ClusterRole", "clones", version=RBAC + "/v1", rules=[create]),
-        binding("clones", "clones", account),
-    )
+    account = {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"}
+    site.put(thing("ClusterRole", "clones", version=RBAC + "/v1", rules=[create]), binding("clones", "clones", account))
     secret = site.api.req("GET", SECRET)[2]
     replica, slow = site.replica(), FaultProxy(site.work)
 
@@ -87,20 +71,8 @@ def test_uninstalling_leaves_no_key_behind(site):
     config["clusters"][0]["cluster"]["server"] = f"https://127.0.0.1:{slow.server_port}"
     (replica.folder / "slow").write_text(json.dumps(config))
     try:
-        status, output, errors = run(
-            [
-                stage.BINARY,
-                "webhooks",
-                "remove",
-                "--kubeconfig",
-                replica.folder / "slow",
-            ]
-        )
-        check(
-            "the command deletes the Secret",
-            status == 0 and SECRET in output,
-            output + errors,
-        )
+        status, output, errors = run([stage.BINARY, "webhooks", "remove", "--kubeconfig", replica.folder / "slow"])
+        check("the command deletes the Secret", status == 0 and SECRET in output, output + errors)
         wait_for_beats(replica)
         for path in LEASE, SECRET:
             check(f"{path} is gone", site.api.req("GET", path)[0] == 404)
@@ -133,9 +105,7 @@ def test_a_deletion_overtakes_the_response_to_a_write(site):
     done = overtake(replica, "PUT", lambda: site.remove(stored))
     site.patch(stored, {"webhooks": []})
     stage.require("the repair", done.is_set)
-    check(
-        "the webhooks come back", stage.wait_for(site.registered), replica.log()[-2000:]
-    )
+    check("the webhooks come back", stage.wait_for(site.registered), replica.log()[-2000:])
 
 
 def test_a_creation_overtakes_the_response_to_a_deletion(site):
@@ -146,11 +116,7 @@ def test_a_creation_overtakes_the_response_to_a_deletion(site):
     done = overtake(replica, "DELETE", lambda: site.must_create(stored))
     switch_off(site)
     stage.require("the deletion", done.is_set)
-    check(
-        "the emergency stop holds",
-        stage.wait_for(lambda: not site.registered()),
-        replica.log()[-2000:],
-    )
+    check("the emergency stop holds", stage.wait_for(lambda: not site.registered()), replica.log()[-2000:])
 
 
 def test_a_finalizer_starts_no_loop_of_deletions(site):
@@ -158,13 +124,9 @@ def test_a_finalizer_starts_no_loop_of_deletions(site):
     stored = site.api.req("GET", CONFIGURATION)[2]
     site.patch(stored, {"metadata": {"finalizers": ["example.com/hold"]}})
     switch_off(site)
-    stage.require(
-        "the deletion", lambda: "deletionTimestamp" in site.get(stored)["metadata"]
-    )
+    stage.require("the deletion", lambda: "deletionTimestamp" in site.get(stored)["metadata"])
     command = [stage.BINARY, "webhooks", "remove", "--kubeconfig", site.account.config]
-    done = subprocess.run(
-        command, capture_output=True, text=True, timeout=stage.PATIENCE
-    )
+    done = subprocess.run(command, capture_output=True, text=True, timeout=stage.PATIENCE)
     check(
         "uninstalling names the obstacle",
         done.returncode != 0 and "finalizers" in done.stderr and not done.stdout,

@@ -9,14 +9,7 @@ DANA = {"kind": "User", "name": "dana"}
 
 
 def role_binding(namespace: str, kind: str, role: str) -> dict:
-    return thing(
-        "RoleBinding",
-        role,
-        namespace,
-        RBAC + "/v1",
-        roleRef={"kind": kind, "name": role},
-        subjects=[DANA],
-    )
+    return thing("RoleBinding", role, namespace, RBAC + "/v1", roleRef={"kind": kind, "name": role}, subjects=[DANA])
 
 
 def expect(site: Site, what: str, namespace: str, text: str) -> None:
@@ -49,24 +42,11 @@ def test_roles_in_variables(site: Site) -> None:
     )
     site.replica()
     roles = "[request.roles, request.clusterRoles][] | [?@ == 'system:basic-user' || !starts_with(@, 'system:')]"
-    site.enact(
-        classic("shows", {"message": "<{{ join('+', " + roles + ") }}>", "deny": {}})
-    )
-    expect(
-        site,
-        "in the namespace of the bindings",
-        "own",
-        "<own:lead+system:basic-user+view+writer>",
-    )
-    expect(
-        site, "in another namespace", "default", "<own:lead+system:basic-user+writer>"
-    )
-    builtin = site.get(
-        thing("ClusterRoleBinding", "system:basic-user", version=RBAC + "/v1")
-    )
+    site.enact(classic("shows", {"message": "<{{ join('+', " + roles + ") }}>", "deny": {}}))
+    expect(site, "in the namespace of the bindings", "own", "<own:lead+system:basic-user+view+writer>")
+    expect(site, "in another namespace", "default", "<own:lead+system:basic-user+writer>")
+    builtin = site.get(thing("ClusterRoleBinding", "system:basic-user", version=RBAC + "/v1"))
     site.remove(builtin)
-    expect(
-        site, "a deleted built-in binding gives no role", "default", "<own:lead+writer>"
-    )
+    expect(site, "a deleted built-in binding gives no role", "default", "<own:lead+writer>")
     del builtin["metadata"]["resourceVersion"]
     site.must_create(builtin)

@@ -22,7 +22,10 @@ def keyed_list(key="name"):
 
 def machines(**fields):
     crd = definition(GROUP, "Machine", "machines")
-    crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"] = {"type": "object", "properties": {"parts": keyed_list()} | fields}
+    crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"] = {
+        "type": "object",
+        "properties": {"parts": keyed_list()} | fields,
+    }
     return crd
 
 
@@ -42,8 +45,16 @@ def test_published_schema(site):
 
     site.enact(adds := mutating("adds", ADD_PART, match=rules("machines", GROUP)))
     answer = site.create(machine("a"))
-    check("the first request is merged by the published keys", answer.document.get("parts") == machine("a", "b")["parts"], answer)
-    check("only that group is read", {call[1] for call in proxy.calls if "openapi/v3/" in call[1]} == {DOCUMENT}, proxy.calls)
+    check(
+        "the first request is merged by the published keys",
+        answer.document.get("parts") == machine("a", "b")["parts"],
+        answer,
+    )
+    check(
+        "only that group is read",
+        {call[1] for call in proxy.calls if "openapi/v3/" in call[1]} == {DOCUMENT},
+        proxy.calls,
+    )
 
     def listed():
         return site.api.req("GET", "/openapi/v3")[2]["paths"][DOCUMENT.removeprefix("/openapi/v3/")]
@@ -58,9 +69,20 @@ def test_published_schema(site):
     answer = site.create(machine("a"))
     check("the last schema stays during an outage", answer.document.get("parts") == machine("a", "b")["parts"], answer)
     proxy.fail("customresourcedefinitions", 403)
-    site.patch(adds, {"spec": mutating("adds", "Object{spares: [Object.spares{name: 'b'}]}", match=rules("machines", GROUP))["spec"]})
+    site.patch(
+        adds,
+        {
+            "spec": mutating("adds", "Object{spares: [Object.spares{name: 'b'}]}", match=rules("machines", GROUP))[
+                "spec"
+            ]
+        },
+    )
     spare = machine() | {"spares": [{"name": "a"}]}
-    check("a changed schema is followed", eventually(lambda: site.create(spare).document.get("spares") == machine("a", "b")["parts"]), site.create(spare))
+    check(
+        "a changed schema is followed",
+        eventually(lambda: site.create(spare).document.get("spares") == machine("a", "b")["parts"]),
+        site.create(spare),
+    )
 
 
 def test_unreadable_schema(site):
@@ -70,21 +92,39 @@ def test_unreadable_schema(site):
     site.replica(proxy=proxy)
     site.enact(mutating("adds", ADD_PART, match=rules("machines", GROUP)))
     site.expect("a list is not replaced", machine("a"), ".parts: cannot merge into this list without its schema")
-    check("the message has the reason", eventually(lambda: f"cannot read {DOCUMENT}: injected fault" in site.create(machine("a")).message))
+    check(
+        "the message has the reason",
+        eventually(lambda: f"cannot read {DOCUMENT}: injected fault" in site.create(machine("a")).message),
+    )
     site.expect("a mutation that loses nothing works", machine())
     proxy.fail("customresourcedefinitions", 403)
-    check("it recovers", eventually(lambda: site.create(machine("a")).document.get("parts") == machine("a", "b")["parts"]))
+    check(
+        "it recovers", eventually(lambda: site.create(machine("a")).document.get("parts") == machine("a", "b")["parts"])
+    )
 
 
 def mutated_pod(site, replica, pod):
     """Calls the registered webhooks without the API server, which would drop the fields that it does not know."""
     for hook in site.registered("mutating"):
         kind = {"group": "", "version": "v1"}
-        request = {"uid": "1", "operation": "CREATE", "kind": kind | {"kind": "Pod"}, "resource": kind | {"resource": "pods"},
-                   "name": "web", "namespace": "default", "object": pod, "userInfo": {"username": "user"}}
+        request = {
+            "uid": "1",
+            "operation": "CREATE",
+            "kind": kind | {"kind": "Pod"},
+            "resource": kind | {"resource": "pods"},
+            "name": "web",
+            "namespace": "default",
+            "object": pod,
+            "userInfo": {"username": "user"},
+        }
         with replica.connection() as connection:
             review = {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "request": request}
-            connection.request("POST", hook["clientConfig"]["service"]["path"], json.dumps(review), {"Content-Type": "application/json"})
+            connection.request(
+                "POST",
+                hook["clientConfig"]["service"]["path"],
+                json.dumps(review),
+                {"Content-Type": "application/json"},
+            )
             response = json.load(connection.getresponse())["response"]
         if not response["allowed"]:
             return response["status"]["message"]
@@ -108,10 +148,19 @@ def test_newer_cluster(site):
     proxy.rewrite = one_version_later
     replica = site.replica(proxy=proxy)
     sidecar = {"patchStrategicMerge": {"spec": {"containers": [{"name": "sidecar", "image": "sidecar:1"}]}}}
-    site.enact(adds := mutating("adds", "Object{spec: Object.spec{parts: [Object.spec.parts{name: 'b'}]}}", match=rules("pods")),
-               classic("sidecar", match={"kinds": ["Pod"]}, mutate=sidecar))
+    site.enact(
+        adds := mutating(
+            "adds", "Object{spec: Object.spec{parts: [Object.spec.parts{name: 'b'}]}}", match=rules("pods")
+        ),
+        classic("sidecar", match={"kinds": ["Pod"]}, mutate=sidecar),
+    )
     volumes = [{"name": "v", "newSource": {"size": 1}}]
-    pod = thing("Pod", "web", "default", spec={"containers": [{"name": "app", "image": "app:1"}], "parts": [{"name": "a"}], "volumes": volumes})
+    pod = thing(
+        "Pod",
+        "web",
+        "default",
+        spec={"containers": [{"name": "app", "image": "app:1"}], "parts": [{"name": "a"}], "volumes": volumes},
+    )
     assert eventually(lambda: isinstance(mutated_pod(site, replica, pod), dict)), mutated_pod(site, replica, pod)
     spec = mutated_pod(site, replica, pod)["spec"]
     check("a newer list is merged by its key", spec.get("parts") == [{"name": "a"}, {"name": "b"}], spec)
@@ -123,6 +172,7 @@ def test_newer_cluster(site):
 
 def test_outdated_crds(site):
     """One CRD prunes a field, as Kyverno's do. The other keeps unknown fields, as our earlier ones do, but requires what a new field replaces."""
+
     def make_older(name, change):
         crd = site.get(thing("CustomResourceDefinition", name, version="apiextensions.k8s.io/v1"))
         for version in crd["spec"]["versions"]:
@@ -141,15 +191,25 @@ def test_outdated_crds(site):
 
     def keeps_validations():
         spec = {"policyRefs": [{"name": "p", "kind": "ValidatingPolicy"}], "validations": [{"expression": "true"}]}
-        return "validations" in site.create(thing("PolicyException", "e", "default", CEL, spec=spec)).document.get("spec", {})
+        return "validations" in site.create(thing("PolicyException", "e", "default", CEL, spec=spec)).document.get(
+            "spec", {}
+        )
 
     replica = site.replica()
     check("our own CRDs are current", eventually(keeps_validations) and not warnings(), warnings())
     make_older("policyexceptions.policies.kyverno.io", prune)
     make_older("globalcontextentries.kyverno.io", require_another)
     wanted = ["it drops spec.validations", "it refuses spec.apiCall without kubernetesResource"]
-    check("the log names each field once", eventually(lambda: [one["problem"] for one in warnings()] == wanted), warnings())
+    check(
+        "the log names each field once",
+        eventually(lambda: [one["problem"] for one in warnings()] == wanted),
+        warnings(),
+    )
     check("which the API server does drop", eventually(lambda: not keeps_validations()))
-    status, _, errors = run(["bash", "-o", "pipefail", "-c", warnings()[0]["hint"].partition("with: ")[2]], env=site.kubectl.environment)
+    status, _, errors = run(
+        ["bash", "-o", "pipefail", "-c", warnings()[0]["hint"].partition("with: ")[2]], env=site.kubectl.environment
+    )
     check("the advice works", status == 0 and eventually(keeps_validations), errors)
-    check("and the log says so", eventually(lambda: replica.log().count("a CRD is up to date again") == 2), replica.log())
+    check(
+        "and the log says so", eventually(lambda: replica.log().count("a CRD is up to date again") == 2), replica.log()
+    )

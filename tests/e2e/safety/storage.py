@@ -18,9 +18,7 @@ LARGEST_TRANSACTION = 128
 
 
 def call(method, body):
-    with contextlib.closing(
-        http.client.HTTPConnection("127.0.0.1", server.PORTS.etcd, timeout=60)
-    ) as connection:
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", server.PORTS.etcd, timeout=60)) as connection:
         connection.request("POST", f"/v3/kv/{method}", json.dumps(body))
         response = connection.getresponse()
         assert response.status == 200, response.read()
@@ -33,24 +31,11 @@ def encoded(key):
 
 def keys():
     """One for each stored object."""
-    found = call(
-        "range",
-        {
-            "key": encoded(b"/registry/"),
-            "range_end": encoded(b"/registry0"),
-            "keys_only": True,
-        },
-    )
-    return {
-        key
-        for item in found["kvs"]
-        if not (key := base64.b64decode(item["key"])).startswith(INTERNAL)
-    }
+    found = call("range", {"key": encoded(b"/registry/"), "range_end": encoded(b"/registry0"), "keys_only": True})
+    return {key for item in found["kvs"] if not (key := base64.b64decode(item["key"])).startswith(INTERNAL)}
 
 
 def remove(unwanted):
-    deletions = [
-        {"request_delete_range": {"key": encoded(key)}} for key in sorted(unwanted)
-    ]
+    deletions = [{"request_delete_range": {"key": encoded(key)}} for key in sorted(unwanted)]
     for first in range(0, len(deletions), LARGEST_TRANSACTION):
         call("txn", {"success": deletions[first : first + LARGEST_TRANSACTION]})

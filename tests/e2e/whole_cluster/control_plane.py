@@ -29,15 +29,24 @@ USERS = {
     "scheduler": ("system:kube-scheduler", "system:authenticated"),
 }
 # Writes, and also the reads of the release's accounts. Leases and Events never come to rest.
-AUDIT_POLICY = {"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "omitStages": ["RequestReceived"], "rules": [
-    {"level": "None", "resources": [{"group": "coordination.k8s.io"}]},
-    {"level": "Metadata", "userGroups": ["system:serviceaccounts:portcullis"]},
-    {"level": "None", "verbs": ["get", "list", "watch"]},
-    {"level": "None", "resources": [{"group": group, "resources": ["events"]} for group in ("", "events.k8s.io")]},
-    {"level": "Metadata"}]}
+AUDIT_POLICY = {
+    "apiVersion": "audit.k8s.io/v1",
+    "kind": "Policy",
+    "omitStages": ["RequestReceived"],
+    "rules": [
+        {"level": "None", "resources": [{"group": "coordination.k8s.io"}]},
+        {"level": "Metadata", "userGroups": ["system:serviceaccounts:portcullis"]},
+        {"level": "None", "verbs": ["get", "list", "watch"]},
+        {"level": "None", "resources": [{"group": group, "resources": ["events"]} for group in ("", "events.k8s.io")]},
+        {"level": "Metadata"},
+    ],
+}
 # Suites were written for a `kubectl debug` that adds no capabilities by default.
-KUBERC = {"apiVersion": "kubectl.config.k8s.io/v1beta1", "kind": "Preference",
-          "defaults": [{"command": "debug", "options": [{"name": "profile", "default": "legacy"}]}]}
+KUBERC = {
+    "apiVersion": "kubectl.config.k8s.io/v1beta1",
+    "kind": "Preference",
+    "defaults": [{"command": "debug", "options": [{"name": "profile", "default": "legacy"}]}],
+}
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 
 
@@ -68,13 +77,20 @@ class ControlPlane:
         self.client = server.Api()
         self.trust = stage.probe_trust()
         # Nothing else is inherited: no proxy, no credentials, no other cluster.
-        self.environment = {"PATH": f"{self.binaries}:{os.environ['PATH']}", "HOME": str(work), "KUBECONFIG": str(work / "suite.kubeconfig"),
-                            "PORTCULLIS_REGISTRY_HOSTS": os.environ["PORTCULLIS_REGISTRY_HOSTS"],
-                            "KUBERC": str(work / "kuberc"), "GOGC": "400"}
+        self.environment = {
+            "PATH": f"{self.binaries}:{os.environ['PATH']}",
+            "HOME": str(work),
+            "KUBECONFIG": str(work / "suite.kubeconfig"),
+            "PORTCULLIS_REGISTRY_HOSTS": os.environ["PORTCULLIS_REGISTRY_HOSTS"],
+            "KUBERC": str(work / "kuberc"),
+            "GOGC": "400",
+        }
         (work / "kuberc").write_text(json.dumps(KUBERC))
 
     def run(self, *command: str | pathlib.Path) -> str:
-        done = subprocess.run(command, env=self.environment, capture_output=True, text=True, timeout=self.patience + 120)
+        done = subprocess.run(
+            command, env=self.environment, capture_output=True, text=True, timeout=self.patience + 120
+        )
         if done.returncode:
             raise SystemExit(f"{command[0]}: {done.stderr}")
         return done.stdout
@@ -82,8 +98,15 @@ class ControlPlane:
     @contextlib.contextmanager
     def process(self, command: list[str], log: pathlib.Path) -> Iterator[subprocess.Popen[bytes]]:
         with open(log, "a") as out:
-            process = subprocess.Popen(command, cwd=self.work, env=self.environment, stdin=subprocess.DEVNULL, stdout=out, stderr=out,
-                                       start_new_session=True)
+            process = subprocess.Popen(
+                command,
+                cwd=self.work,
+                env=self.environment,
+                stdin=subprocess.DEVNULL,
+                stdout=out,
+                stderr=out,
+                start_new_session=True,
+            )
         try:
             yield process
         finally:
@@ -122,18 +145,25 @@ class ControlPlane:
 
     def stream(self, path: str, accept: str = "application/json") -> Iterator[Object]:
         """The JSON lines of a response, as they arrive."""
-        with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", server.PORTS.api, context=self.trust)) as connection:
+        with contextlib.closing(
+            http.client.HTTPSConnection("127.0.0.1", server.PORTS.api, context=self.trust)
+        ) as connection:
             connection.request("GET", path, headers={"Authorization": "Bearer admintoken", "Accept": accept})
             yield from map(json.loads, connection.getresponse())
 
     def follow(self, collection: str, react: Callable[[str, Object], None]) -> None:
         """Calls `react` with the type and the object of each event, on a thread of its own, until the process ends."""
+
         def watch() -> None:
             version = ""
             while True:
                 with contextlib.suppress(*NO_ANSWER):
-                    for event in self.stream(f"{collection}?watch=1&allowWatchBookmarks=true&resourceVersion={version}"):
-                        version = event.get("object", {}).get("metadata", {}).get("resourceVersion", "")  # an error has none
+                    for event in self.stream(
+                        f"{collection}?watch=1&allowWatchBookmarks=true&resourceVersion={version}"
+                    ):
+                        version = (
+                            event.get("object", {}).get("metadata", {}).get("resourceVersion", "")
+                        )  # an error has none
                         if event.get("type") in ("ADDED", "MODIFIED", "DELETED"):
                             react(event["type"], event["object"])
                 time.sleep(0.2)
@@ -141,8 +171,15 @@ class ControlPlane:
         threading.Thread(target=watch, daemon=True).start()
 
     def bind(self, role: str, kind: str, name: str) -> Object:
-        return self.call("POST", f"{RBAC}/clusterrolebindings", {
-            "metadata": {"name": f"{name}:{role}"}, "roleRef": {"kind": "ClusterRole", "name": role}, "subjects": [{"kind": kind, "name": name}]})
+        return self.call(
+            "POST",
+            f"{RBAC}/clusterrolebindings",
+            {
+                "metadata": {"name": f"{name}:{role}"},
+                "roleRef": {"kind": "ClusterRole", "name": role},
+                "subjects": [{"kind": kind, "name": name}],
+            },
+        )
 
     def write_kubeconfig(self, user: str, token: str = "", impersonated: Object | None = None) -> str:
         """`user`: one of USERS, or any name if there is a token."""
@@ -150,10 +187,18 @@ class ControlPlane:
         authority = base64.b64encode((self.work / "pki/ca.crt").read_bytes()).decode()
         cluster = {"server": f"https://127.0.0.1:{server.PORTS.api}", "certificate-authority-data": authority}
         path = self.work / f"{user}.kubeconfig"
-        path.write_text(json.dumps({
-            "apiVersion": "v1", "kind": "Config", "current-context": "kind-kind", "clusters": [{"name": "kind-kind", "cluster": cluster}],
-            "users": [{"name": user, "user": {"token": token or user + "token"} | identity}],
-            "contexts": [{"name": "kind-kind", "context": {"cluster": "kind-kind", "user": user}}]}))
+        path.write_text(
+            json.dumps(
+                {
+                    "apiVersion": "v1",
+                    "kind": "Config",
+                    "current-context": "kind-kind",
+                    "clusters": [{"name": "kind-kind", "cluster": cluster}],
+                    "users": [{"name": user, "user": {"token": token or user + "token"} | identity}],
+                    "contexts": [{"name": "kind-kind", "context": {"cluster": "kind-kind", "user": user}}],
+                }
+            )
+        )
         return str(path)
 
     @contextlib.contextmanager
@@ -164,14 +209,33 @@ class ControlPlane:
         audit_policy.write_text(json.dumps(AUDIT_POLICY))
         os.environ["GOGC"] = self.environment["GOGC"]
         try:
-            server.start(self.work, self.binaries, "", {
-                "advertise-address": "127.0.0.1", "endpoint-reconciler-type": "none", "service-cluster-ip-range": "10.96.0.0/16",
-                "enable-aggregator-routing": "true",  # there is no kube-proxy, so webhook calls go straight to a Service's endpoints
-                "tls-cert-file": pki / "hook.crt", "tls-private-key-file": pki / "hook.key", "client-ca-file": pki / "ca.crt",
-                "audit-policy-file": audit_policy, "audit-log-path": self.audit_log if audit else "", "audit-log-maxsize": 10_000,
-                "authorization-mode": "Node,RBAC", "enable-admission-plugins": "NodeRestriction", "enable-bootstrap-token-auth": "true",
-                "token-auth-file": tokens, "profiling": "false"} | (overrides or {}))
-            self.require("the API server", lambda: self.call("GET", "/readyz") and self.bind("cluster-admin", "Group", USERS["suite"][1]))
+            server.start(
+                self.work,
+                self.binaries,
+                "",
+                {
+                    "advertise-address": "127.0.0.1",
+                    "endpoint-reconciler-type": "none",
+                    "service-cluster-ip-range": "10.96.0.0/16",
+                    "enable-aggregator-routing": "true",  # there is no kube-proxy, so webhook calls go straight to a Service's endpoints
+                    "tls-cert-file": pki / "hook.crt",
+                    "tls-private-key-file": pki / "hook.key",
+                    "client-ca-file": pki / "ca.crt",
+                    "audit-policy-file": audit_policy,
+                    "audit-log-path": self.audit_log if audit else "",
+                    "audit-log-maxsize": 10_000,
+                    "authorization-mode": "Node,RBAC",
+                    "enable-admission-plugins": "NodeRestriction",
+                    "enable-bootstrap-token-auth": "true",
+                    "token-auth-file": tokens,
+                    "profiling": "false",
+                }
+                | (overrides or {}),
+            )
+            self.require(
+                "the API server",
+                lambda: self.call("GET", "/readyz") and self.bind("cluster-admin", "Group", USERS["suite"][1]),
+            )
             programs.check_version(self.call("GET", "/version"))
             self.write_kubeconfig("suite")
             yield
@@ -180,16 +244,34 @@ class ControlPlane:
 
     @contextlib.contextmanager
     def component(self, name: str, user: str, options: Object) -> Iterator[None]:
-        common = {"kubeconfig": self.write_kubeconfig(user), "secure-port": 0, "leader-elect": "false", "kube-api-qps": 200, "kube-api-burst": 400}
+        common = {
+            "kubeconfig": self.write_kubeconfig(user),
+            "secure-port": 0,
+            "leader-elect": "false",
+            "kube-api-qps": 200,
+            "kube-api-burst": 400,
+        }
         with self.process([programs.component(name), *flags(common | options)], self.work / f"{name}.log"):
             yield
 
     @contextlib.contextmanager
     def controllers(self) -> Iterator[None]:
         """The controller manager with its default controllers, each with its own account, and the scheduler."""
-        manager = {"use-service-account-credentials": "true", "service-account-private-key-file": "pki/sa.key", "root-ca-file": "pki/ca.crt",
-                   "cluster-signing-cert-file": "pki/ca.crt", "cluster-signing-key-file": "pki/ca.key", "flex-volume-plugin-dir": self.work / "plugins"}
-        with self.component("kube-controller-manager", "manager", manager), self.component("kube-scheduler", "scheduler", {}):
-            self.require("the default service account", lambda: self.call("GET", "/api/v1/namespaces/default/serviceaccounts/default"))
+        manager = {
+            "use-service-account-credentials": "true",
+            "service-account-private-key-file": "pki/sa.key",
+            "root-ca-file": "pki/ca.crt",
+            "cluster-signing-cert-file": "pki/ca.crt",
+            "cluster-signing-key-file": "pki/ca.key",
+            "flex-volume-plugin-dir": self.work / "plugins",
+        }
+        with (
+            self.component("kube-controller-manager", "manager", manager),
+            self.component("kube-scheduler", "scheduler", {}),
+        ):
+            self.require(
+                "the default service account",
+                lambda: self.call("GET", "/api/v1/namespaces/default/serviceaccounts/default"),
+            )
             self.require("ClusterRole aggregation", lambda: self.call("GET", f"{RBAC}/clusterroles/view").get("rules"))
             yield

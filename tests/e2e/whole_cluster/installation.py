@@ -42,7 +42,9 @@ def isolate() -> None:
 def has_rolled_out(deployment: Object) -> bool:
     status = deployment.get("status", {})
     counts = {status.get(name, 0) for name in ("replicas", "updatedReplicas", "readyReplicas")}
-    return status.get("observedGeneration") == deployment["metadata"]["generation"] and counts == {deployment["spec"]["replicas"]}
+    return status.get("observedGeneration") == deployment["metadata"]["generation"] and counts == {
+        deployment["spec"]["replicas"]
+    }
 
 
 class WholeCluster(ControlPlane):
@@ -62,10 +64,23 @@ class WholeCluster(ControlPlane):
 
     def install_kyverno(self, kyverno: Kyverno, *options: str) -> None:
         """Returns when its Pods are ready and it has registered the webhook that checks policies."""
-        self.run(str(find_helm()), "install", kyverno.release, kyverno.directory / "chart", f"--namespace={kyverno.namespace}", "--create-namespace",
-                 *VALUES, *options)
-        self.require("Kyverno", lambda: all(map(has_rolled_out, self.items(f"/apis/apps/v1/namespaces/{kyverno.namespace}/deployments"))))
-        self.require("Kyverno's webhook", lambda: self.call("GET", f"{CONFIGURATIONS}/kyverno-policy-validating-webhook-cfg"))
+        self.run(
+            str(find_helm()),
+            "install",
+            kyverno.release,
+            kyverno.directory / "chart",
+            f"--namespace={kyverno.namespace}",
+            "--create-namespace",
+            *VALUES,
+            *options,
+        )
+        self.require(
+            "Kyverno",
+            lambda: all(map(has_rolled_out, self.items(f"/apis/apps/v1/namespaces/{kyverno.namespace}/deployments"))),
+        )
+        self.require(
+            "Kyverno's webhook", lambda: self.call("GET", f"{CONFIGURATIONS}/kyverno-policy-validating-webhook-cfg")
+        )
 
     def wait_for_rollout(self) -> None:
         def is_done() -> bool:
@@ -74,29 +89,47 @@ class WholeCluster(ControlPlane):
             deployments = self.items(DEPLOYMENTS)
             replicas = {o["metadata"]["name"]: o["spec"]["replicas"] for o in deployments}
             scalers = self.items(f"/apis/autoscaling/v2/namespaces/{NAMESPACE}/horizontalpodautoscalers")
-            return (all(map(has_rolled_out, deployments)) and len(self.replicas()) == sum(replicas.values())
-                    and all(replicas[o["spec"]["scaleTargetRef"]["name"]] >= o["spec"]["minReplicas"] for o in scalers))
+            return (
+                all(map(has_rolled_out, deployments))
+                and len(self.replicas()) == sum(replicas.values())
+                and all(replicas[o["spec"]["scaleTargetRef"]["name"]] >= o["spec"]["minReplicas"] for o in scalers)
+            )
 
         self.require("Portcullis", is_done)
 
     def replicas(self) -> list[LocalPod]:
         """The Pods of the release's Deployments, including those that are stopping."""
-        return [pod for pod in list(self.pods.values()) if pod.is_alive() and pod.pod["spec"]["restartPolicy"] == "Always"]
+        return [
+            pod for pod in list(self.pods.values()) if pod.is_alive() and pod.pod["spec"]["restartPolicy"] == "Always"
+        ]
 
     def crashes(self) -> list[str]:
-        return [f"{pod.name} exited with {pod.crashes}: {pod.log.read_text(errors='replace')[-2000:]}" for pod in list(self.pods.values()) if pod.crashes]
+        return [
+            f"{pod.name} exited with {pod.crashes}: {pod.log.read_text(errors='replace')[-2000:]}"
+            for pod in list(self.pods.values())
+            if pod.crashes
+        ]
 
 
 @contextlib.contextmanager
-def whole_cluster(work: pathlib.Path | None = None, node_count: int = 2, audit: bool = False,
-                  kyverno: Kyverno | None = None) -> Iterator[WholeCluster]:
+def whole_cluster(
+    work: pathlib.Path | None = None, node_count: int = 2, audit: bool = False, kyverno: Kyverno | None = None
+) -> Iterator[WholeCluster]:
     """A cluster without Portcullis. Its logs stay in `work`; without one they are removed unless a check has failed. It can run the Pods of `kyverno`."""
     if not isolation.is_isolated():
         sys.exit("a whole cluster needs a network namespace of its own: call isolate() first")
     cluster = WholeCluster((work or pathlib.Path(tempfile.mkdtemp(prefix="portcullis-cluster-"))).resolve())
     (cluster.work / "images").mkdir(exist_ok=True)
-    with (cluster.tidied(keep_logs=bool(work)), cluster.api_server(audit), cluster.controllers(),
-          nodes.running(cluster, node_count, kyverno.namespace if kyverno else None), local_pods.running(cluster) as cluster.pods, contextlib.ExitStack() as stack):
+    with (
+        cluster.tidied(keep_logs=bool(work)),
+        cluster.api_server(audit),
+        cluster.controllers(),
+        nodes.running(cluster, node_count, kyverno.namespace if kyverno else None),
+        local_pods.running(cluster) as cluster.pods,
+        contextlib.ExitStack() as stack,
+    ):
         if kyverno:
-            cluster.kyverno_pods = stack.enter_context(local_pods.running(cluster, kyverno.namespace, functools.partial(KyvernoPod, kyverno.directory)))
+            cluster.kyverno_pods = stack.enter_context(
+                local_pods.running(cluster, kyverno.namespace, functools.partial(KyvernoPod, kyverno.directory))
+            )
         yield cluster

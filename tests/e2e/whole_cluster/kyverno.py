@@ -33,7 +33,13 @@ class Kyverno:
 
     @staticmethod
     def add_arguments(parser: argparse.ArgumentParser, default: pathlib.Path | None = None) -> None:
-        parser.add_argument("--kyverno", type=pathlib.Path, default=default, metavar="DIR", help="a directory with Kyverno's executables and `chart`")
+        parser.add_argument(
+            "--kyverno",
+            type=pathlib.Path,
+            default=default,
+            metavar="DIR",
+            help="a directory with Kyverno's executables and `chart`",
+        )
         parser.add_argument("--kyverno-namespace", default="kyverno", metavar="NAME")
         parser.add_argument("--kyverno-release", default="kyverno", metavar="NAME")
 
@@ -78,15 +84,23 @@ class KyvernoPod(LocalPod):
         (self.folder / "token").write_text(token)
         shutil.copy(self.cluster.work / "pki/ca.crt", self.folder)
         environment |= {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(server.PORTS.api)}
-        setup = f'mount -t tmpfs none /var/run && mkdir -p {ACCOUNT_FILES} && cp token ca.crt {ACCOUNT_FILES} && exec "$@"'
+        setup = (
+            f'mount -t tmpfs none /var/run && mkdir -p {ACCOUNT_FILES} && cp token ca.crt {ACCOUNT_FILES} && exec "$@"'
+        )
         return ["unshare", "--mount", "sh", "-c", setup, "-", *command]
 
     def run_container(self) -> int:
         for container in self.pod["spec"].get("initContainers", []):
             environment = self.environment(container)
             with open(self.log, "a") as log:
-                self.process = subprocess.Popen(self.command(environment, container), cwd=self.folder, env=environment,
-                                                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                self.process = subprocess.Popen(
+                    self.command(environment, container),
+                    cwd=self.folder,
+                    env=environment,
+                    stdin=subprocess.DEVNULL,
+                    stdout=log,
+                    stderr=log,
+                )
             while self.process.poll() is None:
                 if self.deleted.wait(0.1):
                     self.process.kill()

@@ -47,7 +47,9 @@ class LocalPod(threading.Thread):
         """Status and body of a GET from its port; 0 if it does not answer."""
         port = self.container["ports"][0]["containerPort"]
         # A test's firewall tells the kubelet from the API server by this address.
-        to = http.client.HTTPSConnection(self.address, port, timeout=30, context=self.cluster.trust, source_address=("127.0.0.1", 0))
+        to = http.client.HTTPSConnection(
+            self.address, port, timeout=30, context=self.cluster.trust, source_address=("127.0.0.1", 0)
+        )
         with contextlib.suppress(*NO_ANSWER), contextlib.closing(to):
             to.request("GET", path)
             response = to.getresponse()
@@ -76,17 +78,35 @@ class LocalPod(threading.Thread):
                     path.unlink()
 
     def environment(self, container: Object | None = None) -> dict[str, str]:
-        fields = {f"metadata.{name}": value for name, value in self.pod["metadata"].items()} | {"status.podIP": self.address}
+        fields = {f"metadata.{name}": value for name, value in self.pod["metadata"].items()} | {
+            "status.podIP": self.address
+        }
         for section in ("labels", "annotations"):
-            fields |= {f"metadata.{section}['{key}']": value for key, value in self.pod["metadata"].get(section, {}).items()}
-        own = {variable["name"]: variable.get("value") or fields.get(variable.get("valueFrom", {}).get("fieldRef", {}).get("fieldPath"), "")
-               for variable in (container or self.container).get("env", [])}
-        return {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")} | self.cluster.environment | own
+            fields |= {
+                f"metadata.{section}['{key}']": value for key, value in self.pod["metadata"].get(section, {}).items()
+            }
+        own = {
+            variable["name"]: variable.get("value")
+            or fields.get(variable.get("valueFrom", {}).get("fieldRef", {}).get("fieldPath"), "")
+            for variable in (container or self.container).get("env", [])
+        }
+        return (
+            {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
+            | self.cluster.environment
+            | own
+        )
 
     def log_in(self, environment: dict[str, str]) -> str:
         """Points KUBECONFIG at its service account, and returns the token."""
-        token: str = self.cluster.call("POST", f"{self.base}/serviceaccounts/{self.pod['spec']['serviceAccountName']}/token",
-                                       {"spec": {"expirationSeconds": TOKEN_SECONDS}}).get("status", {}).get("token", "none")
+        token: str = (
+            self.cluster.call(
+                "POST",
+                f"{self.base}/serviceaccounts/{self.pod['spec']['serviceAccountName']}/token",
+                {"spec": {"expirationSeconds": TOKEN_SECONDS}},
+            )
+            .get("status", {})
+            .get("token", "none")
+        )
         environment["KUBECONFIG"] = self.cluster.write_kubeconfig(f"pods/{self.name}/account", token)
         return token
 
@@ -96,31 +116,68 @@ class LocalPod(threading.Thread):
         def localized(argument: str) -> str:
             argument = re.sub(r"\$\((\w+)\)", lambda found: environment.get(found[1], found[0]), argument)
             for mount in self.container.get("volumeMounts", []):
-                argument = re.sub(rf"(^|=){re.escape(mount['mountPath'])}(?=/|$)", rf"\1{self.folder}/volumes/{mount['name']}", argument)
+                argument = re.sub(
+                    rf"(^|=){re.escape(mount['mountPath'])}(?=/|$)",
+                    rf"\1{self.folder}/volumes/{mount['name']}",
+                    argument,
+                )
             argument = re.sub(r"^(--[\w-]*listen=):", rf"\g<1>{self.address}:", argument)
             return f"--kubeconfig={environment['KUBECONFIG']}" if argument == "--in-cluster" else argument
 
         image = self.cluster.work / "images" / self.container["image"].rpartition(":")[2]
-        return [str(image) if image.exists() else os.path.abspath(stage.BINARY), *map(localized, self.container.get("args", []))]
+        return [
+            str(image) if image.exists() else os.path.abspath(stage.BINARY),
+            *map(localized, self.container.get("args", [])),
+        ]
 
     def report(self, phase: str, ready: bool, state: Object) -> None:
         self.is_ready = ready
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-        status = {"phase": phase, "podIP": self.address, "podIPs": [{"ip": self.address}],
-                  "conditions": [{"type": name, "status": str(ready), "lastTransitionTime": now} for name in ("ContainersReady", "Ready")],
-                  "containerStatuses": [{"name": self.container["name"], "image": self.container["image"], "ready": ready,
-                                         "restartCount": len(self.crashes), "state": state}]}
-        self.cluster.require("the API server", lambda: self.cluster.request("PATCH", f"{self.base}/pods/{self.name}/status", {"status": status}, self.kubelet).status < 500)
+        status = {
+            "phase": phase,
+            "podIP": self.address,
+            "podIPs": [{"ip": self.address}],
+            "conditions": [
+                {"type": name, "status": str(ready), "lastTransitionTime": now} for name in ("ContainersReady", "Ready")
+            ],
+            "containerStatuses": [
+                {
+                    "name": self.container["name"],
+                    "image": self.container["image"],
+                    "ready": ready,
+                    "restartCount": len(self.crashes),
+                    "state": state,
+                }
+            ],
+        }
+        self.cluster.require(
+            "the API server",
+            lambda: (
+                self.cluster.request(
+                    "PATCH", f"{self.base}/pods/{self.name}/status", {"status": status}, self.kubelet
+                ).status
+                < 500
+            ),
+        )
 
     def run_container(self) -> int:
         self.write_volumes()
         environment = self.environment()
         with open(self.log, "a") as log:
-            process = self.process = subprocess.Popen(self.command(environment), cwd=self.folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            process = self.process = subprocess.Popen(
+                self.command(environment),
+                cwd=self.folder,
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
         probe = self.container.get("readinessProbe")
         self.report("Running", not probe, {"running": {}})
         written = time.monotonic()
-        while process.poll() is None and not self.deleted.wait(probe["periodSeconds"] if probe and self.is_ready else 0.2):
+        while process.poll() is None and not self.deleted.wait(
+            probe["periodSeconds"] if probe and self.is_ready else 0.2
+        ):
             if probe and (self.get(probe["httpGet"]["path"])[0] == 200) != self.is_ready:
                 self.report("Running", not self.is_ready, {"running": {}})
             if time.monotonic() > written + VOLUME_SECONDS:
@@ -149,12 +206,18 @@ class LocalPod(threading.Thread):
                 self.deleted.wait(min(2 ** len(self.crashes), 60))
         self.life = (self.life[0], time.time())
         with contextlib.suppress(*NO_ANSWER):
-            self.cluster.call("DELETE", f"{self.base}/pods/{self.name}", {"gracePeriodSeconds": 0, "preconditions": {"uid": self.pod["metadata"]["uid"]}}, self.kubelet)
+            self.cluster.call(
+                "DELETE",
+                f"{self.base}/pods/{self.name}",
+                {"gracePeriodSeconds": 0, "preconditions": {"uid": self.pod["metadata"]["uid"]}},
+                self.kubelet,
+            )
 
 
 @contextlib.contextmanager
-def running(cluster: ControlPlane, namespace: str = NAMESPACE,
-            make: Callable[[ControlPlane, Object, str], LocalPod] = LocalPod) -> Iterator[dict[str, LocalPod]]:
+def running(
+    cluster: ControlPlane, namespace: str = NAMESPACE, make: Callable[[ControlPlane, Object, str], LocalPod] = LocalPod
+) -> Iterator[dict[str, LocalPod]]:
     """Yields every Pod that has started so far, by UID."""
     pods: dict[str, LocalPod] = {}
     closed = threading.Event()

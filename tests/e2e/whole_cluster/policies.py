@@ -2,11 +2,7 @@
 
 from stage import AuditReader
 
-ONE_REPLICA = (
-    "--set=replicas=1",
-    "--set=autoscaling.enabled=false",
-    "--set=arguments={--shutdown-delay=0s}",
-)
+ONE_REPLICA = ("--set=replicas=1", "--set=autoscaling.enabled=false", "--set=arguments={--shutdown-delay=0s}")
 
 
 def collection(cluster, o):
@@ -14,11 +10,7 @@ def collection(cluster, o):
     base = ("/apis/" if "/" in o["apiVersion"] else "/api/") + o["apiVersion"]
     for resource in cluster.call("GET", base).get("resources", []):
         if resource["kind"] == o["kind"] and "/" not in resource["name"]:
-            scope = (
-                f"/namespaces/{o['metadata'].get('namespace', 'default')}"
-                if resource["namespaced"]
-                else ""
-            )
+            scope = f"/namespaces/{o['metadata'].get('namespace', 'default')}" if resource["namespaced"] else ""
             return f"{base}{scope}/{resource['name']}"
     return f"{base}/unknown"
 
@@ -28,9 +20,7 @@ def path(cluster, o):
 
 
 def create(cluster, o, dry=False):
-    return cluster.request(
-        "POST", collection(cluster, o) + ("?dryRun=All" if dry else ""), o
-    )
+    return cluster.request("POST", collection(cluster, o) + ("?dryRun=All" if dry else ""), o)
 
 
 def conditions(cluster, policy):
@@ -40,8 +30,7 @@ def conditions(cluster, policy):
 
 def wait_until_ready(cluster, policy):
     cluster.require(
-        policy["metadata"]["name"],
-        lambda: any(one["status"] == "True" for one in conditions(cluster, policy)),
+        policy["metadata"]["name"], lambda: any(one["status"] == "True" for one in conditions(cluster, policy))
     )
 
 
@@ -59,6 +48,5 @@ def refused_requests(cluster, offset):
         (event["verb"], event.get("objectRef", {}).get("resource"))
         for event in AuditReader(cluster.audit_log, offset).new_entries()
         if "system:serviceaccounts:portcullis" in event["user"].get("groups", [])
-        and event.get("annotations", {}).get("authorization.k8s.io/decision")
-        == "forbid"
+        and event.get("annotations", {}).get("authorization.k8s.io/decision") == "forbid"
     }

@@ -38,7 +38,9 @@ class Batch:
     def each(self, step: Callable[[Trial], None], trials: list[Trial] | None = None) -> None:
         self.observer.begin_step()
         with concurrent.futures.ThreadPoolExecutor(len(self.trials)) as pool:
-            running = [pool.submit(step, trial) for trial in (self.trials if trials is None else trials) if not trial.is_over]
+            running = [
+                pool.submit(step, trial) for trial in (self.trials if trials is None else trials) if not trial.is_over
+            ]
             try:
                 while concurrent.futures.wait(running, timeout=1).not_done:
                     self.stop_runaways()
@@ -52,13 +54,24 @@ class Batch:
         """Kinds and results of `portcullis apply`, by Namespace and the number of the variant."""
         policies, resources = self.cluster.work / "policies.yaml", self.cluster.work / "resources.yaml"
         policies.write_text("\n---\n".join(json.dumps(trial.document) for trial in variants))
-        objects = [o | {"metadata": o["metadata"] | {"name": f"v{number}"}} for trial, some in variants.items()
-                   for number, variant in enumerate(some) for o in objects_of(trial, variant, trial.namespace)]
+        objects = [
+            o | {"metadata": o["metadata"] | {"name": f"v{number}"}}
+            for trial, some in variants.items()
+            for number, variant in enumerate(some)
+            for o in objects_of(trial, variant, trial.namespace)
+        ]
         resources.write_text("\n---\n".join(map(json.dumps, objects)))
-        done = subprocess.run([stage.BINARY, "apply", policies, "-r", resources, "-o", "json", "--continue-on-error"], capture_output=True, text=True, cwd=self.cluster.work)
+        done = subprocess.run(
+            [stage.BINARY, "apply", policies, "-r", resources, "-o", "json", "--continue-on-error"],
+            capture_output=True,
+            text=True,
+            cwd=self.cluster.work,
+        )
         found: dict[tuple[str, str], set[tuple[str, str]]] = {}
         for row in json.loads(done.stdout or '{"results": []}')["results"]:
-            found.setdefault((row["resource"]["namespace"], row["resource"]["name"]), set()).add((row["resource"]["kind"], row["result"]))
+            found.setdefault((row["resource"]["namespace"], row["resource"]["name"]), set()).add(
+                (row["resource"]["kind"], row["result"])
+            )
         stage.check("apply judges the templates", found, done.stderr)
         return found
 
@@ -76,20 +89,47 @@ class Batch:
             if trial.policy.pair:
                 trial.violating, trial.compliant = trial.policy.pair
                 trial.has_forbidden_pods = trial.violating is not trial.compliant
-        variants = {trial: trial.policy.variants() for trial in self.trials
-                    if trial.policy.folder and (trial.policy.validates or trial.policy.mutates) and any(map(trial.policy.names, WORKLOADS))}
+        variants = {
+            trial: trial.policy.variants()
+            for trial in self.trials
+            if trial.policy.folder
+            and (trial.policy.validates or trial.policy.mutates)
+            and any(map(trial.policy.names, WORKLOADS))
+        }
         verdicts = self.verdicts(variants) if variants else {}
         for trial, some in variants.items():
-            judged = [(variant, verdicts.get((trial.namespace, f"v{number}"), set())) for number, variant in enumerate(some)]
-            judged.sort(key=lambda pair: (("Pod", "fail") not in pair[1], not any(result == "pass" for _, result in pair[1])))
-            trial.violating, results = next(((v, found) for v, found in judged if any(result == "fail" for _, result in found) and self.is_valid(trial, v)), (None, set()))
+            judged = [
+                (variant, verdicts.get((trial.namespace, f"v{number}"), set())) for number, variant in enumerate(some)
+            ]
+            judged.sort(
+                key=lambda pair: (("Pod", "fail") not in pair[1], not any(result == "pass" for _, result in pair[1]))
+            )
+            trial.violating, results = next(
+                (
+                    (v, found)
+                    for v, found in judged
+                    if any(result == "fail" for _, result in found) and self.is_valid(trial, v)
+                ),
+                (None, set()),
+            )
             trial.has_forbidden_pods = ("Pod", "fail") in results and not trial.policy.reads_cluster
-            trial.compliant = next((v for v, found in judged if all(result in ("pass", "skip") for _, result in found) and self.is_valid(trial, v)), trial.compliant)
+            trial.compliant = next(
+                (
+                    v
+                    for v, found in judged
+                    if all(result in ("pass", "skip") for _, result in found) and self.is_valid(trial, v)
+                ),
+                trial.compliant,
+            )
 
     def is_ready(self, policy: Object) -> bool:
         status = self.cluster.call("GET", path_of(policy)).get("status", {})
         conditions = status.get("conditionStatus", status).get("conditions", [])
-        return "schedule" in policy["spec"] or any(c["type"] in ("Ready", "WebhookConfigured") and c["status"] == "True" for c in conditions) or status.get("conditionStatus", {}).get("ready")
+        return (
+            "schedule" in policy["spec"]
+            or any(c["type"] in ("Ready", "WebhookConfigured") and c["status"] == "True" for c in conditions)
+            or status.get("conditionStatus", {}).get("ready")
+        )
 
     def install(self, trials: list[Trial]) -> None:
         for trial in trials:
@@ -99,7 +139,11 @@ class Batch:
         for trial in trials:
             if not trial.is_over:
                 trial.is_over = not self.observer.wait(lambda trial=trial: self.is_ready(trial.document), 60)
-                trial.check(RUNS, not trial.is_over, f"it is not ready: {self.cluster.call('GET', path_of(trial.document)).get('status')}"[:600])
+                trial.check(
+                    RUNS,
+                    not trial.is_over,
+                    f"it is not ready: {self.cluster.call('GET', path_of(trial.document)).get('status')}"[:600],
+                )
         self.observer.wait(lambda: False, 1)  # for Pods that were on their way
         for trial in trials:
             stored = self.cluster.items(f"/api/v1/namespaces/{trial.namespace}/pods")  # the watch may lag
@@ -129,12 +173,18 @@ class Batch:
         restless = self.observer.still_writing()
         self.stop([trial for trial in self.trials if restless.pop(trial.namespace, None) and not trial.is_over])
         names = " ".join(trial.policy.name for trial in self.trials)
-        stage.check(f"--seed {self.trials[0].seed} {names}: {REST}", not restless, {name: activity.writes.most_common(4) for name, activity in restless.items()})
+        stage.check(
+            f"--seed {self.trials[0].seed} {names}: {REST}",
+            not restless,
+            {name: activity.writes.most_common(4) for name, activity in restless.items()},
+        )
 
     def run(self) -> None:
         self.choose_templates()
         first = [trial for trial in self.trials if trial.comes_first]
-        triggers = [trial for trial in first if trial.policy.generates and not trial.policy.validates]  # a new Namespace may be their trigger
+        triggers = [
+            trial for trial in first if trial.policy.generates and not trial.policy.validates
+        ]  # a new Namespace may be their trigger
         self.each(self.create_namespace, [trial for trial in self.trials if trial not in triggers])
         self.observer.wait(lambda: False, 1)  # for their default accounts
         self.install(first)
@@ -156,7 +206,13 @@ class Batch:
         self.each(self.create_namespace)
         self.install(self.trials)
         for trial in self.trials:
-            stage.require("the default account", lambda trial=trial: self.cluster.call("GET", f"/api/v1/namespaces/{trial.namespace}/serviceaccounts/default"), 120)
+            stage.require(
+                "the default account",
+                lambda trial=trial: self.cluster.call(
+                    "GET", f"/api/v1/namespaces/{trial.namespace}/serviceaccounts/default"
+                ),
+                120,
+            )
         self.each(Trial.forge_owner)
         self.finish()
 

@@ -6,9 +6,14 @@ import dataclasses
 from whole_cluster.control_plane import Object
 
 # API version, resource and name. Pods carry the name in the label `workload`.
-KINDS = {"Deployment": ("apps/v1", "deployments", "web"), "StatefulSet": ("apps/v1", "statefulsets", "store"),
-         "DaemonSet": ("apps/v1", "daemonsets", "agent"), "Job": ("batch/v1", "jobs", "task"), "CronJob": ("batch/v1", "cronjobs", "cron"),
-         "ReplicaSet": ("apps/v1", "replicasets", "forged")}
+KINDS = {
+    "Deployment": ("apps/v1", "deployments", "web"),
+    "StatefulSet": ("apps/v1", "statefulsets", "store"),
+    "DaemonSet": ("apps/v1", "daemonsets", "agent"),
+    "Job": ("batch/v1", "jobs", "task"),
+    "CronJob": ("batch/v1", "cronjobs", "cron"),
+    "ReplicaSet": ("apps/v1", "replicasets", "forged"),
+}
 # A Pod's terminationGracePeriodSeconds says which template it came from; few policies care about that field.
 VIOLATING, OLDER, REPAIRED = 1, 2, 3
 UNUSABLE = ("nodeName", "schedulingGates", "ephemeralContainers", "activeDeadlineSeconds", "restartPolicy")
@@ -52,10 +57,17 @@ def workload(kind: str, namespace: str, variant: Variant, stamp: int) -> Object:
     version, _, name = KINDS[kind]
     pods = {"template": template(kind, variant, stamp)}
     selected = pods | {"selector": {"matchLabels": {"workload": name}}}
-    spec = {"StatefulSet": selected | {"serviceName": name, "podManagementPolicy": "Parallel"},
-            "Job": pods | {"completions": 9, "parallelism": 1, "backoffLimit": 99},
-            "CronJob": {"schedule": "*/5 * * * *", "concurrencyPolicy": "Forbid", "jobTemplate": {"spec": pods}}}.get(kind, selected)
-    return {"apiVersion": version, "kind": kind, "metadata": {"name": name, "namespace": namespace} | copy.deepcopy(variant.metadata), "spec": spec}
+    spec = {
+        "StatefulSet": selected | {"serviceName": name, "podManagementPolicy": "Parallel"},
+        "Job": pods | {"completions": 9, "parallelism": 1, "backoffLimit": 99},
+        "CronJob": {"schedule": "*/5 * * * *", "concurrencyPolicy": "Forbid", "jobTemplate": {"spec": pods}},
+    }.get(kind, selected)
+    return {
+        "apiVersion": version,
+        "kind": kind,
+        "metadata": {"name": name, "namespace": namespace} | copy.deepcopy(variant.metadata),
+        "spec": spec,
+    }
 
 
 def template_of(o: Object) -> Object:
@@ -66,7 +78,11 @@ def pod_of(o: Object) -> Object:
     """What the controller of this workload would create."""
     pod = template_of(o)
     owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "owner", "uid": "0", "controller": True}
-    metadata = labels_and_annotations(pod) | {"name": "sample", "namespace": o["metadata"]["namespace"], "ownerReferences": [owner]}
+    metadata = labels_and_annotations(pod) | {
+        "name": "sample",
+        "namespace": o["metadata"]["namespace"],
+        "ownerReferences": [owner],
+    }
     return {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": pod["spec"]}
 
 

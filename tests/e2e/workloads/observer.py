@@ -19,6 +19,7 @@ MAX_WRITES = 400  # in a Namespace after one step; a Deployment's rollout takes 
 @dataclasses.dataclass
 class Refusal:
     """A write that a webhook denied, or that was invalid."""
+
     user: str
     verb: str
     resource: str
@@ -41,10 +42,13 @@ class Refusal:
 @dataclasses.dataclass
 class Activity:
     """Of one Namespace."""
+
     pods: dict[str, Object] = dataclasses.field(default_factory=dict)  # by UID
     every_pod: dict[str, Object] = dataclasses.field(default_factory=dict)  # as it was created
     refusals: list[Refusal] = dataclasses.field(default_factory=list)
-    writes: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)  # since the last step began
+    writes: collections.Counter[str] = dataclasses.field(
+        default_factory=collections.Counter
+    )  # since the last step began
     last_write: float = 0
 
     @property
@@ -69,10 +73,15 @@ class Observer:
             return
         activity.pods[metadata["uid"]] = pod
         # Policies ask for nodes, volumes and schedulers that do not exist here.
-        is_waiting = any(c["type"] == "PodScheduled" and c["status"] == "False" for c in pod["status"].get("conditions", []))
+        is_waiting = any(
+            c["type"] == "PodScheduled" and c["status"] == "False" for c in pod["status"].get("conditions", [])
+        )
         if "nodeName" not in pod["spec"] and (is_waiting or pod["spec"]["schedulerName"] != "default-scheduler"):
-            self.cluster.call("POST", f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}/binding",
-                              {"metadata": {"name": metadata["name"]}, "target": {"kind": "Node", "name": NODE}})
+            self.cluster.call(
+                "POST",
+                f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}/binding",
+                {"metadata": {"name": metadata["name"]}, "target": {"kind": "Node", "name": NODE}},
+            )
 
     def read_audit_log(self) -> None:
         reader = AuditReader(self.cluster.audit_log)
@@ -86,7 +95,12 @@ class Observer:
     def on_request(self, entry: Object) -> None:
         target, status = entry.get("objectRef", {}), entry.get("responseStatus", {})
         resource, namespace, verb = target.get("resource", ""), target.get("namespace", ""), entry["verb"]
-        if verb in ("get", "list", "watch") or "dryRun" in entry["requestURI"] or resource == "events" or resource.endswith("reviews"):
+        if (
+            verb in ("get", "list", "watch")
+            or "dryRun" in entry["requestURI"]
+            or resource == "events"
+            or resource.endswith("reviews")
+        ):
             return
         if namespace in ("portcullis", "kube-system"):
             return
@@ -95,11 +109,18 @@ class Observer:
             if "webhook" in message or status["code"] == 422 and "UID in precondition" not in message:
                 activity.refusals.append(Refusal(user, verb, resource, target.get("name", ""), status["code"], message))
             return
-        is_retry = target.get("subresource") == "status" and resource != "pods" and "kube-system" in user and any(r.is_new_pod for r in activity.refusals[-3:])
+        is_retry = (
+            target.get("subresource") == "status"
+            and resource != "pods"
+            and "kube-system" in user
+            and any(r.is_new_pod for r in activity.refusals[-3:])
+        )
         # The Namespace controller starts again for as long as a deletion is denied. Trial.judge looks at that denial.
         is_retry = is_retry or user.endswith("namespace-controller") and any(r.user == user for r in activity.refusals)
         # The audit log has no name for a Pod with a generated one. Its binding counts instead.
-        is_cron = target.get("name", "cron-" if user.endswith("job-controller") else "").startswith("cron-") or user.endswith("cronjob-controller")
+        is_cron = target.get("name", "cron-" if user.endswith("job-controller") else "").startswith(
+            "cron-"
+        ) or user.endswith("cronjob-controller")
         if not is_retry and not is_cron:
             activity.writes[f"{verb} {resource} by {user.rpartition(':')[2]}"] += 1
             activity.last_write = time.monotonic()
@@ -127,4 +148,8 @@ class Observer:
         """After a wait for rest: the Namespaces that have not reached it."""
         if time.monotonic() < self.step_began + LONGEST:
             return {name: activity for name, activity in list(self.namespaces.items()) if activity.is_restless}
-        return {name: activity for name, activity in list(self.namespaces.items()) if activity.last_write > time.monotonic() - QUIET}
+        return {
+            name: activity
+            for name, activity in list(self.namespaces.items())
+            if activity.last_write > time.monotonic() - QUIET
+        }

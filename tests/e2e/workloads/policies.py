@@ -40,7 +40,9 @@ class Policy:
     @property
     def mutates_controllers_in_kyverno(self) -> bool:
         """Then any update of a workload may start a rollout here too."""
-        return self.mutates and not re.search(r"jsonPatch|Object\.metadata", json.dumps(self.document["spec"].get("mutations", [])))
+        return self.mutates and not re.search(
+            r"jsonPatch|Object\.metadata", json.dumps(self.document["spec"].get("mutations", []))
+        )
 
     @property
     def generates(self) -> bool:
@@ -48,20 +50,36 @@ class Policy:
 
     @property
     def validates(self) -> bool:
-        return self.document["kind"].endswith("ValidatingPolicy") or any("validate" in rule or "verifyImages" in rule for rule in self.rules)
+        return self.document["kind"].endswith("ValidatingPolicy") or any(
+            "validate" in rule or "verifyImages" in rule for rule in self.rules
+        )
 
     @property
     def reads_cluster(self) -> bool:
         """Then `apply` on files may not give the cluster's verdict."""
-        return bool(re.search(r'"(apiCall|configMap|globalReference)": \{"(urlPath|name|jmesPath|method|service)|resource\.(Get|List|Post)', json.dumps(self.document["spec"]))
-                    or any(one.keys() & {"subjects", "roles", "clusterRoles"} for one in filters(self.document)))
+        return bool(
+            re.search(
+                r'"(apiCall|configMap|globalReference)": \{"(urlPath|name|jmesPath|method|service)|resource\.(Get|List|Post)',
+                json.dumps(self.document["spec"]),
+            )
+            or any(one.keys() & {"subjects", "roles", "clusterRoles"} for one in filters(self.document))
+        )
 
     def names(self, resource: str) -> bool:
         """Whether its own rules match the resource, as opposed to generated ones."""
         spec = self.document["spec"]
-        named = {name.split("/")[0] for rule in spec.get("matchConstraints", {}).get("resourceRules", []) for name in rule["resources"]}
+        named = {
+            name.split("/")[0]
+            for rule in spec.get("matchConstraints", {}).get("resourceRules", [])
+            for name in rule["resources"]
+        }
         for one in filters(self.document):
-            named |= {part.lower() + "s" for kind in one.get("resources", {}).get("kinds", []) for part in re.split("[/.]", kind) if part[0].isupper() or kind == "*"}
+            named |= {
+                part.lower() + "s"
+                for kind in one.get("resources", {}).get("kinds", [])
+                for part in re.split("[/.]", kind)
+                if part[0].isupper() or kind == "*"
+            }
         return bool(named & {resource, "*", "*s"})
 
     def variants(self) -> list[Variant]:
@@ -70,8 +88,13 @@ class Policy:
         for path in sorted(self.folder.glob(".*-test/*.yaml")) if self.folder else []:
             for o in documents(path):
                 if variant := variant_of(o):
-                    found["good" in path.name + str(o.get("metadata", {}).get("name"))].setdefault(repr(variant), variant)
-        return [plain(), *(variant for group in found.values() for variant in list(group.values())[:MAX_VARIANTS // 2])]
+                    found["good" in path.name + str(o.get("metadata", {}).get("name"))].setdefault(
+                        repr(variant), variant
+                    )
+        return [
+            plain(),
+            *(variant for group in found.values() for variant in list(group.values())[: MAX_VARIANTS // 2]),
+        ]
 
     def enforcing(self, enforces: bool = True) -> Object:
         """A copy that denies violations, or only audits them."""
@@ -113,14 +136,27 @@ def filters(policy: Object) -> list[Object]:
 
 def documents(path: pathlib.Path) -> list[Object]:
     try:
-        return json.loads(json.dumps([o for o in yaml.load_all(path.read_text(), yaml.CSafeLoader) if isinstance(o, dict)], default=str))
+        return json.loads(
+            json.dumps(
+                [o for o in yaml.load_all(path.read_text(), yaml.CSafeLoader) if isinstance(o, dict)], default=str
+            )
+        )
     except yaml.YAMLError:
         return []
 
 
 def library(root: pathlib.Path) -> list[Policy]:
-    paths = [path for path in sorted(root.rglob("*.yaml")) if not any(part.startswith(".") for part in path.relative_to(root).parts)]
-    return [Policy(str(path.parent.relative_to(root)), o, path.parent) for path in paths for o in documents(path) if "kyverno.io/" in o.get("apiVersion", "")]
+    paths = [
+        path
+        for path in sorted(root.rglob("*.yaml"))
+        if not any(part.startswith(".") for part in path.relative_to(root).parts)
+    ]
+    return [
+        Policy(str(path.parent.relative_to(root)), o, path.parent)
+        for path in paths
+        for o in documents(path)
+        if "kyverno.io/" in o.get("apiVersion", "")
+    ]
 
 
 def limits() -> dict[str, str]:
@@ -141,17 +177,42 @@ def own(signed: list[Object], images: tuple[Variant, Variant]) -> list[Policy]:
     """One for each way in which a generated rule can get in a controller's way. `signed`: policies that only the second of `images` passes."""
     pull = {"patchStrategicMerge": {"spec": {"containers": [{"(name)": "?*", "imagePullPolicy": "Always"}]}}}
     patch = '[JSONPatch{op: "add", path: "/spec/enableServiceLinks", value: false}]'
-    return [Policy("own/classic-mutation", classic("pull", match=ANY_POD, mutate=pull)),
-            Policy("own/json-patch", mutating("patch", patch, match=NEW_PODS), is_strict=True),
-            Policy("own/apply-configuration", mutating("apply", "Object{spec: Object.spec{enableServiceLinks: false}}", match=NEW_PODS), is_strict=True),
-            Policy("own/classic-validation", classic("tag", NO_LATEST_PATTERN, match=ANY_POD), pair=TAGS, modes=(True,)),
-            Policy("own/cel-validation", validating("tag", NO_LATEST, match=PODS), pair=TAGS, modes=(True,)),
-            *(Policy(f"own/{o['kind']}-{name}", o, pair=pair, modes=(enforces,), is_strict=True) for o in signed for name, pair, enforces in
-              (("verifies", images, True), ("pins", (images[1], images[1]), True), ("audits", (images[1], images[1]), False)))]
+    return [
+        Policy("own/classic-mutation", classic("pull", match=ANY_POD, mutate=pull)),
+        Policy("own/json-patch", mutating("patch", patch, match=NEW_PODS), is_strict=True),
+        Policy(
+            "own/apply-configuration",
+            mutating("apply", "Object{spec: Object.spec{enableServiceLinks: false}}", match=NEW_PODS),
+            is_strict=True,
+        ),
+        Policy("own/classic-validation", classic("tag", NO_LATEST_PATTERN, match=ANY_POD), pair=TAGS, modes=(True,)),
+        Policy("own/cel-validation", validating("tag", NO_LATEST, match=PODS), pair=TAGS, modes=(True,)),
+        *(
+            Policy(f"own/{o['kind']}-{name}", o, pair=pair, modes=(enforces,), is_strict=True)
+            for o in signed
+            for name, pair, enforces in (
+                ("verifies", images, True),
+                ("pins", (images[1], images[1]), True),
+                ("audits", (images[1], images[1]), False),
+            )
+        ),
+    ]
 
 
 def trusting_the_replica_set_controller() -> list[Policy]:
     account = {"kind": "ServiceAccount", "namespace": "kube-system", "name": "replicaset-controller"}
     condition = {"name": "others", "expression": f"request.userInfo.username != '{REPLICA_SET_CONTROLLER}'"}
-    return [Policy("own/classic-exclusion", classic("tag", NO_LATEST_PATTERN, match=ANY_POD, exclude={"any": [{"subjects": [account]}]}), pair=TAGS, modes=(True,)),
-            Policy("own/cel-exclusion", validating("tag", NO_LATEST, match=PODS, matchConditions=[condition]), pair=TAGS, modes=(True,))]
+    return [
+        Policy(
+            "own/classic-exclusion",
+            classic("tag", NO_LATEST_PATTERN, match=ANY_POD, exclude={"any": [{"subjects": [account]}]}),
+            pair=TAGS,
+            modes=(True,),
+        ),
+        Policy(
+            "own/cel-exclusion",
+            validating("tag", NO_LATEST, match=PODS, matchConditions=[condition]),
+            pair=TAGS,
+            modes=(True,),
+        ),
+    ]

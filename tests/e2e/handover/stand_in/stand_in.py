@@ -45,7 +45,9 @@ REQUEST_DELAY = 1.5  # between its looks at UpdateRequests, so that some are pen
 DRAIN = 2  # seconds for which a replaced Pod still answers on open connections
 TLS = pathlib.Path("../../stand-in-tls")  # all Pods share it
 CONFIG = json.loads(pathlib.Path(FLAGS["kubeconfig"]).read_text())
-TRUST = ssl.create_default_context(cadata=base64.b64decode(CONFIG["clusters"][0]["cluster"]["certificate-authority-data"]).decode())
+TRUST = ssl.create_default_context(
+    cadata=base64.b64decode(CONFIG["clusters"][0]["cluster"]["certificate-authority-data"]).decode()
+)
 TRUST.verify_flags &= ~ssl.VERIFY_X509_STRICT
 stopped, connections = threading.Event(), threading.local()
 classic_policies: dict[str, Object] = {}
@@ -55,10 +57,19 @@ cel_rules: dict[str, Object] = {}  # each GeneratingPolicy has its classic rule 
 def call(method: str, path: str, body: Object | None = None) -> Object:
     """The response, or {} for an error status."""
     if not hasattr(connections, "api"):
-        connections.api = http.client.HTTPSConnection(CONFIG["clusters"][0]["cluster"]["server"].removeprefix("https://"), context=TRUST)
-    connections.api.request(method, path, body and json.dumps(body), {
-        "Authorization": f"Bearer {CONFIG['users'][0]['user']['token']}", "User-Agent": PROGRAM,
-        "Content-Type": "application/merge-patch+json" if method == "PATCH" else "application/json"})
+        connections.api = http.client.HTTPSConnection(
+            CONFIG["clusters"][0]["cluster"]["server"].removeprefix("https://"), context=TRUST
+        )
+    connections.api.request(
+        method,
+        path,
+        body and json.dumps(body),
+        {
+            "Authorization": f"Bearer {CONFIG['users'][0]['user']['token']}",
+            "User-Agent": PROGRAM,
+            "Content-Type": "application/merge-patch+json" if method == "PATCH" else "application/json",
+        },
+    )
     response = connections.api.getresponse()
     answer = json.loads(response.read())
     return answer if response.status < 300 else {}
@@ -70,13 +81,19 @@ def repeat(step: Callable[[], None], seconds: float) -> None:
 
 
 def is_ready(policy: Object) -> bool:
-    return any(one["type"] == "Ready" and one["status"] == "True" for one in policy.get("status", {}).get("conditions", []))
+    return any(
+        one["type"] == "Ready" and one["status"] == "True" for one in policy.get("status", {}).get("conditions", [])
+    )
 
 
 def generate_rules() -> dict[str, Object]:
     if IS_1_20:
         return dict(cel_rules)
-    return {name: policy["spec"]["rules"][0] for name, policy in classic_policies.items() if "generate" in policy["spec"]["rules"][0]}
+    return {
+        name: policy["spec"]["rules"][0]
+        for name, policy in classic_policies.items()
+        if "generate" in policy["spec"]["rules"][0]
+    }
 
 
 def load_policies() -> None:
@@ -91,14 +108,27 @@ def request_updates(request: Object) -> None:
     trigger = {"apiVersion": "v1", "kind": "Namespace", "name": metadata["name"], "uid": metadata["uid"]}
     deletes = request["operation"] == "DELETE"
     for name, rule in generate_rules().items():
-        if (rule["generate"]["synchronize"] or not deletes) and any(fnmatch.fnmatch(trigger["name"], pattern)
-                                                                    for pattern in rule["match"]["any"][0]["resources"]["names"]):
-            spec = {"requestType": "cel-generate" if IS_1_20 else "generate", "policy": name, "rule": "", "resource": {}, "deleteDownstream": False,
-                    "ruleContext": [{"rule": rule["name"], "trigger": trigger, "deleteDownstream": deletes}],
-                    "context": {"userInfo": {"userInfo": request["userInfo"]},
-                                "admissionRequestInfo": {"admissionRequest": request, "operation": request["operation"]}}}
+        if (rule["generate"]["synchronize"] or not deletes) and any(
+            fnmatch.fnmatch(trigger["name"], pattern) for pattern in rule["match"]["any"][0]["resources"]["names"]
+        ):
+            spec = {
+                "requestType": "cel-generate" if IS_1_20 else "generate",
+                "policy": name,
+                "rule": "",
+                "resource": {},
+                "deleteDownstream": False,
+                "ruleContext": [{"rule": rule["name"], "trigger": trigger, "deleteDownstream": deletes}],
+                "context": {
+                    "userInfo": {"userInfo": request["userInfo"]},
+                    "admissionRequestInfo": {"admissionRequest": request, "operation": request["operation"]},
+                },
+            }
             metadata = {"generateName": "ur-", "labels": {LABEL + "policy-name": name}}
-            made = call("POST", REQUESTS, {"apiVersion": "kyverno.io/v2", "kind": "UpdateRequest", "metadata": metadata, "spec": spec})
+            made = call(
+                "POST",
+                REQUESTS,
+                {"apiVersion": "kyverno.io/v2", "kind": "UpdateRequest", "metadata": metadata, "spec": spec},
+            )
             call("PATCH", f"{REQUESTS}/{made['metadata']['name']}/status", {"status": {"state": "Pending"}})
 
 
@@ -129,8 +159,16 @@ def review(path: str, request: Object) -> Object:
         return {"allowed": True}
     labels = request["object"]["metadata"].get("labels", {})
     if path.startswith("/mutate"):
-        patch = [{"op": "add", "path": "/metadata/labels", "value": labels | {"marked": "yes"}}] if kind == "ConfigMap" else []
-        return {"allowed": True, "patchType": "JSONPatch", "patch": base64.b64encode(json.dumps(patch).encode()).decode()}
+        patch = (
+            [{"op": "add", "path": "/metadata/labels", "value": labels | {"marked": "yes"}}]
+            if kind == "ConfigMap"
+            else []
+        )
+        return {
+            "allowed": True,
+            "patchType": "JSONPatch",
+            "patch": base64.b64encode(json.dumps(patch).encode()).decode(),
+        }
     if "bad" in labels and (kind != "ConfigMap" or IS_1_20 or is_ready(classic_policies.get("guard", {}))):
         return {"allowed": False, "status": {"message": "the guard says no"}}
     return {"allowed": True}
@@ -161,34 +199,80 @@ class Webhook(http.server.BaseHTTPRequestHandler):
 
 def register() -> None:
     bundle = base64.b64encode((TLS / "ca.crt").read_bytes()).decode()
-    resources = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE", "DELETE"], "resources": ["configmaps", "serviceaccounts", "namespaces"]}
-    others = {"matchExpressions": [{"key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": ["kube-system", NAMESPACE]}]}
-    for subject, kind, verb in (("resource", "validating", "validate"), ("resource", "mutating", "mutate"), ("policy", "validating", "validate")):
+    resources = {
+        "apiGroups": [""],
+        "apiVersions": ["v1"],
+        "operations": ["CREATE", "DELETE"],
+        "resources": ["configmaps", "serviceaccounts", "namespaces"],
+    }
+    others = {
+        "matchExpressions": [
+            {"key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": ["kube-system", NAMESPACE]}
+        ]
+    }
+    for subject, kind, verb in (
+        ("resource", "validating", "validate"),
+        ("resource", "mutating", "mutate"),
+        ("policy", "validating", "validate"),
+    ):
         name = f"kyverno-{subject}-{kind}-webhook-cfg"
-        hook = {"name": f"{verb}.kyverno.svc-fail", "rules": [resources] if subject == "resource" else [], "namespaceSelector": others,
-                "clientConfig": {"service": {"namespace": NAMESPACE, "name": "kyverno-svc", "path": f"/{verb}/fail"}, "caBundle": bundle},
-                "failurePolicy": "Fail", "sideEffects": "NoneOnDryRun", "admissionReviewVersions": ["v1"]}
+        hook = {
+            "name": f"{verb}.kyverno.svc-fail",
+            "rules": [resources] if subject == "resource" else [],
+            "namespaceSelector": others,
+            "clientConfig": {
+                "service": {"namespace": NAMESPACE, "name": "kyverno-svc", "path": f"/{verb}/fail"},
+                "caBundle": bundle,
+            },
+            "failurePolicy": "Fail",
+            "sideEffects": "NoneOnDryRun",
+            "admissionReviewVersions": ["v1"],
+        }
         hooks, writes = [hook], {"apiVersions": ["*"], "operations": ["CREATE", "UPDATE"]}
         if subject == "policy" and IS_1_20:
-            hook["rules"] = [writes | {"apiGroups": ["kyverno.io"], "resources": ["clusterpolicies", "clustercleanuppolicies"]}]
+            hook["rules"] = [
+                writes | {"apiGroups": ["kyverno.io"], "resources": ["clusterpolicies", "clustercleanuppolicies"]}
+            ]
         if (subject, kind) == ("resource", "validating"):
-            hooks.append(hook | {"name": "protect-generation-labels.kyverno.svc", "rules": [writes | {"apiGroups": ["*"], "resources": ["*"]}],
-                                 "objectSelector": {"matchExpressions": [{"key": LABEL + "policy-name", "operator": "Exists"}]},
-                                 "clientConfig": {"service": {"namespace": NAMESPACE, "name": "kyverno-svc", "path": "/protect"}, "caBundle": bundle}})
+            hooks.append(
+                hook
+                | {
+                    "name": "protect-generation-labels.kyverno.svc",
+                    "rules": [writes | {"apiGroups": ["*"], "resources": ["*"]}],
+                    "objectSelector": {"matchExpressions": [{"key": LABEL + "policy-name", "operator": "Exists"}]},
+                    "clientConfig": {
+                        "service": {"namespace": NAMESPACE, "name": "kyverno-svc", "path": "/protect"},
+                        "caBundle": bundle,
+                    },
+                }
+            )
         if not call("GET", f"{CONFIGURATIONS.format(kind)}/{name}"):
-            call("POST", CONFIGURATIONS.format(kind), {"metadata": {"name": name, "labels": {"webhook.kyverno.io/managed-by": "kyverno"}}, "webhooks": hooks})
+            call(
+                "POST",
+                CONFIGURATIONS.format(kind),
+                {"metadata": {"name": name, "labels": {"webhook.kyverno.io/managed-by": "kyverno"}}, "webhooks": hooks},
+            )
 
 
 def write_statuses() -> None:
     def condition(name: str) -> Object:
-        return {"type": name, "status": "True", "reason": "Succeeded", "message": "Ready", "lastTransitionTime": "2026-01-01T00:00:00Z"}
+        return {
+            "type": name,
+            "status": "True",
+            "reason": "Succeeded",
+            "message": "Ready",
+            "lastTransitionTime": "2026-01-01T00:00:00Z",
+        }
 
     load_policies()
     skipped = "skip generating ValidatingAdmissionPolicy: not enabled."
     ready = condition("Ready") | ({"status": "False", "reason": "Unsupported"} if IS_1_20 else {})
     classic = {"conditions": [ready], "validatingadmissionpolicy": {"generated": False, "message": skipped}}
     cel = {"conditionStatus": {"conditions": [condition("WebhookConfigured")], "ready": True, "message": skipped}}
-    for collection, status in ((POLICIES, classic), *((f"/apis/policies.kyverno.io/v1/{verb}policies", cel) for verb in ("validating", "mutating"))):
+    for collection, status in (
+        (POLICIES, classic),
+        *((f"/apis/policies.kyverno.io/v1/{verb}policies", cel) for verb in ("validating", "mutating")),
+    ):
         for o in call("GET", collection).get("items", []):
             if any(o.get("status", {}).get(key) != value for key, value in status.items()):
                 call("PATCH", f"{collection}/{o['metadata']['name']}/status", {"status": status})
@@ -196,7 +280,10 @@ def write_statuses() -> None:
 
 def admission_controller() -> None:
     if not TLS.exists():
-        subprocess.run([pathlib.Path(__file__).resolve().parents[4] / "deploy/make-certificate", f"{NAMESPACE}/kyverno-svc", TLS], check=True)
+        subprocess.run(
+            [pathlib.Path(__file__).resolve().parents[4] / "deploy/make-certificate", f"{NAMESPACE}/kyverno-svc", TLS],
+            check=True,
+        )
     identity = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     identity.load_cert_chain(TLS / "tls.crt", TLS / "tls.key")
     load_policies()
@@ -206,7 +293,11 @@ def admission_controller() -> None:
     stopped.wait(REGISTRATION_DELAY)
     threading.Thread(target=repeat, args=(write_statuses, 1), daemon=True).start()
     repeat(register, 0.25)
-    if not call("GET", f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{os.environ['KYVERNO_DEPLOYMENT']}").get("spec", {}).get("replicas"):
+    if (
+        not call("GET", f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{os.environ['KYVERNO_DEPLOYMENT']}")
+        .get("spec", {})
+        .get("replicas")
+    ):
         for kind in ("validating", "mutating"):
             call("DELETE", CONFIGURATIONS.format(kind) + "?labelSelector=webhook.kyverno.io/managed-by")
     else:
@@ -221,7 +312,9 @@ def run_request(spec: Object) -> bool:
     entry, request = spec["ruleContext"][0], spec["context"]["admissionRequestInfo"]["admissionRequest"]
     trigger = entry["trigger"]
     text = json.dumps(generate_rules()[spec["policy"]]["generate"])
-    text = text.replace("{{request.object.metadata.name}}", trigger["name"]).replace("{{request.userInfo.username}}", request["userInfo"]["username"])
+    text = text.replace("{{request.object.metadata.name}}", trigger["name"]).replace(
+        "{{request.userInfo.username}}", request["userInfo"]["username"]
+    )
     rule = json.loads(re.sub(r"\{\{ random.*? \}\}", secrets.token_hex(8), text))
     collection = f"/api/v1/namespaces/{rule['namespace']}/{rule['kind'].lower()}s"
     if entry["deleteDownstream"]:
@@ -229,19 +322,36 @@ def run_request(spec: Object) -> bool:
         return True
     namespace = call("GET", f"/api/v1/namespaces/{trigger['name']}")
     if not namespace:  # it may not be stored yet
-        return time.time() - datetime.datetime.fromisoformat(request["object"]["metadata"]["creationTimestamp"]).timestamp() > 35
+        return (
+            time.time()
+            - datetime.datetime.fromisoformat(request["object"]["metadata"]["creationTimestamp"]).timestamp()
+            > 35
+        )
     if "deletionTimestamp" in namespace["metadata"] or call("GET", f"{collection}/{rule['name']}"):
         return True
-    links = {"policy-name": spec["policy"], "policy-namespace": "", "rule-name": entry["rule"], "trigger-group": "", "trigger-version": "v1",
-             "trigger-kind": "Namespace", "trigger-namespace": "", "trigger-uid": trigger["uid"]}
+    links = {
+        "policy-name": spec["policy"],
+        "policy-namespace": "",
+        "rule-name": entry["rule"],
+        "trigger-group": "",
+        "trigger-version": "v1",
+        "trigger-kind": "Namespace",
+        "trigger-namespace": "",
+        "trigger-uid": trigger["uid"],
+    }
     if IS_1_20:
         del links["policy-namespace"], links["rule-name"]
         links["trigger-name"] = trigger["name"]
     if "clone" in rule:
         source = call("GET", f"/api/v1/namespaces/{rule['clone']['namespace']}/configmaps/{rule['clone']['name']}")
         rule["data"] = {"data": source["data"]}
-        links |= {"source-group": "", "source-version": "v1", "source-kind": "ConfigMap", "source-namespace": rule["clone"]["namespace"],
-                  "source-uid": source["metadata"]["uid"]}
+        links |= {
+            "source-group": "",
+            "source-version": "v1",
+            "source-kind": "ConfigMap",
+            "source-namespace": rule["clone"]["namespace"],
+            "source-uid": source["metadata"]["uid"],
+        }
     labels = {"app.kubernetes.io/managed-by": "kyverno"} | {LABEL + key: value for key, value in links.items()}
     return bool(call("POST", collection, rule["data"] | {"metadata": {"name": rule["name"], "labels": labels}}))
 
@@ -256,7 +366,11 @@ def run_requests() -> None:
     source = call("GET", "/api/v1/namespaces/sources/configmaps/shared")
     for o in call("GET", f"/api/v1/configmaps?labelSelector={LABEL}source-uid").get("items", []):
         if o["data"] != source["data"] and not stopped.is_set():
-            call("PATCH", f"/api/v1/namespaces/{o['metadata']['namespace']}/configmaps/{o['metadata']['name']}", {"data": source["data"]})
+            call(
+                "PATCH",
+                f"/api/v1/namespaces/{o['metadata']['namespace']}/configmaps/{o['metadata']['name']}",
+                {"data": source["data"]},
+            )
 
 
 signal.signal(signal.SIGTERM, lambda *_: stopped.set())
