@@ -71,14 +71,13 @@ jobs:
           path: |
             ~/.cache/ccache
             ~/.cache/portcullis/curl-*
+            ~/.cache/portcullis/lint-passes
             build/corpus
           key: compiled-${{ matrix.part }}-${{ github.run_id }}
           restore-keys: compiled-${{ matrix.part }}-
       - run: bash -ec "$COMMAND"
         env:
           COMMAND: ${{ inputs.command || format('.ci/run {0}', matrix.part) }}
-          # A push may have several commits. A pull request is one merge commit.
-          PORTCULLIS_BASE: ${{ matrix.part == 'tidy' && !github.event.created && !github.event.forced && github.event_name == 'push' && github.event.before || '' }}
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         if: failure() && matrix.part == 'fuzz'
         with: {name: fuzzer-findings, path: build/findings}

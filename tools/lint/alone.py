@@ -3,18 +3,32 @@
 import concurrent.futures
 import os
 import subprocess
+import time
 
-import tidy
+from passes import JOBS, Passes, compiler_flags
 
 
 def check(names: list[str]) -> str:
-    """The compiler's errors; empty if there are none."""
-    command = ["c++", "-fsyntax-only", *tidy.compiler_flags()]
+    """The compiler's errors; empty if there are none.
 
-    def errors(name: str) -> str:
-        done = subprocess.run([*command, name], capture_output=True, text=True)
-        return f"{name}:\n{done.stderr}" if done.returncode else ""
+    The files are taken in their order. After PORTCULLIS_ALONE_SECONDS, the rest is left for the next run.
+    """
+    passes = Passes(names, "c++", __file__)
+    deadline = time.monotonic() + float(os.environ.get("PORTCULLIS_ALONE_SECONDS") or "inf")
 
-    jobs = int(os.environ.get("PORTCULLIS_JOBS", "1"))
-    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-        return "".join(pool.map(errors, names))
+    def errors(name: str) -> str | None:
+        if time.monotonic() > deadline and name != passes.unchecked[0]:
+            return None
+        done = subprocess.run(["c++", "-fsyntax-only", *compiler_flags(), name], capture_output=True, text=True)
+        if done.returncode != 0:
+            return f"{name}:\n{done.stderr}"
+        passes.add(name)
+        return ""
+
+    with concurrent.futures.ThreadPoolExecutor(JOBS) as pool:
+        results = list(pool.map(errors, passes.unchecked))
+    left = results.count(None)
+    print(
+        f"compiled alone: {len(results) - left} now, {len(names) - len(results)} earlier, {left} left for lack of time"
+    )
+    return "".join(filter(None, results))

@@ -6,6 +6,7 @@ import subprocess
 import sys
 
 BASELINE = "02745bea575c842778da9142fd40ff2db52954bf"
+LAST_RELEASE = "dab00a1f811e1f8ee0514dedefd150bcbeab298a"
 DATA = ("tests/data/", "fuzz/regressions/")
 GENERATED = {"src/schema/k8s_table.cc", "src/schema/version_table.cc"}
 
@@ -44,10 +45,12 @@ def exempt(baseline: str) -> set[str]:
     return paths
 
 
-def changed() -> set[str]:
-    """The files that differ from the commit in PORTCULLIS_BASE, or else from the parent of the last commit."""
-    base = os.environ.get("PORTCULLIS_BASE") or git("rev-list", "--first-parent", "--max-count=2", "HEAD")[-1]
-    return {*git("diff", "--name-only", base), *git("ls-files", "--others", "--exclude-standard")}
+def changed_sources(base: str) -> list[str]:
+    """The `.cc` files in src/ that have changed since `base`, or whose own header has. The newest change is first."""
+    names = git("ls-files", "--others", "--exclude-standard") + git("diff", "--name-only", "HEAD")
+    names += git("log", "--format=", "--name-only", "--cc", f"{base}..HEAD")
+    paths = (pathlib.Path(name) for name in names if name.startswith("src/") and name.endswith((".cc", ".h")))
+    return list(dict.fromkeys(str(path.with_suffix(".cc")) for path in paths))
 
 
 def language(name: str) -> str | None:
