@@ -1,6 +1,5 @@
 """Decides which files the linters check: all that were added after the baseline commit."""
 
-import os
 import pathlib
 import subprocess
 import sys
