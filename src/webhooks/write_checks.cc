@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/join.h"
@@ -122,7 +123,39 @@ std::vector<std::string> DetailedWarnings(const policy::LoadReport& compatible,
   return warnings;
 }
 
+// The write is denied if `compatible` has a refusal, or `strict` has errors.
+struct WriteReports {
+  policy::LoadReport compatible;  // as Kyverno reads the object
+  policy::LoadReport strict;
+};
+
+// The reports live as long as `builder`.
+WriteReports LoadForWrite(engine::PolicySetBuilder& builder, const schema::TypeTable& types,
+                          const Value& object, const Value& replaced, WriteEndpoint endpoint,
+                          base::Arena& arena) {
+  WriteReports out;
+  out.compatible = builder.Add({.value = object, .span = {}, .types = &types, .replaced = replaced},
+                               policy::LoadMode::kWebhook);
+  if (endpoint == WriteEndpoint::kDetailed) {
+    out.strict = builder.Add(
+        {.value = InWatchedVersion(object, arena), .span = {}, .types = &types, .replaced = {}},
+        policy::LoadMode::kStrict);
+  }
+  if (out.compatible.errors.empty() && out.strict.errors.empty())
+    out.strict.errors = WebhookFieldErrors(object, arena);
+  return out;
+}
+
 }  // namespace
+
+base::ErrorList WriteErrors(const schema::TypeTable& types, const Value& object,
+                            const Value& replaced) {
+  engine::PolicySetBuilder builder;
+  base::Arena arena;
+  WriteReports reports =
+      LoadForWrite(builder, types, object, replaced, WriteEndpoint::kDetailed, arena);
+  return std::move(reports.compatible.refusal ? reports.compatible.errors : reports.strict.errors);
+}
 
 bool NeedsNoWriteCheck(const match::AdmissionRequest& request) {
   if (request.operation == match::Operation::kDelete || !request.sub_resource.empty()) return true;
@@ -157,18 +190,8 @@ base::Result<engine::Answer> AnswerWrite(const schema::TypeTable& types,
         base::ErrorCode::kUnsupported,
         "policies of kind " + std::string(object.StringAt("kind")) + " are not supported");
   }
-  const policy::LoadReport compatible =
-      builder.Add({.value = object, .span = {}, .types = &types, .replaced = request.old_object},
-                  policy::LoadMode::kWebhook);
-  policy::LoadReport strict;
-  if (endpoint == WriteEndpoint::kDetailed) {
-    strict = builder.Add(
-        {.value = InWatchedVersion(object, arena), .span = {}, .types = &types, .replaced = {}},
-        policy::LoadMode::kStrict);
-  }
-  if (compatible.errors.empty() && strict.errors.empty()) {
-    strict.errors = WebhookFieldErrors(object, arena);
-  }
+  const auto [compatible, strict] =
+      LoadForWrite(builder, types, object, request.old_object, endpoint, arena);
 
   answer.allowed = !compatible.refusal && strict.errors.empty();
   if (compatible.refusal) {

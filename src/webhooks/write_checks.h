@@ -31,6 +31,11 @@ enum class WriteEndpoint : std::uint8_t {
 // Deletions, status updates, and updates of labels or finalizers introduce no new mistake.
 bool NeedsNoWriteCheck(const match::AdmissionRequest& request);
 
+// Why WriteEndpoint::kDetailed denies a Kyverno policy or exception; empty if it admits it.
+// `replaced` is the stored version, or null for a new object.
+base::ErrorList WriteErrors(const schema::TypeTable& types, const doc::Value& object,
+                            const doc::Value& replaced);
+
 // Error: the object is of another kind.
 base::Result<engine::Answer> AnswerWrite(const schema::TypeTable& types,
                                          const match::AdmissionRequest& request,

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/commands/check_report.h"
+#include "cli/commands/check_writes.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/static_manifests.h"
 #include "guide/cel_trees.h"
@@ -102,6 +103,7 @@ class CheckCheckRun {
       for (const base::Error& broken : mistakes::FindBrokenExpressions(document, source.report))
         sink_.Warning(broken);
       if (!source.loaded) continue;
+      CheckWrite(source, *snapshot_->types, report_);
       if (const auto warning = pipeline::ExpiryWarning(document, RunTime(args_)))
         sink_.Warning(*warning);
       CheckMembers(document);
