@@ -132,7 +132,7 @@
   when: {policy.spec: '*bject*'}
   answer: accesses are parsed
 - id: autogen-patches
-  what: A MutatingPolicy for Pods with JSON Patch paths, metadata or variables
+  what: A MutatingPolicy for Pods with JSON Patch paths, metadata, variables or debug containers
   why: A policy for Pods should cover Pod templates, however its mutation is written
   permissive: true
   kind: autogen
@@ -140,7 +140,7 @@
   when: {policy.kind: MutatingPolicy}
   answer: patches move
 - id: mutations-of-controllers
-  what: A MutatingPolicy for Pods with JSON Patch paths, metadata or variables
+  what: A MutatingPolicy for Pods with JSON Patch paths, metadata, variables or debug containers
   why: A policy for Pods should cover Pod templates, however its mutation is written
   permissive: true
   kind: kyverno-admission
@@ -659,7 +659,7 @@
   answer: end
 - id: shallow-variables
   what: A variable of the form `{{- x }}`
-  why: Portcullis never evaluates `{{ }}` inside a value, so the dash is not needed
+  why: One variable should not change what the others mean
   permissive: true
   kind: substitution
   data: variable-substitution

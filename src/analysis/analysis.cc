@@ -6,6 +6,7 @@
 #include "analysis/flow.h"
 #include "base/text.h"
 #include "model/policy.h"
+#include "model/template_entries.h"
 
 namespace portcullis::analysis {
 namespace {
@@ -75,10 +76,13 @@ bool Rule::ReadsWhole(std::string_view path) const {
 
 bool Rule::ReadsClock() const {
   return calls.contains("time.now") || calls.contains("time_now") ||
-         calls.contains("time_now_utc") || calls.contains("time_since");
+         calls.contains("time_now_utc") || calls.contains("time_since") ||
+         model::UsesTemplates(document, spec);
 }
 
-bool Rule::IsRandom() const { return calls.contains("random"); }
+bool Rule::IsRandom() const {
+  return calls.contains("random") || model::UsesTemplates(document, spec);
+}
 
 Rule ClassicRule(const Value& document, const Value& rule) {
   Rule out = ReadRule(document, rule, Family::kKyvernoClassic, TypeOfClassic(rule));

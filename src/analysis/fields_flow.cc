@@ -7,6 +7,7 @@
 #include "go/text.h"
 #include "json/json.h"
 #include "model/field_names.h"
+#include "model/template_entries.h"
 #include "pattern/anchor.h"
 #include "policy/kyverno/cel/generating.h"
 #include "policy/kyverno/classic/mutate.h"
@@ -35,9 +36,22 @@ class RuleReader {
       CelFields(hooks);
     }
     ClassicFields(rule_.spec);
+    if (model::UsesTemplates(rule_.document, rule_.spec)) ReadAnything();
   }
 
  private:
+  // For expressions that are not in the policy. The namespace is named because callers ask for it.
+  void ReadAnything() {
+    const Inside inside(*this, "context", Value::String(model::kTemplatesAnnotation));
+    rule_.has_unknown_reads = true;
+    for (const std::string_view path :
+         {"object/*", "oldObject/*", "request/*", "request/namespace"}) {
+      const Flow anything = tracker_.At(path);
+      tracker_.UseWhole(anything);
+      tracker_.NoteOtherTest(anything);
+    }
+  }
+
   // Reads a field, for as long as it lives.
   class Inside {
    public:

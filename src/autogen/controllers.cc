@@ -131,12 +131,9 @@ std::string WhyNotEligible(const doc::Value& spec) {
   return {};
 }
 
-bool MutationNeedsOptIn(const doc::Value& spec) {
-  const doc::Value settings = doc::MapAt(spec, {"autogen", "podControllers"});
+bool AlsoMatchesDebugging(const doc::Value& spec) {
   return std::ranges::any_of(doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules"),
-                             ListsPodsAndDebugging) &&
-         doc::Member(settings, "enabled") == nullptr &&
-         doc::Member(settings, "controllers") == nullptr;
+                             ListsPodsAndDebugging);
 }
 
 Controllers ChooseControllers(const doc::Value& spec) {
@@ -186,9 +183,10 @@ std::span<const std::string_view> TemplateSteps(Group group) {
 }
 
 bool StaysWithWorkload(std::string_view metadata_field) {
-  static constexpr std::array<std::string_view, 13> kFields{
+  static constexpr std::array<std::string_view, 14> kFields{
       "name",
       "namespace",
+      "__namespace__",
       "generateName",
       "uid",
       "resourceVersion",

@@ -19,10 +19,8 @@ namespace portcullis::autogen {
 // `pods/ephemeralcontainers`. Says why this one has not, or nothing if it has.
 std::string WhyNotEligible(const doc::Value& spec);
 
-// True if the rule also lists `pods/ephemeralcontainers`, and `autogen.podControllers` is not set.
-// Up to Kyverno 1.19 such a MutatingPolicy changed only Pods, and an upgrade must not make it
-// change Pod templates, which would start rollouts.
-bool MutationNeedsOptIn(const doc::Value& spec);
+// Whether that rule also lists `pods/ephemeralcontainers`.
+bool AlsoMatchesDebugging(const doc::Value& spec);
 
 struct Controllers {
   std::vector<Target> defaults;  // each sorted by group, version, resource, kind

@@ -5,6 +5,7 @@
 
 #include "autogen/controllers.h"
 #include "autogen/mover.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 
@@ -216,6 +217,7 @@ void AddVariant(const doc::Value& policy, Group group, std::string_view key,
   variant.group = group;
   variant.key = key;
   variant.prefix = "autogen-" + variant.key + "-";
+  variant.is_beside_debugging = AlsoMatchesDebugging(doc::MapAt(policy, "spec"));
   SpecMover(policy, group, arena).Run(variant);
   for (const Note& note : variant.notes) {
     if (note.outcome != Note::Outcome::kRefused) continue;
@@ -242,15 +244,6 @@ Generated Generate(const doc::Value& policy, base::Arena& arena) {
   }
   generated.reason = spec == nullptr ? "it has no spec" : WhyNotEligible(*spec);
   if (!generated.reason.empty()) return generated;
-  if (KindOf(policy) == PolicyKind::kMutating && MutationNeedsOptIn(*spec)) {
-    generated.reason = "it also matches pods/ephemeralcontainers, and does not ask for autogen";
-    generated.warnings.emplace_back(
-        "autogen: this policy also matches pods/ephemeralcontainers, so it mutates only Pods, "
-        "while "
-        "Kyverno 1.20 also mutates their controllers; list those in "
-        "spec.autogen.podControllers.controllers, or write `controllers: []` for none");
-    return generated;
-  }
   generated.eligible = true;
   Controllers controllers = ChooseControllers(*spec);
   generated.warnings = std::move(controllers.warnings);

@@ -14,7 +14,7 @@
 //   3. The variant `extract` is for workloads of kinds that are not built in. It has the Pod rule's
 //      own spec, to be evaluated on each Pod template that the object holds (9.10).
 //   4. The conditions of exceptions are evaluated as RewriteExpression(text, group,
-//      Author::kException) gives them, and in no other form (9.7). An exception with a condition
+//      AuthorOfException()) gives them, and in no other form (9.7). An exception with a condition
 //      that cannot be moved exempts no workload.
 //   5. With `move_patch_paths`, pass `path` and `from` of every JSONPatch operation through
 //      MovePointer() after evaluation: before it, some of them are not known.
@@ -68,6 +68,7 @@ struct Variant {
   doc::Value spec;
   bool move_patch_paths = false;
   std::vector<Note> notes;
+  bool is_beside_debugging = false;  // the rule for Pods also lists `pods/ephemeralcontainers`
 };
 
 // Workloads to which the policy does not apply, because some expression cannot be moved without

@@ -110,6 +110,7 @@ Moved Mover::Rewrite(std::string_view text, Alias* alias) {
   Walker walker(ast, group_, author_, aliases_);
   const Shape root = walker.Walk();
   if (author_ == Author::kException && walker.about_workloads()) {
+    moved.is_for_controllers = true;
     moved.reason = "it already refers to the controller";
     return moved;
   }

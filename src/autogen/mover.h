@@ -94,9 +94,10 @@ struct Alias {
 
 struct Moved {
   std::string text;
-  std::string reason;             // in words: what was moved, what stays and why
-  bool refused = false;           // `reason` says why it cannot be moved
-  bool patch_paths_open = false;  // a path of a patch is known only after evaluation
+  std::string reason;               // in words: what was moved, what stays and why
+  bool refused = false;             // `reason` says why it cannot be moved
+  bool patch_paths_open = false;    // a path of a patch is known only after evaluation
+  bool is_for_controllers = false;  // of an exception: it reads `object.kind` or the template
 };
 
 // How a variable such as `md: object.metadata` is best defined depends on its uses: for `md.labels`

@@ -10,6 +10,7 @@
 #include "autogen/controllers.h"
 #include "autogen/mover.h"
 #include "autogen/native_fields.h"
+#include "autogen/pod_metadata.h"
 #include "autogen/skips.h"
 #include "base/join.h"
 #include "doc/edit.h"
@@ -201,6 +202,7 @@ class Translation {
     std::vector<doc::Value> moved;
     for (const doc::Value& exception : exceptions_) {
       std::string problem;
+      const Author author = AuthorOfException(exception);
       const doc::Value* spec = exception.Find("spec");
       doc::Value own = spec != nullptr ? *spec : doc::Value::EmptyMap();
       for (const std::string_view field : {"matchConditions", "validations"}) {
@@ -208,7 +210,7 @@ class Translation {
         if (list == nullptr || !list->is_list()) continue;
         doc::ListBuilder items(*list);
         for (doc::Value& item : items.items()) {
-          auto text = RewriteExpression(item.StringAt("expression"), group, Author::kException);
+          auto text = RewriteExpression(item.StringAt("expression"), group, author);
           if (!text.ok()) {
             problem = text.error().message;
             break;

@@ -2,6 +2,7 @@
 
 #include <span>
 
+#include "autogen/pod_metadata.h"
 #include "doc/fields.h"
 #include "doc/path.h"
 
@@ -74,11 +75,13 @@ std::string UntranslatedPolicyField(const doc::Value& policy) {
 }
 
 std::string UntranslatedExceptionField(const doc::Value& exception) {
-  // Our own annotations narrow an exception where its kind has no field for that.
+  // Our own annotations narrow an exception where its kind has no field for that. Only one of
+  // them is translated.
   const doc::Value* annotations = doc::LookupKeys(exception, {"metadata", "annotations"});
   if (annotations != nullptr && annotations->is_map()) {
     for (const doc::MapEntry& entry : annotations->as_map()) {
-      if (entry.key.is_string() && entry.key.as_string().starts_with("portcullis/"))
+      if (entry.key.is_string() && entry.key.as_string().starts_with("portcullis/") &&
+          entry.key.as_string() != kPodMetadataAnnotation)
         return doc::RenderPath(
             doc::Path{"metadata", "annotations", std::string(entry.key.as_string())});
     }

@@ -129,6 +129,8 @@ bool SparesControllers(const doc::Value& policy) {
 }
 
 Effect MutationEffectOf(const Variant& variant) {
+  // Kyverno 1.19 leaves these templates alone, and a change of the engine must start no rollout.
+  if (variant.is_beside_debugging) return Effect::kMutatesChanges;
   // Kyverno replaces text, so the spelling decides.
   const auto fails_in_kyverno = [](const Note& note) {
     const auto has = [&note](std::string_view text) {
@@ -156,6 +158,8 @@ std::string_view WhySkipped(const GeneratedRule& rule, const match::AdmissionReq
     return "generated rules skip a ReplicaSet that has a controlling owner";
   if (rule.effect == Effect::kTriggers) return {};
   constexpr std::string_view kImmutable = "the Pod template of an existing Job is immutable";
+  if (rule.effect == Effect::kMutatesStored && rule.is_beside_debugging)
+    return "the policy changes a Pod template only in a request that creates or changes it";
   if (rule.effect == Effect::kMutatesStored)
     return IsKind(request, "batch", "Job") ? kImmutable : std::string_view();
   if (WindsDown(request))

@@ -29,6 +29,7 @@ struct GeneratedRule {
   // reference, so only the Deployment controller is then believed.
   bool sees_every_pod = true;
   bool covers_deployments = true;
+  bool is_beside_debugging = false;  // as in Variant; mutate-existing then leaves templates alone
 };
 
 // With this annotation set to "true", a CEL policy that names Pod controllers itself skips what a

@@ -21,6 +21,7 @@
 #include "differences/table.h"
 #include "doc/accessors.h"
 #include "json/json.h"
+#include "model/template_entries.h"
 #include "policy/common/kinds.h"
 #include "schema/kubernetes_version.h"
 #include "world/policy_sources.h"
@@ -120,6 +121,11 @@ Drafts DraftsOf(const Source& source, Job& job) {
       MapAt(source.document, "metadata").StringAt("namespace").empty()) {
     const Job::Place place(job, "metadata", false);
     job.Decline("a native policy must name the namespace of this Policy", "set metadata.namespace");
+  }
+  if (!model::TemplateEntryNames(source.document).empty()) {
+    const Job::Place place(job, std::string(model::kTemplatesPath), false);
+    job.Decline("a CEL policy cannot fill in the templates of a ConfigMap",
+                "move their variables into the policy, and remove this annotation");
   }
   const std::vector<Rule> rules = RulesOf(source, job);
   if (rules.empty()) job.Decline("it has no rules", "delete it");

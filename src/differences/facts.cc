@@ -42,7 +42,6 @@ struct Scoped {
   Texts controllers = {};  // and those that autogen adds
   bool is_refused = false;
   bool mutates_templates = false;
-  bool needs_opt_in = false;
 
   std::string_view metadata(std::string_view field) const {
     return FieldOf(rule.document, "metadata").StringAt(field);
@@ -71,9 +70,6 @@ void AddMatch(const Value& match, Scoped& out) {
 void AddCelControllers(Scoped& out, base::Arena& arena) {
   const autogen::Generated generated = autogen::Generate(out.rule.document, arena);
   out.is_refused = !generated.refusals.empty();
-  out.needs_opt_in = (out.rule.type == Type::kMutate || out.rule.type == Type::kMutateExisting) &&
-                     autogen::WhyNotEligible(out.rule.spec).empty() &&
-                     autogen::MutationNeedsOptIn(out.rule.spec);
   for (const autogen::Variant& variant : generated.variants) {
     for (const autogen::Target& target : variant.targets) out.controllers.insert(target.resource);
     out.mutates_templates =
@@ -326,7 +322,7 @@ class FactWriter {
         {"controllers", Value::Bool(!one.controllers.empty())},
         {"autogen", Map({{"refused", Value::Bool(one.is_refused)},
                          {"missed", Value::Bool(is_rewritten && IsMissedByKyverno(rule))},
-                         {"needsOptIn", Value::Bool(one.needs_opt_in)},
+                         {"needsOptIn", Value::Bool(false)},  // released in `--rules`
                          {"mutatesTemplates", Value::Bool(one.mutates_templates)}})},
         {"generation", Generation(rule)},
         {"fields", fields.Build(arena_)},

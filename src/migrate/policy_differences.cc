@@ -10,6 +10,7 @@
 #include "controllers/native/translate.h"
 #include "go/url.h"
 #include "migrate/differences.h"
+#include "migrate/template_readers.h"
 #include "policy/kyverno/common/ttl.h"
 
 namespace portcullis::migrate {
@@ -43,7 +44,9 @@ base::Result<void> CheckConfigMaps(const Survey& survey, Findings& findings) {
               survey.client.Get("/api/v1/namespaces/" + go::PathEscape(ns) + "/configmaps/" +
                                     go::PathEscape(place.second),
                                 arena));
-    FindTemplates(config_map, readers, findings);
+    FindTemplates(config_map,
+                  WithoutTemplateUsers(readers, place.second, survey.builder->policies()),
+                  findings);
   }
   return {};
 }

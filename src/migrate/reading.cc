@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "go/comma_separated.h"
 #include "go/text.h"
 
 namespace portcullis::migrate {
@@ -26,14 +27,8 @@ Value ReadyConditionOf(const Value& object) {
 }
 
 std::vector<std::string> CommaItems(std::string_view text) {
-  std::vector<std::string> out;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find(',', at), text.size());
-    if (const std::string_view item = go::TrimSpace(text.substr(at, end - at)); !item.empty())
-      out.emplace_back(item);
-    at = end + 1;
-  }
-  return out;
+  const std::vector<std::string_view> items = go::CommaSeparated(text);
+  return {items.begin(), items.end()};
 }
 
 bool IsAmong(std::string_view comma_items, std::string_view item) {

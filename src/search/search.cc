@@ -11,6 +11,7 @@
 #include "autogen/native.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "model/template_entries.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/ttl.h"
 #include "search/generator.h"
@@ -52,6 +53,17 @@ void AddUntriedExemptions(const Side& side, const Side& other, std::set<std::str
   }
 }
 
+// A template may read any field, and may have changed although its policy has not.
+void AddTemplateGaps(const Side& side, std::set<std::string>& gaps) {
+  for (const Value& document : side.documents) {
+    if (model::TemplateEntryNames(document).empty()) continue;
+    gaps.insert("the search does not aim at what the templates of " +
+                std::string(document.StringAt("kind")) + " " +
+                std::string(analysis::FieldOf(document, "metadata").StringAt("name")) +
+                " read; compare your manifests with -r");
+  }
+}
+
 // Varies the cases that showed something new: a condition with another outcome, under another
 // decision. Cases with few objections are preferred, because one violation hides the next.
 class Search {
@@ -68,6 +80,8 @@ class Search {
     targets_ = TargetsOf(before, after, reads_.root(), options, arena);
     AddUntriedExemptions(before, after, targets_.gaps);
     AddUntriedExemptions(after, before, targets_.gaps);
+    AddTemplateGaps(before, targets_.gaps);
+    AddTemplateGaps(after, targets_.gaps);
     cluster_.emplace(reads_, random_, arena);
     for (const schema::Kind& kind : targets_.kinds)
       pools_.push_back({Generator(kind, reads_.root(), random_, arena), {}, 0});

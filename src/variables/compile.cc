@@ -24,7 +24,7 @@ class TemplateCompiler {
     const Part whole = Visit(document, "", 0);
     program_.document = whole.value;
     program_.root = whole.node;
-    for (const Site& site : sites_) AddHole(*site.code, site.path, site.in_key);
+    for (const Site& site : sites_) AddHole(*site.code, site.path, site.in_key, site.is_embedded);
   }
 
  private:
@@ -37,6 +37,7 @@ class TemplateCompiler {
     const HoleCode* code;
     std::string path;
     bool in_key;
+    bool is_embedded;
   };
 
   void Fail(std::string error, const std::string& path) {
@@ -133,6 +134,7 @@ class TemplateCompiler {
     }
     TemplateNode node;
     node.kind = scanned.pieces.size() == 1 ? TemplateNode::Kind::kHole : TemplateNode::Kind::kText;
+    node.is_embedded = options_.is_embedded || node.kind == TemplateNode::Kind::kText;
     node.document = value;
     node.path = full_path;
     for (const Piece& piece : scanned.pieces) {
@@ -146,7 +148,7 @@ class TemplateCompiler {
       }
       if (!program_.error.empty()) continue;
       segment.hole = &program_.codes.emplace_back(piece.hole.front(), Place(path));
-      sites_.push_back({segment.hole, full_path, in_key});
+      sites_.push_back({segment.hole, full_path, in_key, node.is_embedded});
     }
     return {value, Add(std::move(node))};
   }
@@ -160,9 +162,10 @@ class TemplateCompiler {
     return place.subspan(static_cast<std::size_t>(steps));
   }
 
-  void AddHole(const HoleCode& code, const std::string& path, bool in_key) {
-    program_.holes.push_back({code.source(), path, in_key, code.expression(), code.error()});
-    for (const HoleCode& inner : code.inner()) AddHole(inner, path, in_key);
+  void AddHole(const HoleCode& code, const std::string& path, bool in_key, bool is_embedded) {
+    program_.holes.push_back(
+        {code.source(), path, in_key, code.expression(), code.error(), is_embedded});
+    for (const HoleCode& inner : code.inner()) AddHole(inner, path, in_key, true);
   }
 
   const CompileOptions& options_;

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "doc/edit.h"
 #include "go/text.h"
+#include "variables/stored_template.h"
 
 namespace portcullis::variables {
 namespace {
@@ -103,6 +104,8 @@ HoleCode::HoleCode(const ScannedHole& hole, doc::PathView place) : source_(hole.
     compiled_ = parsed.ok();
     if (compiled_) {
       expression_ = std::move(parsed).value();
+      may_name_template_ = !hole.is_shallow && IsPlainDataKey(expression_);
+      if (may_name_template_) template_place_.assign(place.begin(), place.end());
     } else {
       error_ = "incorrect query " + text_ + ": " + parsed.error().message;
     }
@@ -236,6 +239,14 @@ Filling HoleCode::Fill(ScopeView& view, base::Arena& arena, const Value* documen
                                                of_target ? target_text_ : text_);
 }
 
+Filling HoleCode::FillEmbedded(ScopeView& view, base::Arena& arena) const {
+  const Filling filling = Fill(view, arena);
+  if (!may_name_template_ || !filling.ok() || !filling.value.is_string()) return filling;
+  const jmespath::KeyPath& key = expression_.root_paths().front();
+  if (!view.scope().HoldsTemplates(key.front())) return filling;
+  return StoredTemplate(key, text_, view, arena).Render(filling.value.as_string(), template_place_);
+}
+
 Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* document) const {
   const std::size_t count = inner_.size();
   auto* const values = arena.AllocateArray<Value>(count);
@@ -243,9 +254,14 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
   auto* const shown = arena.AllocateArray<std::string_view>(2 * count + 1);
   bool direct = compiled_;
   // These stand in braces, even if the expression around them does not.
-  ScopeView in_braces(view.scope(), view.scope().deletes());
+  ScopeView in_braces(view.scope(), view.scope().deletes(), view.stored());
+  auto* const may_be_code = arena.AllocateArray<bool>(count);
   for (std::size_t i = 0; i < count; ++i) {
-    Filling inner = inner_[i].Fill(in_braces, arena);
+    const std::size_t reads = view.scope().unauthored_reads();
+    const bool is_whole = inner_[i].source() == source_;  // as in `jmesPath: "{{ x }}"`
+    Filling inner =
+        is_whole ? inner_[i].Fill(in_braces, arena) : inner_[i].FillEmbedded(in_braces, arena);
+    may_be_code[i] = view.stored() == nullptr && view.scope().unauthored_reads() == reads;
     if (!inner.ok()) {
       inner.of_inner = true;
       return inner;
@@ -296,7 +312,7 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
     } else if (place == Place::kJson && value.find('`') == std::string_view::npos) {
       *built += value;
     } else if ((place == Place::kWord ? IsWordPart(value) : IsWord(value)) ||
-               (values[i].is_string() && inner_[i].IsAuthored(view.scope())) ||
+               (values[i].is_string() && may_be_code[i] && inner_[i].IsAuthored(view.scope())) ||
                (place != Place::kBare && go::ParseInt(value, number) == go::NumberStatus::kOk)) {
       *built += value;
     } else if (place != Place::kJson && !values[i].is_string()) {

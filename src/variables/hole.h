@@ -28,17 +28,21 @@ namespace portcullis::variables {
 inline constexpr std::size_t kMaxHoleDepth = 16;
 inline constexpr std::size_t kMaxTextSize = std::size_t{1} << 20;
 
+class StoredTemplate;
+
 // The scope as expressions in braces see it.
 class ScopeView final : public jmespath::Root {
  public:
   // `in_braces`: what a request means that deletes.
-  explicit ScopeView(Scope& scope, bool in_braces = true)
-      : scope_(scope), deletes_(in_braces && scope.deletes()) {}
+  explicit ScopeView(Scope& scope, bool in_braces = true, StoredTemplate* stored = nullptr)
+      : scope_(scope), stored_(stored), deletes_(in_braces && scope.deletes()) {}
 
   jmespath::Answer Find(std::string_view name, base::Arena& arena) override;
   jmespath::Answer Whole(base::Arena& arena) override;
 
   Scope& scope() { return scope_; }
+  // The ConfigMap value in which the expressions stand; null if they stand in the policy.
+  StoredTemplate* stored() const { return stored_; }
   bool deletes() const { return deletes_; }
   // Why a member could not be made; empty while all could.
   std::string_view failure() const { return failure_; }
@@ -47,6 +51,7 @@ class ScopeView final : public jmespath::Root {
   jmespath::Answer Note(const jmespath::Answer& answer);
 
   Scope& scope_;
+  StoredTemplate* stored_;
   bool deletes_;
   bool has_request_ = false;
   doc::Value request_;  // of a request that deletes
@@ -70,6 +75,9 @@ class HoleCode {
 
   // The value of the expression on `document`, or on the scope when that is null.
   Filling Fill(ScopeView& view, base::Arena& arena, const doc::Value* document = nullptr) const;
+  // The value for a hole that stands in a longer string. If that value is a stored template, its
+  // variables are filled in too.
+  Filling FillEmbedded(ScopeView& view, base::Arena& arena) const;
   // Whether only authors of policies can have written what fills it.
   bool IsAuthored(const Scope& scope) const;
 
@@ -109,10 +117,16 @@ class HoleCode {
   bool is_place_ = false;
   std::string target_text_;
   jmespath::Expression target_;
+  // Whether it has the form that can name a stored template, and the place for that one's `{{@}}`.
+  bool may_name_template_ = false;
+  doc::Path template_place_;
 
   std::vector<Part> parts_;  // one more than inner holes; the last has none behind it
   std::vector<HoleCode> inner_;
 };
+
+// Joins the pieces of a string. Whoever masks the values of Secrets learns what it was made of.
+doc::Value JoinPieces(std::span<const std::string_view> pieces, Scope& scope, base::Arena& arena);
 
 }  // namespace portcullis::variables
 

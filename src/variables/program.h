@@ -35,6 +35,7 @@ struct TemplateNode {
 
   Kind kind = Kind::kText;
   bool has_key_holes = false;
+  bool is_embedded = false;  // texts: their holes stand in a longer string
   // With holes in keys: the entries in the order of their keys.
   std::vector<std::uint32_t> order;
   doc::Value document;            // the part, as it is without filling

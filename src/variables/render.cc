@@ -63,10 +63,14 @@ class Renderer {
   }
 
   bool Fill(const HoleCode& hole, const TemplateNode& node, Value& out) {
-    const Filling filling = hole.Fill(view_, arena_);
+    Scope& scope = view_.scope();
+    const std::size_t reads = program_.is_url ? scope.unauthored_reads() : 0;
+    const Filling filling =
+        node.is_embedded ? hole.FillEmbedded(view_, arena_) : hole.Fill(view_, arena_);
     out = filling.value;
     if (filling.ok()) {
-      if (program_.is_url && out.is_string() && !hole.IsAuthored(view_.scope())) {
+      if (program_.is_url && out.is_string() &&
+          (scope.unauthored_reads() != reads || !hole.IsAuthored(scope))) {
         out = Value::String(UrlPart(out.as_string(), arena_));
       }
       return true;
@@ -96,12 +100,7 @@ class Renderer {
                     node);
       }
     }
-    out = Value::String(arena_.JoinAll({pieces, count}, {}));
-    if (const provider::TextWatch* watch = view_.scope().host().texts(); watch != nullptr) {
-      auto* const given = arena_.AllocateArray<Value>(count);
-      for (std::size_t i = 0; i < count; ++i) given[i] = Value::String(pieces[i]);
-      watch->Note({given, count}, out);
-    }
+    out = JoinPieces({pieces, count}, view_.scope(), arena_);
     return true;
   }
 
@@ -165,6 +164,16 @@ Rendered Template::Render(Scope& scope, base::Arena& arena) const {
     return {Value(), program_->error, program_->error_expression, program_->error_path};
   }
   return Renderer(*program_, scope, arena).Run();
+}
+
+Value JoinPieces(std::span<const std::string_view> pieces, Scope& scope, base::Arena& arena) {
+  const Value out = Value::String(arena.JoinAll(pieces, {}));
+  if (const provider::TextWatch* watch = scope.host().texts(); watch != nullptr) {
+    auto* const given = arena.AllocateArray<Value>(pieces.size());
+    for (std::size_t i = 0; i < pieces.size(); ++i) given[i] = Value::String(pieces[i]);
+    watch->Note({given, pieces.size()}, out);
+  }
+  return out;
 }
 
 std::string_view SplicedText(const Value& value, base::Arena& arena) {

@@ -197,7 +197,7 @@ class Scanner {
     out.pieces = Pieces(hole.body, false, nullptr);
     Trim(out.pieces);
     if (!out.pieces.empty() && out.pieces.front().text.starts_with('-')) {
-      // Once asked Kyverno not to look for variables in the value, which nobody does here.
+      out.is_shallow = true;
       out.pieces.front().text.erase(0, 1);
       Trim(out.pieces);
     }

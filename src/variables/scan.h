@@ -30,6 +30,7 @@ struct ScannedHole {
   std::string source;         // as it is written, with its braces
   std::vector<Piece> pieces;  // of the expression, without white space and `-` at its ends
   std::size_t depth = 1;      // of holes, this one included
+  bool is_shallow = false;    // written `{{- x }}`
 };
 
 struct ScannedText {

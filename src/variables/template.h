@@ -9,11 +9,12 @@
 //
 // A part of a policy is read once, when the policy is loaded: into text that stays and holes that
 // are filled. Only what the author of the policy wrote has holes. What fills them is data, and is
-// never looked at again, whatever braces it holds.
+// never looked at again, whatever braces it holds. Scope::HoldsTemplates is the one exception.
 //
 // A Template never changes and is shared by threads. Rendering shares with the policy all parts
 // that have no holes.
 
+#include <cstddef>
 #include <memory>
 #include <span>
 #include <string>
@@ -37,6 +38,11 @@ class Scope : public jmespath::Root {
   // Whether the member `name` was written by someone who also writes policies or configuration.
   // Only such text may be a part of an expression as it stands: `{{ request.object.{{ path }} }}`.
   virtual bool IsAuthored(std::string_view /*name*/) const { return false; }
+  // Grows whenever a member that is not authored is read. An expression that is put together
+  // during the evaluation can read members that its text does not name.
+  virtual std::size_t unauthored_reads() const { return 0; }
+  // Whether the member `name` is a ConfigMap whose values may have variables (stored_template.h).
+  virtual bool HoldsTemplates(std::string_view /*name*/) const { return false; }
 };
 
 // A document without holes, or why there is none: `failed to resolve request.x at path /spec/a:
@@ -60,6 +66,7 @@ struct Hole {
   // Null: it holds holes itself, or does not compile, and `error` says why.
   const jmespath::Expression* expression = nullptr;
   std::string error;
+  bool is_embedded = false;  // in a longer string
 };
 
 struct CompileOptions {
@@ -74,6 +81,8 @@ struct CompileOptions {
   // The texts are paths of URLs: what the sender of a request wrote fills one step of a path, and
   // never adds another, nor a query.
   bool is_url = false;
+  // The document was cut out of a longer string, so none of its variables is a whole value.
+  bool is_embedded = false;
 };
 
 class Template {

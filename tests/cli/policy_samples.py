@@ -334,9 +334,6 @@ FOLLOWED_SINCE_1_20 = {
     "autogen-beside-debugging": [
         [with_spec(HOST_PID, matchConstraints=WITH_DEBUGGING, autogen=autogen)] for autogen in ({}, PODS_ONLY)
     ],
-    "mutation-beside-debugging": [
-        [mutating("p", LABEL, matchConstraints=WITH_DEBUGGING, autogen=autogen)] for autogen in ({}, PODS_ONLY)
-    ],
     "ignored-errors": [[with_spec(HOST_PID, failurePolicy=value)] for value in ("Ignore", "Fail")],
     "newest-pod-security": [
         [classic("p", validate={"podSecurity": {"level": "baseline"} | more})] for more in ({}, {"version": "v1.32"})
@@ -380,6 +377,15 @@ FOLLOWED |= FOLLOWED_SINCE_1_20
 GIVE_AWAY |= {row: before for row, (before, _) in FOLLOWED_SINCE_1_20.items()}
 GIVE_AWAY["template-namespace"] = [
     with_spec(HOST_PID, autogen={"podControllers": {"controllers": ["rollouts.v1alpha1.argoproj.io"]}})
+]
+GIVE_AWAY["pod-metadata-in-exceptions"] = [
+    HOST_PID,
+    cel_exception("has(object.metadata.labels)")
+    | {"metadata": {"name": "e", "namespace": "a", "annotations": {"portcullis/pod-metadata": "true"}}},
+]
+GIVE_AWAY["only-plain-keys-are-templates"] = [
+    classic("p", context=[{"name": "a", "configMap": {"name": "a", "namespace": "a"}}], validate={"deny": {}})
+    | {"metadata": {"name": "p", "annotations": {"portcullis/templates": "a"}}}
 ]
 
 QUIET = {

@@ -16,6 +16,7 @@
 #include "doc/literals.h"
 #include "json/json.h"
 #include "migrate/policy_findings.h"
+#include "migrate/template_readers.h"
 #include "pipeline/inputs/inputs.h"
 #include "world/kyverno_context.h"
 
@@ -86,7 +87,7 @@ migrate::Identities UsualIdentities(const MigrateArgs& args) {
   return out;
 }
 
-void CheckGivenConfigMaps(const world::Builder& builder, migrate::Findings& findings) {
+void CheckGivenConfigMaps(world::Builder& builder, migrate::Findings& findings) {
   provider::ResourceName config_maps;
   config_maps.version = "v1";
   config_maps.resource = "configmaps";
@@ -95,7 +96,10 @@ void CheckGivenConfigMaps(const world::Builder& builder, migrate::Findings& find
     const std::string ns = place.first.empty() ? "default" : place.first;
     const provider::Lookup found =
         builder.context().GetResource(config_maps, ns, place.second, arena);
-    if (found.found()) migrate::FindTemplates(found.object, readers, findings);
+    if (!found.found()) continue;
+    migrate::FindTemplates(found.object,
+                           migrate::WithoutTemplateUsers(readers, place.second, builder.policies()),
+                           findings);
   }
 }
 

@@ -52,7 +52,8 @@ void DeclareCreateException(Command& create, Args& args) {
       create, args,
       {.name = "exception",
        .summary = "Create a PolicyException",
-       .examples = {"portcullis create exception legacy --policy no-latest --any name=web",
+       .examples = {"portcullis create exception legacy --policy no-latest \\\n"
+                    "    --any 'namespace=shop,name=web,name=web-*'",
                     "portcullis create exception legacy --policy-rules tags,pinned --any kind=Pod"},
        .common = {"--namespace", "--policy", "--policy-rules", "--any", "--condition", "--expires",
                   "--container", "--in-namespace", "--output"}});

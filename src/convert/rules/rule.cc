@@ -4,6 +4,7 @@
 
 #include "analysis/analysis.h"
 #include "autogen/classic.h"
+#include "autogen/pod_metadata.h"
 #include "convert/language/conditions.h"
 #include "convert/rules/documents.h"
 #include "convert/tree/simplify.h"
@@ -283,6 +284,7 @@ Value MetadataFor(const Value& document, std::string_view name, bool keeps_names
   const Value metadata = MapAt(document, "metadata");
   doc::MapBuilder annotations(MapAt(metadata, "annotations"));
   annotations.Remove("kubectl.kubernetes.io/last-applied-configuration");
+  annotations.Remove(autogen::kPodMetadataAnnotation);  // it had no effect on the classic exception
   annotations.Remove("pod-policies.kyverno.io/autogen-controllers");
   return MapWithoutEmptyContainers(
       arena, {{"name", doc::MakeString(arena, name)},

@@ -69,9 +69,9 @@
   policy: rule.autogen.refused
   request: m.request.object.kind in ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'Job', 'CronJob']
 - id: autogen-patches
-  about: A MutatingPolicy for Pods with JSON Patch paths, metadata or variables
+  about: A MutatingPolicy for Pods with JSON Patch paths, metadata, variables or debug containers
   peer: Kyverno either leaves the controller unchanged, or denies it with an error
-  what: If a MutatingPolicy for Pods uses a JSON Patch, sets metadata or uses variables, Portcullis can [also mutate the Pod template](autogen.md#mutations) of a Deployment or another controller
+  what: If a MutatingPolicy for Pods uses a JSON Patch, sets metadata, uses variables or also lists `pods/ephemeralcontainers`, Portcullis can [also mutate the Pod template](autogen.md#mutations) of a Deployment or another controller
   reason: A policy for Pods should cover Pod templates, however its mutation is written
   advice: To mutate only Pods, set `spec.autogen.podControllers.controllers` to `[]`
   directions: [admits-more, denies-more, other-object, other-message]
@@ -100,6 +100,17 @@
   level: attention
   policy: rule.kind == 'NamespacedValidatingPolicy' && rule.controllers && size(rule.spec.?matchConditions.orValue([])) == 0
   request: blamed && m.request.object.kind != 'Pod' && m.kyverno.outcome == 'admitted'
+- id: pod-metadata-in-exceptions
+  about: An exception with the annotation `portcullis/pod-metadata`
+  peer: Kyverno ignores the annotation, and reads the controller's own labels and annotations
+  what: If an exception has the annotation `portcullis/pod-metadata`, Portcullis tests a Deployment or another Pod controller by the [labels and annotations of its Pod template](exceptions.md#pod-controllers)
+  reason: An exception for Pods with some label should also cover the Deployment that creates them
+  advice: If the exception must also work in Kyverno, give the controller the same labels and annotations as its Pods
+  directions: [admits-more, denies-more, other-object, other-message]
+  policy: >-
+    rule.type == 'exception' && rule.family == 'cel' &&
+    rule.document.?metadata.?annotations[?'portcullis/pod-metadata'].orValue('') == 'true'
+  request: m.request.object.kind in ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'Job', 'CronJob']
 - id: autogen-exceptions
   about: "`object.spec` in an exception for a CEL policy"
   peer: In Kyverno, `object.spec` is always the controller's own spec

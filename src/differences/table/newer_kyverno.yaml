@@ -1,27 +1,18 @@
 - id: autogen-beside-debugging
   about: A policy for both `pods` and `pods/ephemeralcontainers`
-  what: If the only rule of a ValidatingPolicy or ImageValidatingPolicy lists `pods` and `pods/ephemeralcontainers`, Portcullis also checks Deployments and other Pod controllers. It mutates them if a MutatingPolicy with that rule asks for it in `spec.autogen.podControllers`
-  peer: Kyverno 1.19 applies such a policy only to Pods, while Kyverno 1.20 applies it to their controllers too
-  reason: A policy should not stop checking Deployments because it also checks debug containers
+  what: If the only rule of a CEL policy lists `pods` and `pods/ephemeralcontainers`, Portcullis also applies it to Deployments and other Pod controllers. A MutatingPolicy changes their Pod template only when the controller is created, or when the template changes anyway
+  peer: Kyverno 1.19 applies such a policy only to Pods. Kyverno 1.20 applies it to their controllers too, and mutates them in every update
+  reason: A policy should not stop covering Deployments because it also covers debug containers, and a new label on a Deployment should not start a rollout
   advice: To cover only Pods, set `spec.autogen.podControllers.controllers` to `[]`
   directions: [denies-more, other-object, other-message]
   policy: rule.family == 'cel' && rule.controllers && 'pods/ephemeralcontainers' in rule.kinds
   request: blamed && m.request.object.kind != 'Pod'
-- id: mutation-beside-debugging
-  about: A MutatingPolicy for both `pods` and `pods/ephemeralcontainers` that does not ask for autogen
-  what: If the only rule of a MutatingPolicy lists `pods` and `pods/ephemeralcontainers`, and the policy does not set `spec.autogen.podControllers`, Portcullis mutates only Pods, and warns about that
-  peer: Kyverno 1.19 also mutates only Pods, but Kyverno 1.20 mutates the templates of Pod controllers too
-  reason: Changing a Pod template starts a rollout, which an upgrade of the engine should not cause
-  advice: List the controllers that the policy should mutate in `spec.autogen.podControllers.controllers`, or set that field to `[]`
-  directions: [other-object, other-message]
-  level: attention
-  policy: rule.autogen.needsOptIn
 - id: ignored-errors
   about: "A validation that ends in an error under `failurePolicy: Ignore`"
   what: "If a validation of a CEL policy with `failurePolicy: Ignore` ends in an error, for example because it reads a missing label, Portcullis admits the request with a warning. It still denies the request if another validation is false, or if an image cannot be read"
   peer: Kyverno 1.19 denies the request after the error, and Kyverno 1.20 admits it
   reason: "`Ignore` asks to admit what cannot be judged, but leaving out a label must not switch off the other checks"
-  advice: "If the policy relies on such an error to require a field, set `failurePolicy: Fail`, or test for the field with `has()`"
+  advice: "If the policy relies on such an error to require a field, test for it with `object.metadata.?labels.team.hasValue()`, which also works if there are no labels at all. Or set `failurePolicy: Fail`, but then an error in a match condition also denies the request"
   directions: [admits-more, denies-more, other-message]
   level: attention
   policy: >-

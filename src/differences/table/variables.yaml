@@ -25,18 +25,26 @@
 - id: templates-in-config-maps
   about: A policy reads a ConfigMap whose data contains `{{ }}`
   peer: Kyverno evaluates the expression between the braces, and uses its result
-  what: If a policy reads a ConfigMap whose data contains `{{ }}`, Portcullis uses that data as plain text
+  what: If a policy reads a ConfigMap whose data contains `{{ }}`, Portcullis uses that data as plain text, unless the policy asks for [templates](variables.md#templates-in-a-configmap)
   reason: Whoever can edit a ConfigMap should not be able to run expressions in a policy
-  advice: Move the `{{ }}` expression from the ConfigMap into the policy
+  advice: In a validate rule or a mutation at admission, list the name of the context entry in the policy's annotation `portcullis/templates`. Whoever can edit the ConfigMap can then read everything that the rule can read. In other rules, move the `{{ }}` expression into the policy
   directions: [admits-more, denies-more, other-object]
   level: attention
   undetected: The command checks only the ConfigMaps that you pass along with the policies, while `migrate plan` reads those in the cluster
+- id: only-plain-keys-are-templates
+  about: A policy with the annotation `portcullis/templates`
+  peer: Kyverno fills in the `{{ }}` in the result of any expression, and lets a value become a part of an expression
+  what: If a policy has the annotation `portcullis/templates`, Portcullis fills in the variables of a ConfigMap's value only where the policy writes a plain `{{ ENTRY.data.KEY }}`. With a default, a function or a computed key, the value stays text
+  reason: The result of any other expression can contain data from the request, which must never be evaluated
+  advice: Read each template with a plain `{{ ENTRY.data.KEY }}` inside a longer string
+  directions: [admits-more, denies-more, other-object, other-message]
+  policy: rule.family == 'classic' && rule.document.?metadata.?annotations[?'portcullis/templates'].hasValue()
 - id: shallow-variables
   about: A variable of the form `{{- x }}`
   peer: "In Kyverno, `{{- x }}` has two side effects: the other variables of the same string are not filled in, and a value that is not a string causes a crash"
-  what: Kyverno's form `{{- x }}` inserts a value without evaluating the `{{ }}` inside it. Portcullis treats this form exactly like `{{ x }}`
-  reason: Portcullis never evaluates `{{ }}` inside a value, so the dash is not needed
-  advice: Remove the dash, and check that you want the other variables of that string to be filled in
+  what: Kyverno's form `{{- x }}` inserts a value without evaluating the `{{ }}` inside it. Portcullis does the same, and still fills in the other variables of the string
+  reason: One variable should not change what the others mean
+  advice: Check that you want the other variables of that string to be filled in
   directions: [admits-more, other-object]
   policy: rule.fields.exists(f, 'shallow' in f.forms)
   recorded:

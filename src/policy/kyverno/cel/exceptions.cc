@@ -5,6 +5,7 @@
 #include <span>
 #include <string_view>
 
+#include "autogen/pod_metadata.h"
 #include "cel/check/environments.h"
 #include "cel/check/schema_types.h"
 #include "cel/kyverno/libraries.h"
@@ -201,7 +202,8 @@ Form LoadForm(const Value& spec, const ExceptionScope& scope, FieldErrors& error
         compile(ExceptionPart::kControl, controls[i], "expression", path, ResultType::kBool);
     control.message = controls[i].StringAt("message");
     control.reason = controls[i].StringAt("reason");
-    constexpr std::string_view kReasons[] = {"", "Unauthorized", "Forbidden", "Invalid",
+    if (control.reason.empty()) control.reason = "Invalid";
+    constexpr std::string_view kReasons[] = {"Unauthorized", "Forbidden", "Invalid",
                                              "RequestEntityTooLarge"};
     if (std::ranges::count(kReasons, control.reason) == 0) {
       warnings.push_back(Child(path, "reason") + ": " + go::GoQuote(control.reason) +
@@ -315,6 +317,10 @@ PolicyException LoadException(const Value& object, FieldErrors& errors,
   const Value spec = member != nullptr && member->is_map() ? *member : Value::EmptyMap();
   LoadRefs(spec, out, errors);
   out.form = LoadForm(spec, out.scope, errors, warnings);
+  out.author = autogen::AuthorOfException(object);
+  out.could_read_pod_metadata =
+      out.author == autogen::Author::kException && !autogen::IsWrittenForControllers(object);
+  autogen::WarnOfUnusablePodMetadata(object, warnings);
   out.images = doc::StringsAt(spec, "images");
   out.allowed_values = doc::StringsAt(spec, "allowedValues");
   LoadExpiry(spec, out, errors);
@@ -428,10 +434,34 @@ Attempt TryWithin(TenantBudget& budget, const Attached& attached, GrantRules rul
   return is_answered ? result : Attempt::kError;
 }
 
+// Advice for an exception that misses a Pod controller only because it reads the controller's own
+// labels or annotations; else empty. The trial has its own budget, so it cannot change a verdict.
+std::string_view PodMetadataAdvice(const Attached& attached, GrantRules rules) {
+  if (attached.with_pod_metadata == nullptr || !attached.exception->Unread(rules.read).empty())
+    return {};
+  Attempt result = Attempt::kError;
+  const bool is_answered = TenantBudget().Run(*rules.context, [&](RequestContext& own) {
+    Activation activation(*rules.policy, own);
+    activation.BindExceptions({}, {});
+    activation.BindVariables();
+    rules.with_variables = nullptr;
+    std::string_view text;
+    std::string_view reason;
+    result = Try({attached.exception, attached.with_pod_metadata}, rules, activation, own.arena,
+                 text, reason);
+  });
+  if (!is_answered || result != Attempt::kGranted) return {};
+  return "; the Pod template matches, so give the exception the annotation "
+         "portcullis/pod-metadata: \"true\"";
+}
+
 // Notes why an exception has no effect, or not the one that it asks for.
-void Withhold(const PolicyException& exception, Attempt result, std::string_view text,
+void Withhold(const Attached& attached, Attempt result, std::string_view text,
               const GrantRules& rules, base::Arena& arena, Grants& out) {
-  if (rules.explain) out.withheld.push_back(arena.Join({exception.key, ": ", text}));
+  const PolicyException& exception = *attached.exception;
+  if (rules.explain)
+    out.withheld.push_back(
+        arena.Join({exception.key, ": ", text, PodMetadataAdvice(attached, rules)}));
   if (result == Attempt::kNotMatched) return;
   if (rules.effect == Effect::kWrites) {
     if (out.stopped_by != nullptr) return;
@@ -463,7 +493,7 @@ Grants Evaluate(std::span<const Attached> exceptions, const GrantRules& rules,
                                : TryWithin(budget, attached, rules, text, reason);
     if (result != Attempt::kGranted) {
       if (result == Attempt::kWithheld && out.control_message.empty()) out.control_reason = reason;
-      Withhold(exception, result, text, rules, arena, out);
+      Withhold(attached, result, text, rules, arena, out);
       continue;
     }
     out.granted.push_back(&exception);
@@ -477,7 +507,7 @@ Grants Evaluate(std::span<const Attached> exceptions, const GrantRules& rules,
       continue;
     }
     if (const std::string_view unread = exception.Unread(rules.read); !unread.empty())
-      Withhold(exception, Attempt::kUnusable, unread, rules, arena, out);
+      Withhold(attached, Attempt::kUnusable, unread, rules, arena, out);
     out.images.insert(out.images.end(), exception.images.begin(), exception.images.end());
     out.allowed_values.insert(out.allowed_values.end(), exception.allowed_values.begin(),
                               exception.allowed_values.end());

@@ -62,6 +62,12 @@ struct Form {
   bool Reads(std::string_view variable) const;
 };
 
+// The members of an Attached for one group of workloads.
+struct MovedForm {
+  base::Result<std::shared_ptr<const Form>> moved;
+  std::shared_ptr<const Form> with_pod_metadata = nullptr;
+};
+
 struct PolicyException {
   std::string name;
   std::string ns;
@@ -70,9 +76,12 @@ struct PolicyException {
   ExceptionScope scope;
   std::vector<PolicyRef> refs;
   Form form;  // as written
+  // How it reads a Pod controller, and whether `portcullis/pod-metadata` would change that.
+  autogen::Author author = autogen::Author::kException;
+  bool could_read_pod_metadata = false;
   // What RewriteForm has made of it for each group of workloads. Copies of the exception share
   // this, so that no later set compiles it again. Only the thread that builds sets uses it.
-  using MovedForms = std::map<autogen::Group, base::Result<std::shared_ptr<const Form>>>;
+  using MovedForms = std::map<autogen::Group, MovedForm>;
   std::shared_ptr<MovedForms> moved_forms = std::make_shared<MovedForms>();
   std::vector<std::string> images;
   std::vector<std::string> allowed_values;
@@ -102,6 +111,8 @@ struct PolicyException {
 struct Attached {
   std::shared_ptr<const PolicyException> exception;
   std::shared_ptr<const Form> moved;  // null: the expressions are evaluated as written
+  // The form that `portcullis/pod-metadata` would give it, if that is another. Only for advice.
+  std::shared_ptr<const Form> with_pod_metadata = nullptr;
 
   const Form& form() const { return moved == nullptr ? exception->form : *moved; }
 };
@@ -153,7 +164,7 @@ struct Grants {
   TextList images;  // of partial grants, in order
   TextList allowed_values;
   std::string_view control_message;  // of the first control that withheld a grant
-  std::string_view control_reason;   // of the same; may be empty
+  std::string_view control_reason;   // of the same
   // Effect::kWrites: the first exception that stops the policy, and the error that says so.
   const PolicyException* stopped_by = nullptr;
   std::string_view error;

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "doc/accessors.h"
 #include "guide/cel_trees.h"
+#include "model/template_entries.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/deleting.h"
 #include "policy/kyverno/cel/exceptions.h"
@@ -267,6 +268,10 @@ class KyvernoLoader final : public FamilyLoader {
       variant->info.span = document.span;
     }
     NoteOperations(document.value, report);
+    if (!model::TemplateEntryNames(document.value).empty())
+      report.warnings.emplace_back(
+          "the annotation portcullis/templates has no effect: it is only for a ClusterPolicy or "
+          "Policy");
     return policy;
   }
 

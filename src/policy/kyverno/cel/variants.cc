@@ -29,7 +29,8 @@ std::unique_ptr<PolicyCommon> CompileVariant(const KindLoader& loader, const doc
       .effect = loader.verb() == Verb::kMutate ? autogen::MutationEffectOf(variant)
                                                : autogen::GeneratedRule::Effect::kChecks,
       .covers_deployments =
-          std::ranges::count(variant.targets, "Deployment", &autogen::Target::kind) != 0};
+          std::ranges::count(variant.targets, "Deployment", &autogen::Target::kind) != 0,
+      .is_beside_debugging = variant.is_beside_debugging};
   out->move_patch_paths = variant.move_patch_paths;
   if (!errors.empty()) {
     const base::Error& first = errors.list().front();
@@ -56,6 +57,21 @@ void LoadSparing(const KindLoader& loader, const doc::Value& object, PolicyCommo
       .covers_deployments = std::ranges::any_of(policy.constraints.rules, [&](const auto& rule) {
         return rule.MatchesResource(deployment, deployment.resource);
       })};
+}
+
+MovedForm MoveException(const PolicyException& exception, autogen::Group group) {
+  const auto move = [group](const Form& form, autogen::Author author) {
+    return RewriteForm(form, [&](std::string_view source) {
+      return autogen::RewriteExpression(source, group, author);
+    });
+  };
+  MovedForm out{move(exception.form, exception.author)};
+  if (!out.moved.ok() || !exception.could_read_pod_metadata) return out;
+  // What has been moved stays, so this compiles only the expressions that read labels or
+  // annotations.
+  const Form& current = *out.moved == nullptr ? exception.form : **out.moved;
+  out.with_pod_metadata = move(current, autogen::Author::kPolicy).value_or(nullptr);
+  return out;
 }
 
 }  // namespace
@@ -106,15 +122,12 @@ void AttachTo(PolicyCommon& variant, const std::shared_ptr<const PolicyException
     attached.push_back({exception, nullptr});
     return;
   }
-  const auto rewrite = [&](std::string_view source) {
-    return autogen::RewriteExpression(source, *variant.group, autogen::Author::kException);
-  };
   PolicyException::MovedForms& forms = *exception->moved_forms;
   if (!forms.contains(*variant.group))
-    forms.emplace(*variant.group, RewriteForm(exception->form, rewrite));
-  const auto& moved = forms.at(*variant.group);
+    forms.emplace(*variant.group, MoveException(*exception, *variant.group));
+  const auto& [moved, with_pod_metadata] = forms.at(*variant.group);
   if (moved.ok()) {
-    attached.push_back({exception, *moved});
+    attached.push_back({exception, *moved, with_pod_metadata});
     return;
   }
   base::Error note = moved.error();

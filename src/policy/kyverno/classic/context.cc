@@ -125,6 +125,7 @@ void Context::Register(const ContextEntries& entries) {
     Member member;
     member.name = entry->name();
     member.entry = entry.get();
+    member.holds_templates = std::ranges::count(entries.template_names(), member.name) != 0;
     member.state = Member::State::kWaiting;
     Push(member);
   }
@@ -176,8 +177,12 @@ void Context::ObjectChanged() {
 
 Answer Context::Find(std::string_view name, base::Arena& /*arena*/) {
   for (std::size_t i = visible_; i-- != 0;) {
-    if (members_[i].name == name) return Load(i);
+    if (members_[i].name != name) continue;
+    const Answer answer = Load(i);
+    if (!members_[i].authored) ++unauthored_reads_;
+    return answer;
   }
+  ++unauthored_reads_;
   return BuiltIn(name);
 }
 
@@ -204,6 +209,7 @@ Answer Context::Load(std::size_t number) {
     if (!entry.is_computed() && (!calls || in_preconditions_))
       given = Given(members_[number].name, Value::Null(), calls);
     is_unknown_ = false;
+    const std::size_t reads = std::exchange(unauthored_reads_, 0);
     Answer answer = !earlier.empty() ? Answer{Answer::State::kError, {}, earlier}
                     : given          ? FoundMember(*given)
                                      : entry.Load(*this, rule_);
@@ -213,7 +219,10 @@ Answer Context::Load(std::size_t number) {
       if (given) answer = FoundMember(*given);
     }
     Member& member = members_[number];
-    member.authored = given || entry.IsAuthored(*this);
+    const bool has_read_data = std::exchange(unauthored_reads_, reads) != 0 && entry.is_computed();
+    // A template can bring in anything that the request has.
+    member.authored =
+        !member.holds_templates && (given || (!has_read_data && entry.IsAuthored(*this)));
     visible_ = visible;
     member.state = answer.ok() ? Member::State::kReady : Member::State::kFailed;
     member.value = answer.value;
@@ -383,6 +392,7 @@ const Requester& Context::requester() {
 }
 
 Answer Context::Whole(base::Arena& arena) {
+  ++unauthored_reads_;
   base::ArenaVector<MapEntry> entries{base::ArenaAllocator<MapEntry>(arena)};
   const auto add = [&](std::string_view name, const Answer& answer) {
     if (answer.ok()) entries.push_back({TextOf(name), answer.value});
@@ -405,11 +415,21 @@ std::string_view Context::current_object() const {
 
 bool Context::deletes() const { return request_.request.operation == match::Operation::kDelete; }
 
-bool Context::IsAuthored(std::string_view name) const {
+const Context::Member* Context::MemberNamed(std::string_view name) const {
   for (std::size_t i = visible_; i-- != 0;) {
-    if (members_[i].name == name) return members_[i].authored;
+    if (members_[i].name == name) return &members_[i];
   }
-  return false;
+  return nullptr;
+}
+
+bool Context::IsAuthored(std::string_view name) const {
+  const Member* member = MemberNamed(name);
+  return member != nullptr && member->authored;
+}
+
+bool Context::HoldsTemplates(std::string_view name) const {
+  const Member* member = MemberNamed(name);
+  return member != nullptr && member->holds_templates;
 }
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -105,6 +105,8 @@ class Context final : public variables::Scope {
   std::string_view current_object() const override;
   bool deletes() const override;
   bool IsAuthored(std::string_view name) const override;
+  std::size_t unauthored_reads() const override { return unauthored_reads_; }
+  bool HoldsTemplates(std::string_view name) const override;
 
  private:
   // One name that variables can begin with.
@@ -114,6 +116,7 @@ class Context final : public variables::Scope {
     const ContextEntry* entry = nullptr;  // null: was set
     State state = State::kReady;
     bool authored = false;  // see Scope::IsAuthored
+    bool holds_templates = false;
     doc::Value value;
     std::string_view error;
   };
@@ -130,6 +133,8 @@ class Context final : public variables::Scope {
     RequestContext& request_;
   };
 
+  // The visible member that has this name now; null if there is none.
+  const Member* MemberNamed(std::string_view name) const;
   void Push(const Member& member);
   jmespath::Answer Load(std::size_t number);
   // Loads the entries before `number` that have its name. Why one of them has no value.
@@ -147,6 +152,7 @@ class Context final : public variables::Scope {
   // While an entry is loaded only the members before it can be seen.
   std::size_t visible_ = 0;
   std::size_t size_ = 0;  // of all entries that were loaded
+  std::size_t unauthored_reads_ = 0;
   RuleName rule_;
   std::int64_t element_ = -1;
   std::uint32_t loops_ = 0;

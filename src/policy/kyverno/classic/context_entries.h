@@ -78,7 +78,12 @@ class ContextEntries {
   bool looks_up_objects() const;
   std::span<const std::shared_ptr<const ContextEntry>> entries() const { return entries_; }
 
+  // The names of the entries that hold templates (model/template_entries.h). They are borrowed.
+  std::span<const std::string_view> template_names() const { return template_names_; }
+  void set_template_names(std::span<const std::string_view> names) { template_names_ = names; }
+
  private:
+  std::span<const std::string_view> template_names_;
   std::vector<std::shared_ptr<const ContextEntry>> entries_;
 };
 

@@ -5,10 +5,12 @@
 #include <tuple>
 #include <vector>
 
+#include "autogen/pod_metadata.h"
 #include "base/text.h"
 #include "pattern/operators.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/author_notes.h"
+#include "policy/kyverno/classic/check_templates.h"
 #include "policy/kyverno/classic/cleanup.h"
 #include "policy/kyverno/classic/exceptions.h"
 #include "policy/kyverno/classic/facts.h"
@@ -109,7 +111,9 @@ class ClassicLoader final : public FamilyLoader {
       CheckObjectName(object, errors);
       CheckRuleNames(object, errors);
     }
+    if (!exception && !entry) CheckTemplateEntries(object, errors);
     if (exception) {
+      autogen::WarnOfUnusablePodMetadata(object, report.warnings);
       ValidateException(object, surroundings, errors);
       out->exception = LoadException(object, arena, errors, document.exception_use);
     } else if (cleanup) {

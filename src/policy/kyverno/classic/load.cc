@@ -1,9 +1,11 @@
 #include "policy/kyverno/classic/load.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "doc/accessors.h"
 #include "doc/path.h"
+#include "model/template_entries.h"
 #include "policy/common/report_annotations.h"
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/generate.h"
@@ -89,7 +91,15 @@ void AddParams(const Value& cel, Policy& policy) {
                            ref == nullptr ? std::string_view() : ref->StringAt("name")});
 }
 
-std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed,
+std::span<const std::string_view> KeepTemplateNames(const Value& document, base::Arena& arena) {
+  const std::vector<std::string_view> names = model::TemplateEntryNames(document);
+  auto* const kept = arena.AllocateArray<std::string_view>(names.size());
+  std::ranges::copy(names, kept);
+  return {kept, names.size()};
+}
+
+std::unique_ptr<const Rule> CompileRule(const Value& document,
+                                        const autogen::ComputedRule& computed,
                                         pattern::SharedPatterns& patterns, base::Arena& arena,
                                         FieldErrors& errors, std::vector<LoadReport::Note>* notes) {
   auto out = std::make_unique<Rule>();
@@ -102,6 +112,11 @@ std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed,
   if (const Value* match = doc::Member(rule, "match")) out->match = Block::Compile(*match);
   if (const Value* exclude = doc::Member(rule, "exclude")) out->exclude = Block::Compile(*exclude);
   CompileContext compile{arena, patterns, errors, out->path};
+  if (model::UsesTemplates(document, rule)) {
+    compile.template_names = KeepTemplateNames(document, arena);
+    out->reads = Reads::WholeRequest();
+    out->reads |= {.resource_version = true, .clock = true, .random = true};
+  }
   out->entries = compile.Entries(rule, out->path);
   if (decoded.preconditions) {
     out->has_preconditions = true;
@@ -117,7 +132,7 @@ std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed,
   out->overrides = ReadOverrides(decoded.actions);
   out->body = CompileBody(decoded, compile);
   out->looks_up_objects = compile.looks_up_objects || decoded.runs_later();
-  out->reads = compile.cel_reads;
+  out->reads |= compile.cel_reads;
   if (!computed.generated) out->reads |= ReadsOfRule(rule);
   if (notes != nullptr && !computed.generated) {
     for (base::Error& problem : compile.problems) notes->push_back({std::move(problem)});
@@ -139,7 +154,8 @@ std::unique_ptr<Policy> LoadPolicy(const Value& document, base::Arena& arena, Fi
   const autogen::ComputedRules rules = autogen::ClassicRules(document, arena);
   pattern::SharedPatterns patterns(arena);
   for (const autogen::ComputedRule& computed : rules.rules) {
-    std::unique_ptr<const Rule> rule = CompileRule(computed, patterns, arena, errors, notes);
+    std::unique_ptr<const Rule> rule =
+        CompileRule(document, computed, patterns, arena, errors, notes);
     if (rule == nullptr) continue;
     AddParams(computed.decoded.validate.cel.value, *policy);
     policy->looks_up_objects = policy->looks_up_objects || rule->looks_up_objects;

@@ -144,8 +144,8 @@ PatchText PatchText::Compile(std::string_view text, const std::string& path, bas
     }
     out.written_ = Restorer(holes, arena).Restore(*parsed, 0);
   }
-  out.document_ =
-      variables::Template::Compile(out.written_, {.path = path, .one_text = true}, arena);
+  out.document_ = variables::Template::Compile(
+      out.written_, {.path = path, .one_text = true, .is_embedded = !only_hole}, arena);
   return out;
 }
 

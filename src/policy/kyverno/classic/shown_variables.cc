@@ -51,7 +51,9 @@ void ShowVariables(const Policy& policy, const Rule& rule, Context& context,
     if (in_loop) continue;
     const doc::Value text = doc::MakeString(arena, hole.text);
     const variables::Rendered value =
-        variables::Template::Compile(text, {hole.path}, arena).Render(context, arena);
+        variables::Template::Compile(text, {.path = hole.path, .is_embedded = hole.is_embedded},
+                                     arena)
+            .Render(context, arena);
     observer.ObserveVariable(policy.info,
                              rule.path + "." + doc::RenderPath(rule.computed.SourcePath(place)),
                              hole.text, value.value, value.error);

@@ -40,11 +40,13 @@ struct CompileContext {
   Reads cel_reads = {};           // of the CEL expressions so far
   // What does not compile but is no reason to refuse the policy, because Kyverno stores it.
   base::ErrorList problems = {};
+  std::span<const std::string_view> template_names = {};  // lives as long as the policy
 
   // The `context` of the rule, of a loop or of a target, which stands at `path`.
   ContextEntries Entries(const doc::Value& holder, const std::string& path) {
     ContextEntries out = ContextEntries::Compile(doc::Items(holder, "context"),
                                                  Child(path, "context"), arena, errors);
+    out.set_template_names(template_names);
     looks_up_objects = looks_up_objects || out.looks_up_objects();
     return out;
   }

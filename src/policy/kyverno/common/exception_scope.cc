@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "doc/path.h"
 #include "functions/image_reference.h"
+#include "go/comma_separated.h"
 #include "go/text.h"
 #include "go/unix_time.h"
 #include "policy/kyverno/common/objects.h"
@@ -18,16 +19,6 @@ namespace {
 
 std::string AnnotationPath(std::string_view name) {
   return doc::RenderPath(doc::Path{"metadata", "annotations", std::string(name)});
-}
-
-std::vector<std::string_view> CommaSeparated(std::string_view text) {
-  std::vector<std::string_view> out;
-  while (!text.empty()) {
-    const std::string_view item = text.substr(0, text.find(','));
-    text.remove_prefix(std::min(item.size() + 1, text.size()));
-    if (!go::IsBlank(item)) out.push_back(go::TrimSpace(item));
-  }
-  return out;
 }
 
 std::string RepositoryOfParts(const functions::ImageReference& image) {
@@ -68,7 +59,7 @@ void LoadContainers(const doc::Value& annotations, ExceptionScope& out, FieldErr
   if (annotations.Find(kContainersAnnotation) == nullptr &&
       annotations.Find(kNamespacesAnnotation) == nullptr)
     return;
-  const auto containers = CommaSeparated(annotations.StringAt(kContainersAnnotation));
+  const auto containers = go::CommaSeparated(annotations.StringAt(kContainersAnnotation));
   if (containers.empty())
     errors.Required(AnnotationPath(kContainersAnnotation), "list the exempt images");
   for (const std::string_view text : containers) {
@@ -80,7 +71,7 @@ void LoadContainers(const doc::Value& annotations, ExceptionScope& out, FieldErr
                    "must be [NAME=]REGISTRY/REPOSITORY[:TAG][@DIGEST], with wildcards only in the "
                    "tag; anyone can choose a container's name");
   }
-  const auto namespaces = CommaSeparated(annotations.StringAt(kNamespacesAnnotation));
+  const auto namespaces = go::CommaSeparated(annotations.StringAt(kNamespacesAnnotation));
   if (namespaces.empty())
     errors.Required(AnnotationPath(kNamespacesAnnotation), "list the containers' namespaces");
   for (const std::string_view name : namespaces) {

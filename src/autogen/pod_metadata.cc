@@ -1,0 +1,53 @@
+#include "autogen/pod_metadata.h"
+
+#include <algorithm>
+
+#include "autogen/mover.h"
+#include "doc/accessors.h"
+
+namespace portcullis::autogen {
+namespace {
+
+// "false" if the annotation is missing, and empty if it is not a string.
+std::string_view PodMetadataValue(const doc::Value& exception) {
+  const doc::Value annotations = doc::MapAt(exception, {"metadata", "annotations"});
+  return annotations.Find(kPodMetadataAnnotation) == nullptr
+             ? "false"
+             : annotations.StringAt(kPodMetadataAnnotation);
+}
+
+// Empty if the annotation is in effect.
+std::string_view WhyNoPodMetadata(const doc::Value& exception) {
+  if (PodMetadataValue(exception) != "true") return R"(its value must be the string "true")";
+  if (!exception.StringAt("apiVersion").starts_with("policies.kyverno.io/"))
+    return "it is only for exceptions of the API group policies.kyverno.io";
+  if (IsWrittenForControllers(exception))
+    return "the exception reads object.kind or the Pod template itself";
+  return {};
+}
+
+}  // namespace
+
+bool IsWrittenForControllers(const doc::Value& exception) {
+  const auto is_for_controllers = [](const doc::Value& item) {
+    return Mover(Group::kDefaults, Author::kException)
+        .Move(item.StringAt("expression"))
+        .is_for_controllers;
+  };
+  const doc::Value spec = doc::MapAt(exception, "spec");
+  return std::ranges::any_of(doc::Items(spec, "matchConditions"), is_for_controllers) ||
+         std::ranges::any_of(doc::Items(spec, "validations"), is_for_controllers);
+}
+
+Author AuthorOfException(const doc::Value& exception) {
+  return WhyNoPodMetadata(exception).empty() ? Author::kPolicy : Author::kException;
+}
+
+void WarnOfUnusablePodMetadata(const doc::Value& exception, std::vector<std::string>& warnings) {
+  if (PodMetadataValue(exception) == "false") return;
+  if (const std::string_view why = WhyNoPodMetadata(exception); !why.empty())
+    warnings.push_back("the annotation " + std::string(kPodMetadataAnnotation) +
+                       " has no effect: " + std::string(why));
+}
+
+}  // namespace portcullis::autogen

@@ -1,0 +1,85 @@
+#include "variables/stored_template.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+#include "jmespath/syntax.h"
+#include "variables/scan.h"
+
+namespace portcullis::variables {
+namespace {
+
+// The messages below and docs/variables.md state these limits.
+constexpr std::size_t kLongestChain = 16;
+constexpr std::size_t kMostTemplateUses = 1000;
+
+// Whether the node only selects fields, as in `a.b.c`.
+bool SelectsOnlyFields(const jmespath::syntax::Node* node) {
+  using Kind = jmespath::syntax::Kind;
+  return node->kind == Kind::kField || (node->kind == Kind::kSubexpression &&
+                                        std::ranges::all_of(node->children, SelectsOnlyFields));
+}
+
+}  // namespace
+
+bool IsPlainDataKey(const jmespath::Expression& expression) {
+  const auto paths = expression.root_paths();
+  if (paths.size() != 1 || paths[0].size() != 3 || paths[0][1] != "data") return false;
+  const auto tree = jmespath::syntax::Parse(expression.text());
+  return tree.ok() && SelectsOnlyFields(&(*tree)->root());
+}
+
+Filling StoredTemplate::Render(std::string_view text, doc::PathView place) {
+  if (text.find("{{") == std::string_view::npos) return {doc::Value::String(text), {}, name_};
+  if (const std::string_view problem = ChainProblem(); !problem.empty()) return Fail({problem});
+  if (const std::string_view problem = Spend(text.size()); !problem.empty()) return Fail({problem});
+
+  ScopeView view(scope_, /*in_braces=*/true, this);
+  const ScannedText scanned = ScanText(text);
+  std::vector<std::string_view> pieces;
+  std::size_t size = 0;
+  for (const Piece& piece : scanned.pieces) {
+    if (piece.hole.empty()) {
+      pieces.push_back(arena_.CopyString(piece.text));
+    } else {
+      const HoleCode hole(piece.hole.front(), place);
+      const Filling filling = hole.FillEmbedded(view, arena_);
+      if (!filling.ok())
+        return Fail({"failed to resolve ", filling.expression, ": ", filling.error});
+      // The value may be a literal of the expression, which ends with this block.
+      pieces.push_back(arena_.CopyString(SplicedText(filling.value, arena_)));
+    }
+    size += pieces.back().size();
+    if (size > kMaxTextSize) return Fail({"its result is longer than 1 MiB"});
+    if (const std::string_view problem = scope_.host().Spend(1); !problem.empty())
+      return Fail({problem});
+  }
+  return {JoinPieces(pieces, scope_, arena_), {}, name_};
+}
+
+std::string_view StoredTemplate::ChainProblem() const {
+  std::size_t length = 1;
+  for (const StoredTemplate* user = user_; user != nullptr; user = user->user_, ++length) {
+    if (user->key_ != key_) continue;
+    return user == user_ ? "it uses itself"
+                         : arena_.Join({"it uses itself through ", user_->name_});
+  }
+  return length > kLongestChain ? "templates are nested more than 16 levels deep" : "";
+}
+
+std::string_view StoredTemplate::Spend(std::size_t bytes) {
+  outermost_->bytes_ += bytes;
+  if (++outermost_->uses_ > kMostTemplateUses) return "one variable uses more than 1000 templates";
+  if (outermost_->bytes_ > kMaxTextSize) return "one variable uses more than 1 MiB of templates";
+  // The text is compiled at each use, so it counts against the policy's steps.
+  return scope_.host().Spend(static_cast<std::uint32_t>(bytes));
+}
+
+Filling StoredTemplate::Fail(std::initializer_list<std::string_view> why) {
+  std::string_view& error = outermost_->first_error_;
+  if (error.empty()) error = arena_.Join({"in the template ", name_, ": ", arena_.Join(why)});
+  return {{}, error, name_};
+}
+
+}  // namespace portcullis::variables
