@@ -1,4 +1,4 @@
-# How much a Release build optimises each library. The optimiser takes two thirds of the build
+# How much a Release build optimises each library. The optimiser takes much of the build
 # time, and most libraries spend their run time waiting for files or the network.
 #
 #   -O3  libraries marked HOT: the document model and the expression languages
