@@ -1,0 +1,2 @@
+controllers: {generate: {enabled: true}}
+protectGenerationLabels: false
