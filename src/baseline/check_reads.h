@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_BASELINE_CHECK_READS_H_
 #define PORTCULLIS_BASELINE_CHECK_READS_H_
 
-// What one check of a policy reads, from the analysis of its expressions. A check is what fails on
-// its own: one validation of a CEL policy, or else one rule. Where the analysis cannot tell, the
-// check reads the whole object. Pure functions.
+// Finds the fields that one check of a policy reads, by analysing its expressions. A check is one
+// validation of a CEL policy, or one rule of a classic policy. If the analysis cannot tell, the
+// check counts as reading the whole object. Pure functions.
 
 #include <compare>
 #include <cstddef>
@@ -19,7 +19,8 @@ struct Check {
   std::string rule;            // as results name it, also with the prefix `autogen-`
   std::size_t validation = 0;  // its number, from 1; 0 if the rule has no validations
   std::string kind = {};       // of the object
-  // Whether the fields that select objects count too. They do if an evaluation error may be theirs.
+  // Whether to include the fields that match conditions and preconditions read. Set this for an
+  // evaluation error, which may come from one of those conditions.
   bool with_conditions = false;
 
   auto operator<=>(const Check&) const = default;
@@ -27,9 +28,11 @@ struct Check {
 
 struct CheckReads {
   ReadFields object;
-  ReadFields lookups;                  // of each parameter, Namespace or other object it is given
+  // The fields that it reads in parameters, Namespaces and other objects that it looks up.
+  ReadFields lookups;
   std::vector<std::string> constants;  // of its expressions and patterns
-  bool calls_outside = false;          // a registry or a service, which must get no made-up object
+  // The check calls a registry or a service, so it must not be tried on made-up objects.
+  bool calls_outside = false;
 };
 
 CheckReads ReadsOf(const doc::Value& policy, const Check& check);

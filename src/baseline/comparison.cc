@@ -46,7 +46,7 @@ Comparison::Comparison(std::vector<Entry> accepted, Scope scope, Coverage& cover
     : accepted_(std::move(accepted)), scope_(std::move(scope)), coverage_(coverage) {
   for (const Entry& entry : accepted_) {
     if (!Applies(entry)) continue;
-    // Two commands that recorded the same hole do not accept two of them.
+    // Two commands that recorded the same unchecked input do not accept two of them.
     Allowance& allowance = allowances_[entry.id];
     allowance.count = std::max(allowance.count, entry.count);
     allowance.reason = entry.reason;

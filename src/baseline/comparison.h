@@ -1,10 +1,11 @@
 #ifndef PORTCULLIS_BASELINE_COMPARISON_H_
 #define PORTCULLIS_BASELINE_COMPARISON_H_
 
-// Compares what a baseline accepts with what a run observes. An observation is accepted if an entry
-// has exactly its identity and has not been used up. An entry also follows its object to another
-// file or release, but only if its own is gone, only once, and only if the new place cannot be
-// that of a namesake (namesakes.h).
+// Matches the findings, unchecked inputs and warnings of a run (its observations) with the entries
+// of a baseline. An entry accepts observations with exactly its identity, up to its count.
+//
+// If a Deployment moves from a.yaml to b.yaml, its entries still apply. For that, a.yaml must no
+// longer define it, and b.yaml must not hold another Deployment of that name (namesakes.h).
 //
 // It reads no file, and the same calls give the same answers. Observations come one at a time,
 // because a run is a stream. One thread.
@@ -38,20 +39,20 @@ struct Observation {
 
 class Comparison {
  public:
-  // Is asked about an identity that has no entry here. It returns the reason of the entry that
-  // accepts the identity elsewhere, or null.
+  // Looks for an identity among other entries, such as those of an older format. Returns the reason
+  // of the entry that accepts it, or null.
   using Fallback = std::function<const std::string*(const Identity&)>;
 
   // `coverage` is borrowed.
   Comparison(std::vector<Entry> accepted, Scope scope, Coverage& coverage);
 
-  // Makes the place of an entry known that is not among the accepted ones, so that none moves
-  // there.
+  // Records that the entry's file or release has its own object of that name, so that no other
+  // entry is moved there. Call it for entries that were not passed to the constructor.
   void AddNamesake(const Entry& entry);
 
   Match Observe(const Observation& observed, const Fallback& fallback = {});
-  // Uses the entry for `id` once, or else one that has moved there. Returns the entry's reason, or
-  // null if there is no such entry.
+  // Counts one use of the entry for `id`, or of the entry that its object had before it moved.
+  // Returns the entry's reason, or null if there is no such entry.
   const std::string* Take(const Identity& id, const Observation& observed);
 
   bool Has(const Identity& id) const { return allowances_.contains(id); }
@@ -59,7 +60,8 @@ class Comparison {
   bool HasChanged(const Identity& id) const;
   // Whether the command of this run has recorded the same input or warning, with any digest.
   bool IsRecordedByCommand(const Identity& id) const;
-  // Whether a finding of the policy on the object is accepted: in that source, or in any.
+  // Whether the baseline has an entry for the finding's policy and object. HasEntriesIn looks only
+  // at the finding's source, and HasEntriesAnywhere at all sources.
   bool HasEntriesIn(const Identity& finding) const;
   bool HasEntriesAnywhere(const Identity& finding) const;
   // The other sources in which the observation would be accepted.

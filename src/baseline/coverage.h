@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BASELINE_COVERAGE_H_
 #define PORTCULLIS_BASELINE_COVERAGE_H_
 
-// All that a comparison knows of the files and of the run, besides what the run observed.
+// Tells a Comparison which baseline entries the run has covered. An entry without a finding may be
+// fixed, but its file may also have moved, or may not be among the inputs of this run.
 
 #include "baseline/entry.h"
 

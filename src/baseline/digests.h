@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BASELINE_DIGESTS_H_
 #define PORTCULLIS_BASELINE_DIGESTS_H_
 
-// The paths and digests that entries hold. Baselines store them, so none may ever change. No digest
-// depends on a value of a Secret, which could otherwise be found by trying values. Pure functions.
+// Computes the field paths and digests that baseline entries store. Users have committed the
+// results, so they must never change. No digest depends on a Secret's value, because an attacker
+// could find the value by hashing guesses. Pure functions.
 
 #include <span>
 #include <string>
@@ -34,9 +35,9 @@ std::string ValueDigest(const doc::Value& object, std::string_view path);
 // A digest of a whole object, after `prefix`.
 std::string ObjectDigest(const doc::Value& object, std::string_view prefix = {});
 
-// A digest of the names and types of its fields, without labels and annotations.
+// A digest of the names and types of the object's fields, without labels and annotations.
 std::string FieldsDigest(const doc::Value& object);
-// The same without the free-form values of a release, about which no schema says anything.
+// Like FieldsDigest, but leaves out the free-form Helm values of a Flux or Argo CD release.
 std::string ReleaseFieldsDigest(const doc::Value& release);
 
 // `HOST/app:VERSION` for `HOST/app:1`. An image without a version, or with `latest`, stays as it
@@ -47,9 +48,9 @@ std::string WithoutImageVersion(std::string_view image);
 struct DigestRules {
   // Whether the setting is a version or a number of replicas.
   bool (*is_routine)(std::string_view name, const doc::Value& value);
-  // What stands for a string below this key. An image loses its version.
+  // Returns the text to hash for a string with this key. For an image, it omits the version.
   std::string (*string_text)(std::string_view key, std::string_view text);
-  // What stands for a document that cannot be parsed.
+  // Returns the text to hash for a document that cannot be parsed.
   std::string (*unparsed_text)(std::string_view text);
 };
 extern const DigestRules kDigestRules;
@@ -60,7 +61,8 @@ bool IsTagOrReplicas(std::string_view name, const doc::Value& value);
 // A digest of values that nothing has checked. It leaves out what routine commits change: the
 // versions, unless they become `latest`, and the numbers of replicas.
 std::string UnreadDigest(const doc::Value& values, const DigestRules& rules = kDigestRules);
-// The same for YAML texts, in any order. A text that cannot be parsed counts as it is written.
+// Parses YAML texts and hashes them in that way. Their order does not matter. A text that cannot be
+// parsed is hashed as `rules.unparsed_text` returns it.
 std::string UnreadDigest(std::span<const std::string> texts,
                          const DigestRules& rules = kDigestRules);
 // A digest of texts as they are written, in any order, apart from the Secrets in them.

@@ -14,11 +14,12 @@ namespace portcullis::baseline {
 // The version that this release writes. For older entries, see legacy/old_formats.h.
 inline constexpr std::int64_t kVersion = 4;
 
-// The sources that are no files.
+// The values of Identity::source for objects that do not come from a file.
 inline constexpr const char* kStdinSource = "(stdin)";  // or any other pipe
 inline constexpr const char* kClusterSource = "(cluster)";
 
-// A namesake accepts nothing; see namesakes.h.
+// The lists of a baseline file. kNamesakes accepts nothing: it only records where other objects of
+// the same name are defined (namesakes.h).
 enum class Section : std::uint8_t { kFindings, kUnchecked, kWarnings, kNamesakes };
 
 struct Identity {
@@ -57,7 +58,8 @@ struct Scope {
 struct Entry {
   Identity id;
   Scope scope = {};
-  std::int64_t count = 1;  // how many alike it accepts
+  // How many observations with this identity the entry accepts.
+  std::int64_t count = 1;
   std::int64_t version = kVersion;
   std::string reason = {};  // only for people
   // Also only for people: the file that defines an unchecked object of a rendered source.

@@ -17,7 +17,7 @@ namespace {
 using doc::FieldType;
 using doc::Value;
 
-constexpr doc::Field kHoleFields[] = {
+constexpr doc::Field kUncheckedFields[] = {
     {"environment", FieldType::kString}, {"path", FieldType::kString, {}, true},
     {"object", FieldType::kString},      {"class", FieldType::kString},
     {"digest", FieldType::kString},      {"reason", FieldType::kString},
@@ -39,8 +39,8 @@ constexpr doc::Field kNamesakeFields[] = {
     {"releasePath", FieldType::kString},
 };
 constexpr doc::Field kFileFields[] = {{"findings", FieldType::kObjects, kFindingFields},
-                                      {"unchecked", FieldType::kObjects, kHoleFields},
-                                      {"warnings", FieldType::kObjects, kHoleFields},
+                                      {"unchecked", FieldType::kObjects, kUncheckedFields},
+                                      {"warnings", FieldType::kObjects, kUncheckedFields},
                                       {"namesakes", FieldType::kObjects, kNamesakeFields},
                                       {"version", FieldType::kInteger}};
 
@@ -55,9 +55,9 @@ constexpr IdentityKey kFindingKeys[] = {{"policy", &Identity::check},
                                         {"source", &Identity::source},
                                         {"release", &Identity::release},
                                         {"releasePath", &Identity::release_path}};
-constexpr IdentityKey kHoleKeys[] = {{"path", &Identity::source}, {"object", &Identity::object},
-                                     {"class", &Identity::check}, {"code", &Identity::part},
-                                     {"field", &Identity::field}, {"digest", &Identity::digest}};
+constexpr IdentityKey kUncheckedKeys[] = {
+    {"path", &Identity::source}, {"object", &Identity::object}, {"class", &Identity::check},
+    {"code", &Identity::part},   {"field", &Identity::field},   {"digest", &Identity::digest}};
 constexpr IdentityKey kNamesakeKeys[] = {{"source", &Identity::source},
                                          {"resource", &Identity::object},
                                          {"release", &Identity::release},
@@ -71,7 +71,7 @@ constexpr std::pair<Section, std::string_view> kSections[] = {{Section::kFinding
 std::span<const IdentityKey> KeysOf(Section section) {
   if (section == Section::kFindings) return kFindingKeys;
   if (section == Section::kNamesakes) return kNamesakeKeys;
-  return kHoleKeys;
+  return kUncheckedKeys;
 }
 
 Entry EntryFrom(const Value& item, Section section, std::int64_t file_version) {

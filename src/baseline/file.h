@@ -19,7 +19,7 @@ struct File {
   std::vector<Entry> entries = {};
 };
 
-// What is wrong goes to `problems` with its place, and the other entries still count.
+// Reports each invalid entry in `problems`, with its line, and returns the valid ones.
 File Read(const input::InputFile& file, input::Diagnostics& problems);
 
 std::string Write(std::vector<Entry> entries);

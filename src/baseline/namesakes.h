@@ -1,9 +1,11 @@
 #ifndef PORTCULLIS_BASELINE_NAMESAKES_H_
 #define PORTCULLIS_BASELINE_NAMESAKES_H_
 
-// Objects of one name often exist in several places, such as dev and prod. A place is a source and
-// a release. An entry follows its object when that moves, but must not pass to another object of
-// that name, so a baseline also lists the places where the name has no entry. Pure functions.
+// Namesakes are objects of the same kind, namespace and name, such as the Deployment `web` in dev/
+// and in prod/. If only dev's has a baseline entry and dev/ is deleted, it could look as if the
+// object had moved to prod/. To prevent that, the baseline also records where the namesakes without
+// an entry are. A place is a source file and, optionally, the release that deploys it. Pure
+// functions.
 
 #include <set>
 #include <string>
@@ -13,14 +15,15 @@
 
 namespace portcullis::baseline {
 
-// Only the object, source and release of the identity, in the section kNamesakes.
+// Returns an identity for the section kNamesakes, with only the object, source and release of `id`.
 Identity NamesakeOf(const Identity& id);
 
-// An identity without a release stands for all releases of its source.
+// Whether both have the same source and release. An identity without a release matches any release.
 bool HaveSamePlace(const Identity& a, const Identity& b);
 
-// Replaces the namesakes of the environment with those that its entries need, out of the listed
-// ones and `met`.
+// Rewrites the kNamesakes entries of one environment. The candidates are the existing ones and
+// `met`, the places that this run has seen. One is kept if its object has entries only in other
+// places.
 void UpdateNamesakes(std::vector<Entry>& entries, std::set<Identity> met,
                      const std::string& environment);
 

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_BASELINE_READ_FIELDS_H_
 #define PORTCULLIS_BASELINE_READ_FIELDS_H_
 
-// The fields that a rule may read, as a tree, and what an object has there. Two objects with the
-// same Text get the same verdict from the rule. Thread-safe once it is built.
+// A tree of the fields that a rule may read. Text() extracts those fields from an object, so two
+// objects with the same text get the same verdict from the rule. Thread-safe once it is built.
 
 #include <functional>
 #include <map>
@@ -15,14 +15,14 @@
 
 namespace portcullis::baseline {
 
-// A list has no step of its own: its members are those of its items.
+// The tree has no nodes for list indexes: `spec.containers[0].image` is spec, containers, image.
 struct ReadFields {
   // The node for a chain of keys, which is added if it is new. A key may have wildcards.
   ReadFields& At(std::span<const std::string> keys);
   bool empty() const { return !is_whole && !is_enumerated && members.empty(); }
 
-  // What the rule can tell of the value at `path` in the object, as text that depends neither on
-  // the order of keys nor, unless that matters, on the order of items. It also names absent fields.
+  // Returns the fields that the rule reads at or below `path`, as text, including which are absent.
+  // The order of keys does not affect the text. Nor does that of list items, unless `is_ordered`.
   std::string Text(const doc::Value& object, doc::PathView path = {}) const;
 
   struct Places {
@@ -30,12 +30,14 @@ struct ReadFields {
     std::vector<doc::Path> leaves;
     std::vector<doc::Path> lists;  // of maps
   };
-  // Those that the object has.
+  // Returns the paths of the read fields that exist in the object.
   Places PlacesIn(const doc::Value& object) const;
 
-  bool is_whole = false;       // all that is below it may be read
-  bool is_enumerated = false;  // the same if it is a map, but not if it is a list
-  bool is_ordered = false;     // it is a list whose items are picked by position
+  // The rule may read everything below this field.
+  bool is_whole = false;
+  // The rule loops over this field. For a map, that counts as reading all of it.
+  bool is_enumerated = false;
+  bool is_ordered = false;  // it is a list whose items are picked by position
   std::map<std::string, ReadFields, std::less<>> members;
 };
 

@@ -16,6 +16,7 @@
 
 namespace portcullis::baseline {
 
+// How much is masked before a digest is computed.
 enum class Hiding : std::uint8_t {
   kNothing,
   // The values of the Secrets among the resources.
@@ -27,13 +28,14 @@ enum class Hiding : std::uint8_t {
 
 class SecretValues {
  public:
-  // Each value counts as text and in base64. So does each string in a value that is YAML or JSON,
-  // such as Helm values. `from` is the least Hiding that hides them.
+  // Remembers the Secret's values, as plain text and in base64. If a value is YAML or JSON, such as
+  // Helm values, it also remembers each string in it. They are masked at the level `from` and
+  // above.
   void Learn(const doc::Value& secret, Hiding from);
 
-  // The text with `***` for each value or hash in it that is not just a part of a longer word.
+  // Replaces each Secret value or hash in the text with `***`, unless it is part of a longer word.
   std::string Hide(std::string_view text, Hiding hiding) const;
-  // The same for the strings of an object, apart from names and images.
+  // Masks all strings of an object in that way, except names and images.
   doc::Value Hide(const doc::Value& value, Hiding hiding, base::Arena& arena) const;
 
  private:
@@ -43,13 +45,13 @@ class SecretValues {
   // The length of the longest value with which the text begins; 0 if there is none.
   std::size_t LengthAtStart(std::string_view text, Hiding hiding) const;
 
-  // By their first bytes.
+  // The values with their levels, indexed by their first bytes.
   std::map<std::string, std::map<std::string, Hiding>, std::less<>> by_start_;
 };
 
-// YAML that was not rendered, such as Helm values or a patch, without what would become the value
-// of a Secret: settings with a name like `password`, and patches for Secrets. A text that has none
-// of these, or that is a template, is returned as it is.
+// Removes likely secrets from YAML that was not rendered, such as Helm values or a patch: settings
+// with a name like `password`, and patches for Secrets. A text that has none of these, or that is a
+// template, is returned unchanged.
 std::string WithoutPasswords(std::string_view text);
 
 }  // namespace portcullis::baseline

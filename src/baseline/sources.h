@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_BASELINE_SOURCES_H_
 #define PORTCULLIS_BASELINE_SOURCES_H_
 
-// Where the resource of a baseline entry is defined, and whether it still is. A source is a file, a
-// rendered directory or a git URL; paths are relative to the baseline. Sources are stored in
-// baseline files and must stay stable. One thread.
+// Names the source of an object for its baseline entry, and tells whether a source still defines an
+// object. A source is a file, a rendered directory or a git URL; paths are relative to the
+// baseline. Baselines store these names, so they must not change. One thread.
 
 #include <filesystem>
 #include <map>
@@ -27,7 +27,7 @@ class Sources {
   const std::string& Of(const input::Document& document) {
     return Of(document.input.empty() ? document.file : document.input);
   }
-  // The same for the name of any input, also of a directory.
+  // Returns the source for the name of an input file or directory.
   const std::string& Of(std::string_view input);
   // Whether the inputs include the source, or it is gone.
   bool IsCovered(const std::string& source) const;

@@ -41,14 +41,16 @@ struct Violation {
 // Empty if no complete list was found. Values live in `arena`.
 std::vector<Violation> ListViolations(const FailedCheck& check, base::Arena& arena);
 
-// What an entry records of the violation's value; empty if the field is absent. `object` is the
-// checked one, or has the same shape. The version of an image counts only if it is to blame.
+// Returns the digest of the offending value for a baseline entry; empty if the field is absent.
+// `object` is the checked object, or a masked copy. An image's tag or digest is included only if
+// the check objects to it.
 std::string DigestOfValue(const Violation& violation, const doc::Value& object,
                           const ReadFields& reads);
 
-// Whether the check would pass with the same versions of its images, from another repository.
+// Whether the check would pass if the images came from another repository, with unchanged tags and
+// digests.
 bool BlamesOnlyRepositories(const FailedCheck& check, base::Arena& arena);
-// The object without the versions of those images that are read; see WithoutImageVersion.
+// Applies WithoutImageVersion to each image of the object that the check reads.
 doc::Value WithoutImageVersions(const doc::Value& object, const ReadFields& reads,
                                 base::Arena& arena);
 

@@ -35,7 +35,7 @@ std::int64_t ChangedAt(const Value& object) {
 
 }  // namespace
 
-std::string Coverage::Describe() const {
+std::string ComparedShare::Describe() const {
   return std::to_string(compared) + " of " + std::to_string(compared + uncompared) +
          " results and " + std::to_string(compared_policies) + " of " + std::to_string(policies) +
          " policies";

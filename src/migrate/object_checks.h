@@ -18,7 +18,7 @@
 namespace portcullis::migrate {
 
 // How much the comparison shows. It is about Kyverno's policies that check or change requests.
-struct Coverage {
+struct ComparedShare {
   std::size_t compared = 0;    // results that both engines have
   std::size_t uncompared = 0;  // results that one lacks, or that are outdated or need the network
   std::size_t policies = 0;
@@ -43,7 +43,7 @@ class ObjectChecks {
   void Finish(const ReportComparison& comparison);
 
   const Examples& examples() const { return examples_; }
-  const Coverage& coverage() const { return coverage_; }
+  const ComparedShare& coverage() const { return coverage_; }
 
  private:
   struct Mutation {
@@ -80,7 +80,7 @@ class ObjectChecks {
   std::map<std::string, bool> may_list_;  // Kyverno's reports controller, by resource
   Examples examples_;
   std::set<const background::PolicyEntry*> compared_;
-  Coverage coverage_;
+  ComparedShare coverage_;
 };
 
 }  // namespace portcullis::migrate

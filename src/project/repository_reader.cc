@@ -327,11 +327,11 @@ bool RepositoryReader::AcceptsUnreadableOutput(const base::Error& error) {
   const auto installers = context_.installers.find(error.span.file);
   if (installers == context_.installers.end()) return false;
   return std::ranges::all_of(installers->second, [&](const RenderContext::Installer& one) {
-    HoleReason reason{.gap = Gap::kRelease,
-                      .code = "unreadable",
-                      .text = "its chart renders a document that is no Kubernetes object",
-                      .unbuilt = one.local_chart,
-                      .error = error};
+    UncheckedReason reason{.gap = Gap::kRelease,
+                           .code = "unreadable",
+                           .text = "its chart renders a document that is no Kubernetes object",
+                           .unbuilt = one.local_chart,
+                           .error = error};
     ValuesOf(one.expanded, index_, variables_).AddTo(reason);
     if (one.expanded.kind != one.declared.kind) NameApplication(one.expanded, reason);
     return found_.AddFailedRelease(one.declared, reason);
@@ -444,15 +444,15 @@ bool RepositoryReader::GetsNoNamespace(const input::Document& document) {
 }
 
 // All reasons, so that one that a baseline accepts hides no other.
-std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& release) {
-  std::vector<HoleReason> reasons;
+std::vector<UncheckedReason> RepositoryReader::WhyUnchecked(const input::Document& release) {
+  std::vector<UncheckedReason> reasons;
   base::Arena arena;
   // An outside release that patches an input is recorded itself.
   const std::vector<OutsideChange> changes = index_.ChangesTo(release);
   const auto change = std::ranges::find(changes, false, &OutsideChange::is_by_release);
   const std::string patched_by = change == changes.end() ? "" : change->file;
   for (const input::Document& one : ExpandRelease(release, index_, arena)) {
-    for (HoleReason& reason : WhyUnchecked(one, patched_by)) {
+    for (UncheckedReason& reason : WhyUnchecked(one, patched_by)) {
       if (one.kind != release.kind) NameApplication(one, reason);
       reasons.push_back(std::move(reason));
     }
@@ -460,10 +460,10 @@ std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& re
   return reasons;
 }
 
-std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& release,
-                                                       const std::string& patched_by) {
+std::vector<UncheckedReason> RepositoryReader::WhyUnchecked(const input::Document& release,
+                                                            const std::string& patched_by) {
   const ReleasePlan plan = PlanRelease(release, index_, {&variables_});
-  std::vector<HoleReason> reasons;
+  std::vector<UncheckedReason> reasons;
   const auto add = [&](const std::string& code, const std::string& text) {
     reasons.push_back({Gap::kRelease, code, text});
   };
@@ -493,7 +493,7 @@ std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& re
   if (reasons.empty() && release.kind == "Kustomization") return reasons;  // it has no values files
   const ReleaseValues values = ValuesOf(release, index_, variables_);
   found_.AddUsedValues(values.files);
-  for (HoleReason& reason : reasons) {
+  for (UncheckedReason& reason : reasons) {
     if (reason.gap != Gap::kRemoteChart && reason.gap != Gap::kRelease) continue;
     if (reason.gap == Gap::kRemoteChart || !is_rendered) {
       values.AddTo(reason);
@@ -518,7 +518,7 @@ bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, Inp
                              [&](const std::string& part) { return changed->Contains(part); }))
       return false;
   }
-  const std::vector<HoleReason> reasons = WhyUnchecked(document);
+  const std::vector<UncheckedReason> reasons = WhyUnchecked(document);
   if (!reasons.empty()) found_.AddUncheckedRelease(document, use, reasons);
   return !reasons.empty();
 }

@@ -38,13 +38,16 @@ class RepositoryReader {
   bool IsDeployedByFlux(std::string_view input) {
     return options_.gitops && variables_.Deploys(input);
   }
-  // `variant` is one of those, or empty.
+  // Returns the Flux or Argo CD releases that deploy the document. `variant` is one result of
+  // Variants, or empty.
   Deployers DeployersOf(const input::Document& document, const Substituted& variant);
-  // Whether Helm, Kustomize, Flux or the program before a pipe may have copied values into it.
+  // Whether Helm, Kustomize, Flux or a program that pipes into Portcullis has produced the input.
+  // Such a tool may have copied Secret values into it.
   bool IsMadeByTool(std::string_view input) {
     return IsRendered(input) || IsDeployedByFlux(input) || !IsFile(std::string(input));
   }
-  // By Flux, or by an Application with that sync option.
+  // Whether Flux, or an Argo CD Application with that sync option, deploys the object with
+  // server-side apply.
   bool IsAppliedServerSide(const input::Document& document);
   // Whether Flux deploys the object, and nothing may give it a namespace on the way.
   bool GetsNoNamespace(const input::Document& document);
@@ -54,8 +57,8 @@ class RepositoryReader {
   bool NoteUncheckedRelease(const input::Document& document, InputUse use,
                             const ChangedFiles* changed = nullptr);
 
-  // If the error is about a document that a release's chart has rendered, the release counts as
-  // failed. Returns whether that is so, and a baseline accepts it.
+  // If `error` is about the output of a release's chart, this records the release as failed.
+  // Returns true only if a baseline accepts that failure.
   bool AcceptsUnreadableOutput(const base::Error& error);
 
   // The unbuilt kustomization or release that may repair the field; empty if there is none.
@@ -67,12 +70,12 @@ class RepositoryReader {
   std::optional<base::SourceSpan> OriginOf(const input::Document& document, std::string_view path) {
     return context_.origins.Locate(document, doc::ParsePath(path).value_or({}));
   }
-  // See Origins::WithoutHash.
+  // Removes the hash that a Kustomize generator has added to the name of a ConfigMap or Secret.
   std::string_view WithoutHash(const input::Document& document, std::string_view name) {
     return context_.origins.WithoutHash(document, name);
   }
-  // Adds to the changes all that a changed or deleted kustomization, chart or release includes.
-  // Returns what only the releases have added.
+  // Adds to `changed` every file that a changed or deleted kustomization, chart or release
+  // includes. Returns the files that were added only because of a release.
   PathSet AddIncludedFiles(ChangedFiles& changed);
   // Whether the input has changed, or a file that it is rendered from.
   bool HasChanged(std::string_view input, const ChangedFiles& changed);
@@ -82,7 +85,7 @@ class RepositoryReader {
     AddApiVersion(group, version, kind, context_.api_versions);
   }
 
-  // No other kinds than those are served.
+  // Declares that the cluster serves only the kinds passed to AddServedKind.
   void CompleteServedKinds() { context_.knows_all_apis = true; }
 
   // Summaries of what was skipped, assumed or left unchecked. With `lists` each file is named.
@@ -108,11 +111,11 @@ class RepositoryReader {
   void ReportObstacles(input::Diagnostics& problems);
   void RecordChangedBases(const FoundFiles::Sorted& sorted,
                           const std::vector<input::InputFile>& files);
-  std::vector<HoleReason> WhyUnchecked(const input::Document& release);
+  std::vector<UncheckedReason> WhyUnchecked(const input::Document& release);
   // For one release that is no expanded set. `patched_by` is the file of a patch that was not
   // applied to it, or empty.
-  std::vector<HoleReason> WhyUnchecked(const input::Document& release,
-                                       const std::string& patched_by);
+  std::vector<UncheckedReason> WhyUnchecked(const input::Document& release,
+                                            const std::string& patched_by);
 
   SearchOptions options_;
   SearchFilter filter_;

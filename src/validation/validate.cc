@@ -98,7 +98,7 @@ Result Validate(const doc::Value& object, const doc::Value& old, const schema::T
   const schema::Kind* kind = types.FindKindOf(object);
   if (kind == nullptr || kind->schema == nullptr) return {};
   // Reviews and options are never stored and need no name.
-  if ((kind->verbs & schema::kVerbGet) == 0) return {Coverage::kPartial, {}};
+  if ((kind->verbs & schema::kVerbGet) == 0) return {RulesApplied::kPartial, {}};
   Context context(object, old, arena);
   const Node metadata = Node(context)["metadata"];
   const bool gets_name = !kind->custom && kind->kind == "LimitRange";  // the server makes one up
@@ -107,17 +107,17 @@ Result Validate(const doc::Value& object, const doc::Value& old, const schema::T
   const Check name_rule = NameRule(*kind);
   Metadata(metadata, name_rule, kind->custom && old.is_map() ? PathSegment : name_rule);
   if (old.is_map()) CheckMetadataUpdate(metadata);
-  Coverage coverage = Coverage::kFull;
+  RulesApplied coverage = RulesApplied::kFull;
   if (kind->custom) {
     ValidateCustom(Node(context), *kind);
   } else if (IsOneOf(kind->kind, kFullyCheckedKinds)) {
     ValidateBuiltin(context, *kind, types);
   } else if (kind->version == "v1" && IsOneOf(kind->kind, kDeviceKinds)) {
     ValidateBuiltin(context, *kind, types);
-    if (HasDeviceExpression(Node(context)["spec"])) coverage = Coverage::kPartial;
+    if (HasDeviceExpression(Node(context)["spec"])) coverage = RulesApplied::kPartial;
   } else {
     if (IsOneOf(kind->kind, kPartlyCheckedKinds)) ValidateBuiltin(context, *kind, types);
-    coverage = Coverage::kPartial;
+    coverage = RulesApplied::kPartial;
   }
   RemoveRepeats(context.errors);
   return {coverage, {context.errors.data(), context.errors.size()}};

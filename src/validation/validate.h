@@ -38,14 +38,14 @@ struct FieldError {
 };
 
 // How many of the server's rules were applied.
-enum class Coverage : std::uint8_t {
+enum class RulesApplied : std::uint8_t {
   kNone,     // validation did not run, or the kind has no schema
   kPartial,  // metadata only
   kFull,
 };
 
 struct Result {
-  Coverage coverage = Coverage::kNone;
+  RulesApplied coverage = RulesApplied::kNone;
   std::span<const FieldError> errors;
 };
 

@@ -145,9 +145,9 @@ Match OldFormats::Observe(Comparison& current, const Observation& observed,
   return match == Match::kNew && search.HasChanged() ? Match::kChanged : match;
 }
 
-bool OldFormats::Tolerates(const project::Hole& hole) {
-  if (oldest_version_ > 3 || !hole.reason.old.is_unnoticed) return false;
-  tolerated_.push_back(hole.object);
+bool OldFormats::Tolerates(const project::UncheckedInput& unchecked) {
+  if (oldest_version_ > 3 || !unchecked.reason.old.is_unnoticed) return false;
+  tolerated_.push_back(unchecked.object);
   return true;
 }
 

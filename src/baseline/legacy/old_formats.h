@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_BASELINE_LEGACY_OLD_FORMATS_H_
 #define PORTCULLIS_BASELINE_LEGACY_OLD_FORMATS_H_
 
-// The interface to the entries of versions 1 to 3, which keep their meaning until an update
-// converts them. A run asks it only about what no current entry accepts. Nothing in this directory
-// may change what it computes, because users have stored the results. One thread.
+// Matches the entries of baseline formats 1 to 3, which stay valid until --update-baseline converts
+// them. They are consulted only if no entry of the current format matches. Nothing in this
+// directory may change what it computes, because users have stored the results. One thread.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 #include "baseline/comparison.h"
 #include "baseline/file.h"
-#include "baseline/holes.h"
+#include "baseline/input_identities.h"
 #include "baseline/legacy/earlier_findings.h"
 #include "baseline/secret_values.h"
 
@@ -24,10 +24,11 @@ struct OldIdentities {
   std::vector<Identity> version_3 = {};  // whose releases computed digests in three ways
   std::vector<Identity> version_2 = {};
 };
-// Old releases also hid less of what may come from a Secret, so this is called with each Hiding.
+// Returns the old identities for one level of Secret masking. Earlier Portcullis versions masked
+// less before hashing, so each level is tried.
 using OldIdentitiesAt = std::function<OldIdentities(Hiding)>;
 
-OldIdentities OldIdentitiesOfHole(project::Hole hole, const InputFiles& files);
+OldIdentities OldIdentitiesOfUnchecked(project::UncheckedInput unchecked, const InputFiles& files);
 OldIdentities OldIdentitiesOfError(const base::Error& error, const input::Document* object,
                                    const InputFiles& files);
 OldIdentities OldIdentitiesOfWarning(const Identity& warning);
@@ -37,24 +38,27 @@ class OldFormats {
   // Takes the old entries of `file`. `coverage` is borrowed.
   OldFormats(const File& file, const Scope& scope, Coverage& coverage);
 
-  // The comparison for the other entries of the same file.
+  // Returns a Comparison for those entries of `file` that have the current format.
   static Comparison CurrentPartOf(const File& file, const Scope& scope, Coverage& coverage);
 
-  // Has `current` observe it, with the old entries as a fallback. `identities` may be empty.
+  // Matches the observation against `current`, and then against the old entries. `identities` may
+  // be empty.
   Match Observe(Comparison& current, const Observation& observed,
                 const OldIdentitiesAt& identities);
 
-  // Whether the baseline lacks the hole only because its release did not notice such inputs. The
-  // hole then gives a note, and does not fail the run.
-  bool Tolerates(const project::Hole& hole);
-  // See project::SearchOptions::reads_as_version_2.
+  // Whether the baseline lacks this input only because the Portcullis version that wrote it did not
+  // notice such inputs. The input then gives a note, and does not fail the run.
+  bool Tolerates(const project::UncheckedInput& unchecked);
+  // Whether the run must skip the inputs that were not yet read when formats 1 and 2 were written.
+  // It sets project::SearchOptions::reads_as_version_2.
   bool needs_earlier_reading() const { return oldest_version_ < 3; }
 
-  // Versions 1 and 2 list other violations than later ones, so their findings take another route.
+  // The finding entries of formats 1 and 2. They are matched separately, against the violations
+  // that project::ViolationSearch finds.
   EarlierFindings& searched_findings() { return findings_; }
   const EarlierFindings& searched_findings() const { return findings_; }
 
-  // These do for the entries of version 3 what they do in a Comparison.
+  // Like the functions of these names in Comparison, for the entries of format 3.
   bool HasEntriesIn(const Identity& finding) const { return version_3_.HasEntriesIn(finding); }
   bool HasEntriesAnywhere(const Identity& finding) const {
     return version_3_.HasEntriesAnywhere(finding);
@@ -62,7 +66,7 @@ class OldFormats {
   std::vector<std::string> OtherSources(const Identity& id) const {
     return version_3_.OtherSources(id);
   }
-  // These do so for all old entries.
+  // Like the functions of these names in Comparison, for all old entries.
   std::size_t moved() const { return version_3_.moved() + findings_.leniency().moved; }
   std::vector<Identity> Outdated() const;
   std::vector<Entry> Kept() const;

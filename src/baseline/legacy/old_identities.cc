@@ -74,8 +74,8 @@ std::vector<Identity> WithEachDigest(const Identity& id,
 
 }  // namespace
 
-OldIdentities OldIdentitiesOfHole(project::Hole hole, const InputFiles& files) {
-  project::HoleReason& reason = hole.reason;
+OldIdentities OldIdentitiesOfUnchecked(project::UncheckedInput unchecked, const InputFiles& files) {
+  project::UncheckedReason& reason = unchecked.reason;
   const project::OldRecord& old = reason.old;
   if (old.is_unnoticed && !old.source.empty()) return {};  // the entry is that of another release
   if (reason.error) {
@@ -84,13 +84,13 @@ OldIdentities OldIdentitiesOfHole(project::Hole hole, const InputFiles& files) {
     return OldIdentitiesOfError(*reason.error, nullptr, files);
   }
   if (!old.source.empty()) {
-    hole.file = old.source;
-    hole.object.clear();
+    unchecked.file = old.source;
+    unchecked.object.clear();
     reason.code = old.code;
   }
   if (old.possible) reason.possible = old.possible;
-  const Identity id = IdentityOfHole(hole, files, kLaterVersion3Rules);
-  const Value& object = hole.unread;
+  const Identity id = IdentityOfUnchecked(unchecked, files, kLaterVersion3Rules);
+  const Value& object = unchecked.unread;
   if (!object.is_map()) {
     const std::string second =
         StoredDigest(DigestOfUnread(reason.gap, reason.unread, kLaterVersion3Rules) +

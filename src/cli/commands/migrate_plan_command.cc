@@ -251,7 +251,7 @@ class MigrationPlanner {
   migrate::Leftovers leftovers_;
   doc::Value flux_;
   std::vector<std::string> files_;
-  migrate::Coverage coverage_;
+  migrate::ComparedShare coverage_;
   std::size_t equal_ = 0;
   std::size_t different_ = 0;
   std::size_t ignored_ = 0;

@@ -28,8 +28,8 @@ bool IsMistakeInInput(const base::Error& error) {
          (project::IsFile(error.span.file) || project::IsDirectory(error.span.file));
 }
 
-std::pair<std::string, std::string> SubjectOfHole(const project::Hole& hole) {
-  return {std::string(hole.file), hole.object};
+std::pair<std::string, std::string> SubjectOfUnchecked(const project::UncheckedInput& unchecked) {
+  return {std::string(unchecked.file), unchecked.object};
 }
 
 }  // namespace
@@ -52,8 +52,8 @@ void Gate::Start(baseline::Excuses& excuses, project::RepositoryReader& reader) 
   excuses_ = &excuses;
   reader_ = &reader;
   earlier_.merge(told_);
-  reader.found().record().Observe([this](const project::Hole& hole) {
-    return hole.reason.error ? AddFailedRelease(hole) : AddHole(hole);
+  reader.found().record().Observe([this](const project::UncheckedInput& unchecked) {
+    return unchecked.reason.error ? AddFailedRelease(unchecked) : AddUnchecked(unchecked);
   });
   sink_.Start([this](const input::Diagnostic& problem,
                      const input::Document* object) { return Excuses(problem, object); },
@@ -84,72 +84,74 @@ void Gate::CountObject(bool is_checked, bool is_workload) {
   if (is_checked && is_workload) ++ending_.checked_workloads;
 }
 
-bool Gate::AddHole(const project::Hole& hole) {
-  const Gap gap = hole.reason.gap;
-  if (!hole.is_in_object) unchecked_inputs_.try_emplace(SubjectOfHole(hole));
+bool Gate::AddUnchecked(const project::UncheckedInput& unchecked) {
+  const Gap gap = unchecked.reason.gap;
+  if (!unchecked.is_in_object) unchecked_inputs_.try_emplace(SubjectOfUnchecked(unchecked));
   const bool is_named = IsNamed(gap);
   if (IsAccepted(gap) || (!is_named && !CountsWhenStrict(gap, options_.apply.validate)))
     return false;
-  const baseline::Match match = is_named ? baseline::Match::kNew : ObserveHole(hole);
+  const baseline::Match match = is_named ? baseline::Match::kNew : ObserveUnchecked(unchecked);
   if (match == baseline::Match::kAccepted ||
-      (match == baseline::Match::kNew && excuses_->Tolerates(hole)))
+      (match == baseline::Match::kNew && excuses_->Tolerates(unchecked)))
     return true;
-  if (is_named || options_.strict) FailOn(hole, match);
+  if (is_named || options_.strict) FailOn(unchecked, match);
   return false;
 }
 
-bool Gate::AddFailedRelease(const project::Hole& hole) {
-  const baseline::Match match = ObserveHole(hole);
+bool Gate::AddFailedRelease(const project::UncheckedInput& unchecked) {
+  const baseline::Match match = ObserveUnchecked(unchecked);
   if (match == baseline::Match::kChanged) {
-    base::Error changed(
-        base::ErrorCode::kInvalid,
-        hole.object + ": it has changed since the baseline accepted it: " + hole.reason.text);
-    changed.span.file = FileOf(hole);
+    base::Error changed(base::ErrorCode::kInvalid,
+                        unchecked.object + ": it has changed since the baseline accepted it: " +
+                            unchecked.reason.text);
+    changed.span.file = FileOf(unchecked);
     sink_.Advice(changed);
   }
   if (match == baseline::Match::kChanged ||
-      (match == baseline::Match::kNew && !excuses_->Tolerates(hole))) {
+      (match == baseline::Match::kNew && !excuses_->Tolerates(unchecked))) {
     can_record_ = true;
     return false;
   }
-  unchecked_inputs_.try_emplace(SubjectOfHole(hole));
-  ShowExcused(*hole.reason.error, /*is_error=*/true);
+  unchecked_inputs_.try_emplace(SubjectOfUnchecked(unchecked));
+  ShowExcused(*unchecked.reason.error, /*is_error=*/true);
   return true;
 }
 
-std::string Gate::FileOf(const project::Hole& hole) {
-  if (hole.document != nullptr && project::IsRendered(hole.file)) {
-    std::string file = reader_->found().origins().PlaceOf(*hole.document).file;
+std::string Gate::FileOf(const project::UncheckedInput& unchecked) {
+  if (unchecked.document != nullptr && project::IsRendered(unchecked.file)) {
+    std::string file = reader_->found().origins().PlaceOf(*unchecked.document).file;
     if (project::IsFile(file)) return file;
   }
-  return std::string(hole.file);
+  return std::string(unchecked.file);
 }
 
-void Gate::FailOn(const project::Hole& hole, baseline::Match match) {
-  constexpr std::size_t kMostHoles = 3;
-  std::string reason = secrets_.Masked(hole.reason.text);
+void Gate::FailOn(const project::UncheckedInput& unchecked, baseline::Match match) {
+  constexpr std::size_t kMostListed = 3;
+  std::string reason = secrets_.Masked(unchecked.reason.text);
   if (match == baseline::Match::kChanged) {
-    reason.insert(0, hole.unread.is_map() ? "its fields are not those that the baseline accepts: "
-                                          : "it has changed since the baseline accepted it: ");
+    reason.insert(0, unchecked.unread.is_map()
+                         ? "its fields are not those that the baseline accepts: "
+                         : "it has changed since the baseline accepted it: ");
   }
   base::Error example(base::ErrorCode::kUnsupported,
-                      hole.object.empty() ? reason : hole.object + ": " + reason);
+                      unchecked.object.empty() ? reason : unchecked.object + ": " + reason);
   if (has_several_environments_) {
     const std::size_t hash =
-        std::hash<std::string>()(std::string(hole.file) + '\n' + example.message);
+        std::hash<std::string>()(std::string(unchecked.file) + '\n' + example.message);
     if (earlier_.contains(hash)) return;
     told_.insert(hash);
   }
-  can_record_ = can_record_ || (!IsNamed(hole.reason.gap) && !hole.file.empty());
+  can_record_ = can_record_ || (!IsNamed(unchecked.reason.gap) && !unchecked.file.empty());
   report::Cause*& cause =
-      (hole.is_in_object ? unchecked_object_ : unchecked_inputs_)[SubjectOfHole(hole)];
+      (unchecked.is_in_object ? unchecked_object_
+                              : unchecked_inputs_)[SubjectOfUnchecked(unchecked)];
   const bool is_first = cause == nullptr;
   if (is_first) {
-    cause = &unchecked_[static_cast<std::size_t>(hole.reason.gap)];
+    cause = &unchecked_[static_cast<std::size_t>(unchecked.reason.gap)];
     ++cause->count;
   }
-  if (!options_.verbose && (!is_first || cause->count > kMostHoles)) return;
-  example.span.file = FileOf(hole);
+  if (!options_.verbose && (!is_first || cause->count > kMostListed)) return;
+  example.span.file = FileOf(unchecked);
   cause->examples.push_back(ExampleLine(example, options_.verbose));
 }
 
@@ -157,31 +159,33 @@ baseline::Hiding Gate::HidingFor(std::string_view input) const {
   return reader_->IsMadeByTool(input) ? baseline::Hiding::kAll : baseline::Hiding::kNothing;
 }
 
-project::Hole Gate::WithoutSecrets(project::Hole hole, baseline::Hiding hiding,
-                                   base::Arena& arena) {
+project::UncheckedInput Gate::WithoutSecrets(project::UncheckedInput unchecked,
+                                             baseline::Hiding hiding, base::Arena& arena) {
   const baseline::SecretValues& secrets = excuses_->secrets();
   // Only a rendered object holds computed hashes.
   const baseline::Hiding in_sources = std::min(hiding, baseline::Hiding::kValues);
-  for (std::string* code : {&hole.reason.code, &hole.reason.old.code})
+  for (std::string* code : {&unchecked.reason.code, &unchecked.reason.old.code})
     *code = options_.show_secrets ? secrets.Hide(*code, in_sources) : secrets_.Masked(*code);
-  hole.unread = secrets.Hide(hole.unread, hiding, arena);
-  for (std::string& text : hole.reason.verbatim)
-    text = secrets.Hide(text, hole.is_in_object ? hiding : in_sources);
-  return hole;
+  unchecked.unread = secrets.Hide(unchecked.unread, hiding, arena);
+  for (std::string& text : unchecked.reason.verbatim)
+    text = secrets.Hide(text, unchecked.is_in_object ? hiding : in_sources);
+  return unchecked;
 }
 
-baseline::Match Gate::ObserveHole(const project::Hole& hole) {
-  if (options_.apply.baseline.empty() || hole.file.empty()) return baseline::Match::kNew;
+baseline::Match Gate::ObserveUnchecked(const project::UncheckedInput& unchecked) {
+  if (options_.apply.baseline.empty() || unchecked.file.empty()) return baseline::Match::kNew;
   const baseline::InputFiles files{reader_->graph(), options_.apply.baseline};
   base::Arena arena;
   baseline::Observation observed{
-      .id = baseline::IdentityOfHole(WithoutSecrets(hole, HidingFor(hole.file), arena), files),
-      .reason = secrets_.Masked(hole.reason.text)};
+      .id = baseline::IdentityOfUnchecked(
+          WithoutSecrets(unchecked, HidingFor(unchecked.file), arena), files),
+      .reason = secrets_.Masked(unchecked.reason.text)};
   if (options_.apply.update_baseline) {
-    if (std::string file = FileOf(hole); file != hole.file) observed.file = std::move(file);
+    if (std::string file = FileOf(unchecked); file != unchecked.file)
+      observed.file = std::move(file);
   }
   return Observe(std::move(observed), [&](baseline::Hiding hiding) {
-    return baseline::OldIdentitiesOfHole(WithoutSecrets(hole, hiding, arena), files);
+    return baseline::OldIdentitiesOfUnchecked(WithoutSecrets(unchecked, hiding, arena), files);
   });
 }
 

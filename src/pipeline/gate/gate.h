@@ -16,7 +16,7 @@
 
 #include "base/arena.h"
 #include "baseline/excuses.h"
-#include "baseline/holes.h"
+#include "baseline/input_identities.h"
 #include "input/secrets.h"
 #include "pipeline/gate/result_sink.h"
 #include "pipeline/inputs/diagnostics.h"
@@ -41,12 +41,12 @@ class Gate {
 
   // The next environment. Both are borrowed until the one after it.
   void Start(baseline::Excuses& excuses, project::RepositoryReader& reader);
-  // Whether the run looks for holes of this class of a baseline.
+  // Whether the run looks for unchecked inputs of this class of a baseline.
   bool LooksFor(std::string_view gap) const;
   // Whether an earlier environment had this finding.
   bool IsRepeated(const report::ResourceId& resource, const report::Result& result);
-  // Comes after the object's own holes. `is_workload`: it is a Pod or a controller of Pods, and a
-  // policy has evaluated it.
+  // Comes after the object has been reported as unchecked, if it is. `is_workload`: it is a Pod or
+  // a controller of Pods, and a policy has evaluated it.
   void CountObject(bool is_checked, bool is_workload = false);
   // A line for people, after the warnings.
   void Say(std::string line);
@@ -60,15 +60,16 @@ class Gate {
  private:
   // How much to hide of what a tool may have put into the input from a Secret.
   baseline::Hiding HidingFor(std::string_view input) const;
-  project::Hole WithoutSecrets(project::Hole hole, baseline::Hiding hiding, base::Arena& arena);
+  project::UncheckedInput WithoutSecrets(project::UncheckedInput unchecked, baseline::Hiding hiding,
+                                         base::Arena& arena);
   baseline::Match Observe(baseline::Observation observed, const baseline::OldIdentitiesAt& old);
-  baseline::Match ObserveHole(const project::Hole& hole);
-  // The file to edit: the one that defines the hole's object, or else its input.
-  std::string FileOf(const project::Hole& hole);
-  // These two return whether the baseline accepts the hole.
-  bool AddHole(const project::Hole& hole);
-  bool AddFailedRelease(const project::Hole& hole);
-  void FailOn(const project::Hole& hole, baseline::Match match);
+  baseline::Match ObserveUnchecked(const project::UncheckedInput& unchecked);
+  // The file to edit: the one that defines the unchecked input's object, or else its input.
+  std::string FileOf(const project::UncheckedInput& unchecked);
+  // These two return whether the baseline accepts the unchecked input.
+  bool AddUnchecked(const project::UncheckedInput& unchecked);
+  bool AddFailedRelease(const project::UncheckedInput& unchecked);
+  void FailOn(const project::UncheckedInput& unchecked, baseline::Match match);
   void ShowExcused(base::Error error, bool is_error);
   bool IsRecorded(const input::Diagnostic& problem, const input::Document* object);
   bool Excuses(const input::Diagnostic& problem, const input::Document* object);
@@ -87,12 +88,12 @@ class Gate {
   report::Summary summary_;
   report::Ending ending_;
   std::array<report::Cause, project::kGapNames.size()> unchecked_;  // that fail the run
-  // What is unchecked counts once, however many holes it has. These are the inputs of this
+  // What is unchecked counts once, however many reasons it has. These are the inputs of this
   // environment and the current object, each with the cause that counts it, or null.
   using CountedOnce = std::map<std::pair<std::string, std::string>, report::Cause*>;
   CountedOnce unchecked_inputs_;
   CountedOnce unchecked_object_;
-  std::set<std::size_t> told_;      // hashes of this environment's findings and holes
+  std::set<std::size_t> told_;      // hashes of this environment's findings and unchecked inputs
   std::set<std::size_t> earlier_;   // and of those before it
   std::size_t repeated_ = 0;        // findings of this environment
   std::size_t unusable_ = 0;        // inputs in the state `error`

@@ -20,8 +20,8 @@ namespace portcullis::pipeline {
 namespace {
 
 using report::ValidationError;
-using validation::Coverage;
 using validation::FieldError;
+using validation::RulesApplied;
 
 ValidationError KindOfError(const FieldError& error) {
   using validation::Reason;
@@ -81,7 +81,7 @@ void DropUncertainErrors(const ManifestFindings& findings, validation::Result& r
     };
     if (std::ranges::none_of(findings.unknown, explains)) kept.push_back(error);
   }
-  result = {std::min(result.coverage, Coverage::kPartial), {kept.data(), kept.size()}};
+  result = {std::min(result.coverage, RulesApplied::kPartial), {kept.data(), kept.size()}};
 }
 
 // A type error or an unknown field that only the mutated manifest has; empty if there is none.
@@ -192,12 +192,12 @@ void AddValidationRows(const Options& options, const ManifestFindings& findings,
     if (!rejection.empty()) add(policy::Outcome::kFail, "after mutation: " + rejection, "");
   }
   if (options.evaluation.judges_documents && rows.empty()) {
-    const Coverage coverage = result.answer.validation.coverage;
-    if (coverage == Coverage::kFull) {
+    const RulesApplied coverage = result.answer.validation.coverage;
+    if (coverage == RulesApplied::kFull) {
       add(policy::Outcome::kPass, "", "");
     } else {
-      add(policy::Outcome::kSkip, coverage == Coverage::kNone ? "no schema" : "partially validated",
-          "");
+      add(policy::Outcome::kSkip,
+          coverage == RulesApplied::kNone ? "no schema" : "partially validated", "");
     }
   }
   result.answer.rows = {rows.data(), rows.size()};
@@ -276,14 +276,14 @@ std::optional<project::Gap> ValidationNotes::AddGap(const input::Document& docum
                                                     const engine::ManifestResult& result,
                                                     bool has_unknown_values) {
   using project::Gap;
-  const Coverage reached = result.answer.validation.coverage;
-  if (mode_ == ValidateMode::kOff || document.kind.empty() || reached == Coverage::kFull ||
+  const RulesApplied reached = result.answer.validation.coverage;
+  if (mode_ == ValidateMode::kOff || document.kind.empty() || reached == RulesApplied::kFull ||
       result.answer.object.is_null())
     return std::nullopt;
-  const auto [gap, reason] = reached == Coverage::kNone ? std::pair(Gap::kSchema, "no schema for ")
-                             : world::IsEncrypted(document.root)
-                                 ? std::pair(Gap::kEncrypted, "encrypted ")
-                                 : std::pair(Gap::kRules, "not all rules are known for ");
+  const auto [gap, reason] =
+      reached == RulesApplied::kNone      ? std::pair(Gap::kSchema, "no schema for ")
+      : world::IsEncrypted(document.root) ? std::pair(Gap::kEncrypted, "encrypted ")
+                                          : std::pair(Gap::kRules, "not all rules are known for ");
   // Those count only where a check may read them.
   if (gap == Gap::kRules && has_unknown_values) return std::nullopt;
   const std::string version(document.api_version);
@@ -312,22 +312,22 @@ void ValidationNotes::Add(const input::Document& document, const engine::Manifes
   const bool failed = std::ranges::any_of(result.answer.rows, [](const policy::ResultRow& row) {
     return row.policy == &ValidationPolicy() && row.outcome == policy::Outcome::kFail;
   });
-  const Coverage coverage = failed ? Coverage::kFull : result.answer.validation.coverage;
-  checked_any_ = checked_any_ || coverage != Coverage::kNone;
+  const RulesApplied coverage = failed ? RulesApplied::kFull : result.answer.validation.coverage;
+  checked_any_ = checked_any_ || coverage != RulesApplied::kNone;
   if (const TypeName type(document.api_version, document.kind);
-      result.answer.validation.coverage != Coverage::kNone) {
+      result.answer.validation.coverage != RulesApplied::kNone) {
     validated_.insert(type);
   } else if (!failed && !unknown_.contains(type)) {
     unknown_.emplace(type, document.LocateField("kind"));
   }
   // A DELETE has no object to validate.
-  if (coverage == Coverage::kFull || result.answer.object.is_null()) return;
-  if (coverage == Coverage::kNone && input::IsPolicyRole(document.role))
+  if (coverage == RulesApplied::kFull || result.answer.object.is_null()) return;
+  if (coverage == RulesApplied::kNone && input::IsPolicyRole(document.role))
     has_policy_without_schema_ = true;
-  if (coverage == Coverage::kNone && named_catalog_.empty())
+  if (coverage == RulesApplied::kNone && named_catalog_.empty())
     named_catalog_ =
         project::CatalogInComment(document.source.text(), document.api_version, document.kind);
-  ++(coverage == Coverage::kNone ? without_schema_ : partial_)[std::string(document.kind)];
+  ++(coverage == RulesApplied::kNone ? without_schema_ : partial_)[std::string(document.kind)];
 }
 
 // A kind without a schema that nearly is one of the others is probably misspelled.

@@ -22,8 +22,9 @@ base::Result<std::vector<std::string>> SchemaPlaces(std::string_view location,
                                                     std::string_view api_version,
                                                     std::string_view kind);
 
-// The URL of the catalogue that a `# yaml-language-server: $schema=URL` comment in the text of an
-// object names for its kind. Empty if there is none, or if it has another layout.
+// Looks in a manifest's text for a `# yaml-language-server: $schema=URL` comment about its kind,
+// and returns the base URL of that catalogue. Empty if there is no such comment, or if the URL does
+// not have a catalogue's layout.
 std::string CatalogInComment(std::string_view text, std::string_view api_version,
                              std::string_view kind);
 

@@ -233,9 +233,9 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
     std::vector<std::string> phrases;
     const auto add = [&, &chart = chart](const char* code, const char* start,
                                          const std::vector<std::string>& names,
-                                         std::vector<std::string> HoleReason::* texts) {
+                                         std::vector<std::string> UncheckedReason::* texts) {
       for (const std::string& name : names) {
-        HoleReason reason{Gap::kChartValues, code + name, start + name};
+        UncheckedReason reason{Gap::kChartValues, code + name, start + name};
         reason.*texts = {FileText(JoinPath(root, name))};
         found.AddUsedValues({JoinPath(root, name)});
         found.record().AddGap({std::move(reason), chart});
@@ -244,18 +244,18 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
     };
     IdleTemplates idle;
     if (!use.has_release) FindIdleTemplates(index.graph(), root, root, "", rendered, idle);
-    add("idle:", "no object from ", idle.whole, &HoleReason::verbatim);
-    add("partly-idle:", "no object from a part of ", idle.partly, &HoleReason::verbatim);
+    add("idle:", "no object from ", idle.whole, &UncheckedReason::verbatim);
+    add("partly-idle:", "no object from a part of ", idle.partly, &UncheckedReason::verbatim);
     const std::vector<std::string> unused = ValuesFilesOf(chart, loose, counts);
     add("values-file:", use.has_release ? "no release uses " : "not used: ", unused,
-        &HoleReason::unread);
+        &UncheckedReason::unread);
     std::vector<std::string> tools;
     for (const auto& [file, tool, configured, has_remote_chart] : installers) {
       if (!configured.contains(root) && !configured.contains(JoinPath(root, "../*"))) continue;
       if (!is_wanted(file)) continue;
       phrases.push_back("it gets values from " + tools.emplace_back(ShownPath(file)));
       const std::string code = "tool:" + fs::path(file).lexically_relative(root).string();
-      HoleReason reason{Gap::kChartValues, code, phrases.back(), {FileText(file)}};
+      UncheckedReason reason{Gap::kChartValues, code, phrases.back(), {FileText(file)}};
       if (tool != kShell) {
         const NamedValues named = ValuesNamedIn(index.graph(), file, reason.unread.front());
         named.AddTo(reason);

@@ -222,7 +222,7 @@ class OutsideSearch {
 
   // Whatever it deploys from another revision may differ from the resources.
   void RecordRevision(const input::Document& release, std::vector<ReleaseSource> sources) {
-    const std::vector<HoleReason> reasons = WhyOtherRevision(release, index_);
+    const std::vector<UncheckedReason> reasons = WhyOtherRevision(release, index_);
     if (reasons.empty()) return;
     for (ReleaseSource& source : sources) source.effects.changes_objects = true;
     if (AnyIn(missed_, sources)) found_.AddUncheckedRelease(release, InputUse::kResources, reasons);

@@ -1,10 +1,10 @@
 #ifndef PORTCULLIS_PROJECT_COVERAGE_REPAIRS_H_
 #define PORTCULLIS_PROJECT_COVERAGE_REPAIRS_H_
 
-// Tells whether a kustomization or release that the run does not build may set a field of a
-// manifest, so that an error in that field says nothing about what is deployed (docs/validate.md).
-// It follows a patch that gives a release patches of its own, to any depth. Nothing is read until
-// the first question. One thread.
+// Tells whether an invalid manifest may be completed before it is deployed. For example, a
+// Deployment in a base has no image, and an overlay that the run does not build patches one in
+// (docs/validate.md). Patches that add patches to a Flux or Argo CD release are followed too. Files
+// are read at the first call of Find. One thread.
 
 #include <deque>
 #include <map>
@@ -28,20 +28,21 @@ class Repairs {
   // The arguments are borrowed.
   Repairs(GitOpsIndex& index, const FoundFiles& found) : index_(index), found_(found) {}
 
-  // Call after the graph has grown.
+  // Call this after more kustomizations or releases have been read.
   void Invalidate() { is_loaded_ = false; }
-  // A chart that was rendered only with its defaults, and a file that gives it other values.
+  // Records that `file` has other values for a chart that was rendered only with its defaults.
   void AddValues(const std::string& chart, const std::string& file) {
     values_.emplace(chart, file);
   }
-  // What may repair the field, as messages show it; empty if nothing may.
+  // Returns the name of an overlay, release or values file that may set the field, for a message.
+  // Empty if there is none.
   std::string Find(const input::Document& object, const InvalidField& field);
 
  private:
   struct Overlay {
     std::string shown;  // its directory or file
     const Kustomization* kustomization;
-    // Both are empty if the run checks its result.
+    // `patches` and `members` are empty if the run builds this overlay and checks its output.
     std::vector<const PatchFields*> patches = {};
     std::set<std::string> members = {};  // that it, or one of its components, sets
   };

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_DISCOVERY_COMPUTED_NAMES_H_
 #define PORTCULLIS_PROJECT_DISCOVERY_COMPUTED_NAMES_H_
 
-// A tool may compute the name of a values file, as in `values/{{ .Environment.Name }}.yaml`.
-// Portcullis does not evaluate that, and takes it for every file that it could mean. One thread.
+// A tool such as Helmfile may compute the name of a values file, as in `values/{{ .Environment.Name
+// }}.yaml`. Portcullis does not evaluate the template. It treats the name as the pattern
+// `values/*.yaml`. One thread.
 
 #include <set>
 #include <string>
@@ -15,13 +16,13 @@
 
 namespace portcullis::project {
 
-// The text with a plain word in place of each action, variable and wildcard, so that it can be
-// split into words or parsed as YAML. Lines that hold nothing else are left out.
+// Replaces each `{{ }}` action, variable and wildcard with a placeholder word, so that the text can
+// be split into words or parsed as YAML. Drops the lines that hold only placeholders.
 std::string WithPlaceholders(std::string_view text);
-// The documents of a YAML template after that; none if it still cannot be parsed.
+// Parses the result of WithPlaceholders as YAML. Returns no documents if that fails.
 std::vector<input::Document> ReadWithPlaceholders(std::string_view text, base::Arena& arena);
 
-// The name with `*` for each action, variable, wildcard or such word.
+// Turns a file name into a pattern, with `*` for each action, variable, wildcard or placeholder.
 std::string PatternOfName(std::string_view name);
 inline bool IsComputed(std::string_view pattern) { return pattern.find('*') != pattern.npos; }
 
@@ -31,12 +32,13 @@ inline bool IsComputed(std::string_view pattern) { return pattern.find('*') != p
 std::set<std::string> ValuesFilesMatching(Graph& graph, const std::string& root,
                                           const std::string& directory, std::string pattern);
 
-// Those beside its Chart.yaml. Another tool may install the chart with any of them.
+// Returns the files beside the chart's Chart.yaml that have `values` in their names. Another tool
+// may install the chart with any of them.
 std::set<std::string> ValuesFilesInChart(const std::string& chart);
 
-// For HoleReason::possible. Each text begins with a document that names its file, from the
-// directory that all of them share. So they can move together, but dev and prod cannot swap their
-// values.
+// Returns the contents of the files for UncheckedReason::possible, each preceded by its path
+// relative to their common directory. So a baseline still matches if that directory moves, but not
+// if dev and prod swap their values.
 std::vector<std::string> TextsWithNames(const std::set<std::string>& files);
 
 }  // namespace portcullis::project

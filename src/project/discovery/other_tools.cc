@@ -419,7 +419,7 @@ NamedValues ValuesNamedIn(Graph& graph, const std::string& file, std::string_vie
   return named;
 }
 
-void NamedValues::AddTo(HoleReason& reason) const {
+void NamedValues::AddTo(UncheckedReason& reason) const {
   reason.possible = TextsWithNames(all);
   reason.old.possible = TextsWithNames(by_extension);
 }

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_DISCOVERY_OTHER_TOOLS_H_
 #define PORTCULLIS_PROJECT_DISCOVERY_OTHER_TOOLS_H_
 
-// Files with which other tools deploy what Portcullis does not render. One table recognises them by
-// their standard names or by their keys (docs/repository.md). Paths are absolute. One thread.
+// Recognises the files of deployment tools that Portcullis does not run, such as Helmfile, Fleet
+// and shell scripts, by their standard names or their keys (docs/repository.md). Paths are
+// absolute. One thread.
 
 #include <optional>
 #include <set>
@@ -18,8 +19,10 @@ namespace portcullis::project {
 
 struct ToolFile {
   std::string file;
-  std::string_view tool = {};             // empty: it is of none in the table
-  std::set<std::string> configured = {};  // the charts that it may give values: DIR or PARENT/*
+  // The tool's name; empty if the file belongs to no known tool.
+  std::string_view tool = {};
+  // The local charts to which it may pass values, each as DIR or PARENT/*.
+  std::set<std::string> configured = {};
   bool has_remote_chart = false;
 };
 
@@ -30,15 +33,16 @@ inline constexpr std::string_view kUpdatecli = "Updatecli";
 
 ToolFile ReadToolFile(const std::string& file, std::string_view text);
 
-// Those at or below a path that install a chart. Without `with_yaml`, only those that a search for
-// manifests does not find.
+// Returns the tool files at or below `path` that install a Helm chart. Without `with_yaml`, it
+// skips YAML, JSON and template files, which the search for manifests finds anyway.
 std::vector<ToolFile> ChartInstallersIn(const std::string& path, bool with_yaml,
                                         SearchFilter& filter);
 
-// The files that the file of such a tool names, which are usually Helm values.
+// The files that a tool file refers to, which are usually Helm values. Each set includes the one
+// before it.
 struct NamedValues {
-  // Makes a baseline cover them all.
-  void AddTo(HoleReason& reason) const;
+  // Adds their contents to `reason`, so that its baseline entry stops matching when one changes.
+  void AddTo(UncheckedReason& reason) const;
 
   std::set<std::string> literal;  // YAML and JSON files and templates
   // Also those that a computed name may mean, or that a template among them names.
@@ -48,8 +52,9 @@ struct NamedValues {
 };
 NamedValues ValuesNamedIn(Graph& graph, const std::string& file, std::string_view text);
 
-// Whether a template or a Jsonnet or CUE program has the fields of an object. Such files also
-// configure much else, such as dashboards and hosts.
+// Whether a template or a Jsonnet or CUE program may produce Kubernetes objects: it has the keys
+// `apiVersion` and `kind`, or imports k.libsonnet. Many such files only configure dashboards or
+// hosts.
 bool MayGiveManifests(std::string_view text);
 
 }  // namespace portcullis::project

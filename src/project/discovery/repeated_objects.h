@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_DISCOVERY_REPEATED_OBJECTS_H_
 #define PORTCULLIS_PROJECT_DISCOVERY_REPEATED_OBJECTS_H_
 
-// Objects that one build or one chart defines twice (docs/validate.md). One thread.
+// Finds objects that one Kustomize build or one Helm chart defines twice (docs/validate.md). One
+// thread.
 
 #include <optional>
 #include <span>
@@ -15,19 +16,20 @@
 
 namespace portcullis::project {
 
-// The first repeated object of each kustomization. A base that changes its objects is looked into
-// only by itself, because it may rename them. `directories` are absolute.
+// Returns an error for the first duplicate in each kustomization. A base that changes its objects
+// may rename them, so they are compared only with each other. `directories` are absolute.
 base::ErrorList RepeatsInKustomizations(std::span<const std::string> directories, Graph& graph,
                                         RepositoryFiles& files);
 
-// The same for a directory that Flux builds, where a file that is no manifest is a mistake too.
+// Returns the first duplicate in a directory that Flux builds, or the first YAML file there that is
+// not a manifest.
 std::optional<base::Error> MistakeInFluxPath(const std::string& directory, Graph& graph,
                                              RepositoryFiles& files);
 
-// The repeated objects in what a chart gives for one release.
+// Returns an error for each duplicate in the output of one `helm template` run.
 base::ErrorList RepeatsInChart(std::vector<input::InputFile> files);
-// The same for each chart in the piped output of `helm template`. That may hold several runs, so
-// only objects from different templates count.
+// Returns the duplicates of each chart in piped Helm output. The pipe may hold several runs of one
+// chart, so two objects count only if they come from different templates.
 base::ErrorList RepeatsInPipedCharts(const input::InputFile& pipe);
 
 }  // namespace portcullis::project

@@ -7,9 +7,9 @@
 
 namespace portcullis::project {
 
-bool InputRecord::AddGap(const Hole& hole) {
-  gaps_[static_cast<std::size_t>(hole.reason.gap)] = true;
-  return observer_ && observer_(hole);
+bool InputRecord::AddGap(const UncheckedInput& unchecked) {
+  gaps_[static_cast<std::size_t>(unchecked.reason.gap)] = true;
+  return observer_ && observer_(unchecked);
 }
 
 void InputRecord::Add(InputUse use, std::string_view file, InputState state,

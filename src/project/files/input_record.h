@@ -70,11 +70,12 @@ inline constexpr std::array<std::string_view, 11> kGapNames = {
     "missing-schemas", "missing-rules", "encrypted", "variables",    "kustomizations", "templates",
     "remote-charts",   "releases",      "bases",     "chart-values", "revisions"};
 
-// Where baselines before version 4 recorded a hole differently. Only baseline/legacy uses this.
+// How baseline formats before version 4 recorded an unchecked input, where that differs from today.
+// Only baseline/legacy uses this.
 struct OldRecord {
-  // What the first release of version 3 had in place of HoleReason::unread.
+  // What the first Portcullis release with format 3 hashed instead of UncheckedReason::unread.
   std::optional<std::vector<std::string>> unread = {};
-  // What its last release had in place of HoleReason::possible.
+  // What the last release with format 3 hashed instead of UncheckedReason::possible.
   std::optional<std::vector<std::string>> possible = {};
   // If these are set, the entry named this chart or directory with this code, and no release.
   std::string source = {};
@@ -82,13 +83,15 @@ struct OldRecord {
   bool is_unnoticed = false;  // there was no entry at all
 };
 
-struct HoleReason {
+// Why an input was not checked, and the content that its baseline entry depends on.
+struct UncheckedReason {
   Gap gap;
-  // Baselines store it, so it never changes, and holds no path from the working directory.
+  // A short name for the reason, such as "template". Baselines store it, so it must never change,
+  // and must not depend on the working directory.
   std::string code;
   std::string text;  // for people
-  // The values, patches or templates that nothing has checked, as texts. A baseline accepts the
-  // hole only while they stay as they are.
+  // The values, patches or templates that nothing has checked, as texts. The baseline entry stops
+  // matching when they change, apart from versions and numbers of replicas.
   std::vector<std::string> unread = {};
   std::vector<std::string> verbatim = {};  // more such texts, which count as they are written
   // The texts of further files that may give it values, such as those that a computed name may
@@ -96,14 +99,14 @@ struct HoleReason {
   std::optional<std::vector<std::string>> possible = {};
   // A chart or directory that was not built. All its files count as they are written.
   std::string unbuilt = {};
-  // Set if the hole is an error unless a baseline accepts it. Its class is then `invalid`.
+  // Set if the input is an error unless a baseline accepts it. Its class is then `invalid`.
   std::optional<base::Error> error = {};
   OldRecord old = {};
 };
 
-// One thing that was not checked.
-struct Hole {
-  HoleReason reason;
+// A file, chart, release or object that the run could not check.
+struct UncheckedInput {
+  UncheckedReason reason;
   std::string_view file;
   std::string object = {};                    // Kind/namespace/name
   doc::Value unread = {};                     // the object, if nothing has looked at its fields
@@ -112,15 +115,22 @@ struct Hole {
   bool is_in_object = false;
 };
 
+// Former names, which a few of the oldest files still use. Elsewhere a hole is a `{{ }}`
+// placeholder.
+using Hole = UncheckedInput;
+using HoleReason = UncheckedReason;
+
 class InputRecord {
  public:
   // The file must have a state by the end of the run.
   void Expect(InputUse use, std::string_view file) { EntriesOf(use, file); }
-  // For kUnchecked, the caller also tells each hole with AddGap.
+  // For kUnchecked, the caller must also call AddGap for each reason.
   void Add(InputUse use, std::string_view file, InputState state, std::string_view reason = {});
-  // Returns what the observer returns, which is whether a baseline accepts the hole.
-  bool AddGap(const Hole& hole);
-  void Observe(std::function<bool(const Hole&)> observer) { observer_ = std::move(observer); }
+  // Passes the input to the function given to Observe. Returns whether a baseline accepts it.
+  bool AddGap(const UncheckedInput& unchecked);
+  void Observe(std::function<bool(const UncheckedInput&)> observer) {
+    observer_ = std::move(observer);
+  }
   bool Has(Gap gap) const { return gaps_[static_cast<std::size_t>(gap)]; }
 
   std::size_t Count(InputState state) const;
@@ -141,7 +151,7 @@ class InputRecord {
 
   std::array<std::unordered_map<std::string, std::vector<Entry>>, 3> files_;  // by InputUse
   std::array<bool, kGapNames.size()> gaps_ = {};
-  std::function<bool(const Hole&)> observer_;
+  std::function<bool(const UncheckedInput&)> observer_;
 };
 
 }  // namespace portcullis::project

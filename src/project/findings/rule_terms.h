@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_FINDINGS_RULE_TERMS_H_
 #define PORTCULLIS_PROJECT_FINDINGS_RULE_TERMS_H_
 
-// The field names and constants that appear in the text of a rule, in any policy language. They
-// guide the experiments that find out what a verdict depends on. Immutable after construction.
+// Collects the field names and constants in the text of a rule, in any policy language. Callers put
+// these constants into an object and evaluate the rule again, to learn which fields its verdict
+// depends on. Immutable after construction.
 
 #include <span>
 #include <string>

@@ -29,7 +29,7 @@
 
 namespace portcullis::project {
 
-// Every field is below the empty path.
+// Whether `path` is the field `parent` or lies inside it. Always true for an empty `parent`.
 bool IsFieldAtOrBelow(std::string_view path, std::string_view parent);
 
 struct CheckResult {

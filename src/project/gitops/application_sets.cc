@@ -321,7 +321,7 @@ std::vector<input::Document> ExpandRelease(const input::Document& release, GitOp
   return std::move(applications).value();
 }
 
-void NameApplication(const input::Document& application, HoleReason& reason) {
+void NameApplication(const input::Document& application, UncheckedReason& reason) {
   reason.code.append(" in ").append(application.name());
   reason.text.insert(0, "in its Application " + std::string(application.name()) + ", ");
 }

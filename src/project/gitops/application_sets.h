@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_APPLICATION_SETS_H_
 #define PORTCULLIS_PROJECT_GITOPS_APPLICATION_SETS_H_
 
-// The Applications that an Argo CD ApplicationSet generates, where the checkout alone decides that:
-// with the generators `list`, `git` and `matrix`, and a template of plain parameters
+// Expands an Argo CD ApplicationSet into its Applications, without a cluster. It supports the
+// generators `list`, `git` and `matrix`, and templates that only insert parameters
 // (docs/gitops.md). One thread.
 
 #include <vector>
@@ -15,17 +15,19 @@
 
 namespace portcullis::project {
 
-// Each Application has the file and place of the set, and lives in `arena`. The message of an error
-// says why the set is unchecked.
+// Each Application has the file and line of the ApplicationSet, and lives in `arena`. An error says
+// why the ApplicationSet cannot be expanded.
 base::Result<std::vector<input::Document>> ApplicationsOf(const input::Document& set,
                                                           GitOpsIndex& index, base::Arena& arena);
 
-// The Applications of an ApplicationSet that can be expanded. Any other release stands for itself.
+// Returns the Applications of an ApplicationSet that can be expanded. For any other release, it
+// returns that release.
 std::vector<input::Document> ExpandRelease(const input::Document& release, GitOpsIndex& index,
                                            base::Arena& arena);
 
-// Turns a reason about a generated Application into one about its set.
-void NameApplication(const input::Document& application, HoleReason& reason);
+// Adds the name of a generated Application to `reason`, so that it can be reported for the
+// ApplicationSet: "in its Application web, ...".
+void NameApplication(const input::Document& application, UncheckedReason& reason);
 
 }  // namespace portcullis::project
 

@@ -221,7 +221,7 @@ class PreparedChart {
   }
 
   // Those objects are not checked, because the cluster may well lack the APIs.
-  std::vector<HoleReason> WhatOtherApisAdd(const std::vector<RenderedText>& texts) {
+  std::vector<UncheckedReason> WhatOtherApisAdd(const std::vector<RenderedText>& texts) {
     const std::vector<std::string> unknown = UnknownApis();
     if (unknown.empty()) return {};
     const auto more = RenderWithApis(unknown);

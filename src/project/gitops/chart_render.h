@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_CHART_RENDER_H_
 #define PORTCULLIS_PROJECT_GITOPS_CHART_RENDER_H_
 
-// All that one planned chart deploys: with its dependencies, values and post-renderers, when it is
-// installed and when it is upgraded. Thread-safe.
+// Renders the Helm chart of a Flux or Argo CD release, with its dependencies, values and
+// post-renderers. The result covers both an installation and an upgrade. Thread-safe.
 
 #include <string>
 
@@ -13,8 +13,8 @@
 
 namespace portcullis::project {
 
-// The texts are named after `shown`. The error is kRefused if Helm rejects the chart or its values.
-// With `may_lack_apis`, the cluster may serve more than the chart's options list.
+// `shown` is the chart's name in results. The error is kRefused if Helm rejects the chart or its
+// values. Set `may_lack_apis` if the cluster may serve APIs that `chart.options` does not list.
 base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::string& shown,
                                            bool may_lack_apis, ChartStore& store);
 

@@ -16,14 +16,14 @@ namespace portcullis::project {
 
 class FluxValues {
  public:
-  // `values` is the field of that name, and is borrowed.
+  // `values` is the HelmRelease's `spec.values`, and is borrowed.
   explicit FluxValues(const doc::Value& values)
       : inline_(values.is_map() ? values : doc::Value::EmptyMap()) {}
 
-  // Applies an entry of `valuesFrom`, whose source holds `text`. False if Flux would not take it
-  // as one value or one map of values.
+  // Merges one entry of `valuesFrom`. `text` is the data in its ConfigMap or Secret. Returns false
+  // if Flux would not read that as one value or one map of values.
   bool Add(const doc::Value& reference, std::string_view text);
-  // Appends the result to what Helm is given.
+  // Adds the merged values to the options for `helm template`.
   void AddTo(HelmOptions& options);
 
  private:

@@ -19,12 +19,12 @@
 
 namespace portcullis::project {
 
-// Identifies a release among the inputs.
+// A key for a release that is unique in the run: its file, namespace and name.
 std::string ReleaseId(const input::Document& release);
-// Its directory is absolute.
+// Returns the release's name, and the absolute directory that defines it.
 Deployer DeployerOf(const input::Document& release);
 
-// The object with the variables of the scope, except those that come from Secrets.
+// Substitutes the variables of `scope` in the object, except those that come from Secrets.
 doc::Value WithoutSecretVariables(const doc::Value& written, VariableScope scope,
                                   base::Arena& arena);
 
@@ -36,7 +36,7 @@ class FluxVariables {
   // The object as each Kustomization deploys it; empty if it has no variables.
   std::vector<Substituted> Variants(const input::Document& document, base::Arena& arena);
 
-  // The same, but with one variant for each Kustomization, also if their results are equal.
+  // Like Variants, but returns one variant for each Kustomization, even if some are equal.
   std::vector<Substituted> VariantsByScope(const input::Document& document, base::Arena& arena);
 
   // Whether a Kustomization applies the objects of this file or rendered output.
@@ -44,10 +44,11 @@ class FluxVariables {
 
   // Call after the index has changed.
   void Invalidate() { is_loaded_ = false; }
-  // Flux does not substitute in Helm output, but unknown variables may reach it through values.
+  // Marks the rendered input `name` as Helm output, in which Flux substitutes nothing. `unknown`
+  // are the variables without a value in the HelmRelease's values, which the chart may have copied.
   void AddHelmOutput(const std::string& name, std::span<const UnknownField> unknown);
 
-  // Only the variables of these Kustomizations (see ReleaseId) apply to the output of this name.
+  // Restricts the rendered input `name` to the variables of these Kustomizations, each a ReleaseId.
   void SetOwners(const std::string& name, std::set<std::string> owners) {
     owners_[name] = std::move(owners);
   }

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_GITOPS_INDEX_H_
 #define PORTCULLIS_PROJECT_GITOPS_GITOPS_INDEX_H_
 
-// The releases of the graph, and the objects and directories that they refer to: among the inputs
-// first, then in the rest of their git repository. A file is parsed when it is first needed, and
-// kept. One thread.
+// An index of a repository's Flux and Argo CD releases (releases.h), and of the ConfigMaps,
+// Secrets, sources and directories that they refer to. A lookup tries the inputs first, and then
+// the rest of their git repository. Each file is parsed once, when it is first needed. One thread.
 
 #include <cstddef>
 #include <functional>
@@ -31,7 +31,7 @@ doc::Value MergeValues(const doc::Value& under, const doc::Value& over, base::Ar
 // The entries of a ConfigMap or Secret. Encrypted entries have no value.
 std::map<std::string, std::optional<std::string>> DataOf(const doc::Value& object);
 
-// Whether the text names a group of Flux or Argo CD. That only saves parsing.
+// A quick test before parsing: whether the file mentions an API group of Flux or Argo CD.
 bool MayHoldGitOps(const input::InputFile& file);
 
 class GitOpsIndex {
@@ -45,23 +45,26 @@ class GitOpsIndex {
   GitOpsIndex(Graph& graph, const SearchOptions& options)
       : files_(options), options_(options), graph_(graph) {}
 
-  // Command-line arguments with policies or resources. The rest of a repository is outside.
+  // Registers the paths of policies or resources from the command line. All other files count as
+  // outside the inputs.
   void AddArguments(std::span<const std::string> arguments);
 
-  // Invalidates the results of earlier calls, except for the values in them.
+  // Adds files to the index. This invalidates the Objects that earlier calls have returned, but not
+  // the doc::Values in them.
   void AddInputs(std::span<const input::InputFile> files);
 
   // Removes the inputs that were added last. Their directories still count for HasInputIn.
   void RemoveInputs(std::size_t count);
 
-  // The Flux and Argo CD objects of one file, or else its ConfigMaps and Secrets.
+  // Returns the Flux and Argo CD objects of one file. With `are_data`, it returns the file's
+  // ConfigMaps and Secrets instead.
   const std::vector<Object>& ObjectsIn(const input::InputFile& file, bool is_input = true,
                                        bool are_data = false);
   const std::vector<Object>& OfKind(std::string_view kind);
   std::vector<const Object*> Named(std::string_view kind, std::string_view name);
-  // Those that deploy a path or a chart.
+  // The objects that deploy a directory or a chart.
   const std::vector<Object>& Releases();
-  // Those that may deploy the absolute path, as they are written.
+  // The releases that may deploy this absolute path, ignoring any patches to those releases.
   std::vector<const Object*> DeployersOf(const std::string& path);
   // The object that `from` refers to; of several, the one nearest to its file. Null if there
   // is none, if equally near ones have different data, or if an outside patch changes the data.
@@ -71,7 +74,7 @@ class GitOpsIndex {
 
   // The Flux and Argo CD objects outside the inputs, as written. Helm templates are left out.
   const std::vector<Object>& OutsideObjects(const std::string& repository);
-  // Whether a file that those were read from could not be parsed completely.
+  // Whether OutsideObjects could not parse all of this file.
   bool HasErrors(const std::string& file) const { return with_errors_.contains(file); }
   // How kustomizations and releases outside the inputs may change the object.
   std::vector<OutsideChange> ChangesTo(const input::Document& object,
@@ -81,12 +84,12 @@ class GitOpsIndex {
   // `from` (an empty URL is assumed to be). Empty if there is no such directory.
   std::string LocalDirectory(const input::Document& from, std::string_view url,
                              std::string_view path);
-  // The same for a Flux `sourceRef`.
+  // Like LocalDirectory, for the repository that a Flux `sourceRef` names.
   std::string FluxDirectory(const input::Document& from, const doc::Value& source,
                             std::string_view path);
   // Whether a remote of the object's repository has the owner and the name in the URL.
   bool IsOwnUrl(const input::Document& from, std::string_view url);
-  // That of the repository which holds the object.
+  // The working tree of the git repository that holds the object.
   const WorkingTree& WorkingTreeOf(const input::Document& object);
   // Whether any input lies in this absolute directory.
   bool HasInputIn(const std::string& directory);
@@ -130,9 +133,11 @@ class GitOpsIndex {
     std::vector<Object> objects;
     std::map<std::string, std::vector<const Object*>> by_name;
   };
-  std::map<std::string, Kind, std::less<>> kinds_;      // the empty kind has the releases
-  Roots deployed_{graph_};                              // numbered as those
-  std::size_t followed_ = 0;                            // how many of them it has
+  std::map<std::string, Kind, std::less<>> kinds_;  // the empty kind has the releases
+  // The paths that each release deploys, by its index in Releases().
+  Roots deployed_{graph_};
+  // How many releases have been added to `deployed_`.
+  std::size_t followed_ = 0;
   std::map<std::string, std::vector<Object>> outside_;  // by repository
   std::map<std::string, OutsidePatches> patches_;       // by repository
 };

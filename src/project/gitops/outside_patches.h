@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_OUTSIDE_PATCHES_H_
 #define PORTCULLIS_PROJECT_GITOPS_OUTSIDE_PATCHES_H_
 
-// The patches that a run does not apply, because their kustomization or release is outside the
-// inputs. They tell whether a release, or the data that it reads, deploys as written. One thread.
+// Collects the patches of kustomizations and releases that are outside the inputs, which the run
+// therefore does not apply. For example, the run checks a HelmRelease in apps/, and an overlay in
+// clusters/prod/ changes its values. One thread.
 
 #include <cstdint>
 #include <set>
@@ -16,7 +17,7 @@
 
 namespace portcullis::project {
 
-// A field of an object that may deploy with another value.
+// A field that such a patch may change.
 struct OutsideChange {
   PatchedField field;
   std::string file;  // of the kustomization or release, absolute
@@ -34,10 +35,12 @@ class OutsidePatches {
   explicit OutsidePatches(Graph& graph) : graph_(graph), roots_(graph), patch_files_(graph) {}
 
   void AddKustomization(const std::string& file);
-  // A release in `file` that deploys `directory` with `edits` (overlay.h).
+  // Adds a release from `file` that deploys `directory`. `edits` are its patches and other changes,
+  // as a kustomization in JSON.
   void AddRelease(const std::string& file, const std::string& directory, const std::string& edits);
-  // The patches with which a Flux Kustomization or an Application deploys `directory` once it has
-  // `changes`. Returns whether any of them is new.
+  // `changes` are patches to `parent`, a Flux Kustomization or an Application that deploys
+  // `directory`. They may give it patches of its own, which this adds. Returns whether any of those
+  // is new.
   bool AddNested(const input::Document& parent, const std::string& directory,
                  std::span<const OutsideChange> changes);
 

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_REFERENCED_OBJECTS_H_
 #define PORTCULLIS_PROJECT_GITOPS_REFERENCED_OBJECTS_H_
 
-// The objects that one release reads, as Flux deploys them: with its variables substituted. An
-// object that several Kustomizations deploy has several forms, and the release is planned once for
-// each combination of forms.
+// Substitutes Flux variables in the objects that a release refers to, such as a ConfigMap with Helm
+// values. If a dev and a prod Kustomization both deploy that ConfigMap, it has two forms. The
+// caller plans the release once for each combination of forms:
 //
 //   do {
 //     Plan(objects.AsDeployed(values), objects.AsDeployed(chart_source));
@@ -26,7 +26,7 @@ class ReferencedObjects {
   ReferencedObjects(FluxVariables* variables, const VariableScope* scope)
       : variables_(variables), release_scope_(scope), scopes_{scope} {}
 
-  // The result lives as long as this.
+  // Returns the object's form in the current combination. It lives as long as this instance.
   Substituted AsDeployed(const input::Document& object);
   // Moves on to the next combination. False if there is none.
   bool NextForm();
@@ -39,7 +39,8 @@ class ReferencedObjects {
 
   FluxVariables* variables_;
   const VariableScope* release_scope_;
-  // Those of this combination. What one Kustomization deploys is only combined with itself.
+  // The variable scopes of the current combination. Two objects that the same Kustomization deploys
+  // always get that Kustomization's variables together.
   std::vector<const VariableScope*> scopes_;
   std::vector<Choice> choices_;  // in the order in which the objects are asked for
   std::size_t next_choice_ = 0;

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_FIELDS_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASE_FIELDS_H_
 
-// Every field of a Flux or Argo CD release is either modelled, or known not to change the objects
-// that the release deploys. Any other field makes the release unchecked (docs/gitops.md). Pure
-// functions.
+// Lists the fields of Flux and Argo CD releases that Portcullis knows. A known field is either
+// modelled, which means that rendering applies it, or irrelevant to the deployed objects, like
+// `spec.interval`. Any other field makes the release unchecked (docs/gitops.md). Pure functions.
 
 #include <string>
 #include <string_view>
@@ -18,12 +18,13 @@ namespace portcullis::project {
 // `spec.source.plugin`. Empty if there is none, or if the kind has no list of fields.
 std::string UnmodelledField(const doc::Value& object);
 
-// Whether the kind has a list of fields, and a patch at this JSON pointer may change what it
-// deploys.
+// Whether a patch at this JSON pointer may change what an object of this kind deploys. False for a
+// kind whose fields are not listed here.
 bool IsRelevantField(std::string_view kind, std::string_view pointer);
 
-// The edits are the fields with which Flux and Argo CD change manifests as those of a
-// kustomization, in JSON (render/overlay.h). They are empty if nothing is changed.
+// A release can change its manifests, for example with `patches` or `images`. The functions named
+// Edits translate those fields into a kustomization in JSON, for render/overlay.h. The result is
+// empty if the release changes nothing.
 //
 // `spec` is that of a Flux Kustomization, or a post-renderer's `kustomize`.
 std::string FluxEdits(const doc::Value& spec);

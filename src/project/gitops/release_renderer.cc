@@ -324,10 +324,11 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
   }
   build.run = [this, shown, is_excluded, planned = std::move(chart)]() -> Texts {
     if (is_excluded) {
-      const HoleReason reason{.gap = Gap::kRemoteChart,
-                              .code = "unrendered:excluded",
-                              .text = "its chart was not fetched, because --exclude names its file",
-                              .old = {.is_unnoticed = true}};
+      const UncheckedReason reason{
+          .gap = Gap::kRemoteChart,
+          .code = "unrendered:excluded",
+          .text = "its chart was not fetched, because --exclude names its file",
+          .old = {.is_unnoticed = true}};
       return Rendering{.texts = {}, .unchecked = {reason}, .lacks_dependency = true};
     }
     ReleasePlan::Chart complete = planned;

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_RENDERER_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASE_RENDERER_H_
 
-// Replaces the sources of a repository with what its Flux and Argo CD objects deploy. A release can
-// create or patch other releases, so rendering repeats until the result is stable; each distinct
-// build runs only once. One thread.
+// Renders the charts and kustomizations that a repository's Flux and Argo CD releases deploy, and
+// puts the output in place of their source files. A release can create or patch other releases, so
+// rendering repeats until the result is stable. Each distinct build runs only once. One thread.
 
 #include <cstdint>
 #include <functional>
@@ -64,7 +64,7 @@ class ReleaseRenderer {
   // A chart or path that may deploy more than was rendered.
   struct Unchecked {
     std::string source;  // as shown to the user
-    HoleReason reason;
+    UncheckedReason reason;
     input::Document release = {};  // has no kind if no release deploys the source
   };
   struct Output {
@@ -76,14 +76,16 @@ class ReleaseRenderer {
     base::ErrorList errors;                                    // apart from those in `unchecked`
     std::vector<Unchecked> unchecked;
   };
-  // Builds the kustomizations of `sorted`. Its charts get their default values, unless a release
-  // installs them. `written` are the files before they were sorted. Adds the output to the index.
+  // Builds the kustomizations and renders the charts that `sorted` lists, and adds the output to
+  // the index. A chart that no release installs gets its default values. `written` are all found
+  // files, before FoundFiles has sorted out the parts of charts and kustomizations.
   Output Run(std::vector<input::InputFile> files, std::span<const input::InputFile> written,
              const FoundFiles::Sorted& sorted);
 
  private:
   using Texts = base::Result<Rendering>;
-  // What asks for a build. Both documents are empty for a chart that no release installs.
+  // The release for which a build runs. Both documents are empty for a chart that no release
+  // installs.
   struct Release {
     input::Document declared;   // as the repository has it
     input::Document expanded;   // the same, or an Application that this set generates
@@ -109,7 +111,7 @@ class ReleaseRenderer {
     std::vector<Release> releases = {};
     std::vector<Deployer> deployers = {};
   };
-  // What the releases among the current files ask for.
+  // One pass of rendering: the builds that the releases known so far need.
   struct Round {
     std::map<std::string, Build> builds;                     // by all that the output depends on
     std::map<std::string, std::vector<Deployer>> deployers;  // of each source, built or not
@@ -143,7 +145,7 @@ class ReleaseRenderer {
 
   // These are in unrendered_releases.cc.
   void AddUnrendered(const Round& round, Output& output);
-  void AddUnchecked(const Build& build, const HoleReason& cause, Output& output);
+  void AddUnchecked(const Build& build, const UncheckedReason& cause, Output& output);
   void AddFailure(const Build& build, base::Error error, Output& output);
 
   const SearchOptions& options_;

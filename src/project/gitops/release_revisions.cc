@@ -141,7 +141,7 @@ bool HasVariable(std::string_view path) {
 
 }  // namespace
 
-std::vector<HoleReason> WhyOtherRevision(const input::Document& release, GitOpsIndex& index) {
+std::vector<UncheckedReason> WhyOtherRevision(const input::Document& release, GitOpsIndex& index) {
   for (const GitPath& one : GitPathFinder(release, index).Find()) {
     if (index.LocalDirectory(release, one.url, HasVariable(one.path) ? "." : one.path).empty())
       continue;

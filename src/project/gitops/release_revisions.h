@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_REVISIONS_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASE_REVISIONS_H_
 
-// Releases that take from this repository what the working tree does not have: another revision, or
-// a path that does not exist. One thread.
+// Finds Flux and Argo CD releases that point at this git repository, but at a revision that is not
+// checked out, or at a path that does not exist. One thread.
 
 #include <optional>
 #include <set>
@@ -14,8 +14,9 @@
 
 namespace portcullis::project {
 
-// Why the working tree is not what the release deploys; empty if it is.
-std::vector<HoleReason> WhyOtherRevision(const input::Document& release, GitOpsIndex& index);
+// Returns a reason for each source of the release that names another branch, tag or commit than the
+// working tree has.
+std::vector<UncheckedReason> WhyOtherRevision(const input::Document& release, GitOpsIndex& index);
 
 struct MissingPath {
   doc::Path field;
@@ -26,8 +27,9 @@ class MissingPaths {
  public:
   explicit MissingPaths(GitOpsIndex& index) : index_(index) {}
 
-  // Only those of a source that is certainly this repository: it has the URL of a remote, or
-  // another release takes a directory from it that exists here.
+  // Returns the release's paths that do not exist. It looks only at sources that are certainly this
+  // repository: the URL is that of a git remote, or another release uses the source with a
+  // directory that exists here.
   std::vector<MissingPath> Of(const input::Document& release);
 
  private:

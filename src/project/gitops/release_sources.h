@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_SOURCES_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASE_SOURCES_H_
 
-// The paths of its own repository that a release may deploy, and what it does to them. Unlike a
-// plan (releases.h) this reads no manifests, and it also covers releases that are templates or
-// that something patches, by assuming the widest meaning. One thread.
+// Estimates which paths of this repository a Flux or Argo CD release may deploy, and how it changes
+// them. Unlike PlanRelease, it reads no manifests. It also works for a release that is templated or
+// patched, by including every path that the release could mean. One thread.
 
 #include <compare>
 #include <span>
@@ -17,7 +17,7 @@
 
 namespace portcullis::project {
 
-// What a release does to its manifests and the run does not.
+// The changes that a release makes to its manifests, and that the run does not apply.
 struct ReleaseEffects {
   bool changes_objects = false;
   bool sets_namespace = false;  // of objects that have none
@@ -32,7 +32,8 @@ struct ReleaseSource {
   ReleaseEffects effects;
 };
 
-// `inherited` adds to the effects of every source.
+// Returns the paths that the release may deploy. `changes` are patches to the release itself.
+// `inherited` is added to the effects of every path.
 std::vector<ReleaseSource> SourcesOf(const input::Document& release,
                                      std::span<const OutsideChange> changes,
                                      ReleaseEffects inherited, GitOpsIndex& index);
@@ -42,12 +43,13 @@ std::vector<ReleaseSource> SourcesOf(const input::Document& release,
 std::vector<std::string> FluxDirectoriesOf(const input::Document& release, const doc::Value& spec,
                                            GitOpsIndex& index);
 
-// The directories that a Flux Kustomization or an Application deploys with edits (overlay.h), each
-// with its edits.
+// Returns each directory that a Flux Kustomization or an Application changes while deploying it,
+// paired with those changes as a kustomization in JSON.
 std::vector<std::pair<std::string, std::string>> EditsOf(const input::Document& release,
                                                          GitOpsIndex& index);
 
-// For a Helm template of releases, or other text that cannot be parsed. `from` names its file.
+// Like SourcesOf, for releases in a text that cannot be parsed, such as a Helm template. `from`
+// names the text's file.
 std::vector<ReleaseSource> SourcesOfTemplate(const input::Document& from, std::string_view text,
                                              GitOpsIndex& index);
 

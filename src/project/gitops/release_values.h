@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_VALUES_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASE_VALUES_H_
 
-// All that a repository says about what a release deploys, for a release that cannot be rendered. A
-// baseline keeps a digest of it, so that accepting the release does not accept its later values.
-// One thread.
+// Collects the settings and Helm values of a Flux or Argo CD release that cannot be rendered. A
+// baseline stores their digest, so its entry for the release stops matching when they change. One
+// thread.
 
 #include <optional>
 #include <set>
@@ -18,8 +18,8 @@
 namespace portcullis::project {
 
 struct ReleaseValues {
-  // Makes them what a baseline covers of the hole.
-  void AddTo(HoleReason& reason) const {
+  // Copies the texts into `reason`, from which the baseline computes the digest.
+  void AddTo(UncheckedReason& reason) const {
     reason.unread = texts;
     reason.old.unread = former;
     reason.possible = possible;
@@ -33,9 +33,11 @@ struct ReleaseValues {
   // its chart; the URL of that chart; and the ConfigMaps, files, components and variables that it
   // takes values from. Nothing in them comes from a Secret.
   std::vector<std::string> texts;
-  std::vector<std::string> former;                   // see OldRecord::unread
-  std::optional<std::vector<std::string>> possible;  // see HoleReason
-  std::set<std::string> files;                       // of its values and parameters; absolute
+  // What the first Portcullis release with baseline format 3 collected instead of `texts`.
+  std::vector<std::string> former;
+  // The contents of further files that may hold values, such as those that match a templated name.
+  std::optional<std::vector<std::string>> possible;
+  std::set<std::string> files;  // of its values and parameters; absolute
 };
 
 ReleaseValues ValuesOf(const input::Document& release, GitOpsIndex& index,

@@ -535,8 +535,8 @@ ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index,
     }
     ReleasePlan other = ReleasePlanner(release, index, objects).Plan();
     std::ranges::move(other.charts, std::back_inserter(plan.charts));
-    for (HoleReason& reason : other.unchecked) {
-      if (std::ranges::count(plan.unchecked, reason.code, &HoleReason::code) == 0)
+    for (UncheckedReason& reason : other.unchecked) {
+      if (std::ranges::count(plan.unchecked, reason.code, &UncheckedReason::code) == 0)
         plan.unchecked.push_back(std::move(reason));
     }
   }

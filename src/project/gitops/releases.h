@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASES_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASES_H_
 
-// Objects that make a GitOps controller deploy other objects: Flux HelmReleases and Kustomizations,
-// Argo CD Applications and ApplicationSets (docs/gitops.md). One thread.
+// A release is an object that makes a GitOps controller deploy other objects: a Flux HelmRelease or
+// Kustomization, or an Argo CD Application or ApplicationSet (docs/gitops.md). PlanRelease works
+// out which charts and directories must be rendered for one. One thread.
 
 #include <optional>
 #include <set>
@@ -24,7 +25,8 @@ struct ReleasePlan {
   struct Chart {
     std::string directory;  // absolute; empty for a remote chart
     HelmOptions options;    // values files that are not absolute lie in the remote chart
-    std::vector<std::string> post_renderers = {};  // see overlay.h
+    // Each post-renderer, as a kustomization in JSON.
+    std::vector<std::string> post_renderers = {};
     bool post_renders_hooks = false;
     std::string ns = {};  // for objects that have none
     ChartReference remote = {};
@@ -39,17 +41,20 @@ struct ReleasePlan {
   };
   // Manifests that the release deploys.
   struct Path {
-    std::string source;           // absolute: a directory to build, or a file
-    std::string edits;            // see overlay.h
+    std::string source;  // absolute: a directory to build, or a file
+    // The release's patches and other changes, as a kustomization in JSON.
+    std::string edits;
     std::string ns;               // for objects that have none
     std::set<std::string> parts;  // the files and directories that it includes
 
     bool changes_objects() const { return !edits.empty() || !ns.empty(); }
   };
-  std::vector<Chart> charts;          // to render
-  std::vector<HoleReason> unchecked;  // why the charts and the inputs do not cover what it deploys
+  std::vector<Chart> charts;  // to render
+  std::vector<UncheckedReason>
+      unchecked;  // why the charts and the inputs do not cover what it deploys
   std::vector<Path> paths = {};
-  std::vector<HoleReason> remote_charts = {};  // that are not fetched, and so not among `charts`
+  std::vector<UncheckedReason> remote_charts =
+      {};  // that are not fetched, and so not among `charts`
 };
 
 class FluxVariables;
@@ -60,8 +65,9 @@ struct ReferenceVariables {
   const VariableScope* scope = nullptr;  // that the release itself was substituted with, if any
 };
 
-// If several Kustomizations deploy a referenced object, the plan has a chart for each of its forms.
-// An ApplicationSet is unchecked: see ExpandRelease.
+// If the release refers to an object that several Kustomizations deploy with different variables,
+// the plan has one chart for each result. Expand an ApplicationSet with ExpandRelease first, or it
+// is reported as unchecked.
 ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index,
                         const ReferenceVariables& references = {});
 
@@ -70,8 +76,9 @@ std::string SyncDirectory(const input::Document& instance, GitOpsIndex& index);
 bool IsChart(const std::string& directory);
 // Whether the file has a namespaced object without a namespace.
 bool LacksNamespace(const std::string& path);
-// Whether a Flux Kustomization with this path sets the namespace of a repository's root. The root
-// of any repository exists here too, and moving all of this one is hardly meant.
+// Whether a Flux Kustomization has both the path `./` and a `targetNamespace`. It then probably
+// refers to another repository, because nobody deploys a whole GitOps repository into one
+// namespace.
 bool MovesWholeRepository(std::string_view path, const doc::Value& spec);
 // The files in the directory that override the parameters of an Argo CD Application.
 std::vector<std::string> ArgoOverridesIn(const std::string& directory,

@@ -29,7 +29,8 @@ struct Deployer {
   auto operator<=>(const Deployer&) const = default;
 };
 
-// The releases that deploy one manifest or chart, and may give it different forms.
+// The releases that deploy one manifest or chart. Their variables and patches may differ, so one
+// source can give several forms of an object.
 struct Deployers {
   std::vector<Deployer> of_form = {};    // those that deploy this form of it
   std::vector<Deployer> of_source = {};  // those that deploy any form
@@ -48,7 +49,8 @@ struct VariableScope {
   Mode mode = Mode::kAll;
   // A variable without a value is defined but unreadable, for example encrypted.
   std::map<std::string, std::optional<std::string>, std::less<>> values;
-  // A source that could not be read. It may override any default, and any value not in `certain`.
+  // A ConfigMap or Secret of `substituteFrom` that could not be read. It may override any default,
+  // and any variable that is not in `certain`.
   std::string missing_source;
   std::set<std::string, std::less<>> certain;
   std::vector<std::string> files;   // that define the values
@@ -66,7 +68,7 @@ struct UnknownField {
   bool is_string = true;
 };
 
-// A variable that may deploy as something other than what is evaluated.
+// A variable whose value in the cluster may differ from the one that the run uses.
 struct UnresolvedVariable {
   doc::Path path;
   std::string reason;

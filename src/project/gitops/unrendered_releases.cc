@@ -39,15 +39,17 @@ void ReleaseRenderer::AddUnrendered(const Round& round, Output& output) {
     if (const Texts& rendering = built_.at(key); !rendering.ok()) {
       AddFailure(build, rendering.error(), output);
     } else {
-      for (const HoleReason& reason : rendering->unchecked) AddUnchecked(build, reason, output);
+      for (const UncheckedReason& reason : rendering->unchecked)
+        AddUnchecked(build, reason, output);
     }
   }
 }
 
-void ReleaseRenderer::AddUnchecked(const Build& build, const HoleReason& cause, Output& output) {
+void ReleaseRenderer::AddUnchecked(const Build& build, const UncheckedReason& cause,
+                                   Output& output) {
   const bool is_unrendered = cause.code.starts_with("unrendered");
   for (const Release& release : build.releases) {
-    HoleReason reason = cause;
+    UncheckedReason reason = cause;
     if (!build.is_chart) {
       ValuesOf(release.expanded, index_, variables_).AddTo(reason);
     } else if (reason.error || is_unrendered || reason.gap == Gap::kRemoteChart) {
@@ -92,10 +94,10 @@ void ReleaseRenderer::AddFailure(const Build& build, base::Error error, Output& 
     return;
   }
   // The message of Helm or Kustomize may quote a value, so a baseline gets one of these texts.
-  HoleReason reason =
-      error.code == base::ErrorCode::kForbidden
-          ? HoleReason{Gap::kRelease, "unavailable", "its chart needs a login, or does not exist"}
-          : HoleReason{Gap::kRelease, "unrendered", "it fails to build"};
+  UncheckedReason reason = error.code == base::ErrorCode::kForbidden
+                               ? UncheckedReason{Gap::kRelease, "unavailable",
+                                                 "its chart needs a login, or does not exist"}
+                               : UncheckedReason{Gap::kRelease, "unrendered", "it fails to build"};
   reason.error = std::move(error);
   AddUnchecked(build, reason, output);
 }

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_GRAPH_BUILD_H_
 #define PORTCULLIS_PROJECT_GRAPH_BUILD_H_
 
-// All that one run of Kustomize reads, and what follows from that. Thread-safe.
+// Lists the files that one `kustomize build` would read, without running it. Callers use that to
+// decide whether the build is allowed, can be cached, or needs special flags. Thread-safe.
 
 #include <set>
 #include <string>
@@ -14,18 +15,20 @@ namespace portcullis::project {
 
 class KustomizeBuild {
  public:
-  // `directory` is absolute, or empty for Helm's output. `edits` (render/overlay.h) may be empty.
+  // `directory` is absolute, or empty when Helm's output is post-rendered. `edits` are a release's
+  // changes, as a kustomization in JSON, and may be empty.
   KustomizeBuild(Graph& graph, const std::string& directory, const std::string& edits);
 
   // Kustomize downloads whatever is named by URL, and has no flag to prevent that. Returns why the
   // options do not allow the build, and the flag that would; empty if they do.
   std::string ForbiddenDownload(const SearchOptions& options) const;
 
-  // Kustomize does not tell a failed download from a mistake. So the error of a build that may
-  // download gets the code kIo, which no baseline accepts. With `has_flags`, it may run plugins.
+  // Sets the code of a failed build's error to kIo if the build may download something. Kustomize
+  // does not distinguish an outage from a mistake, and no baseline may accept an outage.
+  // `has_flags` says that the user passed flags, which may enable plugins that download.
   base::Error Classified(base::Error error, bool has_flags) const;
 
-  // Whether it reads nothing but `paths`, and perhaps the environment.
+  // Whether the build reads only paths() and, possibly, environment variables.
   bool IsSelfContained() const;
 
   // Whether a kustomization reads a file outside its own directory, which Kustomize forbids and
@@ -37,7 +40,7 @@ class KustomizeBuild {
   bool MergesOnlyCustomResources() const;
 
   const std::vector<const Kustomization*>& kustomizations() const { return kustomizations_; }
-  // Its parts, and the other files that the kustomizations name.
+  // The resources, bases, components, patches and other files that the kustomizations name.
   const std::set<std::string>& paths() const { return paths_; }
 
  private:

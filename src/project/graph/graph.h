@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GRAPH_GRAPH_H_
 #define PORTCULLIS_PROJECT_GRAPH_GRAPH_H_
 
-// What includes and patches what in a repository. Each kustomization and chart is parsed once, when
-// somebody first asks about its directory. GitOpsIndex adds the releases, each of which deploys a
-// path of this graph.
+// The graph of a repository's kustomizations and charts: which files and directories each includes
+// or patches. A directory is parsed once, at the first call that names it. Flux and Argo CD
+// releases are not in the graph; GitOpsIndex has them.
 //
 // Paths are absolute. Answers live as long as the graph. Thread-safe.
 
@@ -34,15 +34,16 @@ struct HelmChart {
 
 class Graph {
  public:
-  // Each is null if the directory has none.
+  // These return null if the directory has no kustomization, or no Chart.yaml.
   const Kustomization* KustomizationIn(const std::string& directory);
   const HelmChart* ChartIn(const std::string& directory);
-  // What a release adds to the kustomization of the directory (render/overlay.h).
+  // Parses `edits`, a release's changes as a kustomization in JSON, with paths relative to
+  // `directory`.
   const Kustomization& EditsIn(const std::string& directory, const std::string& edits);
 
   // Whether the directory has a kustomization that is not a Component.
   bool IsBuildable(const std::string& directory);
-  // Whether it has one that changes or generates objects.
+  // Whether the directory has a kustomization that changes or generates objects.
   bool HasPatches(const std::string& directory);
   // The outermost chart in whose `templates` the directory lies; empty if there is none.
   const std::string& ChartAround(const std::string& directory);
@@ -52,20 +53,22 @@ class Graph {
   std::span<const std::string> EntriesOf(const std::string& path);
   // Adds the path and all that it includes.
   void CollectParts(const std::string& path, std::set<std::string>& parts);
-  // The same with the `components` that a release adds in `options`.
+  // Returns the directory and all that it includes, also through the `components` in a release's
+  // `options`.
   std::set<std::string> PartsOf(const std::string& directory, const doc::Value& options = {});
 
-  // Its components at any depth, and then itself, which is the order in which they apply.
+  // Returns the kustomization's components at any depth, and then the kustomization. Kustomize
+  // applies them in that order.
   std::vector<const Kustomization*> WithComponents(const Kustomization& kustomization);
-  // Without those of its components.
+  // Returns the kustomization's own patches, without those of its components.
   const std::vector<PatchFields>& PatchesOf(const Kustomization& kustomization);
 
-  // The rest answers for the directories that were asked about so far.
+  // The remaining functions know only the directories that have been parsed so far.
   std::vector<std::string> Kustomizations();
   // Whether a kustomization lists the file or directory.
   bool IsListed(const std::string& path);
-  // What a kustomization or a Chainsaw test takes the file for, such as "kustomize patch". Empty if
-  // none names it, or if one takes it for a manifest.
+  // The role of the file in a kustomization or a Chainsaw test, such as "kustomize patch". Empty if
+  // none names the file, or if one uses it as a manifest.
   std::string_view DescriptionOf(const std::string& file);
   // The path, and all that includes it.
   std::set<std::string> IncludersOf(const std::string& path);
@@ -93,8 +96,8 @@ class Graph {
   std::map<std::string, std::string_view> descriptions_;
 };
 
-// Finds the releases or overlays that take in a path, without a list of files for each. The caller
-// numbers them. One thread.
+// Finds the releases or overlays that include a file. The caller adds the directory of each under a
+// number of its choice, and Of returns the numbers of those that include a path. One thread.
 class Roots {
  public:
   explicit Roots(Graph& graph) : graph_(graph) {}

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_GRAPH_KUSTOMIZATION_H_
 #define PORTCULLIS_PROJECT_GRAPH_KUSTOMIZATION_H_
 
-// What one kustomization names, and which fields it may change. Values live in the arena.
-// Thread-safe.
+// Parses a kustomization.yaml: the files that it names, and the fields that its patches may change.
+// Values live in the arena. Thread-safe.
 
 #include <optional>
 #include <string>
@@ -19,9 +19,9 @@ namespace portcullis::project {
 inline constexpr std::string_view kKustomizationNames[] = {"kustomization.yaml",
                                                            "kustomization.yml", "Kustomization"};
 
-// Members of a release's edits (render/overlay.h) that say how to apply the others. With the first,
-// an image changes only the fields that it sets in the entry of that name. With the second, missing
-// components are left out.
+// Two extra keys in a release's edits, which are its changes as a kustomization in JSON. With
+// kMergedImages, an entry of `images` is merged into the existing entry of that name instead of
+// replacing it. With kOptionalComponents, components that do not exist are skipped.
 inline constexpr std::string_view kMergedImages = "mergeImages";
 inline constexpr std::string_view kOptionalComponents = "ignoreMissingComponents";
 
@@ -55,13 +55,13 @@ inline bool SetsNamespace(const Kustomization* kustomization) {
   return kustomization != nullptr && !kustomization->root.StringAt("namespace").empty();
 }
 
-// Those of its files that hold the values of generated Secrets.
+// Returns the files from which the kustomization generates Secrets.
 std::vector<std::string> SecretFilesOf(const Kustomization& kustomization);
 
 bool IsKustomizationName(std::string_view path);
 bool HasKustomization(const std::string& directory);
 
-// Nothing if the directory has none, or only an empty one.
+// Returns nothing if the directory has no kustomization file, or an empty one.
 std::optional<Kustomization> ReadKustomization(const std::string& directory, base::Arena& arena);
 Kustomization ReadEdits(const std::string& directory, std::string_view edits, base::Arena& arena);
 
@@ -84,9 +84,9 @@ struct PatchFields {
   bool MaySelect(const input::Document& object) const;
 };
 
-// Found without a build. It errs towards a change: selectors and patterns are taken to match.
-// The patches, replacements, merging generators and transformers of a kustomization in
-// `directory`.
+// Returns the fields that a kustomization in `directory` may change through patches, replacements,
+// merging generators and transformers. It runs no build, and assumes that every selector and
+// pattern matches.
 std::vector<PatchFields> PatchFieldsOf(const doc::Value& kustomization,
                                        const std::string& directory, base::Arena& arena);
 

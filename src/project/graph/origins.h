@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_GRAPH_ORIGINS_H_
 #define PORTCULLIS_PROJECT_GRAPH_ORIGINS_H_
 
-// Leads from a field of Kustomize's output back to where it is written, by comparing its value with
-// those in the files of the build. Nothing is read until the first question. One thread.
+// Finds the source file and line of a field in Kustomize's output, by comparing its value with
+// those in the files of the build. The files are read only when a location is needed. One thread.
 
 #include <functional>
 #include <map>
@@ -22,29 +22,31 @@ class Origins {
  public:
   explicit Origins(Graph& graph) : graph_(graph) {}
 
-  // The text of this name is the build of its source, with the `edits` of `release` if there is
-  // one.
+  // Registers the rendered input `name` as the output of Kustomize. If a Flux or Argo CD `release`
+  // has changed the build, `edits` are its changes.
   void AddBuild(const std::string& name, const std::string& edits = {},
                 const input::Document& release = {}) {
     builds_.insert_or_assign(name, Build{edits, release});
   }
 
-  // The text of this name comes from a remote chart. Its templates are no files here, so its
-  // objects count as written where `release` is.
+  // Registers the rendered input `name` as the output of a remote chart. Its templates are not in
+  // the repository, so findings point at `release`.
   void AddRemoteChart(const std::string& name, const input::Document& release);
 
-  // Where that release is written; nothing if the text of this name is not from a remote chart.
+  // Returns the location of the release that was registered with AddRemoteChart, if there is one.
   std::optional<base::SourceSpan> PlaceOfRelease(std::string_view name);
 
-  // Where any object is written. For one from a local chart, that is its template, without a line.
+  // Returns the location of an object, rendered or not. For an object from a local chart, that is
+  // its template, without a line.
   base::SourceSpan PlaceOf(const input::Document& object);
 
-  // The patch or other member that set the field, or else the object in its source file. Nothing if
-  // the object is not from such a build, or has no source in the graph.
+  // Returns the location of the patch or kustomization field that set `path`, or else the location
+  // in the object's source file. Nothing if the object is not Kustomize's output, or its source is
+  // unknown.
   std::optional<base::SourceSpan> Locate(const input::Document& object, doc::PathView path);
 
-  // `name` without its hash, if a generator of the object's build has made that name. It is the
-  // object's own name, or one that the object refers to.
+  // Returns `settings` for `settings-5g7h9k2b4d`, if a ConfigMap or Secret generator in the
+  // object's build has added that hash. Any other name is returned unchanged.
   std::string_view WithoutHash(const input::Document& object, std::string_view name);
 
  private:

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_RENDER_BUILD_CACHE_H_
 #define PORTCULLIS_PROJECT_RENDER_BUILD_CACHE_H_
 
-// Keeps the output of Kustomize between runs. An entry is keyed by all files that the graph shows
-// for its build, and a build that may read anything else is not cached. The output may hold
-// Secrets, so it is encrypted with that key. Thread-safe.
+// Caches the output of Kustomize between runs. The key is a digest of all files that the build
+// reads. A build that may read anything else, such as a URL, is not cached. The output may hold
+// Secrets, so it is encrypted with the key. Thread-safe.
 
 #include <map>
 #include <mutex>
@@ -20,19 +20,20 @@ namespace portcullis::project {
 
 class BuildCache {
  public:
-  // Flags can lift the restriction on files, so any flag turns the cache off.
+  // Any --kustomize-flag turns the cache off, because a flag can let the build read other files.
   BuildCache(Graph& graph, const SearchOptions& options)
       : graph_(graph),
         flags_(options.kustomize_flags),
         cache_("builds", options.cache && flags_.empty(), Cache::Storage::kEncrypted) {}
 
-  // The objects of a directory, with `edits` (overlay.h) unless they are empty.
+  // Returns the output of building the directory. `edits` are a release's changes, as a
+  // kustomization in JSON, and may be empty.
   base::Result<std::string> Build(const std::string& directory, const std::string& edits);
 
  private:
   // Empty if the build cannot be cached.
   std::string KeyOf(const std::string& directory, const std::string& edits);
-  // Nothing for what is not a regular file of moderate size.
+  // Returns nothing if the file is very large, or is not a regular file.
   std::optional<std::string> DigestOf(const std::string& file);
 
   Graph& graph_;

@@ -19,10 +19,11 @@
 
 namespace portcullis::project {
 
-// Links are followed, so nothing that is written to the copy reaches the original.
+// Copies a chart's directory. Symbolic links become real files, so writing to the copy never
+// changes the original.
 base::Result<void> CopyChart(const std::string& chart, const std::string& copy);
 
-// Whether it is a semantic version, and no range.
+// True for a semantic version such as `1.2.3`, and false for a range such as `1.x`.
 bool IsExactVersion(std::string_view version);
 
 struct ChartReference {
@@ -32,7 +33,8 @@ struct ChartReference {
   bool may_move = false;   // it is a tag or a range, even if it looks like a version
   bool plain_http = false;
 
-  // Whether it has one of those URLs, and no variable.
+  // Whether `repository` is an http, https or oci URL, and no Flux variable is left in the
+  // reference.
   bool IsValid() const;
   std::string ToString() const;
 };

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_RENDER_DOWNLOADS_H_
 #define PORTCULLIS_PROJECT_RENDER_DOWNLOADS_H_
 
-// Tells a server's refusal from an outage, after Helm has failed to download something. A baseline
-// may accept a refusal, but never an outage. Helm gives its cause only in words, so these functions
+// After Helm has failed to download something, finds out whether the server refused or was down. A
+// baseline may accept a refusal, but never an outage. Helm gives no status code, so these functions
 // ask the same server again, without a login. Thread-safe.
 
 #include <string>

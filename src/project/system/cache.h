@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_SYSTEM_CACHE_H_
 #define PORTCULLIS_PROJECT_SYSTEM_CACHE_H_
 
-// What runs keep for each other: downloaded schemas and charts, and built kustomizations
-// (docs/repository.md, "The cache"). A cache that cannot be used is an empty one. Entries appear
-// atomically, so threads and processes may share it.
+// The cache on disk for downloaded schemas and charts, and for built kustomizations
+// (docs/repository.md, "The cache"). If its directory cannot be used, every read misses. Entries
+// appear atomically, so threads and processes may share it.
 
 #include <chrono>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_PROJECT_SYSTEM_PATHS_H_
 #define PORTCULLIS_PROJECT_SYSTEM_PATHS_H_
 
-// Questions about paths. What cannot be read counts as absent or empty. Thread-safe.
+// Helpers for paths and files. A file that cannot be read counts as absent or empty. Thread-safe.
 
 #include <functional>
 #include <set>
@@ -11,7 +11,7 @@
 
 namespace portcullis::project {
 
-// The path without links, `.` and `..`, as far as it exists. It remembers directories.
+// Resolves links, `.` and `..`, as far as the path exists. Results for directories are cached.
 std::string AbsolutePath(const std::string& path);
 // The absolute path of an input, or of the source of a rendered one.
 std::string SourcePath(std::string_view input);
@@ -26,11 +26,11 @@ inline std::string_view FileNameOf(std::string_view path) {
   return path.substr(path.rfind('/') + 1);
 }
 
-// The parts between the separators that are not empty.
+// Splits the text at the separator, and drops empty parts.
 std::vector<std::string_view> Split(std::string_view text, char separator);
 
 using PathSet = std::set<std::string, std::less<>>;
-// Whether it has the path, or one below it.
+// Whether `paths` contains `path`, or a path below it.
 bool HasAtOrBelow(const PathSet& paths, const std::string& path);
 
 // Whether a directory above the absolute path has a Chart.yaml.
@@ -41,9 +41,9 @@ bool IsFile(const std::string& path);
 bool IsDirectory(const std::string& path);
 bool IsLink(const std::string& path);
 std::string FileText(const std::string& path);
-// Sorted paths, without those whose names begin with a dot.
+// Returns the sorted paths of the directory's entries, without those whose names begin with a dot.
 std::vector<std::string> VisibleEntriesOf(const std::string& directory);
-// The same at any depth, but only files. It enters no link to a directory.
+// Like VisibleEntriesOf, but returns only files, at any depth. It follows no link to a directory.
 std::vector<std::string> VisibleFilesBelow(const std::string& directory);
 
 }  // namespace portcullis::project

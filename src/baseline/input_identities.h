@@ -1,10 +1,12 @@
-#ifndef PORTCULLIS_BASELINE_HOLES_H_
-#define PORTCULLIS_BASELINE_HOLES_H_
+#ifndef PORTCULLIS_BASELINE_INPUT_IDENTITIES_H_
+#define PORTCULLIS_BASELINE_INPUT_IDENTITIES_H_
 
-// What a baseline records of an unchecked input, a warning or an invalid input. Each gets a digest
-// of whatever nothing has checked, so that its entry accepts no later change of that
-// (docs/baselines.md). The source of an identity is still the name of an input, which Excuses
-// makes relative to the baseline. One thread.
+// Computes the baseline identity of an unchecked input, a warning or an invalid input. The identity
+// includes a digest of the unchecked content, such as the values of a chart that was not rendered.
+// So the entry stops matching when that content changes (docs/baselines.md).
+//
+// Identity::source is the input's name as given; Excuses makes it relative to the baseline file.
+// One thread.
 
 #include <set>
 #include <string>
@@ -21,7 +23,8 @@
 
 namespace portcullis::baseline {
 
-// The class of what has an error before any policy sees it, such as a chart that does not render.
+// Identity::check for an input that fails before any policy sees it, such as a chart that does not
+// render.
 inline constexpr std::string_view kInvalidClass = "invalid";
 
 // What a baseline stores for the code of a problem.
@@ -29,32 +32,33 @@ std::string CodeName(base::ErrorCode code);
 
 // Finds the files that an input is built from.
 struct InputFiles {
-  // The file itself, or all that the directory is built from.
+  // For a file, that file. For a chart or kustomization, all files that its build reads.
   std::set<std::string> All(const std::string& path) const;
-  // The same without the files from which Kustomize generates Secrets.
+  // Like All, but without the files from which Kustomize generates Secrets.
   std::set<std::string> WithoutSecrets(const std::string& path) const;
 
   project::Graph& graph;
   const std::string& baseline;  // is left out, because it may lie in a chart
 };
 
-// In the order of the texts, which does not depend on where the checkout lies.
+// Returns the contents of the files, sorted by content so that their paths do not matter.
 std::vector<std::string> TextsOf(const std::set<std::string>& files);
-// The digest of HoleReason::unread; empty if there are no texts.
+// The digest of UncheckedReason::unread; empty if there are no texts.
 std::string DigestOfUnread(project::Gap gap, const std::vector<std::string>& texts,
                            const DigestRules& rules);
-// What an entry holds for the digests of an input's parts, which are joined in `parts`.
+// Combines the concatenated digests of an input's parts into the one that its entry stores.
 std::string StoredDigest(const std::string& parts);
 
-Identity IdentityOfHole(const project::Hole& hole, const InputFiles& files,
-                        const DigestRules& rules = kDigestRules);
+Identity IdentityOfUnchecked(const project::UncheckedInput& unchecked, const InputFiles& files,
+                             const DigestRules& rules = kDigestRules);
 
-// Nothing checks what is invalid, so any change to it is new. `object` is null if the error is
-// about a whole file or directory.
+// The identity of an invalid input. No policy has checked it, so any edit changes the identity.
+// `object` is null if the error is about a whole file or directory.
 Identity IdentityOfError(const base::Error& error, const input::Document* object,
                          const InputFiles& files);
 
-// A warning has a line, which an entry must not hold. This finds the object and field there.
+// Finds the object and field at a warning's line. An entry stores those instead of the line number,
+// which unrelated edits would change.
 class WarningObserver {
  public:
   // `object` is the one that is being checked, or null.
@@ -70,4 +74,4 @@ class WarningObserver {
 
 }  // namespace portcullis::baseline
 
-#endif  // PORTCULLIS_BASELINE_HOLES_H_
+#endif  // PORTCULLIS_BASELINE_INPUT_IDENTITIES_H_

@@ -1,4 +1,4 @@
-#include "baseline/holes.h"
+#include "baseline/input_identities.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -136,16 +136,16 @@ std::string CodeName(base::ErrorCode code) {
   return "refused";
 }
 
-Identity IdentityOfHole(const project::Hole& hole, const InputFiles& files,
-                        const DigestRules& rules) {
-  const project::HoleReason& reason = hole.reason;
+Identity IdentityOfUnchecked(const project::UncheckedInput& unchecked, const InputFiles& files,
+                             const DigestRules& rules) {
+  const project::UncheckedReason& reason = unchecked.reason;
   const std::string_view gap = project::kGapNames[static_cast<std::size_t>(reason.gap)];
   Identity id{.section = Section::kUnchecked,
               .check = std::string(reason.error ? kInvalidClass : gap),
               .part = reason.code,
-              .object = hole.object,
-              .source = std::string(hole.file)};
-  const doc::Value& object = hole.unread;
+              .object = unchecked.object,
+              .source = std::string(unchecked.file)};
+  const doc::Value& object = unchecked.unread;
   if (!object.is_map()) {
     std::string parts = DigestOfUnread(reason.gap, AllWithoutPasswords(reason.unread), rules);
     if (!reason.verbatim.empty()) parts += TextsDigest(reason.verbatim);
