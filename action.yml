@@ -13,6 +13,9 @@ inputs:
   arguments:
     description: Additional space-separated flags for `portcullis apply`.
     default: ""
+  working-directory:
+    description: Directory of the checkout to check, if the checkout step has a `path`. The other paths are relative to it.
+    default: "."
   trust-baseline:
     description: In a pull request, use its own baseline instead of the target branch's, and list the entries that it adds in the job summary. Set this only if a change of that file needs an owner's review.
     default: "false"
@@ -37,11 +40,13 @@ runs:
       shell: bash
       env:
         GH_TOKEN: ${{ inputs.token || github.token }}
+        GH_ENTERPRISE_TOKEN: ${{ inputs.token || github.token }}
         VERSION: ${{ inputs.version }}
       run: '"$GITHUB_ACTION_PATH/package/github-action" install'
     - name: Check
       id: check
       shell: bash
+      working-directory: ${{ inputs.working-directory }}
       env:
         POLICIES: ${{ inputs.policies }}
         RESOURCES: ${{ inputs.resources }}
