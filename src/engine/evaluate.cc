@@ -10,12 +10,14 @@
 #include "apiserver/complete.h"
 #include "apiserver/convert.h"
 #include "apiserver/plugins.h"
+#include "apiserver/stored.h"
 #include "apiserver/warnings/warnings.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "doc/value.h"
 #include "engine/audit_action.h"
 #include "engine/cluster_before.h"
+#include "engine/preview.h"
 #include "engine/validate_object.h"
 #include "engine/versions.h"
 #include "patch/undeclared_fields.h"
@@ -164,16 +166,15 @@ class Run {
   }
 
   void FollowUp() {
-    // Cleanup is about the stored object, whose age a manifest may give.
-    const doc::Value* created = doc::LookupKeys(original_, {"metadata", "creationTimestamp"});
-    if (options_.server != nullptr && created != nullptr && created->is_string()) {
-      request_.object = doc::SetAt(context_.arena, request_.object,
-                                   doc::Path{"metadata", "creationTimestamp"}, *created)
-                            .value_or(request_.object);
-      context_.ForgetRequestValue();
-    }
+    const auto follows_up = [](const PolicySet::Member& member) {
+      return member.set->takes_part(policy::Phase::kFollowUp);
+    };
+    if (!IsWanted(policy::Phase::kFollowUp)) return;
+    if (std::ranges::any_of(set_.families(), follows_up)) UseStoredObject();
     before_.Store();
+    const std::size_t first_row = verdict_.rows.size();
     RunPhase(policy::Phase::kFollowUp);
+    if (is_existing_) WithdrawSparedChanges(request_, first_row, verdict_);
   }
 
   // All there is to do for a document that is no object of the API.
@@ -204,6 +205,7 @@ class Run {
     answer.mutated = !doc::DataEqual(original_, mutated_);
     answer.ends_with_rules = ends_with_rules_;
     answer.unconverted = unconverted_;
+    answer.is_existing = is_existing_;
     return answer;
   }
 
@@ -212,6 +214,21 @@ class Run {
     std::unique_ptr<policy::MutationState> of_family;
     doc::Value settled;  // a second run would not change this object; null: none is known
   };
+
+  // An exported object has been admitted already, so today's mutations have not changed it.
+  void UseStoredObject() {
+    const doc::Value& manifest = options_.manifest;
+    is_existing_ = request_.operation == match::Operation::kCreate && IsExported(manifest);
+    if (is_existing_) {
+      request_.object = options_.server == nullptr
+                            ? original_
+                            : apiserver::AsStored(manifest, {}, *types_, context_.arena);
+    } else if (options_.server != nullptr) {
+      request_.object = WithWrittenState(request_.object, manifest.is_map() ? manifest : original_,
+                                         context_.arena);
+    }
+    context_.ForgetRequestValue();
+  }
 
   // The policy went on with an empty value in place of one of another type, so neither its verdict
   // nor anything that was changed can be trusted. `info` is null for the work between policies.
@@ -483,6 +500,7 @@ class Run {
   doc::Value defaulted_;  // the last object that is known to have its defaults
   std::optional<bool> may_convert_;
   bool ends_with_rules_ = false;
+  bool is_existing_ = false;
   bool misread_in_mutation_ = false;
   std::uint64_t refused_ = 0;  // where all are heard: the families that refused, a bit for each
   // Policies that cannot be about the request are asked, so that they say why.
@@ -511,78 +529,6 @@ Answer EvaluateDocument(const Snapshot& snapshot, policy::DocumentForm form,
   Run run(snapshot, request, options, arena);
   run.ValidateDocument(form);
   return run.Finish();
-}
-
-namespace {
-
-constexpr std::size_t kTotalLimit = 4096;    // code points of all warnings
-constexpr std::size_t kTruncatedSize = 256;  // of each, once the total is exceeded
-
-// What an arena's list holds stays when the list goes.
-std::span<const std::string_view> InArena(const base::ArenaVector<std::string_view>& list) {
-  return {list.data(), list.size()};
-}
-
-struct Decoded {
-  bool printable = true;  // valid UTF-8 without control characters
-  std::size_t runes = 0;
-  std::size_t cut = 0;  // bytes of the first kTruncatedSize code points
-};
-
-Decoded Inspect(std::string_view text) {
-  Decoded out;
-  std::size_t at = 0;
-  while (at < text.size()) {
-    const auto lead = static_cast<unsigned char>(text[at]);
-    std::size_t size = 1;
-    if (lead < 0x20 || lead == 0x7F) {
-      out.printable = false;
-    } else if (lead >= 0x80) {
-      size = lead >= 0xF0 ? 4 : lead >= 0xE0 ? 3 : 2;
-      if (lead < 0xC2 || lead > 0xF4 || at + size > text.size()) out.printable = false;
-      for (std::size_t i = 1; i < size && at + i < text.size(); ++i) {
-        if ((static_cast<unsigned char>(text[at + i]) & 0xC0U) != 0x80) out.printable = false;
-      }
-    }
-    at = std::min(at + size, text.size());
-    ++out.runes;
-    if (out.runes == kTruncatedSize) out.cut = at;
-  }
-  if (out.runes < kTruncatedSize) out.cut = text.size();
-  return out;
-}
-
-}  // namespace
-
-std::span<const std::string_view> RecordWarnings(std::span<const std::string_view> texts,
-                                                 base::Arena& arena) {
-  const base::ArenaAllocator<std::string_view> memory(arena);
-  policy::TextList all(memory);
-  policy::TextList out(memory);
-  std::size_t total = 0;
-  bool truncating = false;
-  const auto add = [&](std::string_view text, const Decoded& info) {
-    out.push_back(truncating ? text.substr(0, info.cut) : text);
-    total += truncating ? std::min(info.runes, kTruncatedSize) : info.runes;
-  };
-  for (const std::string_view text : texts) {
-    // The one that goes over the limit is still sent.
-    if (truncating && total >= kTotalLimit) break;
-    const Decoded info = Inspect(text);
-    if (text.empty() || !info.printable) continue;
-    if (std::find(all.begin(), all.end(), text) != all.end()) continue;
-    all.push_back(text);
-    if (truncating || total + info.runes <= kTotalLimit) {
-      add(text, info);
-      continue;
-    }
-    // Everything so far is sent again in its short form.
-    truncating = true;
-    total = 0;
-    out.clear();
-    for (const std::string_view kept : all) add(kept, Inspect(kept));
-  }
-  return InArena(out);
 }
 
 }  // namespace portcullis::engine

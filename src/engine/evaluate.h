@@ -87,6 +87,9 @@ struct Options {
   const apiserver::ServerFacts* server = nullptr;
   // The object is among those that look-ups find, though a cluster would not have it yet.
   bool object_is_input = false;
+  // The object as the user gave it, for a preview of the controllers (preview.h). Null: generate,
+  // mutate-existing and cleanup policies see the object of the request.
+  doc::Value manifest = {};
   // Replace those of the snapshot for this request; borrowed.
   const provider::Providers* providers = nullptr;
   const schema::TypeTable* types = nullptr;
@@ -134,6 +137,8 @@ struct Answer {
   // Policies that were not evaluated, because they name a version to which only a conversion
   // webhook can convert the object.
   std::span<const policy::PolicyInfo* const> unconverted = {};
+  // Options::manifest already exists in a cluster, so `produced` applies even after a denial.
+  bool is_existing = false;
 };
 
 Answer Evaluate(const Snapshot& snapshot, const match::AdmissionRequest& request,

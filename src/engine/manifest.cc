@@ -315,6 +315,8 @@ base::Result<ManifestResult> EvaluateOnce(const Snapshot& snapshot, const Value&
   admission.defaulting = options.defaulting;
   admission.server = options.defaulting ? &server : nullptr;
   admission.object_is_input = true;
+  // `test` follows Kyverno's CLI, which treats every manifest as new.
+  if (!options.mutates_by_family) admission.manifest = WithNamespace(object, request, arena);
   admission.limits = options.limits;
   admission.rows = true;
   admission.places = true;

@@ -217,7 +217,7 @@ Decision DecisionOf(const engine::Answer& answer, const Value& object, const Val
   }
   for (const policy::ProducedObject& produced : answer.produced) {
     if (produced.kind == policy::ProducedObject::Kind::kDeleted ||
-        (is_stored && !produced.is_unchanged))
+        ((is_stored || answer.is_existing) && !produced.is_unchanged))
       out.effects.push_back(EffectOf(produced));
   }
   std::ranges::for_each(out.effects, SetDigest);

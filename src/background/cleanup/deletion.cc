@@ -145,8 +145,14 @@ base::Result<bool> Deleter::Consider(Evaluator& evaluator, const PolicyEntry& po
 void Deleter::RunPolicy(const PolicyEntry& policy, const Callbacks& callbacks) {
   writer_.tenant = policy.info->ns;
   std::optional<Evaluator> evaluator;
-  for (const ResourcePtr& resource : ResourcesToClean(
-           policy, *writer_.client.resources(), *view_.catalog->snapshot().types, callbacks)) {
+  const std::vector<ResourcePtr> resources = ResourcesToClean(
+      policy, *writer_.client.resources(), *view_.catalog->snapshot().types, callbacks);
+  if (resources.empty() && writer_.log != nullptr)
+    writer_.log->Write(telemetry::Level::kWarning,
+                       "a cleanup policy matches no resource that the cluster serves; check its "
+                       "groups and versions",
+                       {{"policy", policy.Describe()}});
+  for (const ResourcePtr& resource : resources) {
     const base::Result<void> listed =
         writer_.client.List(*resource, {.ns = policy.info->ns}, [&](const Value& object) {
           if (callbacks.includes && !callbacks.includes(object)) return true;

@@ -33,6 +33,7 @@ class ClusterSide {
     engine::Options options;
     options.purpose = policy::Purpose::kReport;
     options.places = true;
+    options.manifest = request.object;
     options.only = side_.only();
     auto answer = evaluator_.Evaluate(request, options);
     cluster_.ReportDeniedLookups(evaluator_);

@@ -40,7 +40,7 @@ project::Verdict VerdictOfRow(const policy::ResultRow& row) {
   if (row.policy->type != nullptr && row.policy->type->verb == policy::Verb::kDelete &&
       row.outcome != Outcome::kError) {
     // A deleting policy passes the objects that it deletes.
-    if (row.outcome != Outcome::kPass) return out;
+    if (row.outcome != Outcome::kPass || !row.exceptions.empty()) return out;
     out.weight = Weight::kFailure;
     out.message = "would delete";
     return out;

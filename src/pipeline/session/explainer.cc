@@ -4,6 +4,7 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
+#include "report/findings.h"
 #include "world/policy_notes.h"
 
 namespace portcullis::pipeline {
@@ -216,6 +217,18 @@ std::string FalseCondition(const policy::ResultRow& row) {
   return path.substr(0, path.find(']') + 1) + " is false";
 }
 
+// What the controllers would do for the policy, such as "would delete Pod/shop/web by sweep".
+std::vector<std::string> EffectsOfPolicy(const policy::PolicyInfo& policy,
+                                         const engine::Answer& answer) {
+  std::vector<std::string> out;
+  for (const policy::ProducedObject& produced : answer.produced) {
+    if (produced.policy != &policy || produced.is_unchanged) continue;
+    out.push_back(
+        report::ProducedText({produced.kind, policy.name, policy.kind, {}, produced.object}));
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string Explainer::RowText(const policy::ResultRow& row) const {
@@ -246,6 +259,8 @@ std::string Explainer::Text(const policy::PolicyInfo& policy) const {
     return out;
   }
   for (const policy::ResultRow* row : rows) out += RowText(*row);
+  for (const std::string& effect : EffectsOfPolicy(policy, result_->answer))
+    out += "        " + report::PrintableLine(secrets_.Masked(effect)) + "\n";
   const std::string key = KeyOf(policy);
   std::string_view last_path;
   for (const Explained& item : items_) {
@@ -309,6 +324,10 @@ Value Explainer::Data(const policy::PolicyInfo& policy, base::Arena& arena) cons
     results.Add(result.Build(arena));
   }
   out.Set("results", results.Build(arena));
+  doc::ListBuilder effects;
+  for (const std::string& effect : EffectsOfPolicy(policy, result_->answer))
+    effects.Add(text(secrets_.Masked(effect)));
+  out.Set("effects", effects.Build(arena));
   doc::ListBuilder expressions;
   const std::string key = KeyOf(policy);
   for (const Explained& item : items_) {

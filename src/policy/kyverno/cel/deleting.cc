@@ -164,7 +164,8 @@ void DeletingSet::Evaluate(Phase /*phase*/, std::span<const std::uint32_t> candi
     context.StartPolicy(policy.info);
     const Evaluation evaluation = EvaluateDeleting(policy, context);
     if (!evaluation.matched) continue;
-    if (evaluation.outcome == Outcome::kPass) {
+    // An exception may be reported as a pass.
+    if (evaluation.outcome == Outcome::kPass && evaluation.exceptions.empty()) {
       verdict.produced.push_back(
           {ProducedObject::Kind::kDeleted, &policy.info, policy.info.name, context.request.object});
     }
