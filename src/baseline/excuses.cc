@@ -126,13 +126,16 @@ bool Excuses::UsesCurrentVersion(const std::string& policy) const {
   const Identity id{.check = policy, .object = stable_name_, .source = source_};
   return options_.update_baseline || comparison_->HasEntriesIn(id) || old_->HasEntriesIn(id) ||
          ((comparison_->HasEntriesAnywhere(id) || old_->HasEntriesAnywhere(id)) &&
-          !old_->searched_findings().HasEntriesAnywhere({.check = policy, .object = name_}));
+          !HasEarlierEntries(policy));
 }
 
 bool Excuses::UsesEarlierVersion(const std::string& policy) const {
-  return !UsesCurrentVersion(policy) ||
-         (options_.update_baseline &&
-          old_->searched_findings().HasEntriesAnywhere({.check = policy, .object = name_}));
+  return !UsesCurrentVersion(policy) || (options_.update_baseline && HasEarlierEntries(policy));
+}
+
+bool Excuses::HasEarlierEntries(const std::string& policy) const {
+  return !options_.baseline.empty() &&
+         old_->searched_findings().HasEntriesAnywhere({.check = policy, .object = name_});
 }
 
 const std::string* Excuses::IgnoreFor(const Finding& finding) {

@@ -92,6 +92,8 @@ class Excuses : private Coverage {
   // whether to EarlierReasonFor. An update does both where it converts entries.
   bool UsesCurrentVersion(const std::string& policy) const;
   bool UsesEarlierVersion(const std::string& policy) const;
+  // Whether the baseline has entries of version 1 or 2 for the policy on the current resource.
+  bool HasEarlierEntries(const std::string& policy) const;
 
   // Why the finding does not count; empty if it does. Each finding is asked about once. `object` is
   // the resource as entries may record it.

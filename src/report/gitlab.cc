@@ -36,7 +36,7 @@ class GitlabWriter final : public FileWriter {
       if (at.file.empty()) at.file = results.file;
       const std::string identity = results.resource.ToString() + '\n' +
                                    std::string(result.policy_path) + '\n' +
-                                   std::string(result.path);
+                                   std::string(result.stable_path());
       AddIssue({RuleId(result), MessageWithResource(results, result), GitlabSeverity(result), at},
                identity, result.rendered);
     }

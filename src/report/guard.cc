@@ -117,6 +117,7 @@ class GuardedWriter final : public Writer {
       mask_.Mask(&result.ignored);
       mask(&result.help);
       texts_.Change(result.path, mask);  // a value may have served as a key
+      if (result.coarse_path) texts_.Change(*result.coarse_path, mask);
       texts_.Change(result.withheld_exceptions, mask);
       texts_.Change(result.properties, mask);
     }

@@ -224,7 +224,7 @@ class SarifWriter : public FileWriter {
     for (const std::string_view part :
          {std::string_view(results.resource.api_version), std::string_view(results.resource.kind),
           std::string_view(results.resource.ns), std::string_view(results.resource.name),
-          result.policy_path, result.path}) {
+          result.policy_path, result.stable_path()}) {
       text += '\n';
       text += part;
     }

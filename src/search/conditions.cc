@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-#include "cel/eval/evaluator.h"
+#include "cel/eval/program.h"
+#include "cel/eval/trace.h"
 #include "doc/path.h"
 
 namespace portcullis::search {
@@ -88,8 +89,7 @@ void ConditionLog::Observe(const policy::ObservedExpression& expression,
   cel::Evaluate(*expression.program, activation, context.arena, options);
   context.generated.resize(generated);
   for (const auto& [id, number] : known->second) {
-    const cel::Trace::Entry* entry = trace.Find(id);
-    if (entry != nullptr && entry->value.is_bool()) Note(number, entry->value.as_bool());
+    if (const std::optional<bool> held = trace.AlwaysHeld(id)) Note(number, *held);
   }
 }
 

@@ -20,7 +20,8 @@ class BlameFinder {
       : plan_(plan), evaluator_(plan, activation, arena, options) {}
 
   Blame Run() {
-    if (Fails(plan_.root)) {
+    blame_.is_error = Fails(plan_.root);
+    if (blame_.is_error) {
       FollowError(plan_.root);
     } else {
       Descend(plan_.root, true);

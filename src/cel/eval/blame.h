@@ -6,8 +6,9 @@
 //
 // The search walks from the result down: to the term of `&&` that failed, the element that `all`
 // stumbled over, the operand that came from a variable. It evaluates parts of the expression again,
-// so ask only after a failure. The answer helps people to find the place; it never decides
-// anything.
+// so ask only after a failure.
+//
+// Stored baselines depend on its answers, so they must not change. Improve field_tracer.h instead.
 
 #include <string>
 
@@ -24,6 +25,7 @@ struct Blame {
   bool present = false;   // does the path lead to a value?
   doc::Value value;       // the value there, if present
   ExprId expr = kNoExpr;  // the part of the expression that decided
+  bool is_error = false;  // the expression gives an error, and not false
 };
 
 Blame FindBlame(const Program& program, Activation& activation, base::Arena& arena,

@@ -6,43 +6,16 @@
 
 #include <atomic>
 #include <cstdint>
-#include <vector>
 
 #include "base/arena.h"
 #include "cel/check/env.h"
 #include "cel/eval/program.h"
+#include "cel/eval/trace.h"
 #include "cel/plan/plan.h"
 #include "cel/syntax/ast.h"
 #include "doc/value.h"
 
 namespace portcullis::cel {
-
-// The value of every part that was evaluated, for `explain`. A part of a loop has many values; the
-// last one is kept, except that the first error or the first false stays.
-class Trace {
- public:
-  struct Entry {
-    doc::Value value;
-    std::uint32_t evaluations = 0;
-  };
-
-  void Record(ExprId expr, const doc::Value& value) {
-    if (expr >= entries_.size()) entries_.resize(expr + std::size_t{1});
-    Entry& entry = entries_[expr];
-    const bool decisive =
-        entry.evaluations != 0 &&
-        (entry.value.is_error() || (entry.value.is_bool() && !entry.value.as_bool()));
-    if (!decisive) entry.value = value;
-    ++entry.evaluations;
-  }
-  // Null when the node was never evaluated (short-circuited, or part of another node).
-  const Entry* Find(ExprId expr) const {
-    return expr < entries_.size() && entries_[expr].evaluations != 0 ? &entries_[expr] : nullptr;
-  }
-
- private:
-  std::vector<Entry> entries_;
-};
 
 // Kinds of ErrorRep::kind beyond the ordinary.
 inline constexpr std::uint32_t kErrorCostLimit = 1;
@@ -59,6 +32,7 @@ class Evaluator {
  private:
   friend doc::Value EvaluateConstant(const Plan& plan, NodeId node, base::Arena& arena);
   friend class BlameFinder;
+  friend class FieldTracer;
 
   struct Slot {
     doc::Value value;

@@ -17,12 +17,23 @@ using doc::Value;
 class Evaluator::Range {
  public:
   Range(Evaluator& evaluator, const Fold& fold, const Value& range)
-      : evaluator_(evaluator), fold_(fold), range_(range) {}
+      : evaluator_(evaluator), fold_(fold), range_(range) {
+    if (evaluator_.trace_ != nullptr) [[unlikely]]
+      evaluator_.trace_->BeginLoop(evaluator_.plan_, fold);
+  }
+  ~Range() {
+    if (evaluator_.trace_ != nullptr) [[unlikely]]
+      evaluator_.trace_->EndLoop();
+  }
+  Range(const Range&) = delete;
+  Range& operator=(const Range&) = delete;
 
   std::size_t size() const { return range_.size(); }
 
   // Binds the iteration variables to element `i`.
   void Bind(std::size_t i) {
+    if (evaluator_.trace_ != nullptr) [[unlikely]]
+      evaluator_.trace_->BeginIteration();
     Slot& first = evaluator_.locals_[fold_.iter];
     first.ready = true;
     if (range_.is_list()) {

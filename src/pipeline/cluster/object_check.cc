@@ -38,6 +38,7 @@ base::Result<engine::Answer> ObjectCheck::EvaluatePart(engine::Part part,
     return policy != nullptr && cluster_.Evaluates(*policy) && (!only || only(info)) &&
            (part != engine::Part::kMutation || info.type->verb != policy::Verb::kVerifyImages);
   };
+  options.manifest = request.object;
   auto answer = evaluator.Evaluate(request, options);
   cluster_.ReportDeniedLookups(evaluator);
   return answer;
@@ -50,6 +51,7 @@ void ObjectCheck::MaskRow(policy::ResultRow& row) {
     text = arena_.CopyString(validator_.secrets().Masked(std::string(text)));
   };
   for (std::string_view* text : {&row.message, &row.value, &row.expression, &row.path}) mask(*text);
+  if (row.coarse_path) mask(*row.coarse_path);
   policy::TextPairs properties(row.properties.begin(), row.properties.end(),
                                base::ArenaAllocator<policy::TextPair>(arena_));
   for (auto& [name, text] : properties) mask(text);

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "baseline/digests.h"
 #include "pipeline/session/validation_results.h"
 #include "policy/common/kinds.h"
 #include "report/findings.h"
@@ -29,6 +30,10 @@ bool IsSameCheck(const policy::ResultRow& a, const policy::ResultRow& b) {
          (!IsNativeRow(a) || ValidationOf(a) == ValidationOf(b));
 }
 
+std::string_view PathOfRow(const policy::ResultRow& row, RowPath path) {
+  return path == RowPath::kStable ? row.stable_path() : row.path;
+}
+
 // The row of a trial on a cluster's object lives only until the next trial.
 policy::ResultRow CopyOfRow(const policy::ResultRow& row, base::Arena& arena) {
   policy::ResultRow out = row;
@@ -36,6 +41,7 @@ policy::ResultRow CopyOfRow(const policy::ResultRow& row, base::Arena& arena) {
        {&out.rule, &out.binding, &out.message, &out.action, &out.policy_path, &out.path, &out.value,
         &out.expression, &out.expected})
     *text = arena.CopyString(*text);
+  if (row.coarse_path) out.coarse_path = arena.CopyString(*row.coarse_path);
   policy::TextPairs properties{base::ArenaAllocator<policy::TextPair>(arena)};
   for (const auto& [name, text] : row.properties)
     properties.emplace_back(arena.CopyString(name), arena.CopyString(text));
@@ -68,13 +74,14 @@ std::size_t FirstValidationFor(const policy::ResultRow& row) {
   return IsNativeRow(row) ? 0 : std::max<std::size_t>(ValidationOf(row), 1) - 1;
 }
 
-project::CheckResult CheckResultOf(const policy::ResultRow* row, std::size_t validation) {
+project::CheckResult CheckResultOf(const policy::ResultRow* row, std::size_t validation,
+                                   RowPath path) {
   using State = project::CheckResult::State;
   if (row == nullptr || row->outcome == policy::Outcome::kSkip) return {State::kSkip, {}};
   if (row->outcome == policy::Outcome::kPass || ValidationOf(*row) > validation)
     return {State::kPass, {}};
   return {row->outcome == policy::Outcome::kError ? State::kError : State::kFail,
-          std::string(row->path)};
+          std::string(PathOfRow(*row, path))};
 }
 
 void FindingFilter::Start(const input::Document& document, const engine::ManifestResult& result,
@@ -99,14 +106,15 @@ std::string FindingFilter::ReasonFor(const policy::ResultRow& row, bool is_shown
   std::string reason;
   if (excuses_.UsesEarlierVersion(row.policy->name)) {
     const bool is_error = excuses_.is_active() && report::IsValidationFailure(row);
+    const RowPath path = PathToSearch(row);
     reason = excuses_.EarlierReasonFor(
-        {row.policy->name, row.rule, row.path,
+        {row.policy->name, row.rule, PathOfRow(row, path),
          is_error ? ValidationDigest(row, session_.Unsubstituted(*document_).root) : ""},
         is_error);
     // Validation reports all its errors, so none can hide behind another.
     if (row.policy != &ValidationPolicy()) {
-      searched_.push_back(
-          {&row, !reason.empty(), is_shown && !excuses_.UsesCurrentVersion(row.policy->name)});
+      searched_.push_back({&row, !reason.empty(),
+                           is_shown && !excuses_.UsesCurrentVersion(row.policy->name), path});
     }
   }
   return excuses_.UsesCurrentVersion(row.policy->name) ? CurrentReasonFor(row, is_shown) : reason;
@@ -150,14 +158,34 @@ const policy::ResultRow* FindingFilter::Reevaluate(const doc::Value& object,
   return found;
 }
 
-project::ViolationSearch::Check FindingFilter::CheckOf(const policy::ResultRow& failed) {
-  return [this, &failed, validation = ValidationOf(failed),
+project::ViolationSearch::Check FindingFilter::CheckOf(const policy::ResultRow& failed,
+                                                       RowPath path) {
+  return [this, &failed, path, validation = ValidationOf(failed),
           first = FirstValidationFor(failed)](const doc::Value& object) {
     // The engine expects objects that the API server can decode.
     if (!world::CheckChangedObject(object, session_.types()).refusal.empty())
       return project::CheckResult{project::CheckResult::State::kError, {}};
-    return CheckResultOf(Reevaluate(object, failed, first), validation);
+    return CheckResultOf(Reevaluate(object, failed, first), validation, path);
   };
+}
+
+const std::string* FindingFilter::IgnoreForAll(const policy::ResultRow& failed, RowPath path) {
+  if (!excuses_.has_ignores()) return nullptr;
+  project::ViolationSearch search(document_->root, session_.TermsOf(*failed.policy, failed.rule),
+                                  CheckOf(failed, path));
+  const std::string* reason = nullptr;
+  for (const project::Violation& violation :
+       search.Run(CheckResultOf(&failed, ValidationOf(failed), path))) {
+    reason = excuses_.IgnoreFor({failed.policy->name, failed.rule, violation.path});
+    if (reason == nullptr) break;
+  }
+  return reason;
+}
+
+RowPath FindingFilter::PathToSearch(const policy::ResultRow& failed) {
+  const bool is_stable = !failed.coarse_path || excuses_.HasEarlierEntries(failed.policy->name) ||
+                         IgnoreForAll(failed, RowPath::kStable) != nullptr;
+  return is_stable ? RowPath::kStable : RowPath::kShown;
 }
 
 const policy::ResultRow* FindingFilter::NextFailure(const policy::ResultRow& failed) {
@@ -175,9 +203,14 @@ policy::ResultRow FindingFilter::RowFor(const policy::ResultRow& failed, const d
   const policy::ResultRow* again = Reevaluate(object, failed, FirstValidationFor(failed));
   policy::ResultRow row =
       again != nullptr && report::IsFinding(again->outcome) ? CopyOfRow(*again, arena_) : failed;
-  if (row.path == path) return row;
-  const doc::Value* value = doc::Lookup(document_->root, doc::ParsePath(path).value_or({}));
-  row.path = arena_.CopyString(path);
+  if (row.path == path || row.stable_path() == path) return row;
+  // `object` may lack earlier list items, so the row may name the right field of another index.
+  const std::string stable(row.stable_path());
+  const bool is_same_item = row.path.starts_with(stable) &&
+                            baseline::WithoutIndexes(stable) == baseline::WithoutIndexes(path);
+  row.path = arena_.Join({path, is_same_item ? row.path.substr(stable.size()) : ""});
+  row.coarse_path = arena_.CopyString(path);
+  const doc::Value* value = doc::Lookup(document_->root, doc::ParsePath(row.path).value_or({}));
   row.value = value == nullptr || path.empty() ? ""
               : document_->kind == "Secret"
                   ? "***"
@@ -196,19 +229,22 @@ bool FindingFilter::CheckVersion1(const policy::ResultRow& row, const Report& re
   input::Document reduced = *document_;
   policy::ResultRow current = row;
   for (int i = 0; i <= kMaxItems; ++i) {
-    const std::string path = rest.Original(current.path);
+    const std::string path = rest.Original(current.stable_path());
     if (!excuses_.IsSuppressedInVersion1({row.policy->name, row.rule, path})) {
-      current.path = path;
+      const std::string shown = rest.Original(current.path);
+      current.path = shown;
+      current.coarse_path = path;
       report(current);
       return true;
     }
-    if (!rest.Remove(current.path)) break;
+    if (!rest.Remove(current.stable_path())) break;
     reduced.root = rest.root();
     scratch_.Reset();
     const auto rows = session_.Try(reduced, trial, scratch_).answer.rows;
     const auto next = std::ranges::find_if(rows, [&](const policy::ResultRow& other) {
       return other.policy == row.policy && other.rule == row.rule &&
-             report::IsFinding(other.outcome) && other.path.find('[') != std::string_view::npos &&
+             report::IsFinding(other.outcome) &&
+             other.stable_path().find('[') != std::string_view::npos &&
              validation_of(other) == validation_of(row);
     });
     if (next == rows.end()) break;
@@ -230,7 +266,7 @@ std::size_t FindingFilter::SearchHidden(const Searched& searched, Report report)
   for (const policy::ResultRow& other : rows) {
     if (!report::IsFinding(other.outcome) || !IsSameCheck(row, other)) continue;
     if (&other < &row) return 0;
-    visible.insert(other.path);
+    visible.insert(PathOfRow(other, searched.path));
   }
   const bool has_several = std::ranges::count_if(rows, [&](const policy::ResultRow& other) {
                              return other.policy == row.policy && other.rule == row.rule &&
@@ -239,11 +275,12 @@ std::size_t FindingFilter::SearchHidden(const Searched& searched, Report report)
   std::size_t suppressed = 0;
   bool has_reported = false;
   for (const policy::ResultRow* failed = &row; failed != nullptr; failed = NextFailure(*failed)) {
+    const RowPath path = failed == &row ? searched.path : PathToSearch(*failed);
     project::ViolationSearch search(document_->root, session_.TermsOf(*row.policy, row.rule),
-                                    CheckOf(*failed));
+                                    CheckOf(*failed, path));
     std::vector<std::string> told(visible.begin(), visible.end());  // paths
     for (const project::Violation& violation :
-         search.Run(CheckResultOf(failed, ValidationOf(*failed)))) {
+         search.Run(CheckResultOf(failed, ValidationOf(*failed), path))) {
       if (violation.digest.empty() && visible.contains(violation.path)) continue;
       // Version 1 baselines are incomplete for a rule with several results, and past a change
       // between failure and error.

@@ -6,6 +6,7 @@
 // those violations; the library `baseline` decides about them. One thread.
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
@@ -21,6 +22,10 @@
 #include "project/findings/violations.h"
 
 namespace portcullis::pipeline {
+
+// Which path of a policy::ResultRow a search for violations follows. Baseline entries always use
+// the stable one. An inline ignore may stand at either.
+enum class RowPath : std::uint8_t { kStable, kShown };
 
 class FindingFilter {
  public:
@@ -45,6 +50,7 @@ class FindingFilter {
     const policy::ResultRow* row;
     bool is_suppressed;
     bool is_shown;
+    RowPath path;
   };
   struct KnownCheck {
     baseline::CheckReads reads;
@@ -62,7 +68,12 @@ class FindingFilter {
   const policy::ResultRow* Reevaluate(const doc::Value& object, const policy::ResultRow& row,
                                       std::size_t first_validation);
   // Evaluates the check that gave `failed` on other forms of the object.
-  project::ViolationSearch::Check CheckOf(const policy::ResultRow& failed);
+  project::ViolationSearch::Check CheckOf(const policy::ResultRow& failed, RowPath path);
+  // The reason of an inline ignore, if every violation of the check has one. Otherwise null.
+  const std::string* IgnoreForAll(const policy::ResultRow& failed, RowPath path);
+  // For a finding without current baseline entries: the shown path, unless old entries or inline
+  // ignores rely on the stable one.
+  RowPath PathToSearch(const policy::ResultRow& failed);
   // The next failed validation of a policy that stops at the first; null if there is none.
   const policy::ResultRow* NextFailure(const policy::ResultRow& failed);
   // The row that reports the violation at `path`, which `object` has.
@@ -116,7 +127,8 @@ class FindingFilter {
 std::size_t ValidationOf(const policy::ResultRow& row);
 // Where an evaluation must begin to reach that validation; see engine::Options.
 std::size_t FirstValidationFor(const policy::ResultRow& row);
-project::CheckResult CheckResultOf(const policy::ResultRow* row, std::size_t validation);
+project::CheckResult CheckResultOf(const policy::ResultRow* row, std::size_t validation,
+                                   RowPath path);
 
 }  // namespace portcullis::pipeline
 

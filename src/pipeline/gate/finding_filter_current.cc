@@ -149,18 +149,9 @@ FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& fa
                                                      const baseline::CheckReads& reads,
                                                      std::span<const Value> lookups,
                                                      const Normalize& normalize) {
-  if (excuses_.has_ignores()) {
-    const std::string* reason = nullptr;
-    project::ViolationSearch search(document_->root, session_.TermsOf(*failed.policy, failed.rule),
-                                    CheckOf(failed));
-    const auto is_ignored = [&](const project::Violation& violation) {
-      reason = excuses_.IgnoreFor({failed.policy->name, failed.rule, violation.path});
-      return reason != nullptr;
-    };
-    if (std::ranges::all_of(search.Run(CheckResultOf(&failed, ValidationOf(failed))), is_ignored) &&
-        reason != nullptr)
-      return {*reason, {}, 1};
-  }
+  const std::string* ignore = IgnoreForAll(failed, RowPath::kStable);
+  if (ignore == nullptr && failed.coarse_path) ignore = IgnoreForAll(failed, RowPath::kShown);
+  if (ignore != nullptr) return {*ignore, {}, 1};
   Value seen = Recordable();
   const project::VariableScope* scope = session_.variables().scope;
   if (result_->changed && session_.cluster() == nullptr &&
@@ -210,8 +201,9 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
     own_candidates = baseline::CandidatesFor(constants, arena_);
   }
   const baseline::FailedCheck experiment{
-      document_->root, CheckResultOf(&failed, ValidationOf(failed)), reads.object,
-      own_candidates.empty() ? check.candidates : own_candidates, CheckOf(failed)};
+      document_->root, CheckResultOf(&failed, ValidationOf(failed), RowPath::kStable), reads.object,
+      own_candidates.empty() ? check.candidates : own_candidates,
+      CheckOf(failed, RowPath::kStable)};
   std::vector<baseline::Violation> violations;
   Normalize normalize;
   if (!reads.calls_outside) violations = baseline::ListViolations(experiment, arena_);
@@ -233,22 +225,30 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
   for (const baseline::Violation& violation : violations) {
     const std::string path = doc::RenderPath(violation.path);
     const bool is_detail = !items.insert(path.substr(0, path.rfind(']') + 1)).second;
-    std::string reason =
-        Ask(Recordable(), normalize, {}, [&](const Value& object, auto) -> baseline::Finding {
-          return {.policy = failed.policy->name,
-                  .rule = failed.rule,
-                  .path = path,
-                  .value = baseline::DigestOfValue(violation, object, reads.object),
-                  .is_detail = is_detail,
-                  .is_error = failed.outcome == policy::Outcome::kError};
-        });
+    const auto describe = [&](const Value& object, auto) -> baseline::Finding {
+      return {.policy = failed.policy->name,
+              .rule = failed.rule,
+              .path = path,
+              .value = baseline::DigestOfValue(violation, object, reads.object),
+              .is_detail = is_detail,
+              .is_error = failed.outcome == policy::Outcome::kError};
+    };
+    const bool is_reported =
+        path == failed.path || path == failed.stable_path() || violations.size() == 1;
+    const auto shown = [&] { return is_reported ? failed : RowFor(failed, violation.alone, path); };
+    // Ask looks for an ignore only at `path`.
+    const std::string* ignore =
+        excuses_.has_ignores() && failed.coarse_path
+            ? excuses_.IgnoreFor({failed.policy->name, failed.rule, shown().path})
+            : nullptr;
+    std::string reason = ignore != nullptr ? *ignore : Ask(Recordable(), normalize, {}, describe);
     if (!reason.empty()) {
       out.reason = std::move(reason);
       out.suppressed += is_detail ? 0 : 1;
-    } else if (path == failed.path || violations.size() == 1) {
+    } else if (is_reported) {
       row_counts = true;
     } else {
-      out.others.push_back(RowFor(failed, violation.alone, path));
+      out.others.push_back(shown());
     }
   }
   if (row_counts) out.reason.clear();

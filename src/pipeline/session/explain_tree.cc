@@ -97,19 +97,33 @@ class Builder {
             (expr.name == "_?._" || expr.name == "_[_]" || expr.name == "_[?_]"));
   }
 
-  // The parts of a node that was evaluated. Steps that follow each other are evaluated as one: what
-  // they start from has no value of its own then, and its parts take its place.
+  // Whether both are `&&`, or both are `||`.
+  static bool IsSameLogic(const Expr& a, const Expr& b) {
+    return a.kind == ExprKind::kCall && b.kind == ExprKind::kCall && a.name == b.name &&
+           (a.name == "_&&_" || a.name == "_||_");
+  }
+
+  // The parts of a node that was evaluated. `a.b[c]` and `a && b && c` are each evaluated as one.
+  // So `a.b` and `a && b` have no value of their own, and their parts take their place.
   void CollectParts(ExprId id, std::size_t depth, std::vector<ExplainNode>& out) {
     const std::vector<ExprId> parts = ChildrenOf(id);
     for (const ExprId part : parts) {
       const bool is_passed =
-          part == parts.front() && IsStep(ast_.node(id)) && trace_.Find(part) == nullptr;
+          IsSameLogic(ast_.node(id), ast_.node(part)) ||
+          (part == parts.front() && IsStep(ast_.node(id)) && trace_.Find(part) == nullptr);
       if (is_passed && depth < kMaxDepth) {
         CollectParts(part, depth + 1, out);
       } else {
         Collect(part, depth, out);
       }
     }
+  }
+
+  // A part that reads none may have been computed when the expression was compiled.
+  bool ReadsVariable(ExprId id, std::size_t depth) const {
+    return depth > kMaxDepth || ast_.node(id).kind == ExprKind::kIdent ||
+           std::ranges::any_of(ChildrenOf(id),
+                               [&](ExprId part) { return ReadsVariable(part, depth + 1); });
   }
 
   // Adds the node, or, for what a macro made, the written parts below it.
@@ -120,7 +134,8 @@ class Builder {
     if (written) {
       ExplainNode node = Make(id, depth);
       const bool is_literal = expr.kind == ExprKind::kList || expr.kind == ExprKind::kMap;
-      if (!is_literal || !node.children.empty()) out.push_back(std::move(node));
+      const bool is_constant = node.value.empty() && !ReadsVariable(id, depth);
+      if (!is_constant && (!is_literal || !node.children.empty())) out.push_back(std::move(node));
       return;
     }
     for (const ExprId child : ChildrenOf(id)) Collect(child, depth + 1, out);

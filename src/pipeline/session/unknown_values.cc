@@ -61,15 +61,15 @@ class UnknownValues {
     const project::RuleTerms& terms = session_.TermsOf(*row.policy, row.rule);
     const bool is_finding = report::IsFinding(row.outcome);
     for (const UnknownField& field : fields_) {
-      const bool is_reported = row.path == doc::RenderPath(field.path);
+      const bool is_reported = row.stable_path() == doc::RenderPath(field.path);
       const bool names_path = MentionsPath(terms, field.path);
       // An unknown map or list cannot be probed, and `${VAR}` makes most parsers fail.
       const bool is_blind = terms.is_opaque() ||
                             doc::ValueAt(document_.root, field.path).is_null() ||
                             row.outcome == policy::Outcome::kError;
-      const bool is_about_field = !is_finding || row.path.empty() ||
-                                  row.path.starts_with(doc::RenderPath(field.path)) ||
-                                  doc::RenderPath(field.path).starts_with(row.path);
+      const bool is_about_field = !is_finding || row.stable_path().empty() ||
+                                  row.stable_path().starts_with(doc::RenderPath(field.path)) ||
+                                  doc::RenderPath(field.path).starts_with(row.stable_path());
       if (is_blind && (is_reported || (names_path && is_about_field))) return &field;
     }
     return Probe(
@@ -152,12 +152,12 @@ class UnknownValues {
   // Whether a finding at `field` gave way to one at another unknown field.
   bool MovesToUnknown(std::span<const ResultRow> rows, const ResultRow& finding,
                       const UnknownField& field) const {
-    if (finding.path != doc::RenderPath(field.path)) return false;
+    if (finding.stable_path() != doc::RenderPath(field.path)) return false;
     return std::ranges::any_of(rows, [&](const ResultRow& row) {
       return row.policy == finding.policy && row.policy_path == finding.policy_path &&
-             row.path != finding.path &&
+             row.stable_path() != finding.stable_path() &&
              std::ranges::any_of(fields_, [&](const UnknownField& other) {
-               return row.path == doc::RenderPath(other.path) &&
+               return row.stable_path() == doc::RenderPath(other.path) &&
                       other.path.back() != field.path.back();
              });
     });
@@ -185,6 +185,7 @@ bool WithdrawUnknownResults(Session& session, const input::Document& document,
     row.outcome = policy::Outcome::kSkip;
     row.message = arena.Join({kNotChecked, "the value of ${", field.variable, "} is unknown"});
     row.path = row.value = {};
+    row.coarse_path.reset();
     base::Error warning(base::ErrorCode::kNotFound,
                         "policy " + row.policy->name + " was " + std::string(row.message),
                         doc::RenderPath(field.path));

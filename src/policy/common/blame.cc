@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "cel/eval/blame.h"
+#include "cel/eval/field_tracer.h"
 #include "doc/path.h"
 #include "json/json.h"
 
@@ -55,6 +57,18 @@ std::string Shown(const Value& value) {
   return text.substr(0, cut) + "...";
 }
 
+// Whether the path leads to a scalar, or to a key that could be added to the object.
+bool NamesOneField(const Value& object, doc::PathView path) {
+  const Value* value = &object;
+  for (; !path.empty() && !value->is_null(); path = path.subspan(1)) {
+    const Value* next = doc::Lookup(*value, path.first(1));
+    if (next == nullptr)
+      return value->is_map() && std::ranges::none_of(path, &doc::PathStep::is_index);
+    value = next;
+  }
+  return !value->is_map() && !value->is_list();
+}
+
 class Finder {
  public:
   Finder(PolicyActivation& activation, const Value& object, const Value& old_object,
@@ -64,12 +78,12 @@ class Finder {
         root_(object.is_null() ? old_object : object),
         root_name_(object.is_null() ? "oldObject" : "object") {}
 
+  // The quick search. Stored baselines depend on its answers, so they must not change.
   std::optional<doc::Path> Find(const cel::Program& program, int depth = 0) {
     constexpr int kMaxVariables = 8;
-    cel::EvalOptions options;
-    options.host = &context_;
-    options.interrupt = context_.interrupt;
-    const cel::Blame blame = cel::FindBlame(program, activation_, context_.arena, options);
+    const cel::Blame blame = cel::FindBlame(program, activation_, context_.arena, EvalOptions());
+    if (depth == 0) is_error_ = blame.is_error;
+    is_guess_ = depth != 0;
     if (blame.variable == root_name_) return blame.path;
     if (blame.variable != "variables" || blame.path.empty() || depth > kMaxVariables) return {};
     const std::string& name = blame.path.front().key;
@@ -92,13 +106,30 @@ class Finder {
     return Find(*variable->expression.program, depth + 1);
   }
 
+  // A better field than `found`, which Find has returned. Empty if there is none.
+  doc::Path Refine(const cel::Program& program, const doc::Path& found) {
+    if (is_error_ || (!is_guess_ && NamesOneField(root_, found))) return {};
+    const auto definition_of = [this](std::string_view name) -> const cel::Program* {
+      const NamedExpression* variable = activation_.FindVariable(name);
+      return variable != nullptr && variable->expression ? &*variable->expression.program : nullptr;
+    };
+    return cel::TraceToField(
+        program, {root_name_, root_, definition_of, activation_, context_.arena, EvalOptions()});
+  }
+
   const Value& root() const { return root_; }
 
  private:
+  cel::EvalOptions EvalOptions() const {
+    return {.host = &context_, .interrupt = context_.interrupt};
+  }
+
   PolicyActivation& activation_;
   RequestContext& context_;
   const Value& root_;
   std::string_view root_name_;
+  bool is_error_ = false;
+  bool is_guess_ = false;  // Find has lost track of the value inside a variable
 };
 
 }  // namespace
@@ -107,11 +138,14 @@ BlamedMember FindBlamedMember(const cel::Program& program, PolicyActivation& act
                               const Value& object, const Value& old_object,
                               RequestContext& context) {
   Finder finder(activation, object, old_object, context);
-  const std::optional<doc::Path> path = finder.Find(program);
-  if (!path) return {};
+  doc::Path path = finder.Find(program).value_or(doc::Path());
   BlamedMember out;
-  out.path = context.arena.CopyString(doc::RenderPath(*path));
-  if (const Value* value = doc::Lookup(finder.root(), *path); value != nullptr && !path->empty()) {
+  if (doc::Path exact = finder.Refine(program, path); !exact.empty() && exact != path)
+    out.coarse_path =
+        context.arena.CopyString(doc::RenderPath(std::exchange(path, std::move(exact))));
+  if (path.empty()) return out;
+  out.path = context.arena.CopyString(doc::RenderPath(path));
+  if (const Value* value = doc::Lookup(finder.root(), path)) {
     out.value = context.arena.CopyString(Shown(*value));
   }
   return out;

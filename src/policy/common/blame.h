@@ -6,6 +6,7 @@
 // the variables of the policy. Evaluates the expression again, so it is for failures that people
 // read about only.
 
+#include <optional>
 #include <string_view>
 
 #include "cel/eval/program.h"
@@ -18,6 +19,7 @@ namespace portcullis::policy {
 struct BlamedMember {
   std::string_view path;   // in the resource; empty: unknown
   std::string_view value;  // JSON text, shortened; empty: there is no such member
+  std::optional<std::string_view> coarse_path = {};  // see ResultRow
 };
 
 // The answer is about `object`, or about `old_object` when there is no object. `activation` is that

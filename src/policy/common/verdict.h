@@ -79,6 +79,13 @@ struct ResultRow {
   doc::Value object;
   // Of a failure: why the author's message could not be evaluated. Empty if it could.
   std::string_view message_error = {};
+  // Set if `path` is the result of cel::TraceToField: what the quick search had found, which may be
+  // a whole list or empty.
+  std::optional<std::string_view> coarse_path = {};
+
+  // The path that identifies the finding in baselines and fingerprints. Unlike `path`, it is the
+  // same in every release.
+  std::string_view stable_path() const { return coarse_path.value_or(path); }
 };
 
 // Whether the API server would refuse an object that fails with this ResultRow::action. A policy

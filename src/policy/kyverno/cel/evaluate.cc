@@ -214,6 +214,7 @@ void Blame(const Expression& expression, Activation& activation, RequestContext&
   const BlamedMember member = FindBlamedMember(
       *expression.program, activation, context.request.object, context.request.old_object, context);
   out.resource_path = member.path;
+  out.coarse_path = member.coarse_path;
   out.value = member.value;
 }
 
@@ -245,6 +246,7 @@ void AddRow(const PolicyCommon& policy, const PolicyInfo& info, const Evaluation
   row.policy_path = evaluation.path;
   row.expression = evaluation.expression;
   row.path = evaluation.resource_path;
+  row.coarse_path = evaluation.coarse_path;
   row.value = evaluation.value;
   row.message_error = evaluation.message_error;
   row.exceptions = evaluation.exceptions;

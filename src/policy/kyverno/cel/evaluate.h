@@ -111,6 +111,7 @@ struct Evaluation {
   std::string_view path;           // the deciding member of the policy, if one did
   std::string_view expression;
   std::string_view resource_path;  // the deciding member of the resource, when it was asked for
+  std::optional<std::string_view> coarse_path = {};  // see ResultRow
   std::string_view value;
   TextPairs properties;
   TextList exceptions;      // those that excuse the object or stop the policy: "namespace/name"

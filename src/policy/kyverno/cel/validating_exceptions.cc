@@ -71,6 +71,7 @@ Evaluation EvaluateWithoutContainers(
   }
   out.message = decision.Message(decision.RenumberedMessage(out.message, arena), arena);
   out.resource_path = decision.RenumberedPath(out.resource_path, arena);
+  if (out.coarse_path) out.coarse_path = decision.RenumberedPath(*out.coarse_path, arena);
   out.used.insert(out.used.end(), keys.begin(), keys.end());
   if (!keys.empty()) out.properties.emplace_back(kExemptContainers, decision.Containers(arena));
   return out;

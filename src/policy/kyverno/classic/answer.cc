@@ -76,6 +76,7 @@ void AddRow(const Policy& policy, const RuleAnswer& answer, Action action, base:
   row.action = ActionName(action);
   row.policy_path = PathInPolicy(*answer.rule, result.rule_path, arena);
   row.path = result.path;
+  row.coarse_path = result.coarse_path;
   row.value = result.value;
   row.expected = result.expected;
   row.exceptions = result.exceptions;

@@ -149,6 +149,7 @@ class CelCheck final : public Check {
         }
         out.message_error = decision.message_error;
         out.path = decision.path;
+        out.coarse_path = decision.coarse_path;
         out.value = decision.value;
         return out;
       }

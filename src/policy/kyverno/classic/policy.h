@@ -45,6 +45,7 @@ struct RuleResult {
   std::string_view path;       // the member of the resource: "spec.containers[0].image"
   std::string_view value;      // its value as shortened JSON; empty: there is no such member
   std::string_view expected;   // what the policy asks for there
+  std::optional<std::string_view> coarse_path = {};  // see ResultRow
   std::span<const TextPair> properties;
   std::span<const std::string_view> exceptions;  // that excuse the object
   std::span<const std::string_view> withheld;    // and why others do not

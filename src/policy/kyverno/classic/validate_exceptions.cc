@@ -104,6 +104,8 @@ class RepeatedValidation {
     if (!rule_.body->is_pattern()) {
       result.message = decision.RenumberedMessage(result.message, arena);
       result.path = decision.RenumberedPath(result.path, arena);
+      if (result.coarse_path)
+        result.coarse_path = decision.RenumberedPath(*result.coarse_path, arena);
     }
     result.message = decision.Message(result.message, arena);
     if (result.outcome == Outcome::kFail) {

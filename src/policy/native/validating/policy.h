@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -74,7 +75,8 @@ struct Decision {
   // The member of the resource that decided, if whoever makes the request wants to know.
   std::string_view path = {};
   std::string_view value = {};
-  std::string_view message_error = {};  // see ResultRow
+  std::string_view message_error = {};               // see ResultRow
+  std::optional<std::string_view> coarse_path = {};  // see ResultRow
 };
 
 struct AnnotationResult {

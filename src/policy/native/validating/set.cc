@@ -166,6 +166,7 @@ class Run {
     if (!verdict_.want_rows || evaluation.whole) return;
     ResultRow& row = verdict_.rows.back();
     row.path = evaluation.decisions[index].path;
+    row.coarse_path = evaluation.decisions[index].coarse_path;
     row.value = evaluation.decisions[index].value;
     row.message_error = evaluation.decisions[index].message_error;
     row.expression = policy.validations[index].expression.source;
@@ -356,6 +357,7 @@ void ExplainFailures(const Policy& policy, const Invocation& invocation, const M
     const BlamedMember member =
         FindBlamedMember(policy.core, invocation, view, context, policy.validations[i].expression);
     decision.path = member.path;
+    decision.coarse_path = member.coarse_path;
     decision.value = member.value;
   }
 }
