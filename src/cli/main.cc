@@ -14,7 +14,7 @@
 #include "cli/declarations/declarations.h"
 #include "report/findings.h"
 #include "report/output.h"
-#include "schema/kubernetes_version.h"
+#include "schema/version_table.h"
 #include "world/lookups.h"
 #include "yaml/yaml.h"
 
@@ -84,7 +84,12 @@ int Main(int argc, char** argv) {
   EndOnSignalsAsProcessOne();
   HoldStandardStreams();
   Args args = ParseArgs(argc, argv, DeclareProgram);
-  if (args.kubernetes != 0) schema::SetTargetKubernetes(args.kubernetes);
+  if (args.kubernetes != 0) schema::TargetVersion(args.kubernetes);
+  // A gate also puts them into its reports.
+  if (!args.evaluation.has_gate) {
+    for (const std::string& warning : args.warnings)
+      std::fprintf(stderr, "warning: %s\n", warning.c_str());
+  }
   if (!args.default_namespace.empty()) world::SetDefaultNamespace(args.default_namespace);
   project::GitSources sources(args.git);
   if (const auto fetched = FetchGitSources(args, sources); !fetched.ok()) {

@@ -8,6 +8,7 @@
 #include "project/files/file_kind.h"
 #include "project/files/ignore_rules.h"
 #include "project/files/search.h"
+#include "project/system/process.h"
 
 namespace portcullis::project {
 namespace {
@@ -132,6 +133,7 @@ TEST(SearchTest, HonoursNestedFilesOfARepository) {
   }
   // Without a repository git ignores nothing.
   EXPECT_EQ(folder.Find().size(), 7U);
+  ASSERT_TRUE(RunGit(folder.path(), {"init", "--quiet"}).ok());
   folder.Write(".git/info/exclude", "d.yaml\n");
   EXPECT_EQ(folder.NamesOf(folder.Find()), (Lines{"a.yaml", "sub/keep.gen.yaml"}));
   EXPECT_EQ(folder.Find({.gitignore = false}).size(), 7U);

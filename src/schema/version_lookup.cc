@@ -92,18 +92,26 @@ std::string WhyNotServed(const ApiHistory& api, int minor) {
   return text;
 }
 
+void TargetVersion(int minor, bool limits_policies) {
+  SetTargetKubernetes(std::clamp(minor, kOldestKubernetes, kNewestKubernetes), limits_policies);
+  SetTargetNewer(minor > kNewestKubernetes);
+}
+
+std::string UnknownVersionWarning(int minor) {
+  const int nearest = std::clamp(minor, kOldestKubernetes, kNewestKubernetes);
+  if (nearest == minor) return {};
+  return "Kubernetes " + KubernetesName(minor) + " is not a known version; using the rules of " +
+         KubernetesName(nearest);
+}
+
 std::string TargetServer(const doc::Value& version, bool limits_policies) {
   const std::string_view emulated = version.StringAt("emulationMinor");
   const auto minor =
       ParseKubernetesVersion(emulated.empty() ? std::string(version.StringAt("gitVersion"))
                                               : "1." + std::string(emulated));
   if (!minor) return "the server's version is unknown; assuming Kubernetes " + KubernetesName();
-  const int nearest = std::clamp(*minor, kOldestKubernetes, kNewestKubernetes);
-  SetTargetKubernetes(nearest, limits_policies);
-  SetTargetNewer(*minor > kNewestKubernetes);
-  if (nearest == *minor) return {};
-  return "Kubernetes " + KubernetesName(*minor) + " is not a known version; using the rules of " +
-         KubernetesName(nearest);
+  TargetVersion(*minor, limits_policies);
+  return UnknownVersionWarning(*minor);
 }
 
 }  // namespace portcullis::schema

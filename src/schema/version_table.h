@@ -66,6 +66,11 @@ std::string DeprecationWarning(std::string_view api_version, std::string_view ki
 // Why a server of this version has no such API by default, and what it has instead.
 std::string WhyNotServed(const ApiHistory& api, int minor);
 
+// Targets this version, or the nearest known one.
+void TargetVersion(int minor, bool limits_policies = true);
+// Says which rules stand in for those of an unknown version. Empty for a known one.
+std::string UnknownVersionWarning(int minor);
+
 // Targets the server that gave this answer to GET /version, or the nearest known version. Returns a
 // warning, or nothing if the server's version is known.
 std::string TargetServer(const doc::Value& version, bool limits_policies = true);

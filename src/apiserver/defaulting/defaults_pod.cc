@@ -123,10 +123,7 @@ namespace {
 
 // A volume that names no source is an empty directory.
 void DefaultSource(Fields& fields) {
-  static const schema::Schema* const type = schema::FindBuiltinType("io.k8s.api.core.v1.Volume");
-  for (const schema::Field& field : type->fields()) {
-    if (field.name != "name" && fields.Has(field.name)) return;
-  }
+  if (fields.size() > (fields.Has("name") ? 1U : 0U)) return;
   fields.Set("emptyDir", doc::Value::EmptyMap());
 }
 

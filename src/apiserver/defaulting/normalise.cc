@@ -7,6 +7,7 @@
 #include "go/encoding.h"
 #include "go/text.h"
 #include "go/time.h"
+#include "schema/cluster_schemas.h"
 #include "schema/quantity.h"
 #include "schema/version_table.h"
 
@@ -105,7 +106,12 @@ doc::Value NormaliseObject(Workspace& workspace, const doc::Value& value,
           continue;
         }
         if (workspace.warnings != nullptr) WarnUnknownField(workspace, name);
-        fields.set_changed();
+        // A newer Kubernetes may know the field, so a policy must be able to forbid it.
+        if (schema::IsTargetNewer() && !entries[i].value.is_null()) {
+          fields.Append(entries[i].key, hashes[i], entries[i].value);
+        } else {
+          fields.set_changed();
+        }
         continue;
       }
       doc::Value child = entries[i].value;

@@ -68,6 +68,7 @@ class Fields {
   std::span<const doc::Value> Items(std::string_view name) const;
   bool Has(std::string_view name) const { return Find(name) != kNone; }
   bool empty() const { return workspace_.entries.size() == base_; }
+  std::size_t size() const { return workspace_.entries.size() - base_; }
 
   // Names and string values must be constants or live in the arena.
   void Set(std::string_view name, const doc::Value& value);

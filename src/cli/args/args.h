@@ -171,6 +171,7 @@ struct Args : pipeline::Options {
   project::GitOptions git;            // for those
   std::vector<Args> environments;     // of portcullis.yaml that are to be checked, each whole
   bool ignores_environments = false;  // there are some, but the command line names the manifests
+  std::vector<std::string> warnings;  // about flags that do not have the effect that they suggest
 
   bool detailed_results = false;
   bool report_as_json = false;           // -o report: JSON instead of YAML

@@ -45,6 +45,35 @@ std::string WordProblem(const Command& command, const std::string& word) {
   return "unknown output format \"" + word + "\": expected one of " + base::Join(command.formats);
 }
 
+// Adds a warning for each output that was asked for, and that the run will not print.
+void WarnOfIgnoredOutputs(const Command& command, Parsed& parsed) {
+  Args& args = parsed.args;
+  const auto warn = [&args](std::string text) { args.warnings.push_back(std::move(text)); };
+  const std::string& word = args.output_path;
+  constexpr std::string_view kFormatsOfOtherTools[] = {"csv", "md",   "name", "tsv",
+                                                       "txt", "wide", "xml"};
+  if (!args.output_is_file && std::ranges::count(kFormatsOfOtherTools, word) != 0)
+    warn("-o " + word + " names a directory for mutated and generated objects; the formats are " +
+         base::Join(command.formats));
+  if (command.Find("--policy-report") == nullptr) return;
+  if (args.results.generate_exceptions) {
+    if (args.format != "text" && args.format != parsed.report_format)
+      warn("--generate-exceptions prints exceptions instead of the results; use -o " + args.format +
+           "=FILE to get both");
+    return;
+  }
+  const bool has_report = args.format == "report" ||
+                          std::ranges::count(args.result_files, "report", &ResultFile::format) != 0;
+  if (command.IsGiven("--output-format") && !has_report && args.format != parsed.report_format)
+    warn("--output-format has no effect without --policy-report; use -o " + parsed.report_format);
+  for (const auto& [flag, format] :
+       {std::pair("--table", "table"), {"--policy-report", "report"}, {"--stdin", "text"}}) {
+    if (command.IsGiven(flag) && args.format != format)
+      warn(std::string(flag) + " has no effect, because standard output has the format " +
+           args.format);
+  }
+}
+
 }  // namespace
 
 std::string SettleOutputs(const Command& command, Parsed& parsed) {
@@ -95,6 +124,7 @@ std::string SettleOutputs(const Command& command, Parsed& parsed) {
   }
   args.shows_objects = args.results.only_objects || args.format == "json" ||
                        args.format == "yaml" || !args.result_files.empty();
+  WarnOfIgnoredOutputs(command, parsed);
   return {};
 }
 

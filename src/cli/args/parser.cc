@@ -5,12 +5,15 @@
 #include <cstdio>
 #include <filesystem>
 #include <iterator>
+#include <set>
 #include <type_traits>
 
 #include "base/join.h"
 #include "base/text.h"
 #include "input/oci_inputs.h"
+#include "pipeline/inputs/pod_security.h"
 #include "report/results.h"
+#include "schema/version_table.h"
 
 namespace portcullis::cli {
 namespace {
@@ -158,6 +161,33 @@ std::string UnknownOption(const Command& command, std::string word) {
          " --help` for all options.";
 }
 
+// The arguments that follow `-r PATH` before the next flag. A shell puts them there for `-r
+// apps/*`.
+std::vector<std::string> ArgumentsAfterResources(const CLI::App& app) {
+  std::vector<std::string> out;
+  std::size_t position = 0;
+  bool follows = false;
+  for (const CLI::Option* option : app.parse_order()) {
+    if (option->nonpositional()) {
+      follows = option->check_lname("resource");
+    } else if (const std::size_t at = position++; follows && at < option->results().size()) {
+      out.push_back(WithoutMarks(option->results()[at]));
+    }
+  }
+  return out;
+}
+
+void WarnOfNewerVersions(Args& args) {
+  std::set<int> versions{args.kubernetes};
+  if (const auto standards = pipeline::ParsePodSecurity(args.pss);
+      standards.ok() && standards->version != podsecurity::kLatest)
+    versions.insert(standards->version);
+  for (const int minor : versions) {
+    if (minor > schema::kNewestKubernetes)
+      args.warnings.push_back(schema::UnknownVersionWarning(minor));
+  }
+}
+
 // One reading of a command line, with all commands declared anew.
 class Reading {
  public:
@@ -252,6 +282,7 @@ class Reading {
       return End::kRefused;
     }
     for (const auto& [flag, option] : options) flag->is_given = option->count() != 0;
+    parsed.args.after_resources = ArgumentsAfterResources(app);
     parsed.args.run = command_->run;
     if (command_->finish) command_->finish();
     return End::kRun;
@@ -271,6 +302,7 @@ std::string SettleWords(const Command& command, Parsed& parsed) {
                               !args.search.kustomize_flags.empty()))
     return "--helm-values, --helm-set and --kustomize-flag need --render";
   if (args.search.fetch_charts && !args.search.render) return "--fetch-charts needs --render";
+  WarnOfNewerVersions(args);
   return SettleOutputs(command, parsed);
 }
 
@@ -330,6 +362,7 @@ Args ParseArgs(int argc, char** argv, Declare declare) {
     Parsed whole = given.parsed;
     if (!added.words.empty() && !ParseWithProject(words, added, declare, whole)) return false;
     if (added.kubernetes != 0) whole.args.kubernetes = added.kubernetes;
+    whole.args.after_resources = given.parsed.args.after_resources;  // not after an added -r
     whole.args.config_file = added.file;
     if (added.has_excludes) whole.args.search.exclude_folder = added.folder;
     whole.args.environment = added.environment;

@@ -34,7 +34,11 @@ int RunGate(const Args& args) {
                                      "--environment selects their settings"});
   }
   std::vector<const pipeline::Options*> options;
-  for (const Args& environment : environments) options.push_back(&environment);
+  for (const Args& environment : environments) {
+    options.push_back(&environment);
+    for (const std::string& warning : environment.warnings)
+      output.diagnostics().Announce({base::ErrorCode::kUnsupported, warning});
+  }
   return pipeline::RunGate(args, options, output);
 }
 

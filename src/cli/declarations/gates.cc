@@ -36,7 +36,8 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
   results.Add("--limit N", &args.limit,
               "maximum number of findings to list, most severe first (0: counts only)");
   results.Add("-q,--quiet", &args.quiet,
-              "print one line per finding. There is no summary, and no warning about inputs");
+              "print one line per finding, and no summary. It warns only of what was not checked "
+              "or written");
   results
       .Add("--severity LEVEL", &args.severity,
            "minimum policy severity to report (policies default to medium)")

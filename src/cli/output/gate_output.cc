@@ -2,11 +2,28 @@
 
 #include <cstdio>
 #include <string>
+#include <vector>
 
+#include "base/count_text.h"
+#include "base/join.h"
 #include "pipeline/gate/outcome.h"
 #include "report/ending.h"
 
 namespace portcullis::cli {
+namespace {
+
+void WarnOfUnchecked(const report::Ending& ending) {
+  std::vector<std::string> counts;
+  if (ending.unchecked_objects != 0)
+    counts.push_back(base::CountText(ending.unchecked_objects, "object", "objects"));
+  if (ending.unchecked_inputs != 0)
+    counts.push_back(base::CountText(ending.unchecked_inputs, "input", "inputs"));
+  if (counts.empty() || ending.has_other_causes()) return;
+  std::fprintf(stderr, "warning: %s could not be checked; run without -q to see why\n",
+               base::Join(counts, " and ").c_str());
+}
+
+}  // namespace
 
 GateOutput::GateOutput(const Args& args)
     : is_text_(args.format == "text" && !args.results.generate_exceptions),
@@ -41,6 +58,8 @@ void GateOutput::Finish(const pipeline::Conclusion& conclusion) {
     std::clearerr(stdout);
   }
   for (const std::string& line : conclusion.remarks) std::fprintf(stderr, "%s\n", line.c_str());
+  // -q has hidden the warnings and the counts that would say so.
+  if (diagnostics_.shows_errors_only()) WarnOfUnchecked(*conclusion.summary().ending);
   std::fputs(closing().c_str(), stderr);
 }
 

@@ -414,11 +414,11 @@ base::Result<void> MutatedOutput::Commit() {
     std::error_code error;
     const bool is_input = std::ranges::any_of(
         passed_, [](const auto& file) { return file.second != 0 && file.second != kOther; });
-    if (is_file_ && !is_input && fs::exists(path_, error)) {
-      leftover_ = path_ +
-                  " was not written because nothing was mutated or generated: its content is from "
-                  "an earlier run";
-    }
+    leftover_ = path_ + " was not written because nothing was mutated or generated";
+    if (is_input) return {};
+    leftover_ += is_file_ && fs::exists(path_, error)
+                     ? ": its content is from an earlier run"
+                     : "; to write the results to a file, use -o FORMAT=FILE";
     return {};
   }
   if (auto closed = CloseCurrent(); !closed.ok()) return GiveUp(closed.error());

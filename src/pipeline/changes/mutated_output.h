@@ -68,7 +68,7 @@ class MutatedOutput {
   base::Result<void> Commit();
   // Where objects went that are not in the file of their name, and what was lost on the way.
   const std::vector<std::string>& notes() const { return notes_; }
-  // After Commit: that the file is there and was not written by this run. Empty: it is not so.
+  // After Commit: the message that nothing was written to the path. Empty if something was.
   const std::string& leftover() const { return leftover_; }
 
  private:

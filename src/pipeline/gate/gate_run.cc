@@ -42,7 +42,7 @@
 #include "report/findings.h"
 #include "report/results.h"
 #include "report/validation_errors.h"
-#include "schema/kubernetes_version.h"
+#include "schema/version_table.h"
 #include "world/lookups.h"
 
 namespace portcullis::pipeline {
@@ -124,7 +124,7 @@ class ApplyRun {
       sink_.Warning({base::ErrorCode::kDuplicate, note});
     }
     if (!mutated_.leftover().empty()) {
-      sink_.Advice({base::ErrorCode::kNotFound, mutated_.leftover()});
+      sink_.Announce({base::ErrorCode::kNotFound, mutated_.leftover()});
     }
     summary_.resources += session_.resources();
     if (LiveCluster* cluster = session_.cluster()) {
@@ -571,8 +571,8 @@ int RunGate(const Options& shared, std::span<const Options* const> environments,
   std::deque<ApplyRun> runs;  // the writers point into their policies
   for (const Options* environment : environments) {
     if (!environment->environment.empty()) {
-      schema::SetTargetKubernetes(environment->kubernetes != 0 ? environment->kubernetes
-                                                               : schema::kNewestKubernetes);
+      schema::TargetVersion(environment->kubernetes != 0 ? environment->kubernetes
+                                                         : schema::kNewestKubernetes);
       world::SetDefaultNamespace(environment->default_namespace);
     }
     runs.emplace_back(*environment, gate).Run();

@@ -111,6 +111,12 @@ void DiagnosticSink::Advice(const base::Error& error) {
   Give({input::Severity::kWarning, error}, false);
 }
 
+void DiagnosticSink::Announce(const base::Error& error) {
+  const bool errors_only = std::exchange(errors_only_, false);
+  Notice(error);
+  errors_only_ = errors_only;
+}
+
 // Masked now: a writer may show it when the values are forgotten.
 void DiagnosticSink::Give(input::Diagnostic diagnostic, bool counts) {
   if (excuse_) {

@@ -85,11 +85,15 @@ class DiagnosticSink {
   void Notice(const base::Error& error) {
     if (IsNew(error)) Advice(error);
   }
+  // Advice that is shown once, even after ShowErrorsOnly. Use it if something that the user asked
+  // for was not done.
+  void Announce(const base::Error& error);
   // Shows what was kept for the end, and leaves room for `last_lines`. A sink that goes away does
   // it, too.
   void Finish(std::size_t last_lines = 0);
   // Warnings are counted and given to the writer, and nobody is shown them.
   void ShowErrorsOnly() { errors_only_ = true; }
+  bool shows_errors_only() const { return errors_only_; }
   // The same problem at the same place is shown once. People see a warning of one text for the
   // first places only; Finish tells how many more there were.
   void Add(const base::Error& error, input::Severity severity);

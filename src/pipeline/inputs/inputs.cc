@@ -11,6 +11,7 @@
 #include "doc/accessors.h"
 #include "input/files.h"
 #include "pipeline/inputs/parallel_read.h"
+#include "pipeline/inputs/pod_security.h"
 #include "pipeline/inputs/test_data.h"
 #include "report/findings.h"
 #include "schema/version_table.h"
@@ -147,6 +148,7 @@ void Inputs::RecordResource(const input::Document& document, InputState state,
   }
   if (state == InputState::kResource || state == InputState::kUnchecked) {
     if (reader_.NoteUncheckedRelease(document, InputUse::kResources)) return;
+    if (document.role == DocumentRole::kNamespace) NoteNewerStandards(document, sink_);
     if (input::IsPolicyRole(document.role) &&
         !policy_names_.contains(world::KeyOfObject(document, {})))
       unloaded_policies_.push_back(document.Locate({}).ToString());
@@ -227,16 +229,19 @@ void Inputs::AddPolicies(std::span<const std::string> paths) {
   const std::vector<input::Document> documents = ReadAs(paths, InputUse::kPolicies);
   std::map<std::string_view, const input::InputFile*> files;
   for (const input::InputFile& file : streams_.back()->files()) files[file.path] = &file;
+  std::set<std::string_view> policy_files;
   std::set<std::string_view> bundles;  // the output of helm or kustomize, with policies in it
   for (const input::Document& document : documents) {
     if (!input::IsPolicyRole(document.role)) continue;
+    policy_files.insert(document.input);
+    NoteNewerStandards(document, sink_);
     policy_names_.insert(world::KeyOfObject(document, {}));
     if (files.at(document.input)->spool != nullptr ||
         document.source.text().substr(0, document.source.Start()).find("# Source: ") !=
             std::string_view::npos)
       bundles.insert(document.input);
   }
-  const std::set<std::string> test_data = TestDataAmong(streams_.back()->files(), documents);
+  test_data_.merge(TestDataAmong(streams_.back()->files(), documents));
   for (const input::Document& document : documents) {
     const input::InputFile& file = *files.at(document.input);
     const bool is_bundle = file.text || bundles.contains(document.input) ||
@@ -245,7 +250,11 @@ void Inputs::AddPolicies(std::span<const std::string> paths) {
                         : file.from_folder ? Given::kPolicyFolder
                                            : Given::kPolicy;
     // The data of a test is as much in its place as the other objects of a chart.
-    const bool is_test_data = file.from_folder && test_data.contains(file.path);
+    const bool is_test_data = file.from_folder && IsTestData(document);
+    // A directory of manifests would get a warning for each of them.
+    if (file.from_folder && !policy_files.contains(document.input) &&
+        !world::IsMeantAsPolicy(document))
+      sink_.SumUp(file.path);
     builder_.Add(document, is_test_data ? Given::kPolicyBundle : given);
     policy_documents_.emplace_back(document, given);
   }

@@ -95,6 +95,14 @@ class Inputs {
   void ExpectImages(input::DocumentStream& resources) const;
   // Files and folders with policies, bindings and exceptions.
   void AddPolicies(std::span<const std::string> paths);
+  // All that AddPolicies has read, whether or not it is a policy.
+  const std::vector<std::pair<input::Document, world::Given>>& policy_documents() const {
+    return policy_documents_;
+  }
+  // Whether a test among the policies names the document's file as its data.
+  bool IsTestData(const input::Document& document) const {
+    return test_data_.contains(std::string(document.input));
+  }
   // Policies of the program itself, which stand in no file.
   void AddPolicyText(std::string text);
   // A policy or CRD of a cluster, under the name `name`. A local policy of the same name replaces
@@ -177,6 +185,7 @@ class Inputs {
   std::map<std::pair<std::string, std::string>, base::SourceSpan> given_crds_;  // by group and kind
   std::set<std::string> given_namespaces_;
   std::vector<std::string> own_files_;
+  std::set<std::string> test_data_;
   std::vector<std::pair<input::Document, world::Given>> policy_documents_;
   std::set<std::string> policy_names_;          // kind and name of those documents
   std::vector<std::string> unloaded_policies_;  // locations of other policies among the resources

@@ -82,6 +82,9 @@ struct Options {
 
   // The inputs: files, directories, globs, or - for standard input.
   std::vector<std::string> policies;
+  // Those of `policies` that follow `-r PATH` on the command line, and so may be meant as
+  // resources.
+  std::vector<std::string> after_resources;
   std::string pss;  // LEVEL[:VERSION] of the Pod Security Standards (pod_security.h)
   std::vector<std::string> exceptions;  // files with PolicyExceptions
   bool exceptions_within_resources = false;

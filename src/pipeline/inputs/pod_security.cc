@@ -1,5 +1,8 @@
 #include "pipeline/inputs/pod_security.h"
-#include "schema/kubernetes_version.h"
+
+#include "doc/accessors.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "schema/version_table.h"
 
 namespace portcullis::pipeline {
 namespace {
@@ -25,10 +28,6 @@ base::Result<podsecurity::PolicyQuestion> ParsePodSecurity(std::string_view word
     return base::Error(base::ErrorCode::kInvalid,
                        "the version must be a Kubernetes version such as v1.30");
   }
-  if (*number != podsecurity::kLatest && *number > schema::kNewestKubernetes) {
-    return base::Error(base::ErrorCode::kInvalid, "the latest supported version is v1." +
-                                                      std::to_string(schema::kNewestKubernetes));
-  }
   return podsecurity::PolicyQuestion{
       .level = *level, .version = *number == podsecurity::kLatest ? LatestStandards() : *number};
 }
@@ -42,6 +41,23 @@ std::optional<podsecurity::PolicyQuestion> PodSecurityOf(const Options& options)
   // The word was checked when it was read.
   const auto question = ParsePodSecurity(options.pss);
   return question.ok() ? std::optional(*question) : std::nullopt;
+}
+
+void NoteNewerStandards(const input::Document& document, DiagnosticSink& sink) {
+  const auto check = [&](const doc::Path& path) {
+    const doc::Value version = doc::ValueAt(document.root, path);
+    if (!version.is_string()) return;
+    const int minor = schema::ParseKubernetesVersion(version.as_string()).value_or(0);
+    if (minor <= schema::kNewestKubernetes) return;
+    base::Error note(base::ErrorCode::kUnsupported, schema::UnknownVersionWarning(minor));
+    note.span = document.Locate(path);
+    sink.Notice(note);
+  };
+  if (document.role == input::DocumentRole::kNamespace)
+    check({"metadata", "labels", "pod-security.kubernetes.io/enforce-version"});
+  const std::int64_t rules = std::ssize(doc::Items(doc::MapAt(document.root, "spec"), "rules"));
+  for (std::int64_t i = 0; i < rules; ++i)
+    check({"spec", "rules", i, "validate", "podSecurity", "version"});
 }
 
 }  // namespace portcullis::pipeline

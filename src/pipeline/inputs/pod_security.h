@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/error.h"
+#include "input/document.h"
 #include "pipeline/inputs/options.h"
 #include "podsecurity/policies.h"
 
@@ -19,6 +20,10 @@ base::Result<podsecurity::PolicyQuestion> ParsePodSecurity(std::string_view word
 
 // What a run checks of them; nothing if it has policies of its own and does not ask for more.
 std::optional<podsecurity::PolicyQuestion> PodSecurityOf(const Options& options);
+
+class DiagnosticSink;
+// Warns if a Namespace's label or a `podSecurity` rule names a version that is newer than ours.
+void NoteNewerStandards(const input::Document& document, DiagnosticSink& sink);
 
 }  // namespace portcullis::pipeline
 

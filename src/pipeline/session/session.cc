@@ -16,6 +16,7 @@
 #include "pipeline/session/deployment_checks.h"
 #include "pipeline/session/graph_findings.h"
 #include "pipeline/session/helm_mark.h"
+#include "pipeline/session/stray_manifests.h"
 #include "pipeline/session/validation_results.h"
 #include "world/object_checks.h"
 
@@ -166,6 +167,7 @@ void Session::Load() {
     inputs_.AddPolicyText(podsecurity::PolicyText(*standard));
   }
   snapshot_ = cluster_ != nullptr ? cluster_->Load(inputs_) : inputs_.Build();
+  ReportStrayManifests(options_.after_resources, inputs_, sink_);
   catalog_ = LoadSchemas(options_, *snapshot_, *stream_, sink_);
   if (changed_ && HasChangedLookUps()) changed_.reset();
   if (changed_) redeployed_ = inputs_.reader().AddIncludedFiles(*changed_);

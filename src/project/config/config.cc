@@ -302,7 +302,7 @@ std::string FindConfig() {
 
 std::string KubernetesVersionProblem(const std::string& word) {
   const int minor = schema::ParseKubernetesVersion(word).value_or(0);
-  if (minor >= schema::kOldestKubernetes && minor <= schema::kNewestKubernetes) return {};
+  if (minor >= schema::kOldestKubernetes) return {};
   std::string text = "unknown Kubernetes version " + word + "; the known ones are ";
   for (int known = schema::kOldestKubernetes; known <= schema::kNewestKubernetes; ++known)
     text.append(known == schema::kOldestKubernetes ? "" : ", ")

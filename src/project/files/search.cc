@@ -60,11 +60,12 @@ bool SearchFilter::IsIgnoredByGit(const std::string& parent, const std::string& 
 bool SearchFilter::IsTracked(const std::string& path) {
   const std::string root = RepositoryOf(fs::path(path).parent_path().string());
   const auto [known, is_new] = tracked_.try_emplace(root);
-  if (is_new)
-    known->second =
-        PathsFromGit(root, {"ls-files", "-z", "--cached", "--ignored", "--exclude-standard"})
-            .value_or({});
-  return HasAtOrBelow(known->second, path);
+  if (is_new) {
+    auto paths =
+        PathsFromGit(root, {"ls-files", "-z", "--cached", "--ignored", "--exclude-standard"});
+    if (paths.ok()) known->second = std::move(paths).value();
+  }
+  return !known->second || HasAtOrBelow(*known->second, path);
 }
 
 bool SearchFilter::LeavesOut(const std::string& path, bool is_folder) {

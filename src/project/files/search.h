@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -70,16 +71,16 @@ class SearchFilter final : public input::FolderFilter {
   const Folder* FolderAt(const std::string& path);
   bool IsIgnoredByGit(const std::string& parent, const std::string& name, bool is_folder);
   // Whether git tracks the file, or one below the folder, although patterns fit. `path` is
-  // absolute.
+  // absolute. True if git fails, as it does in a checkout of another user.
   bool IsTracked(const std::string& path);
 
   IgnoreRules excludes_;
   std::string exclude_folder_;
   bool gitignore_;
   std::map<std::string, std::unique_ptr<Folder>> folders_;
-  std::map<std::string, PathSet> tracked_;  // in spite of patterns; by repository
-  std::set<std::string> partly_;            // ignored folders in which git tracks something
-  std::string last_parent_;                 // entries of one folder come one after the other
+  std::map<std::string, std::optional<PathSet>> tracked_;  // in spite of patterns; by repository
+  std::set<std::string> partly_;  // ignored folders in which git tracks something
+  std::string last_parent_;       // entries of one folder come one after the other
   std::string last_absolute_;
 };
 
