@@ -38,7 +38,9 @@ def converted(case: Json) -> Json | None:
     """None if a policy is declined."""
     definitions = [kinds.widget_definition()] if case.get("theme") == kinds.versions.__name__ else []
     text = "\n---\n".join(map(json.dumps, case["documents"] + definitions))
-    done = subprocess.run([PORTCULLIS.program, "convert", "-"], input=text, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [PORTCULLIS.program, "convert", "-v", "-"], input=text, capture_output=True, text=True, check=False
+    )
     if done.returncode != 0:
         return None
     documents = [one for one in yaml.load_all(done.stdout, yaml.CSafeLoader) if one]

@@ -132,7 +132,9 @@ def outputs() -> dict[str, str]:
         return block[1] + "\n" + "".join(entry(row, level) for row in rows) + block[4]
 
     def notes(block: re.Match[str]) -> str:
-        return block[1] + "".join(f"- **{row['about']}.** {row['what']}. {row['reason']}.\n" for row in rows_of(block))
+        return block[1] + "".join(
+            f'- <a id="{row["id"]}"></a>**{row["about"]}.** {row["what"]}. {row["reason"]}.\n' for row in rows_of(block)
+        )
 
     out = {page: NOTES.sub(notes, LIST.sub(listed, text)) for page, text in texts.items()}
     return out | {"tests/differences.yaml": recorded_rules([row for rows in files.values() for row in rows])}

@@ -231,7 +231,8 @@ def finding_codes() -> str:
     out += table(["Class", "Meaning"], unchecked_classes())
     for level, title in (("attention", "Migration findings that need attention"), ("note", "Migration notes")):
         out += f"\n## {title}\n" + table(
-            ["Code", "Meaning"], ([f"`{name}`", markdown(text)] for name, text in codes[level].items())
+            ["Code", "Meaning"],
+            ([f'<a id="{name}"></a>`{name}`', markdown(text)] for name, text in codes[level].items()),
         )
     return out
 

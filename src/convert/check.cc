@@ -299,9 +299,9 @@ std::optional<base::Error> CheckSubstituted(const LoadedPolicies& original,
   return std::nullopt;
 }
 
-std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> originals,
-                                             std::span<const doc::Value> converted,
-                                             base::Arena& arena) {
+std::set<DifferenceNote> DifferencesFromKyverno(std::span<const doc::Value> originals,
+                                                std::span<const doc::Value> converted,
+                                                base::Arena& arena) {
   static const differences::Finder kFinder =
       differences::Finder::Compile(differences::Table::BuiltIn()).value();
   // The converter has a more exact note for these.
@@ -317,19 +317,20 @@ std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> origina
     return !left_out.contains(row->id) && row->undetected.empty() &&
            std::ranges::count(other, row, &differences::Match::row) == 0;
   };
-  std::set<std::string> out;
+  std::set<DifferenceNote> out;
+  const auto add = [&out](const std::string& when, const differences::Row& row) {
+    const std::string title = when + " (" + row.subject + ")";
+    out.insert({title + ": " + row.message, row.needs_attention ? "" : title, row.link});
+  };
   for (const differences::Match& match : before) {
-    if (is_news(match.row, after))
-      out.insert("A difference from Kyverno's classic engine (" + match.row->subject +
-                 "): " + match.row->message);
+    if (is_news(match.row, after)) add("A difference from Kyverno's classic engine", *match.row);
   }
   // A policy for a kind without a CRD matches `*`, but its match condition rules these out.
   left_out.insert({"no-lock-out", "health-taints", "finished-deletions"});
   for (const differences::Match& match : after) {
     const bool only_words = match.row->directions.size() == 1 && match.row->Has("other-message");
     if (is_news(match.row, before) && !only_words && match.rule.StringAt("family") == "cel")
-      out.insert("If Kyverno runs the new policy (" + match.row->subject +
-                 "): " + match.row->message);
+      add("If Kyverno runs the new policy", *match.row);
   }
   return out;
 }

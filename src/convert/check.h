@@ -62,9 +62,9 @@ std::optional<base::Error> CheckSubstituted(const LoadedPolicies& original,
 // A conversion does what Portcullis' classic engine does, wherever it runs. So this gives a note
 // for each row of the table of differences that is about `originals`: a policy and its exceptions.
 // It also gives one for each row that only the `converted` policies meet, if Kyverno runs them.
-std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> originals,
-                                             std::span<const doc::Value> converted,
-                                             base::Arena& arena);
+std::set<DifferenceNote> DifferencesFromKyverno(std::span<const doc::Value> originals,
+                                                std::span<const doc::Value> converted,
+                                                base::Arena& arena);
 
 }  // namespace portcullis::convert
 

@@ -56,6 +56,16 @@ struct NewPolicy {
   bool validates() const;  // objects or images; the other kinds write or delete objects
 };
 
+// One way in which a new policy differs, in words that policies share.
+struct DifferenceNote {
+  std::string text;
+  // For a note that needs no action: what the summary shows instead of the text.
+  std::string title = {};
+  std::string link = {};
+
+  auto operator<=>(const DifferenceNote&) const = default;
+};
+
 struct Conversion {
   enum class State : std::uint8_t { kConverted, kDeclined, kInvalid };
 
@@ -66,8 +76,8 @@ struct Conversion {
   std::vector<std::string> exceptions;  // the YAML for each exception that was given; may be empty
   std::vector<NewPolicy> policies;
   std::vector<std::string> notes;
-  std::vector<std::string> hand_over;  // the lines that say how to keep the generated objects
-  std::set<std::string> differences;   // from the original, in words that policies share
+  std::vector<std::string> hand_over;    // the lines that say how to keep the generated objects
+  std::set<DifferenceNote> differences;  // from the original
   std::set<std::string> kinds_without_group;  // which no longer mean unknown kinds of these names
   std::size_t objects = 0;  // on which the search compared both; 0 if neither applied to any
   std::string unchecked;    // what the search could not exercise; empty if nothing

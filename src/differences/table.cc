@@ -72,6 +72,8 @@ base::Result<Row> ReadRow(const doc::Value& written, const std::string& file) {
   const std::string_view scope = written.StringAt("scope", "cluster");
   if (scope != "cluster" && scope != "offline" && scope != "conversion")
     return wrong("scope", "expected cluster, offline or conversion");
+  row.link =
+      (file.ends_with("convert.yaml") ? "docs/convert.md#" : "docs/differences.md#") + row.id;
   if (scope == "cluster" && row.Has("admits-more") && row.policy.empty() && row.undetected.empty())
     return wrong(
         "policy",

@@ -21,6 +21,7 @@ struct Row {
   std::string file;
   std::string subject;  // of a note that lists policies
   std::string message;  // without Markdown
+  std::string link;     // to its entry in the manual
   std::string code;     // of its findings
   std::vector<std::string> directions;
   bool needs_attention = false;

@@ -19,6 +19,9 @@ std::vector<std::pair<std::string, std::string>> BrokenPolicies(const Survey& su
 
 base::Result<void> FindSettingDifferences(const Survey& survey, Findings& findings);
 
+// Reports each binding of a native policy whose parameter is a webhook configuration of Kyverno.
+base::Result<void> FindWebhookParameters(const Survey& survey, Findings& findings);
+
 base::Result<void> FindPolicyDifferences(const Survey& survey, const Examples& examples,
                                          Findings& findings);
 

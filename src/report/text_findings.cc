@@ -1,6 +1,6 @@
 // The format for people. A few findings are listed by file, each with its line of source, the
 // message and what to write. Many are counted by policy first, and then shown by what they have in
-// common: one example of each, and where the others are.
+// common: one example of each, and where the others are. Many changes are grouped in the same way.
 
 #include <algorithm>
 #include <functional>
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/count_text.h"
+#include "report/change_groups.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/source_view.h"
@@ -26,7 +27,7 @@ namespace {
 
 using policy::Outcome;
 
-constexpr std::size_t kListed = 30;       // findings that are listed one by one
+constexpr std::size_t kListed = 30;       // findings, and changes, that are listed one by one
 constexpr std::size_t kFilesOfCheck = 3;  // of many findings
 constexpr std::size_t kTextColumn = 10;   // where messages and source begin
 
@@ -80,17 +81,16 @@ class TextWriter final : public FileWriter {
       if (options_.quiet) {
         if (!options_.stats) PrintLine(results, result);
       } else if (ListsAll()) {
-        Heading(results.file, listed_);
-        listed_.text.Append(Block(results, result));
+        const std::string block = Block(results, result);
+        Append(results.file, block, listed_);
+        if (MayGroupChanges()) Append(results.file, block, findings_);
       } else {
         listed_.text.Clear();
       }
     }
     if (options_.quiet) return;
-    if (results.patched && ListsChange()) AddChange(results.file, MutatedText(results));
-    for (const Produced& produced : results.produced) {
-      if (ListsChange()) AddChange(results.file, ProducedBlock(results, produced));
-    }
+    if (results.patched) AddMutation(results);
+    for (const Produced& produced : results.produced) AddProduced(results, produced);
   }
   void Add(const Diagnostic&) override {}
   bool Wants(Outcome outcome) const override { return options_.show_passes || IsFinding(outcome); }
@@ -111,10 +111,17 @@ class TextWriter final : public FileWriter {
     if (any) PrintCounts();
     if (options_.quiet) return;
     if (!lists_all) PrintChecks();
-    Listing& listing = lists_all ? listed_ : changes_;
-    if (any && !listing.file.empty()) Print("\n");
-    any = any || !listing.file.empty();
-    listing.text.Drain(out());
+    if (lists_all || !GroupsChanges()) {
+      Listing& listing = GroupsChanges() ? findings_ : lists_all ? listed_ : changes_;
+      if (any && !listing.file.empty()) Print("\n");
+      any = any || !listing.file.empty();
+      listing.text.Drain(out());
+    }
+    if (GroupsChanges()) {
+      Print((any ? "\n" : "") + groups_.Text(style_) + "\n--limit " +
+            std::to_string(change_count_) + " lists every change\n");
+      any = true;
+    }
     if (options_.limit && change_count_ > *options_.limit) {
       Print((any ? "\n" : "") +
             base::CountText(change_count_ - *options_.limit, "mutated or generated object is",
@@ -133,27 +140,65 @@ class TextWriter final : public FileWriter {
     std::string file;
   };
 
-  // Counts a mutated or generated object. False beyond --limit.
-  bool ListsChange() { return ++change_count_ <= options_.limit.value_or(SIZE_MAX); }
+  bool MayGroupChanges() const { return !options_.limit && !options_.show_passes; }
+  bool GroupsChanges() const { return MayGroupChanges() && change_count_ > kListed; }
 
   bool ListsAll() const {
     if (options_.show_passes && !options_.limit) return true;
     return tally_.findings() <= options_.limit.value_or(kListed);
   }
 
-  void Heading(const std::string& file, Listing& listing) const {
-    if (file == listing.file) return;
-    listing.text.Append((listing.file.empty() ? "" : "\n") + style_.Bold(FileName(file)) + "\n");
-    listing.file = file;
+  void Append(const std::string& file, const std::string& text, Listing& listing) const {
+    if (file != listing.file) {
+      listing.text.Append((listing.file.empty() ? "" : "\n") + style_.Bold(FileName(file)) + "\n");
+      listing.file = file;
+    }
+    listing.text.Append(text);
   }
 
-  void AddChange(const std::string& file, const std::string& text) {
-    if (ListsAll()) {
-      Heading(file, listed_);
-      listed_.text.Append(text);
+  void AddMutation(const ResourceResults& results) {
+    ListChange(results.file, [&] { return MutatedText(results, results.changes); });
+    if (!MayGroupChanges()) return;
+    std::map<std::string, std::vector<Change>> by_policy;
+    for (const Change& change : results.changes)
+      by_policy[change.policy.empty() ? "(other changes)" : change.policy].push_back(change);
+    for (const auto& group : by_policy) {
+      groups_.Add(
+          {group.first, "mutated", FileName(results.file) + "  " + results.resource.ToString()},
+          [&] { return MutatedText(results, group.second); });
     }
-    Heading(file, changes_);
-    changes_.text.Append(text);
+  }
+
+  void AddProduced(const ResourceResults& results, const Produced& produced) {
+    using Kind = policy::ProducedObject::Kind;
+    // Many triggers may make the same change to one target.
+    if (produced.kind == Kind::kMutatedTarget &&
+        !targets_
+             .insert(std::hash<std::string>()(produced.policy + '/' + produced.rule +
+                                              JsonText(produced.object)))
+             .second)
+      return;
+    const auto block = [&] { return ProducedBlock(results, produced); };
+    ListChange(results.file, block);
+    if (!MayGroupChanges()) return;
+    const bool has_rule = !produced.rule.empty() && produced.rule != produced.policy;
+    const std::string policy = produced.policy + (has_rule ? "/" + produced.rule : "");
+    if (produced.kind == Kind::kDeleted) {
+      groups_.Add({policy, "deletes", FileName(results.file) + "  " + ProducedText(produced), true},
+                  block);
+    } else {
+      groups_.Add({policy, produced.kind == Kind::kGenerated ? "generated" : "updated",
+                   IdOf(produced.object).ToString()},
+                  block);
+    }
+  }
+
+  // Counts a change, and lists it unless there are too many.
+  void ListChange(const std::string& file, const std::function<std::string()>& block) {
+    if (++change_count_ > options_.limit.value_or(SIZE_MAX) || GroupsChanges()) return;
+    const std::string text = block();
+    if (ListsAll()) Append(file, text, listed_);
+    Append(file, text, changes_);
   }
 
   std::string Wrapped(std::string_view text, std::size_t column) const {
@@ -335,16 +380,17 @@ class TextWriter final : public FileWriter {
     return shown;
   }
 
-  std::string MutatedText(const ResourceResults& results) const {
+  std::string MutatedText(const ResourceResults& results,
+                          const std::vector<Change>& changes) const {
     const std::string margin(kTextColumn, ' ');
     // One policy is named once, and several beside what each of them changed.
-    const std::string policy = results.changes.empty() ? std::string() : results.changes[0].policy;
-    const bool has_one = std::ranges::all_of(
-        results.changes, [&](const Change& change) { return change.policy == policy; });
+    const std::string policy = changes.empty() ? std::string() : changes[0].policy;
+    const bool has_one =
+        std::ranges::all_of(changes, [&](const Change& change) { return change.policy == policy; });
     std::string out = margin + style_.Green("mutated") + "  " + results.resource.ToString();
     if (has_one && !policy.empty()) out += style_.Dim("  by " + policy);
     out += "\n";
-    for (const Change& change : results.changes) {
+    for (const Change& change : changes) {
       std::string line;
       if (change.before.empty()) {
         line = style_.Green("+ " + change.path + ": " + Short(change.after));
@@ -398,8 +444,11 @@ class TextWriter final : public FileWriter {
   Tally tally_;
   bool has_invalid_ = false;
   std::size_t change_count_ = 0;
-  Listing listed_;   // everything, while it is little
-  Listing changes_;  // what mutations did, for when it is not
+  Listing listed_;    // everything, while it is little
+  Listing changes_;   // alone, for when the findings are grouped
+  Listing findings_;  // alone, for when the changes are grouped
+  ChangeGroups groups_;
+  std::unordered_set<std::size_t> targets_;  // hashes of the mutated targets so far
   std::map<std::pair<std::string, CheckKey>, Check> checks_;
   std::set<std::pair<CheckKey, std::string>> told_;
   std::unordered_set<std::size_t> asked_;  // checks that had a finding

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "apiserver/rbac.h"
-#include "base/text.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "world/content_hash.h"
 #include "world/kyverno_context.h"
+#include "world/load_hints.h"
 #include "world/lookups.h"
 #include "world/policy_notes.h"
 #include "world/scopes.h"
@@ -116,6 +116,7 @@ void Builder::Report(Severity severity, base::Error error) {
 
 void Builder::ReportAt(const Document& document, Severity severity, base::Error error) {
   error.span = LocateError(document, error);
+  AddHintForYamlTag(document, error);
   Report(severity, std::move(error));
 }
 
@@ -439,8 +440,7 @@ void Builder::ReportNotes(const engine::PolicySet& set) {
     const Document& document = source->document;
     const Value* name = doc::Lookup(document.root, path.value());
     if (name != nullptr && name->is_string() && note.hint.empty()) {
-      const std::string_view near = base::ClosestName(name->as_string(), names);
-      if (!near.empty()) note.hint = "did you mean \"" + std::string(near) + "\"?";
+      note.hint = HintForMissingPolicy(document, name->as_string(), names);
     }
     // An exception without a policy exempts nothing; a binding without one enforces nothing.
     const bool harmless = document.role == DocumentRole::kException;

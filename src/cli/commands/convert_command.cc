@@ -496,6 +496,10 @@ class ConvertRun {
 
   std::string Remaining() {
     std::vector<std::string> items = RemainingInFiles(inputs_, conversions_);
+    if (!options_.is_native && std::ranges::any_of(conversions_, &Conversion::is_converted))
+      items.emplace_back(
+          "If Kyverno is to run the new policies, check that it is version 1.17 or later, which "
+          "serves policies.kyverno.io/v1.");
     for (std::string& item : RemainingInCluster(inputs_, conversions_))
       items.push_back(std::move(item));
     items.insert(items.end(), remaining_.begin(), remaining_.end());
@@ -540,7 +544,7 @@ class ConvertRun {
   std::string Summary() const {
     std::string out = "\n" + ConversionInventory(inputs_, conversions_);
     if (options_.is_native) out += InstallationNotes();
-    out += ConversionNotes(inputs_, conversions_, options_);
+    out += ConversionNotes(inputs_, conversions_, options_, args_.verbose);
     const auto converted = std::ranges::count_if(conversions_, &Conversion::is_converted);
     if (cases_passed_ + cases_failed_ != 0)
       out += "tested     " + std::to_string(cases_passed_) + " of " +

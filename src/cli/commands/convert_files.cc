@@ -31,6 +31,10 @@ bool HasObject(const doc::Value& value, bool (*test)(const doc::Value&)) {
 }
 
 bool IsKyvernoTest(const doc::Value& object) {
+  // The old form of a test has no kind.
+  if (object.Find("kind") == nullptr)
+    return !doc::StringsAt(object, "policies").empty() &&
+           !doc::StringsAt(object, "resources").empty() && !doc::Items(object, "results").empty();
   return object.StringAt("kind") == "Test" &&
          object.StringAt("apiVersion").starts_with("cli.kyverno.io/");
 }
@@ -84,6 +88,17 @@ bool MentionsClassicApi(std::string_view text) {
   const auto mentions = [&](std::string_view word) { return text.find(word) != text.npos; };
   return mentions("Policy") &&
          (mentions(" kyverno.io/v") || mentions("\"kyverno.io/v") || mentions("'kyverno.io/v"));
+}
+
+// Templates cannot be parsed, so this goes by the text. The policies may also come from Kyverno's
+// own chart of them, as a dependency.
+bool MayInstallClassicPolicies(const fs::path& chart) {
+  return std::ranges::any_of(
+      project::VisibleFilesBelow(chart.string()), [](const std::string& file) {
+        const std::string text = project::FileText(file);
+        return MentionsClassicApi(text) || text.find("ClusterPolicy") != text.npos ||
+               text.find("kyverno-policies") != text.npos;
+      });
 }
 
 // Only saves the memory and the search for documents that have neither patches nor variables.
@@ -258,7 +273,8 @@ void ConvertInputs::AddFile(const input::InputFile& input) {
     while (!LiesIn(resolved, root_) && root_.has_relative_path()) root_ = root_.parent_path();
   }
   if (project::IsKustomizationName(file.string())) kustomizations_.push_back(file);
-  if (file.filename() == "Chart.yaml") charts_.push_back(file.parent_path());
+  if (file.filename() == "Chart.yaml" && MayInstallClassicPolicies(resolved.parent_path()))
+    charts_.push_back(file.parent_path());
   const std::vector<input::Document> values =
       Parse(file.string(), *text, input::Shape::kValues, false);
   const auto has = [&](bool (*test)(const doc::Value&)) {

@@ -42,27 +42,31 @@ std::string ConversionInventory(const ConvertInputs& inputs,
 
 std::string ConversionNotes(const ConvertInputs& inputs,
                             std::span<const convert::Conversion> conversions,
-                            const convert::Options& options) {
+                            const convert::Options& options, bool is_verbose) {
   constexpr std::size_t kMostNames = 8;
-  std::map<std::string, std::vector<std::string>> affected;
+  std::map<convert::DifferenceNote, std::vector<std::string>> affected;
   bool validates = false;
   for (std::size_t i = 0; i < conversions.size(); ++i) {
     const convert::Conversion& result = conversions[i];
     if (!result.is_converted()) continue;
     validates = validates || std::ranges::any_of(result.policies, &convert::NewPolicy::validates);
-    for (const std::string& how : result.differences)
+    for (const convert::DifferenceNote& how : result.differences)
       affected[how].push_back(KeyOfClassic(inputs.policies()[i]));
   }
   std::string out;
   if (!options.keeps_tolerance)
     out +=
         "note       As you asked, updates of objects that already violate a rule are now denied\n";
-  for (auto& [how, names] : affected) {
-    const std::size_t more = names.size() - std::min(names.size(), kMostNames);
-    names.resize(names.size() - more);
-    out += "note       " + how + ": " + base::Join(names) +
-           (more == 0 ? "" : " and " + std::to_string(more) + " more") + "\n";
+  std::string brief;
+  for (const auto& [how, names] : affected) {
+    if (is_verbose || how.title.empty()) {
+      out += "note       " + how.text + ": " + base::JoinSome(names, kMostNames) + "\n";
+    } else {
+      brief += "note       " + how.title + ": " + base::JoinSome(names, kMostNames) + ". See " +
+               how.link + "\n";
+    }
   }
+  if (!brief.empty()) out += brief + "tip        -v shows the notes in full\n";
   if (validates && options.keeps_tolerance)
     out +=
         "tip        --deny-existing-violations shortens the expressions of enforced rules. An "

@@ -17,10 +17,11 @@ std::string ConversionInventory(const ConvertInputs& inputs,
                                 std::span<const convert::Conversion> conversions);
 
 // One line for each way in which the new policies differ from the classic ones, and for each flag
-// that would make them shorter.
+// that would make them shorter. Unless `is_verbose`, a difference that needs no action has only its
+// title and a link.
 std::string ConversionNotes(const ConvertInputs& inputs,
                             std::span<const convert::Conversion> conversions,
-                            const convert::Options& options);
+                            const convert::Options& options, bool is_verbose);
 
 }  // namespace portcullis::cli
 

@@ -313,11 +313,18 @@ class Scaffold {
     std::string text = One("expires", fallback);
     if (text == "never") return {};
     if (go::ParseUnixNanoseconds(text)) return text;
-    const std::int64_t duration = go::ParseGoDuration(text).value_or(0);
+    if (std::string midnight = text + "T00:00:00Z"; go::ParseUnixNanoseconds(midnight))
+      return midnight;
+    std::int64_t duration = go::ParseGoDuration(text).value_or(0);
+    if (std::int64_t days = 0; text.ends_with('d') &&
+                               go::ParseInt(std::string_view(text).substr(0, text.size() - 1),
+                                            days) == go::NumberStatus::kOk &&
+                               days > 0 && days < INT32_MAX)
+      duration = go::ParseGoDuration(std::to_string(days * 24) + "h").value_or(0);
     if (duration <= 0)
       error_ =
-          "--expires: expected a time such as 2026-01-31T12:00:00Z, a duration such as 48h, or "
-          "never";
+          "--expires: expected a time such as 2026-01-31 or 2026-01-31T12:00:00Z, a duration such "
+          "as 48h or 30d, or never";
     return go::FormatTimeAfter(now_ns_, duration);
   }
 
@@ -375,7 +382,11 @@ base::Result<void> WriteScaffold(const Args& all) {
     PC_ASSIGN(document, WithCurrentResults(document, all, arena));
   }
   const std::string text = yaml::ToString(document);
-  if (!args.output.empty()) return base::WriteWhole(args.output, text);
+  if (!args.output.empty()) {
+    std::error_code ignored;  // writing the file then fails
+    std::filesystem::create_directories(std::filesystem::path(args.output).parent_path(), ignored);
+    return base::WriteWhole(args.output, text);
+  }
   std::fputs(text.c_str(), stdout);
   return {};
 }

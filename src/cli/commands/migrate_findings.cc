@@ -2,24 +2,49 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <span>
 #include <string>
 
+#include "base/join.h"
 #include "doc/literals.h"
 #include "migrate/reading.h"
 #include "report/output.h"
 
 namespace portcullis::cli {
+namespace {
 
-void PrintFindings(const migrate::Findings& findings, bool with_notes) {
+std::string BriefNote(const migrate::Finding& note, const migrate::Findings::Objects& objects) {
+  constexpr std::size_t kMostNames = 3;
+  const std::size_t named = std::min(objects.first.size(), kMostNames);
+  std::string names = base::Join(std::span(objects.first).first(named));
+  if (objects.count > named) names += " and " + std::to_string(objects.count - named) + " more";
+  // For a documented difference, the title stands in for the message.
+  const std::string& text = note.row != nullptr ? note.row->subject : note.message;
+  return note.subject + (text == note.subject ? "" : ": " + text) +
+         (names.empty() ? "" : " (" + names + ")") + ". See " +
+         (note.row != nullptr ? note.row->link
+                              : "docs/reference/finding-codes.md#" + std::string(note.code));
+}
+
+}  // namespace
+
+void PrintFindings(const migrate::Findings& findings, const Args& args) {
   const auto line = [](const std::string& text) {
     std::printf("%s\n", report::PrintableLine(text).c_str());
   };
-  for (const migrate::Level level : {migrate::Level::kNote, migrate::Level::kAttention}) {
+  for (const migrate::Level level : {migrate::Level::kAttention, migrate::Level::kNote}) {
     const bool is_note = level == migrate::Level::kNote;
-    if (findings.Count(level) == 0 || (is_note && !with_notes)) continue;
-    std::puts(is_note ? "\nNotes" : "\nNeeds attention");
+    if (findings.Count(level) == 0 || (is_note && args.quiet)) continue;
+    const bool is_brief = is_note && !args.verbose;
+    std::puts(is_brief  ? "\nNotes (-v shows them in full)"
+              : is_note ? "\nNotes"
+                        : "\nNeeds attention");
     for (const auto& [finding, objects] : findings.all()) {
       if (finding.level != level) continue;
+      if (is_brief) {
+        line("  " + BriefNote(finding, objects));
+        continue;
+      }
       line("  " + finding.subject + ": " + finding.message + " [" + std::string(finding.code) +
            "]");
       const std::size_t shown = std::min(objects.count, migrate::Findings::kShownObjects);

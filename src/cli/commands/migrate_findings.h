@@ -4,13 +4,15 @@
 // How `migrate plan` and `migrate check` show their findings (docs/migrate.md).
 
 #include "base/arena.h"
+#include "cli/args/args.h"
 #include "doc/value.h"
 #include "migrate/findings.h"
 
 namespace portcullis::cli {
 
-// On standard output, each level after an empty line.
-void PrintFindings(const migrate::Findings& findings, bool with_notes);
+// Prints what needs attention, and then one line for each note. -v prints the notes in full, and -q
+// leaves them out.
+void PrintFindings(const migrate::Findings& findings, const Args& args);
 doc::Value FindingsDocument(const migrate::Findings& findings, base::Arena& arena);
 
 }  // namespace portcullis::cli

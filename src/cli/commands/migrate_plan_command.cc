@@ -49,6 +49,7 @@ class MigrationPlanner {
     Check(surveyed);
     Check(CheckChart());
     Check(migrate::FindSettingDifferences(survey_, findings_));
+    Check(migrate::FindWebhookParameters(survey_, findings_));
     Check(CheckCrds());
     migrate::DescribeSleepingPolicies(survey_, findings_);
     CheckObjects();
@@ -229,7 +230,7 @@ class MigrationPlanner {
       std::printf("%s\n", report::PrintableLine(text).c_str());
     };
     line("Kyverno " + survey_.kyverno.Version() + " in the namespace " + survey_.kyverno.ns);
-    PrintFindings(findings_, !args_.quiet);
+    PrintFindings(findings_, args_);
     std::puts("");
     line("Compared " + coverage_.Describe() + " with Kyverno's reports.");
     line(base::Join(Summary(), ", ", [](const auto& one) {

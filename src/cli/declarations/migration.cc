@@ -83,6 +83,7 @@ void DeclareMigratePlan(Command& migrate, Parsed& parsed) {
             "; or the directory for Helm values and scripts, without which none are written "
             "(repeatable)");
   command.Group(kResultsGroup).Add("-q,--quiet", &args.quiet, "show no progress and no notes");
+  command.Group(kResultsGroup).Add("-v,--verbose", &args.verbose, "show the notes in full");
   AddRegistry(command, args.registry);
   command.finish = [&] {
     std::erase_if(parsed.outputs, [&](const std::string& word) {
@@ -172,6 +173,7 @@ void DeclareConvert(Command& program, Parsed& parsed) {
             "also convert conditions on attestations, which then check only one of each type");
   flags.Add("--literal-values", &convert.takes_values_literally,
             "take * and ? in an object's values for plain characters in AnyIn and its relatives");
+  flags.Add("-v,--verbose", &args.verbose, "show the notes in full");
   flags.Add("--drafts", &convert.shows_drafts,
             "print the unchecked translation of each declined policy, as a comment");
   flags.Add("--exclude-namespaces NAMESPACE...", &args.excluded_namespaces,

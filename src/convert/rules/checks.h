@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "convert/rules/rule.h"
+#include "convert/rules/selection.h"
 
 namespace portcullis::convert {
 
@@ -28,7 +29,8 @@ Expr FailsFirst(const std::vector<Check>& checks);
 std::vector<Check> ChecksOf(const model::Check& validate, const Scope& scope);
 
 // `podSecurity` (pod_security.cc).
-std::vector<Check> PodSecurityChecks(const doc::Value& settings, View view, Job& job);
+std::vector<Check> PodSecurityChecks(const doc::Value& settings, const Selection& selection,
+                                     View view, Job& job);
 
 // A message on one line, as the API server wants it.
 std::string OneLine(std::string_view message);

@@ -58,13 +58,45 @@ std::vector<Value> ControlPolicies(podsecurity::Level level, int version, base::
   return out;
 }
 
+// Where the kinds that a rule matches keep their Pods. `check` would warn of a field that none of
+// them has.
+struct PodHolders {
+  explicit PodHolders(const Selection& selection) {
+    for (const Resource& resource : selection.resources) {
+      const bool is_any = resource.kind == "*";
+      cron_jobs = cron_jobs || is_any || resource.kind == "CronJob";
+      pod_templates = pod_templates || is_any || resource.kind == "PodTemplate";
+      others = others || (resource.kind != "Pod" && resource.kind != "CronJob" &&
+                          resource.kind != "PodTemplate");
+    }
+  }
+
+  // The expression for the Pod's spec.
+  std::string Spec() const {
+    std::string out;
+    if (cron_jobs)
+      out +=
+          "object.kind == \"CronJob\" ? "
+          "dyn(object).?spec.?jobTemplate.?spec.?template.?spec.orValue({}) :\n";
+    if (pod_templates)
+      out += "object.kind == \"PodTemplate\" ? dyn(object).?template.?spec.orValue({}) :\n";
+    if (others) out += "object.kind != \"Pod\" ? dyn(object).?spec.?template.?spec.orValue({}) :\n";
+    return out + "dyn(object).spec";
+  }
+
+  bool cron_jobs = false;
+  bool pod_templates = false;
+  bool others = false;  // such as Deployments, with the field `spec.template`
+};
+
 // The variables of one control, for one state of the object and without what is excluded.
 class ControlVariables {
  public:
-  ControlVariables(const Value& spec, View view) : view_(view) {
+  ControlVariables(const Value& spec, const PodHolders& holders, View view) : view_(view) {
     for (const Value& variable : doc::Items(spec, "variables")) {
       const std::string name(variable.StringAt("name"));
-      Set(name, name == "annotations" ? Annotations()
+      Set(name, name == "annotations" ? Annotations(holders)
+                : name == "spec"      ? Bound(holders.Spec())
                                       : Bound(std::string(variable.StringAt("expression"))));
     }
   }
@@ -106,11 +138,12 @@ class ControlVariables {
  private:
   Expr Subject() const { return Name(view_ == View::kOldObject ? "oldObject" : "object"); }
   // Kyverno takes those of a CronJob from its Job template.
-  Expr Annotations() const {
+  Expr Annotations(const PodHolders& holders) const {
     const Expr object = Call("dyn", {Subject()});
     const Expr spec = Select(object, "spec", true);
-    const Expr owner =
-        OrValue(Select(spec, "jobTemplate", true), OrValue(Select(spec, "template", true), object));
+    Expr owner = object;
+    if (holders.others) owner = OrValue(Select(spec, "template", true), owner);
+    if (holders.cron_jobs) owner = OrValue(Select(spec, "jobTemplate", true), owner);
     return OrValue(Select(Select(owner, "metadata", true), "annotations", true), Map({}));
   }
   std::string NameOf(std::string name) const {
@@ -128,7 +161,8 @@ class ControlVariables {
 
 }  // namespace
 
-std::vector<Check> PodSecurityChecks(const Value& settings, View view, Job& job) {
+std::vector<Check> PodSecurityChecks(const Value& settings, const Selection& selection, View view,
+                                     Job& job) {
   const Job::Place place(job, "validate.podSecurity");
   const auto level = settings.StringAt("level") == "baseline" ? podsecurity::Level::kBaseline
                                                               : podsecurity::Level::kRestricted;
@@ -151,7 +185,7 @@ std::vector<Check> PodSecurityChecks(const Value& settings, View view, Job& job)
       images.insert(images.end(), own.begin(), own.end());
       covers_pod = covers_pod || own.empty();
     }
-    ControlVariables variables(MapAt(policy, "spec"), view);
+    ControlVariables variables(MapAt(policy, "spec"), PodHolders(selection), view);
     if (covers_pod || !images.empty())
       variables.Exclude(images, covers_pod, "Checked" + std::to_string(++excluded));
     for (const Value& validation : doc::Items(MapAt(policy, "spec"), "validations")) {

@@ -19,10 +19,11 @@ namespace {
 
 using doc::Value;
 
-std::vector<Check> ChecksFor(const model::Check& validate, const Scope& scope, View view) {
+std::vector<Check> ChecksFor(const Rule& rule, const Scope& scope, View view) {
+  const model::Check& validate = rule.decoded.validate;
   if (!validate.pod_security) return ChecksOf(validate, scope);
   if (IsFalse(When(scope.request().object, State::kValue))) return {};
-  return PodSecurityChecks(validate.pod_security.value, view, scope.job());
+  return PodSecurityChecks(validate.pod_security.value, rule.selection, view, scope.job());
 }
 
 // Whether the request is a deletion that the rule admits because it has no `images`. The other
@@ -41,7 +42,7 @@ Expr IsSparedDeletion(const Rule& rule, const Source& source, Job& job) {
   Expr fails = Bool(static_cast<bool>(rule.decoded.validate.cel));
   Expr error = preconditions.error;
   if (!rule.decoded.validate.cel) {
-    for (const Check& check : ChecksFor(rule.decoded.validate, scope, View::kRequest)) {
+    for (const Check& check : ChecksFor(rule, scope, View::kRequest)) {
       fails = Or(fails, check.fails);
       error = Or(error, check.error);
     }
@@ -143,7 +144,7 @@ class ValidateConverter {
     }
     const auto parses = [](const Expr& e) { return Contains(e, ParsesUncheckedText); };
     if (parses(preconditions.holds) ||
-        std::ranges::any_of(ChecksFor(validate_, scope_, View::kRequest), parses, &Check::fails))
+        std::ranges::any_of(ChecksFor(rule_, scope_, View::kRequest), parses, &Check::fails))
       job_.Decline(
           "a value may be read as a duration, JSON or YAML, and an unusual one would be an error "
           "that failurePolicy Ignore admits",
@@ -179,7 +180,7 @@ class ValidateConverter {
   Expr ViolatedBefore(const Applicability& when, std::vector<Check>& checks) const {
     if (!Tolerates()) return Bool(false);
     const Scope old = ScopeOf(rule_, source_, job_, View::kOldObject);
-    std::vector<Check> before = ChecksFor(validate_, old, View::kOldObject);
+    std::vector<Check> before = ChecksFor(rule_, old, View::kOldObject);
     const Expr updates = Equal(scope_.request().operation, Text("UPDATE"));
     ShareChecks(rule_.selection, updates, checks, before);
     const Expr selected = ApplicabilityOf(rule_, source_, old, View::kOldObject).selected();
@@ -197,7 +198,7 @@ class ValidateConverter {
     const Verdict& preconditions = when.preconditions;
     const Expr is_reached = Or(preconditions.holds, preconditions.error);
     std::vector<Value> validations;
-    std::vector<Check> checks = ChecksFor(validate_, scope_, View::kRequest);
+    std::vector<Check> checks = ChecksFor(rule_, scope_, View::kRequest);
     if (std::ranges::any_of(checks, &Check::may_fail_as_error))
       DeclineIfErrorsDifferFromFailures(enforces);
     const Expr tolerated = ViolatedBefore(when, checks);
@@ -343,7 +344,7 @@ void ConvertValidate(const Rule& rule, const Source& source, Job& job, Drafts& o
   const auto can_fail = [&](const Rule& probe, const Scope& scope) {
     if (IsTrue(Simplify(IsSparedDeletion(probe, source, job)))) return false;
     if (!probe.selection.Has("DELETE") || validate.cel) return true;
-    return std::ranges::any_of(ChecksFor(validate, scope, View::kRequest),
+    return std::ranges::any_of(ChecksFor(probe, scope, View::kRequest),
                                [](const Check& check) { return !IsFalse(Simplify(check.fails)); });
   };
   const Rule narrowed = Narrowed(rule, source, job, can_fail);

@@ -1,4 +1,5 @@
 # `convert` prints the rows that have a constant in src/convert/language/differences.h.
+# Without -v, it shows only the title and link of a row, unless that has `level: attention`.
 - id: convert-errors
   about: Evaluation errors
   what: A classic rule that cannot be evaluated, for example because a variable has no value, gives the result `error`. The new policy reports another result in that case, and may no longer block a deletion
@@ -103,18 +104,21 @@
   reason: Without that flag, the new policy uses a regular expression to copy the classic behaviour
   directions: [other-message]
 - id: convert-literal-values
+  level: attention
   about: "`--literal-values`"
   what: "With `--literal-values`, a `*` or `?` in the checked object is now a plain character. That can open a gap: a rule that forbids the verb `delete` in a Role used to deny the verb `*` too, and now admits it"
   reason: Review your rules about Roles and added capabilities for such gaps. The flag has no effect on policies with a `context`
   directions: [admits-more, denies-more]
   scope: conversion
 - id: convert-several-attestations
+  level: attention
   about: Several attestations
   what: If an image has several attestations of one type, the new policy checks only one from each attestor, while the classic rule required all of them to meet its conditions. So a clean scan can now outweigh a failed one
   reason: CEL can read only one attestation of a type. Portcullis gives it [the newest](images.md#where-attestations-come-from), and Kyverno the one that the registry lists last
   directions: [admits-more]
   scope: conversion
 - id: convert-unlogged-attestations
+  level: attention
   about: Attestations with `ignoreTlog`
   what: In Kyverno 1.19, the new policy rejects every attestation in the format of cosign 2, because its attestor ignores the transparency log. If you stay with Kyverno, attest your images with cosign 3 before you apply it
   reason: Portcullis accepts both formats
@@ -131,6 +135,7 @@
   reason: The classic rule compared the text that Go prints for such an item
   directions: [denies-more]
 - id: convert-service-calls
+  level: attention
   about: Service calls
   what: Kyverno sends its ServiceAccount token with a classic `apiCall`, but not with the `http.Get` of the new policy, so check that the service answers without it. CEL also uses the names `statusCode` and `body` itself, so the response must not depend on top-level fields with these names. Even an empty response gains `statusCode`, so its `length(@)` is 1
   reason: A call that the service refuses cannot be evaluated, and the policy's `failurePolicy` decides
@@ -142,6 +147,7 @@
   reason: Kyverno does the same with the classic rule in a cluster. Its CLI and Portcullis report an error
   directions: [other-message]
 - id: convert-failing-triggers
+  level: attention
   about: Preconditions of synchronized rules
   what: If a precondition of a synchronized generate rule cannot be evaluated, for example because the object lacks an annotation, the new policy reports an error for that object, which Kyverno's classic engine did not. To avoid that, give the variable a default such as `|| ''` and convert again. Removing the annotation then deletes the generated objects
   reason: The classic rule keeps the objects of such a trigger, and a GeneratingPolicy that skipped the trigger would delete them
@@ -163,12 +169,14 @@
   directions: [denies-more]
   scope: conversion
 - id: convert-stale-objects
+  level: attention
   about: Synchronized objects in Kyverno
   what: Kyverno 1.19 can leave the objects of a synchronized GeneratingPolicy out of date, where the classic rule kept them current. A deleted copy may stay missing or stop following its source, and a rotated password or a new source of a `cloneList` may not be copied. If you stay with Kyverno, check the copies after each change
   reason: Portcullis synchronizes both kinds of policy alike
   directions: [other-object]
   scope: conversion
 - id: convert-flux-variables
+  level: attention
   about: Flux variables
   what: The new policy treats the value of a Flux variable as plain text. Check that no value from outside the inputs, or from a Secret, is meant as a number, a boolean or a list, or has a wildcard, an operator or a quote
   reason: "`convert` tries only the [values that it finds](#flux-variables)"
