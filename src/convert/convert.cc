@@ -334,7 +334,11 @@ class PolicyConverter {
     for (const std::string& note : job.differences()) {
       const auto row = std::ranges::find(rows, note, &differences::Row::id);
       if (note != difference::kWildcardValues || !job.takes_values_literally)
-        out_.differences.insert(row == rows.end() ? note : row->message);
+        out_.differences.insert(row == rows.end()
+                                    ? DifferenceNote{note}
+                                    : DifferenceNote{row->message,
+                                                     row->needs_attention ? "" : row->subject,
+                                                     row->link});
     }
     std::vector<Value> originals{policy_.root};
     for (const input::Document& exception : exceptions_) originals.push_back(exception.root);

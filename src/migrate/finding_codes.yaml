@@ -10,6 +10,7 @@ attention:
   not-idempotent: Applying a mutation twice differs from applying it once, on one of up to five stored objects. If no object matches, or the rule mutates existing objects, the plan reports each JSON Patch that inserts into a list, or removes by position, without a condition on that list
   mutation-order: The order of two mutations matters, because one reads a field that the other sets. Two classic policies that set one field are a note
   account-named: A policy, an exception or Kyverno's ConfigMap names an account or role of Kyverno, and none of Portcullis
+  webhook-parameter: The parameter of a native policy's binding is a webhook configuration of Kyverno, which the cut-over deletes
   lookup-refused: A policy looks up a resource that Kyverno may not read either, or that the cluster lacks
   lookup-limited: A policy looks up a resource that Kyverno may read only in some namespaces
   permission-missing: A controller needs a permission for a policy that Kyverno lacks too

@@ -177,7 +177,7 @@ base::Result<int> CheckPolicyFiles(const Args& args, const differences::Table& t
   const std::vector<const differences::Row*> undetected = UndetectedRows(table, args.verbose);
   if (args.format == "text") {
     std::printf("Policies and exceptions: %zu\n", sources.size());
-    PrintFindings(findings, !args.quiet);
+    PrintFindings(findings, args);
     std::printf("\nattention: %zu, notes: %zu, errors: %zu\n", attention, notes, sink.errors());
     PrintUndetected(undetected);
   } else {

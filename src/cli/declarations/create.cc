@@ -58,13 +58,14 @@ void DeclareCreateException(Command& create, Args& args) {
        .common = {"--namespace", "--policy", "--policy-rules", "--any", "--condition", "--expires",
                   "--container", "--in-namespace", "--output"}});
   exception.AddName("name of the PolicyException");
-  exception.Add("--namespace NAMESPACE", "its namespace");
+  exception.Add("-n,--namespace NAMESPACE", "its namespace");
   exception.Add("--policy-rules LIST", "classic rules to exempt from: POLICY,RULE,...");
   exception.Add("--policy POLICY",
                 "CEL policies to exempt from: [KIND/]NAME (default kind: ValidatingPolicy)");
   exception.Add("--condition EXPRESSION",
                 "with --policy: CEL expression that exempt resources must meet");
-  exception.Add("--expires TIME", "RFC 3339 time, duration or never (default with --policy: 720h)");
+  exception.Add("--expires TIME",
+                "date, RFC 3339 time, duration or never (default with --policy: 30d)");
   exception.Add("--container [NAME=]IMAGE",
                 "exempt only these containers, in the namespaces of --in-namespace");
   exception.Add("--in-namespace NAMESPACE",

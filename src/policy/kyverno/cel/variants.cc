@@ -253,6 +253,8 @@ Evaluation EvaluatePodTemplates(RequestContext& context, const PodEvaluation& ev
       if (!result.resource_path.empty()) {
         result.resource_path = arena.Join({place, ".", result.resource_path});
       }
+      if (result.coarse_path && !result.coarse_path->empty())
+        result.coarse_path = arena.Join({place, ".", *result.coarse_path});
       const bool is_ignored =
           ignores_errors && result.outcome == Outcome::kError && !result.has_unchecked_image;
       if (!result.is_outage && !is_ignored) {
