@@ -227,6 +227,8 @@ HttpResponse& CurlTransfer::Response() {
 std::string CurlTransfer::ErrorOf(CURLcode code) const {
   if (code == CURLE_OK) return {};
   if (code == CURLE_OPERATION_TIMEDOUT) return kIdleTimeoutError;
+  // The details can quote the proxy's URL, with its password.
+  if (code == CURLE_COULDNT_RESOLVE_PROXY) return curl_easy_strerror(code);
   if (code != CURLE_COULDNT_CONNECT)
     return details_[0] != 0 ? details_.data() : curl_easy_strerror(code);
   long number = 0;

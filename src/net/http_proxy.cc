@@ -37,20 +37,26 @@ base::Result<std::uint16_t> ReadPort(const std::string& text, std::uint16_t othe
 }
 
 base::Result<std::string> ParseProxy(std::string_view text) {
+  // Errors reach the author of a Pod, so they quote nothing that could be a part of a password.
+  const base::Error malformed(
+      base::ErrorCode::kInvalid,
+      "the proxy's URL is invalid: write http://[USER:PASSWORD@]HOST[:PORT], and percent-encode "
+      "special characters in the user name and the password");
   // The environment may leave out the scheme.
-  const bool has_scheme = text.find("://") != std::string_view::npos;
-  PC_ASSIGN(go::Url url,
-            go::ParseUrl(has_scheme ? std::string(text) : "http://" + std::string(text)));
+  const std::string whole = (text.find("://") == text.npos ? "http://" : "") + std::string(text);
+  const std::size_t host_end = whole.find_first_of("/?#", whole.find("://") + 3);
+  // A password with one of those characters would pass for the port.
+  if (whole.find('@', host_end) != whole.npos) return malformed;
+  base::Result<go::Url> parsed = go::ParseUrl(whole.substr(0, host_end));
+  if (!parsed.ok() || parsed->Hostname().empty() || !ReadPort(parsed->Port(), 0).ok())
+    return malformed;
+  go::Url& url = *parsed;
   // Go has the proxy resolve names with either scheme, and libcurl only with this one.
   if (url.scheme == "socks5") url.scheme = "socks5h";
   if (url.scheme != "http" && url.scheme != "https" && url.scheme != "socks5h") {
     return base::Error(base::ErrorCode::kUnsupported,
                        "unsupported proxy scheme " + url.scheme + ": use http, https or socks5");
   }
-  if (url.Hostname().empty()) {
-    return base::Error(base::ErrorCode::kInvalid, "the proxy has no host");
-  }
-  PC_TRY(ReadPort(url.Port(), 0));
   // libcurl would use port 1080.
   if (url.scheme == "http" && url.Port().empty()) url.host += ":80";
   return url.ToString();
