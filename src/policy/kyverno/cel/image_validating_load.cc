@@ -69,6 +69,14 @@ constexpr Place kPlaces[] = {
     {"notary", {"tsaCerts", ""}, "notary tsa cert"},
 };
 
+// A value that was looked up has the type `dyn`, so only the evaluation can insist on a string.
+Expression CompileAttestorText(std::string_view source, const Scope& scope, const std::string& path,
+                               FieldErrors& errors) {
+  Expression out = scope.Compile(source, ResultType::kAny, path, errors);
+  out.wanted = ResultType::kString;
+  return out;
+}
+
 void LoadAttestorExpressions(const doc::Value& item, const std::string& path, const Scope& scope,
                              Attestor& attestor, FieldErrors& errors) {
   for (const Place& place : kPlaces) {
@@ -85,7 +93,7 @@ void LoadAttestorExpressions(const doc::Value& item, const std::string& path, co
     if (source.empty()) continue;
     attestor.expressions.push_back(
         {std::string(place.what), std::move(member),
-         scope.Compile(source, ResultType::kString, Child(where, "expression"), errors)});
+         CompileAttestorText(source, scope, Child(where, "expression"), errors)});
   }
   const auto identities =
       doc::Items(doc::MapAt(doc::MapAt(item, "cosign"), "keyless"), "identities");
@@ -97,7 +105,7 @@ void LoadAttestorExpressions(const doc::Value& item, const std::string& path, co
       errors.Forbidden(where, "may not be set together with subjectRegExp");
     attestor.expressions.push_back({"subject",
                                     {"cosign", "keyless", "identities"},
-                                    scope.Compile(source, ResultType::kString, where, errors),
+                                    CompileAttestorText(source, scope, where, errors),
                                     i});
   }
 }
@@ -105,7 +113,6 @@ void LoadAttestorExpressions(const doc::Value& item, const std::string& path, co
 void LoadAttestors(const doc::Value& spec, const Scope& scope, ImageValidatingPolicy& policy,
                    FieldErrors& errors) {
   const auto items = doc::Items(spec, "attestors");
-  if (items.empty()) return errors.Required("spec.attestors", "");
   for (std::size_t i = 0; i < items.size() && !errors.enough(); ++i) {
     const std::string path = Index("spec.attestors", i);
     Attestor attestor{std::string(items[i].StringAt("name")), items[i], {}};

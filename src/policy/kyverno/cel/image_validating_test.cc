@@ -154,7 +154,6 @@ TEST_F(ImageValidating, PayloadsOfVerifiedAttestations) {
 
 TEST_F(ImageValidating, FormIsChecked) {
   const std::string validations = "  validations: [{expression: 'true'}]\n";
-  EXPECT_EQ(AddPolicy("ImageValidatingPolicy", validations).substr(0, 15), "spec.attestors:");
   EXPECT_EQ(
       AddPolicy("ImageValidatingPolicy", "  attestors: [{name: na}]\n" + validations).substr(0, 18),
       "spec.attestors[0]:");
