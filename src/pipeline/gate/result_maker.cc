@@ -3,6 +3,7 @@
 #include "doc/path.h"
 #include "guide/error_help.h"
 #include "guide/members.h"
+#include "policy/kyverno/common/report.h"
 
 namespace portcullis::pipeline {
 
@@ -34,6 +35,10 @@ report::Result ResultMaker::Make(const input::Document& document, const policy::
     if (out.source.missing != 0) out.help = HelpForMember(document, row.path, types);
     if (out.help.empty() && outcome == policy::Outcome::kError) {
       out.help = guide::HelpForEvaluation(row.message, row.expression, row.path, row.value);
+    }
+    // The message of an ImageValidatingPolicy does not say why its attestors refused an image.
+    for (const auto& [name, text] : row.properties) {
+      if (out.help.empty() && name == policy::kyverno::kVerificationErrors) out.help = text;
     }
     // Those of the program itself say in their messages what to write.
     if (out.help.empty() && !row.policy->span.file.empty()) {
