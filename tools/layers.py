@@ -131,7 +131,11 @@ AREAS = [
         [
             Directory(6, "transport", "Implements the server's side of TLS and HTTP on buffers, without sockets."),
             Directory(7, "net", "Has the event loop and the HTTP client."),
-            Directory(7, "cloud", "Turns a cloud's workload identity into a registry login."),
+            Directory(
+                7,
+                "cloud",
+                "Turns a cloud's workload identity into a registry login, and fetches public keys from a KMS.",
+            ),
             Directory(8, "registry", "Fetches images' manifests from registries, and searches for their signatures."),
             Directory(
                 11, "kube", "Is the Kubernetes client, with kubeconfig files, discovery, watches and leader election."

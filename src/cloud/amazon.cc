@@ -2,10 +2,13 @@
 
 #include <map>
 
+#include "doc/accessors.h"
 #include "functions/crypto.h"
 #include "go/regex.h"
+#include "go/text.h"
 #include "go/url.h"
 #include "signature/decode.h"
+#include "signature/keys.h"
 
 namespace portcullis::cloud {
 namespace {
@@ -30,6 +33,14 @@ AwsPartition PartitionOf(std::string_view region) {
   return {"", "amazonaws.com", "on.aws"};
 }
 
+// `variable` overrides the URL of this one service.
+std::string AwsEndpoint(const char* variable, const std::string& service, const std::string& region,
+                        const Exchange& exchange) {
+  const std::string usual =
+      "https://" + service + "." + region + "." + std::string(PartitionOf(region).domain);
+  return exchange.Endpoint(variable, exchange.Variable("AWS_ENDPOINT_URL", usual)) + "/";
+}
+
 struct AwsKeys {
   std::string id;  // empty if the workload has no identity
   std::string secret;
@@ -45,7 +56,7 @@ base::Result<AwsKeys> ReadAwsKeys(const doc::Value& fields, std::string_view tok
 }
 
 // In the order of the AWS SDKs: static keys, IAM roles for service accounts, EKS Pod Identity.
-base::Result<AwsKeys> FindAwsKeys(const std::string& sts, Exchange& exchange) {
+base::Result<AwsKeys> FindAwsKeys(const std::string& region, Exchange& exchange) {
   AwsKeys keys = {exchange.Variable("AWS_ACCESS_KEY_ID"),
                   exchange.Variable("AWS_SECRET_ACCESS_KEY"),
                   exchange.Variable("AWS_SESSION_TOKEN")};
@@ -55,6 +66,8 @@ base::Result<AwsKeys> FindAwsKeys(const std::string& sts, Exchange& exchange) {
   if (!identity.empty()) {
     const std::string role = exchange.Variable("AWS_ROLE_ARN");
     if (role.empty()) return signature::Unavailable("AWS_ROLE_ARN is not set");
+    const std::string sts = AwsEndpoint("AWS_ENDPOINT_URL_STS", "sts",
+                                        exchange.Variable("AWS_REGION", region), exchange);
     const auto request = FormPost(
         sts, {{"Action", "AssumeRoleWithWebIdentity"},
               {"Version", "2011-06-15"},
@@ -79,22 +92,32 @@ base::Result<AwsKeys> FindAwsKeys(const std::string& sts, Exchange& exchange) {
   return ReadAwsKeys(response, "Token");
 }
 
-// GetAuthorizationToken, signed with AWS Signature Version 4.
-base::Result<signature::FetchRequest> EcrTokenRequest(const std::string& endpoint,
-                                                      const std::string& region,
-                                                      const AwsKeys& keys, std::int64_t now) {
-  PC_ASSIGN(const go::Url url, go::ParseUrl(endpoint));
+// A call in the JSON protocol of AWS.
+struct AwsCall {
+  std::string endpoint;
+  std::string region;
+  std::string service;  // "ecr"
+  std::string target;   // the operation, with its service's prefix
+  std::string body;
+};
+
+// With AWS Signature Version 4.
+base::Result<signature::FetchRequest> SignedRequest(const AwsCall& call, const AwsKeys& keys,
+                                                    std::int64_t now) {
+  const base::Result<go::Url> url = go::ParseUrl(call.endpoint);
+  // The parser's error quotes the URL, which may have a password.
+  if (!url.ok())
+    return signature::Invalid("the endpoint of " + call.service + " is not a valid URL");
   std::string time = signature::TimeText(now);
   std::erase_if(time, [](char c) { return c == '-' || c == ':'; });
-  std::map<std::string, std::string> headers = {
-      {"content-type", "application/x-amz-json-1.1"},
-      {"host", url.host},
-      {"x-amz-date", time},
-      {"x-amz-target", "AmazonEC2ContainerRegistry_V20150921.GetAuthorizationToken"}};
+  std::map<std::string, std::string> headers = {{"content-type", "application/x-amz-json-1.1"},
+                                                {"host", go::ToLower(url->host)},
+                                                {"x-amz-date", time},
+                                                {"x-amz-target", call.target}};
   if (!keys.token.empty()) headers["x-amz-security-token"] = keys.token;
 
-  signature::FetchRequest request = {.url = endpoint, .body = "{}"};
-  std::string canonical = "POST\n" + url.EscapedPath() + "\n\n";
+  signature::FetchRequest request = {.url = call.endpoint, .body = call.body};
+  std::string canonical = "POST\n" + url->EscapedPath() + "\n\n";
   std::string names;
   for (const auto& [name, value] : headers) {
     canonical.append(name).append(":").append(value).append("\n");
@@ -106,7 +129,7 @@ base::Result<signature::FetchRequest> EcrTokenRequest(const std::string& endpoin
   std::string scope;
   std::string key = "AWS4" + keys.secret;
   for (const std::string& part :
-       {time.substr(0, 8), region, std::string("ecr"), std::string("aws4_request")}) {
+       {time.substr(0, 8), call.region, call.service, std::string("aws4_request")}) {
     scope.append(scope.empty() ? "" : "/").append(part);
     key = functions::HmacSha256(key, part);
   }
@@ -133,22 +156,16 @@ MaybeLogin AmazonLogin(std::string_view host, Exchange& exchange) {
   const AwsPartition partition = PartitionOf(region);
   if (parts[4] != (parts[1] == "-" ? partition.dual_stack_domain : partition.domain))
     return std::optional<Login>();
-  const auto endpoint = [&](const char* variable, const std::string& service,
-                            const std::string& in_region) {
-    const std::string domain = "." + std::string(PartitionOf(in_region).domain);
-    return exchange.Endpoint(variable,
-                             exchange.Variable("AWS_ENDPOINT_URL",
-                                               "https://" + service + "." + in_region + domain)) +
-           "/";
-  };
-
-  PC_ASSIGN(const AwsKeys keys, FindAwsKeys(endpoint("AWS_ENDPOINT_URL_STS", "sts",
-                                                     exchange.Variable("AWS_REGION", region)),
-                                            exchange));
+  PC_ASSIGN(const AwsKeys keys, FindAwsKeys(region, exchange));
   if (keys.id.empty()) return std::optional<Login>();
-  const std::string ecr =
-      endpoint("AWS_ENDPOINT_URL_ECR", parts[2] == "-fips" ? "ecr-fips" : "api.ecr", region);
-  PC_ASSIGN(const auto request, EcrTokenRequest(ecr, region, keys, exchange.now()));
+  const AwsCall call = {
+      .endpoint = AwsEndpoint("AWS_ENDPOINT_URL_ECR", parts[2] == "-fips" ? "ecr-fips" : "api.ecr",
+                              region, exchange),
+      .region = region,
+      .service = "ecr",
+      .target = "AmazonEC2ContainerRegistry_V20150921.GetAuthorizationToken",
+      .body = "{}"};
+  PC_ASSIGN(const auto request, SignedRequest(call, keys, exchange.now()));
   PC_ASSIGN(const doc::Value response, exchange.Call("ECR", request));
   const auto data = doc::Items(response, "authorizationData");
   const std::string login =
@@ -160,6 +177,33 @@ MaybeLogin AmazonLogin(std::string_view host, Exchange& exchange) {
   // A token lasts 12 hours. Renewing it much sooner picks up a changed identity.
   constexpr std::int64_t kLifetime = 900;
   return exchange.LoginFor(login.substr(0, colon), login.substr(colon + 1), kLifetime);
+}
+
+base::Result<KmsKey> AmazonKey(const signature::KmsAddress& address, Exchange& exchange) {
+  std::string region = address.region;
+  if (region.empty())
+    region = exchange.Variable("AWS_REGION", exchange.Variable("AWS_DEFAULT_REGION"));
+  if (region.empty()) return signature::Invalid("set AWS_REGION, or name the key by its ARN");
+  PC_ASSIGN(const AwsKeys keys, FindAwsKeys(region, exchange));
+  if (keys.id.empty()) {
+    return signature::Invalid(
+        "there is no AWS identity: use an IAM role for the service account, EKS Pod Identity, or "
+        "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+  }
+  const AwsCall call = {.endpoint = address.host.empty() ? AwsEndpoint("AWS_ENDPOINT_URL_KMS",
+                                                                       "kms", region, exchange)
+                                                         : "https://" + address.host + "/",
+                        .region = region,
+                        .service = "kms",
+                        .target = "TrentService.GetPublicKey",
+                        .body = R"({"KeyId":")" + address.key + R"("})"};
+  PC_ASSIGN(const auto request, SignedRequest(call, keys, exchange.now()));
+  PC_ASSIGN(const doc::Value response, exchange.Call("AWS KMS", request));
+  PC_ASSIGN(std::string der, signature::BytesAt(response, "PublicKey"));
+  // An RSA key offers several algorithms. Cosign signs with the first.
+  const std::vector<std::string> algorithms = doc::StringsAt(response, "SigningAlgorithms");
+  if (algorithms.empty()) return signature::Invalid("the key is not a signing key");
+  return KeyWithAlgorithm(signature::WritePem({"PUBLIC KEY", std::move(der)}), algorithms.front());
 }
 
 }  // namespace portcullis::cloud

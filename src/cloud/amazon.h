@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLOUD_AMAZON_H_
 #define PORTCULLIS_CLOUD_AMAZON_H_
 
-// Logins for Amazon ECR.
+// Logins for Amazon ECR, and keys in AWS KMS.
 
 #include <string_view>
 
@@ -10,6 +10,7 @@
 namespace portcullis::cloud {
 
 MaybeLogin AmazonLogin(std::string_view host, Exchange& exchange);
+base::Result<KmsKey> AmazonKey(const signature::KmsAddress& address, Exchange& exchange);
 
 }  // namespace portcullis::cloud
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "go/regex.h"
 #include "go/url.h"
 #include "signature/decode.h"
 
@@ -10,7 +11,8 @@ namespace {
 
 // Only the error code is shown, because a description may quote the request.
 std::string ErrorCodeOf(const doc::Value& response) {
-  for (const char* path : {"error", "Error.Code", "__type"}) {
+  for (const char* path :
+       {"error", "error.status", "error.innererror.code", "error.code", "Error.Code", "__type"}) {
     std::string_view code = signature::TextAt(response, path);
     code.remove_prefix(code.find('#') + 1);  // AWS may put the service's namespace before it
     const bool is_word = std::ranges::all_of(
@@ -18,6 +20,14 @@ std::string ErrorCodeOf(const doc::Value& response) {
     if (!code.empty() && code.size() < 40 && is_word) return std::string(code);
   }
   return {};
+}
+
+// Whether a text of the response repeats a part of the request, which may be a secret.
+bool IsEcho(const std::string& text, const signature::FetchRequest& request) {
+  return request.body.find(text) != std::string::npos ||
+         std::ranges::any_of(request.headers, [&](const auto& header) {
+           return header.second.find(text) != std::string::npos;
+         });
 }
 
 }  // namespace
@@ -55,6 +65,23 @@ base::Result<std::string> RequiredField(const doc::Value& response, std::string_
   return std::string(text);
 }
 
+base::Result<KmsKey> KeyWithAlgorithm(std::string pem, std::string_view algorithm) {
+  static const auto kNames =
+      go::Regex::Compile(R"((ECDSA|EC_SIGN|RSASSA|RSA_SIGN)_\w*SHA_?(256|384|512))").value();
+  if (!kNames->FullMatch(algorithm)) {
+    return signature::Invalid("the algorithm " + signature::Printable(algorithm) +
+                              " is not supported: use an ECDSA or RSA signing key");
+  }
+  return KmsKey{.pem = std::move(pem),
+                .hash = "sha" + std::string(algorithm.substr(algorithm.size() - 3)),
+                .rsa_pss = algorithm.find("_PSS_") != algorithm.npos};
+}
+
+base::Result<AccessToken> AccessToken::Read(const doc::Value& response) {
+  PC_ASSIGN(std::string token, RequiredField(response, "access_token"));
+  return AccessToken{std::move(token), signature::CountAt(response, "expires_in").value_or(0)};
+}
+
 std::string Exchange::Variable(const char* name, const std::string& fallback) const {
   const std::string value = environment_.variable(name);
   return value.empty() ? fallback : value;
@@ -66,17 +93,22 @@ std::string Exchange::Endpoint(const char* name, const std::string& fallback) co
   return url;
 }
 
-base::Result<std::string> Exchange::TokenFile(const char* name) const {
-  const std::string path = Variable(name);
+base::Result<std::string> Exchange::TokenFile(const char* name, const std::string& fallback) const {
+  const std::string path = Variable(name, fallback);
   if (path.empty()) return std::string();
-  PC_ASSIGN(std::string token, signature::Within(name, environment_.read_file(path)));
+  std::string token = environment_.read_file(path).value_or("");
   token.erase(token.find_last_not_of(" \r\n") + 1);
-  if (token.empty()) return signature::Unavailable(name + (": " + path) + " is empty");
+  // The path is not shown, because the variable may hold the token itself by mistake.
+  if (token.empty())
+    return signature::Unavailable(std::string(name) + " must name a readable file with a token");
   return token;
 }
 
 base::Result<doc::Value> Exchange::Call(const std::string& service,
                                         const signature::FetchRequest& request) {
+  // A password with a slash would pass for a part of the path, which errors show.
+  if (request.url.find('@') != std::string::npos)
+    return signature::Unavailable(service + ": the URL must not contain a user name");
   for (const auto& [name, value] : request.headers) {
     if (std::ranges::any_of(value, [](unsigned char c) { return c < ' '; })) {
       return signature::Unavailable(service + ": the value for " + name +
@@ -90,7 +122,7 @@ base::Result<doc::Value> Exchange::Call(const std::string& service,
   if (response.status != 200) {
     const std::string code = ErrorCodeOf(body);
     return signature::Unavailable(service + ": status " + std::to_string(response.status) +
-                                  (code.empty() ? "" : " (" + code + ")"));
+                                  (code.empty() || IsEcho(code, request) ? "" : " (" + code + ")"));
   }
   if (body.is_null()) {
     return signature::Unavailable(service + ": the response is not a JSON object");

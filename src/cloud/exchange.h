@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLOUD_EXCHANGE_H_
 #define PORTCULLIS_CLOUD_EXCHANGE_H_
 
-// The steps that the providers' token exchanges share.
+// The steps that the providers' logins and key services share.
 
 #include <cstdint>
 #include <initializer_list>
@@ -11,6 +11,7 @@
 
 #include "base/arena.h"
 #include "cloud/credentials.h"
+#include "cloud/kms.h"
 #include "doc/value.h"
 
 namespace portcullis::cloud {
@@ -23,6 +24,20 @@ signature::FetchRequest FormPost(
 // A field that must be a non-empty string.
 base::Result<std::string> RequiredField(const doc::Value& response, std::string_view path);
 
+// `algorithm` is a name of AWS or Google, such as ECDSA_SHA_384 or RSA_SIGN_PSS_2048_SHA256.
+base::Result<KmsKey> KeyWithAlgorithm(std::string pem, std::string_view algorithm);
+
+struct AccessToken {
+  std::string text;
+  std::int64_t lifetime = 0;  // seconds
+
+  // From the response of an OAuth token endpoint.
+  static base::Result<AccessToken> Read(const doc::Value& response);
+  signature::FetchRequest Get(std::string url) const {
+    return {.url = std::move(url), .headers = {{"Authorization", "Bearer " + text}}};
+  }
+};
+
 class Exchange {
  public:
   explicit Exchange(const Environment& environment) : environment_(environment) {}
@@ -31,8 +46,8 @@ class Exchange {
   std::string Variable(const char* name, const std::string& fallback = {}) const;
   // The same without a trailing slash.
   std::string Endpoint(const char* name, const std::string& fallback) const;
-  // The token in the file that a variable names. Empty if the variable is unset.
-  base::Result<std::string> TokenFile(const char* name) const;
+  // The token in the file that a variable names, or else `fallback`. Empty if neither names one.
+  base::Result<std::string> TokenFile(const char* name, const std::string& fallback = {}) const;
   // The JSON response, which lives as long as this object. `service` is for error messages.
   base::Result<doc::Value> Call(const std::string& service, const signature::FetchRequest& request);
   // A login that is reused for half of its `lifetime` in seconds, and for at most an hour.

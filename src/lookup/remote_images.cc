@@ -6,6 +6,7 @@
 
 #include "doc/accessors.h"
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "json/json.h"
 #include "registry/service.h"
 
@@ -38,6 +39,24 @@ provider::AttestationPlace PlaceIn(const Value& found) {
           number("logged"),
           number("stated"),
           doc::BoolAt(found, "is_guessed")};
+}
+
+// The attestor's public key, or its address. Empty if it has neither.
+std::string_view KeyTextOf(const Value& attestor) {
+  const Value key = doc::MapAt(doc::MapAt(attestor, "cosign"), "key");
+  return key.StringAt(key.StringAt("data").empty() ? "kms" : "data");
+}
+
+// Verdicts are cached by attestor. With the key itself in there, they end when the key changes.
+Value WithPublicKey(const Value& attestor, std::string_view pem, const Value& from_kms,
+                    base::Arena& arena) {
+  const Value cosign = doc::MapAt(attestor, "cosign");
+  doc::MapBuilder key(doc::MapAt(cosign, "key"));
+  key.Remove("kms");
+  key.Set("data", doc::MakeString(arena, pem));
+  if (!from_kms.is_null()) key.Set("fromKms", from_kms);
+  return doc::WithEntry(arena, attestor, "cosign",
+                        doc::WithEntry(arena, cosign, "key", key.Build(arena)));
 }
 
 }  // namespace
@@ -113,11 +132,9 @@ TaskAnswer RemoteImages::LoadCredentials(const registry::ImageName& image, const
   return result;
 }
 
-TaskAnswer RemoteImages::LoadKey(Value& attestor, std::string_view tenant) const {
+TaskAnswer RemoteImages::LoadSecretKey(Value& attestor, std::string_view tenant) const {
   constexpr std::string_view kScheme = "k8s://";
-  const Value cosign = doc::MapAt(attestor, "cosign");
-  Value key = doc::MapAt(cosign, "key");
-  const std::string_view reference = key.StringAt(key.StringAt("data").empty() ? "kms" : "data");
+  const std::string_view reference = KeyTextOf(attestor);
   if (!reference.starts_with(kScheme)) return kSucceeded;
   base::Arena& arena = runner_.arena();
   Value secret;
@@ -127,9 +144,34 @@ TaskAnswer RemoteImages::LoadKey(Value& attestor, std::string_view tenant) const
   if (!read.is_done()) return {read.state, arena.Join({"failed to load public key: ", read.text})};
   const std::string pem = registry::SecretValue(secret, "cosign.pub");
   if (pem.empty()) return Refused(std::string(read.text) + " has no key cosign.pub");
-  key = doc::WithEntry(arena, doc::WithoutEntry(arena, key, "kms"), "data",
-                       doc::MakeString(arena, pem));
-  attestor = doc::WithEntry(arena, attestor, "cosign", doc::WithEntry(arena, cosign, "key", key));
+  attestor = WithPublicKey(attestor, pem, Value::Null(), arena);
+  return kSucceeded;
+}
+
+TaskAnswer RemoteImages::LoadKmsKey(Value& attestor, std::string_view tenant) const {
+  const std::string_view address = KeyTextOf(attestor);
+  if (!signature::HasKmsScheme(address)) return kSucceeded;
+  base::Arena& arena = runner_.arena();
+  const auto failure = [&](TaskState state, std::string_view why) {
+    const TaskAnswer out{state, arena.Join({"failed to load public key: ", why})};
+    if (state == TaskState::kUndecided) runner_.NoteUndecided(out.text);
+    return out;
+  };
+  if (!tenant.empty()) return failure(TaskState::kRefused, signature::kNoKmsInNamespacedPolicies);
+  registry::KmsKeys& keys = runner_.service()->kms();
+  std::optional<registry::KmsKeys::Answer> found = keys.Find(address);
+  while (!found) {
+    const net::Task wait = keys.Wait(std::string(address));
+    std::optional<TaskAnswer> waited = runner_.FindTask(wait.key);
+    if (!waited) waited = runner_.StartTask(wait.key, wait);
+    if (!waited->is_done()) return failure(waited->state, waited->text);
+    found = keys.Find(address);
+  }
+  if (!found->ok()) return failure(TaskAnswer::StateOf(found->error()), found->error().message);
+  const cloud::KmsKey& key = found->value();
+  const Value algorithm =
+      doc::MapWithoutUnset(arena, {{"hash", key.hash}, {"rsaPss", Value::Bool(key.rsa_pss)}});
+  attestor = WithPublicKey(attestor, key.pem, algorithm, arena);
   return kSucceeded;
 }
 
@@ -193,7 +235,7 @@ TaskAnswer RemoteImages::Verify(registry::ImageName image, const Value& attestat
                                 Value credentials) const {
   if (!attestor.is_map()) return Refused("the attestor is not an object");
   const std::string_view tenant = TenantOf(credentials);
-  if (const TaskAnswer key = LoadKey(attestor, tenant); !key.is_done()) return key;
+  if (const TaskAnswer key = LoadSecretKey(attestor, tenant); !key.is_done()) return key;
   base::Arena& arena = runner_.arena();
   const Value cosign = doc::MapAt(attestor, "cosign");
   if (!tenant.empty() && !doc::MapAt(doc::MapAt(cosign, "tuf"), "root").StringAt("path").empty()) {
@@ -237,13 +279,18 @@ ImageCheck RemoteImages::VerifyAttestation(std::string_view image, const Value& 
     if (answer.state == TaskState::kRefused) runner_.NoteUnreadableImage();
     return error(answer.text);
   };
+  // The key comes first, so that a forbidden one denies even while the registry is down.
+  Value signer = attestor;
+  const TaskAnswer key = LoadKmsKey(signer, TenantOf(credentials));
+  if (key.state == TaskState::kRefused) return {ImageCheck::State::kRefused, std::string(key.text)};
   const bool is_blob = attestation.Find("blob") != nullptr;
   registry::ImageName name;
   TaskAnswer answer = is_blob ? kSucceeded : Resolve(image, credentials, name);
   // An image that cannot be read fails a classic rule, and is an error in CEL.
   const bool must_exist = !is_blob && attestor.Find("classic") == nullptr;
   if (!answer.is_done() && must_exist) return unreadable(answer);
-  if (answer.is_done()) answer = Verify(name, attestation, attestor, credentials);
+  if (answer.is_done())
+    answer = key.is_done() ? Verify(name, attestation, signer, credentials) : key;
   if (answer.state == TaskState::kRefused) {
     const TaskAnswer exists = must_exist ? AskDigest(name, credentials) : kSucceeded;
     // The refusal stands even if the registry has become unavailable since.

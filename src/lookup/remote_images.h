@@ -62,7 +62,9 @@ class RemoteImages final : public provider::ImageVerifier {
   TaskAnswer Verify(registry::ImageName image, const doc::Value& attestation, doc::Value attestor,
                     doc::Value credentials) const;
   // Replaces a `k8s://` reference by the key in that Secret.
-  TaskAnswer LoadKey(doc::Value& attestor, std::string_view tenant) const;
+  TaskAnswer LoadSecretKey(doc::Value& attestor, std::string_view tenant) const;
+  // The same for the address of a key in a KMS.
+  TaskAnswer LoadKmsKey(doc::Value& attestor, std::string_view tenant) const;
   TaskAnswer LoadCredentials(const registry::ImageName& image, const doc::Value& given,
                              registry::Credentials& out) const;
   // `name` is `namespace/name` or a bare name.

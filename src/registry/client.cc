@@ -40,8 +40,9 @@ base::Result<LoginIssuer::Issued> RunHelper(const std::string& program, const st
       std::chrono::minutes(1));
 }
 
-base::Result<LoginIssuer::Issued> AskProvider(Client& client, const std::string& provider,
-                                              const std::string& host, net::TaskBudget& budget) {
+// Calls `ask` with a cloud::Environment. The error is kIo only if a service is down.
+template <typename Ask>
+auto AskCloud(Client& client, net::TaskBudget& budget, const Ask& ask) {
   // A service that refuses the identity is not down. Neither is one whose name does not exist, such
   // as the metadata server of another cloud.
   bool is_down = false;
@@ -51,24 +52,43 @@ base::Result<LoginIssuer::Issued> AskProvider(Client& client, const std::string&
                             : response.error().code == base::ErrorCode::kIo;
     return response;
   };
-  const auto found = cloud::RegistryLogin(
-      provider, host, {UnixTime(), EnvironmentVariable, base::ReadSmallFile, fetch});
+  auto found = ask(cloud::Environment{UnixTime(), EnvironmentVariable, base::ReadSmallFile, fetch});
   if (!found.ok()) {
-    return base::Error(is_down ? base::ErrorCode::kIo : base::ErrorCode::kForbidden,
-                       found.error().message);
+    found = base::Error(is_down ? base::ErrorCode::kIo : base::ErrorCode::kForbidden,
+                        found.error().message);
   }
-  if (!found->has_value())
-    return base::Error(base::ErrorCode::kNotFound, "no identity for this registry");
-  const cloud::Login& login = **found;
+  return found;
+}
+
+base::Result<LoginIssuer::Issued> AskProvider(Client& client, const std::string& provider,
+                                              const std::string& host, net::TaskBudget& budget) {
+  PC_ASSIGN(const std::optional<cloud::Login> found,
+            AskCloud(client, budget, std::bind_front(cloud::RegistryLogin, provider, host)));
+  if (!found) return base::Error(base::ErrorCode::kNotFound, "no identity for this registry");
+  const cloud::Login& login = *found;
   return LoginIssuer::Issued(Login{{}, login.username, login.password},
                              std::chrono::seconds(login.expires - UnixTime()));
 }
 
-void AddDockerLogins(const ImageName& image, Credentials& out,
+// The files in which Docker and Podman keep their logins. They need not exist.
+std::vector<std::string> LoginFiles() {
+  const auto directory = [](const char* variable, const char* in_home) {
+    const std::string given = EnvironmentVariable(variable);
+    return given.empty() ? EnvironmentVariable("HOME") + in_home : given;
+  };
+  std::vector<std::string> out = {directory("DOCKER_CONFIG", "/.docker") + "/config.json"};
+  if (const std::string file = EnvironmentVariable("REGISTRY_AUTH_FILE"); !file.empty()) {
+    if (file != out.front()) out.push_back(file);
+    return out;
+  }
+  if (const std::string runtime = EnvironmentVariable("XDG_RUNTIME_DIR"); !runtime.empty())
+    out.push_back(runtime + "/containers/auth.json");
+  out.push_back(directory("XDG_CONFIG_HOME", "/.config") + "/containers/auth.json");
+  return out;
+}
+
+void AddLoginsOfFile(const std::string& path, const ImageName& image, Credentials& out,
                      const std::function<void(LoginIssuer)>& add_issuer) {
-  const std::string directory = EnvironmentVariable("DOCKER_CONFIG");
-  const std::string path =
-      (directory.empty() ? EnvironmentVariable("HOME") + "/.docker" : directory) + "/config.json";
   if (std::error_code error; !std::filesystem::exists(path, error)) return;
   base::Arena arena;
   const auto config = json::Parse(base::ReadSmallFile(path).value_or(""), arena);
@@ -125,6 +145,11 @@ signature::Fetch Client::Fetcher(net::Guard guard, net::TaskBudget& budget,
   };
 }
 
+base::Result<cloud::KmsKey> Client::FetchKmsKey(const signature::KmsAddress& address,
+                                                net::TaskBudget& budget) {
+  return AskCloud(*this, budget, std::bind_front(cloud::FetchKmsKey, address));
+}
+
 std::map<std::size_t, LoginIssuer> Client::AddAmbientLogins(const ImageName& image,
                                                             Credentials& credentials) {
   std::map<std::size_t, LoginIssuer> issuers;
@@ -132,7 +157,8 @@ std::map<std::size_t, LoginIssuer> Client::AddAmbientLogins(const ImageName& ima
     credentials.logins.push_back({issuer.name});
     issuers[credentials.logins.size() - 1] = std::move(issuer);
   };
-  AddDockerLogins(image, credentials, add_issuer);
+  for (const std::string& path : LoginFiles())
+    AddLoginsOfFile(path, image, credentials, add_issuer);
   for (const std::string& provider : credentials.providers) {
     if (provider == "default") continue;
     add_issuer({"provider " + provider,

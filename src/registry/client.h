@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "cloud/kms.h"
 #include "net/expiring_cache.h"
 #include "net/guarded_client.h"
 #include "registry/docker_config.h"
@@ -64,7 +65,10 @@ struct Client {
   // HTTP for the libraries that do no I/O themselves. Borrows `budget`.
   signature::Fetch Fetcher(net::Guard guard, net::TaskBudget& budget,
                            net::IsThrottled is_throttled = nullptr);
-  // Appends the logins of the Docker configuration. Those of its helper and of the cloud providers
+  // The error is kIo only if the KMS or its login service is down.
+  base::Result<cloud::KmsKey> FetchKmsKey(const signature::KmsAddress& address,
+                                          net::TaskBudget& budget);
+  // Appends the logins of Docker and Podman. Those of their helpers and of the cloud providers
   // are still blank: the result has their issuers, by position.
   std::map<std::size_t, LoginIssuer> AddAmbientLogins(const ImageName& image,
                                                       Credentials& credentials);

@@ -22,6 +22,7 @@ struct Options {
   std::string cache_ttl = "60m";
   std::vector<std::string> http_hosts;  // that policies may call; empty: none
   bool http_in_namespaced_policies = false;
+  std::vector<std::string> kms_keys;  // the addresses that policies may use; empty: none
 };
 
 }  // namespace portcullis::registry

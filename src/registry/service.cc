@@ -129,6 +129,7 @@ Service::Service(Options options, Settings settings, std::size_t memory)
       http_(std::move(settings.trust), std::move(settings.resolver)),
       client_(http_, std::move(settings.hosts)),
       roots_(options_, client_, pool_),
+      kms_(std::bind_front(&Client::FetchKmsKey, &client_)),
       results_(memory / 4),
       pool_(memory) {}
 
@@ -153,6 +154,8 @@ base::Result<std::shared_ptr<Service>> Service::Create(const Options& options, s
   if (!options.tuf_root.empty())
     PC_TRY(OfFlag("--tuf-root", base::ReadSmallFile(options.tuf_root)));
   std::shared_ptr<Service> out(new Service(options, std::move(settings), memory));
+  for (const std::string& address : options.kms_keys)
+    PC_TRY(OfFlag("--allow-kms", out->kms_.Allow(address)));
   if (!options.trusted_root.empty())
     PC_TRY(OfFlag("--trusted-root", out->roots_.FromFile(options.trusted_root)));
   return out;

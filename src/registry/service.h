@@ -10,6 +10,7 @@
 #include <string>
 
 #include "registry/client.h"
+#include "registry/kms_keys.h"
 #include "registry/options.h"
 #include "registry/trusted_roots.h"
 #include "signature/notary.h"
@@ -34,6 +35,7 @@ class Service {
 
   const Options& options() const { return options_; }
   net::TaskPool& pool() { return pool_; }
+  KmsKeys& kms() { return kms_; }
 
   // Says that the image will probably be read, which saves token requests. It contacts nothing.
   void Expect(const ImageName& image) { client_.expected.Add(image); }
@@ -71,6 +73,7 @@ class Service {
   net::GuardedClient http_;
   Client client_;
   TrustedRoots roots_;
+  KmsKeys kms_;
   net::ExpiringCache<std::shared_ptr<const Kept>> results_;
   net::ExpiringCache<signature::Verifier> cosign_verifiers_{std::size_t{1} << 20};
   net::ExpiringCache<signature::NotaryVerifier> notary_verifiers_{std::size_t{1} << 20};

@@ -41,6 +41,7 @@ constexpr std::uint64_t kQuiet = 10;
 constexpr std::uint64_t kMaxUnquiet = 100;
 // Some file systems tell of no changes, so everything is looked at now and then.
 constexpr std::uint64_t kCheck = 30'000;
+static_assert(std::chrono::milliseconds(kCheck) <= registry::KmsKeys::kRefreshTick);
 // After this time the last clients are left alone.
 constexpr std::uint64_t kMaxDrain = 10'000;
 constexpr std::uint64_t kDrainTick = 20;
@@ -111,6 +112,15 @@ base::Result<int> Listen(const Address& address, const std::string& text) {
   return error;
 }
 
+void LogKmsProblem(telemetry::Log& log, const std::string& address, const std::string& problem) {
+  if (problem.empty()) {
+    log.Write(telemetry::Level::kInfo, "a KMS key can be fetched again", {{"key", address}});
+  } else {
+    log.Write(telemetry::Level::kError, "a KMS key cannot be fetched",
+              {{"key", address}, {"problem", problem}});
+  }
+}
+
 // The main thread's part: everything but requests.
 class Server {
  public:
@@ -148,6 +158,7 @@ class Server {
   ServerState state_;
 
   IdentityFiles files_;
+  std::shared_ptr<registry::Service> remote_;
   std::vector<std::unique_ptr<Loop>> loops_;
   std::unique_ptr<Workers> workers_;
   std::unique_ptr<ClusterLink> cluster_;        // if there is one
@@ -208,8 +219,8 @@ base::Result<void> Server::Run() {
     return base::Error(base::ErrorCode::kInvalid,
                        "--register requires --in-cluster or --kubeconfig");
   }
-  PC_ASSIGN(const auto remote,
-            registry::Service::Create(options_.registry, state_.budgets.look_ups));
+  PC_ASSIGN(remote_, registry::Service::Create(options_.registry, state_.budgets.look_ups));
+  remote_->kms().Observe(std::bind_front(LogKmsProblem, std::ref(log_)));
   PC_ASSIGN(listener_, Listen(address, options_.listen));
 
   uv_loop_init(&loop_);
@@ -253,7 +264,7 @@ base::Result<void> Server::Run() {
   };
   if (api_server) {
     state_.cluster.emplace(log_, state_.budgets.look_ups);
-    state_.cluster->remote = remote;
+    state_.cluster->remote = remote_;
     state_.cluster->allowed = look_ups;
     state_.cluster->cached = options_.cached_look_ups;
 
@@ -265,7 +276,7 @@ base::Result<void> Server::Run() {
   } else {
     state_.standalone.emplace(log_, state_.budgets.look_ups);
     state_.standalone->has_api_server = false;
-    state_.standalone->remote = remote;
+    state_.standalone->remote = remote_;
     state_.standalone->submit =
         std::bind_front(&lookup::Fetcher::Submit, &fetcher_.emplace(&loop_, on_fetched));
   }
@@ -432,6 +443,7 @@ void Server::OnQuiet() {
 void Server::OnCheck() {
   check_->Start(kCheck);
   loader_->Check();
+  remote_->kms().RefreshDue();
   LoadIdentity();
 }
 

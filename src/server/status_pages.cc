@@ -2,10 +2,13 @@
 #include "background/runtime.h"
 
 #include <cstddef>
+#include <map>
 #include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
+
+#include "registry/service.h"
 
 namespace portcullis::server {
 namespace {
@@ -54,6 +57,12 @@ const char* WhyNotReady(const ServerState& state, const Generation* generation) 
   return nullptr;
 }
 
+std::map<std::string, std::string> KmsProblems(const ServerState& state) {
+  const auto& access = state.cluster ? state.cluster : state.standalone;
+  if (!access || access->remote == nullptr) return {};
+  return access->remote->kms().Problems();
+}
+
 void AddKyvernoMetrics(const ServerState& state, telemetry::MetricsText& out) {
   out.Single("portcullis_kyverno_config_missing", "gauge", "1 if Kyverno's ConfigMap is missing.",
              state.lacks_kyverno_config ? 1 : 0);
@@ -77,6 +86,12 @@ std::string ReadyText(const ServerState& state, const Generation* generation, bo
     out += "the controllers are paused until those of Kyverno have stopped\n";
   if (generation != nullptr) AppendPolicies(*generation, out);
   if (state.background != nullptr) out += state.background->Problems();
+  for (const auto& [address, problem] : KmsProblems(state))
+    out.append("the KMS key ")
+        .append(address)
+        .append(" cannot be fetched: ")
+        .append(problem)
+        .append("\n");
   return out + state.sources.Text() + registration.troubles.Text() + registration.weakened.Text() +
          registration.not_called.Text();
 }
@@ -149,6 +164,9 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
   out.Single("portcullis_source_problems", "gauge",
              "Errors reading policy sources; the loaded policies stay in force.",
              static_cast<double>(state.sources.count()));
+  out.Single("portcullis_kms_key_problems", "gauge",
+             "KMS keys that are refused, or whose KMS cannot be reached.",
+             static_cast<double>(KmsProblems(state).size()));
   if (state.background != nullptr) state.background->AddMetrics(out);
   if (const controllers::RegistrationStatus& registration = state.registration;
       registration.wanted) {

@@ -48,7 +48,13 @@ base::Result<Attestor> ReadAttestor(const doc::Value& cosign, bool is_classic) {
   Attestor attestor;
   if (!At(cosign, "key").is_null()) {
     attestor.key = AttestorText(cosign, "key.data");
-    attestor.hash = AttestorText(cosign, "key.hashAlgorithm");
+    // lookup::RemoteImages adds `fromKms`. The hash of a KMS replaces that of the policy.
+    attestor.rsa_pss = is_true("key.fromKms.rsaPss");
+    attestor.hash = AttestorText(cosign, "key.fromKms.hash");
+    if (attestor.hash.empty()) {
+      attestor.hash = AttestorText(cosign, "key.hashAlgorithm");
+      attestor.hash_field = is_classic ? "signatureAlgorithm" : "hashAlgorithm";
+    }
     const std::string reference = Printable(TextAt(cosign, "key.kms"));
     if (attestor.key.empty()) {
       return Invalid(reference.empty() ? "the public key is empty"
@@ -60,6 +66,7 @@ base::Result<Attestor> ReadAttestor(const doc::Value& cosign, bool is_classic) {
     attestor.certificate = AttestorText(cosign, "certificate.cert.value");
     attestor.roots = AttestorText(cosign, "certificate.certChain.value");
     attestor.hash = AttestorText(cosign, "certificate.hashAlgorithm");  // only from classic rules
+    if (is_classic) attestor.hash_field = "signatureAlgorithm";
     if (attestor.certificate.empty() && attestor.roots.empty()) {
       return Invalid("cert and certChain are both empty");
     }

@@ -84,21 +84,40 @@ class SignerCheck {
       signing_.signature = signature;
       if (IsValid(signature)) return {};
     }
+    const std::string advice = HashAdvice();
     switch (EVP_PKEY_get_base_id(signing_.key)) {
       case EVP_PKEY_EC:
-        return Invalid("invalid signature when validating ASN.1 encoded signature");
+        return Invalid("invalid signature when validating ASN.1 encoded signature" + advice);
       case EVP_PKEY_RSA:
-        return Invalid("crypto/rsa: verification error");
+        return Invalid("crypto/rsa: verification error" + advice);
       default:
         return Invalid("failed to verify signature");
     }
   }
 
-  bool IsValid(std::string_view signature) const {
-    if (material_.digest_hash != nullptr) {
-      return SignsDigest(signing_.key, material_.digest_hash, material_.message, signature);
+  // Names the hash under which a rejected signature would be valid. Empty if there is none.
+  std::string HashAdvice() const {
+    const std::string& field = attestor_.options.hash_field;
+    if (field.empty() || material_.digest_hash != nullptr) return {};
+    for (const char* name : {"sha256", "sha384", "sha512", "sha224"}) {
+      const EVP_MD* hash = HashNamed(name);
+      const auto matches = [&](const std::string& signature) {
+        return SignsMessage(signing_.key, hash, material_.message, signature);
+      };
+      if (hash != attestor_.hash && std::ranges::any_of(material_.signatures, matches))
+        return " (the key has signed with another hash: set " + field + " to " + name + ")";
     }
-    if (SignsMessage(signing_.key, attestor_.hash, material_.message, signature)) return true;
+    return {};
+  }
+
+  bool IsValid(std::string_view signature) const {
+    const RsaPadding padding = attestor_.options.rsa_pss ? RsaPadding::kPss : RsaPadding::kPkcs1;
+    if (material_.digest_hash != nullptr) {
+      return SignsDigest(signing_.key, material_.digest_hash, material_.message, signature,
+                         padding);
+    }
+    if (SignsMessage(signing_.key, attestor_.hash, material_.message, signature, padding))
+      return true;
     // A policy cannot know the curve of an ephemeral key.
     const EVP_MD* hash = DefaultHash(signing_.key);
     return material_.is_bundle && signing_.certificate && hash != attestor_.hash &&

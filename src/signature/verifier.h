@@ -55,6 +55,9 @@ struct Attestor {
   std::string rekor_keys = {};
   std::string ctlog_keys = {};
   std::string tsa_chain = {};
+  bool rsa_pss = false;  // an RSA key signs with PSS, and not with PKCS #1 v1.5
+  // The policy's field that sets `hash`, for advice in errors. Empty if the policy cannot set it.
+  std::string hash_field = {};
 };
 
 struct Environment {

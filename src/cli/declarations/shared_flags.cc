@@ -134,6 +134,8 @@ void AddRegistry(Command& command, registry::Options& options) {
             "Sigstore trusted_root.json to use instead of TUF");
   flags.Add("--tuf-mirror URL", &options.tuf_mirror, "URL of the TUF repository");
   flags.Add("--tuf-root FILE", &options.tuf_root, "initial root.json of the TUF repository");
+  flags.Add("--allow-kms ADDRESS...", &options.kms_keys,
+            "KMS keys that policies may use, such as hashivault://ci");
   flags.Add("--allow-http HOST...", &options.http_hosts,
             "hosts that apiCall.service and CEL http may call");
   flags.Add("--allow-http-in-namespaced-policies,--allowHTTPInNamespacedPolicies",

@@ -57,17 +57,17 @@ void SetHash(std::string_view algorithm, doc::MapBuilder& to) {
 
 Value KeyOf(const Value& keys, std::string_view algorithm, base::Arena& arena) {
   doc::MapBuilder key;
-  Rename(keys, {{"kms", "kms"}, {"signatureAlgorithm", "hashAlgorithm"}}, key);
+  Rename(keys, {{"signatureAlgorithm", "hashAlgorithm"}}, key);
   SetHash(algorithm, key);
-  if (const std::string_view text = keys.StringAt("publicKeys"); !text.empty()) {
-    // What is no key is the address of one.
-    const bool is_key = text.find(kPemBegin) != std::string_view::npos;
-    key.Set(is_key ? "data" : "kms", Value::String(text));
-  }
+  // As in Kyverno, the first of publicKeys, secret and kms counts.
+  std::string_view text = keys.StringAt("publicKeys");
   const Value secret = MapAt(keys, "secret");
-  if (const std::string_view name = secret.StringAt("name"); !name.empty()) {
-    key.Set("kms", Value::String(arena.Join({"k8s://", secret.StringAt("namespace"), "/", name})));
-  }
+  if (const std::string_view name = secret.StringAt("name"); text.empty() && !name.empty())
+    text = arena.Join({"k8s://", secret.StringAt("namespace"), "/", name});
+  if (text.empty()) text = keys.StringAt("kms");
+  // What is no key is the address of one.
+  const bool is_key = text.find(kPemBegin) != std::string_view::npos;
+  if (!text.empty()) key.Set(is_key ? "data" : "kms", Value::String(text));
   return key.Build(arena);
 }
 

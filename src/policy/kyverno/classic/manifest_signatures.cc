@@ -3,9 +3,11 @@
 #include <ctime>
 
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "go/encoding.h"
 #include "policy/kyverno/common/objects.h"
 #include "signature/attestor_document.h"
+#include "signature/kms_address.h"
 
 namespace portcullis::policy::kyverno::classic {
 namespace {
@@ -81,7 +83,8 @@ SignedManifest ReadSignedManifest(const Value& object, const std::string& domain
 }
 
 ImageCheck VerifyManifestSigner(const SignedManifest& manifest, const Value& attestor,
-                                const provider::Providers& providers, base::Arena& arena) {
+                                std::string_view tenant, const provider::Providers& providers,
+                                base::Arena& arena) {
   using enum ImageCheck::State;
   if (!manifest.error.empty()) return {kRefused, manifest.error};
   const Value cosign = WithManifestLogDefaults(MapAt(attestor, "cosign"), arena);
@@ -95,8 +98,12 @@ ImageCheck VerifyManifestSigner(const SignedManifest& manifest, const Value& att
     }
   }
   const auto verifier = ManifestVerifier(cosign);
-  const bool in_secret = MapAt(cosign, "key").StringAt("kms").starts_with("k8s://");
-  if (!verifier.ok() && (!in_secret || providers.images == nullptr)) {
+  const std::string_view address = MapAt(cosign, "key").StringAt("kms");
+  const bool in_kms = signature::HasKmsScheme(address);
+  if (in_kms && providers.images == nullptr)
+    return {kRefused, "a key in a KMS needs --registry and --allow-kms"};
+  const bool is_fetched = in_kms || address.starts_with("k8s://");
+  if (!verifier.ok() && (!is_fetched || providers.images == nullptr)) {
     return {kError, verifier.error().message};
   }
   const std::int64_t now = providers.clock == nullptr
@@ -116,15 +123,16 @@ ImageCheck VerifyManifestSigner(const SignedManifest& manifest, const Value& att
       if (signer.error().code != base::ErrorCode::kIo) return {kRefused, signer.error().message};
       if (providers.images == nullptr) return {kError, signer.error().message};
     }
-    // The provider has Secrets, the trusted root and access to Rekor.
+    // The provider has Secrets, KMS keys, the trusted root and access to Rekor.
     const std::string content = go::Base64Encode(manifest.message);
     return providers.images->VerifyAttestation("", BlobAttestation(content, one, arena),
                                                doc::WithEntry(arena, attestor, "cosign", cosign),
-                                               Value::Null());
+                                               doc::MapWithoutUnset(arena, {{"tenant", tenant}}));
   };
   const std::string count = std::to_string(manifest.signatures.size());
   std::string trials;
-  bool is_error = has_key;  // Kyverno reports a wrong key as an error
+  // Kyverno reports a wrong key as an error. A key that a KMS refuses must deny even under Ignore.
+  bool is_error = has_key && !in_kms;
   for (std::size_t i = 0; i < manifest.signatures.size(); ++i) {
     ImageCheck result = check(manifest.signatures[i]);
     if (result.state == kVerified) return result;

@@ -31,9 +31,9 @@ struct SignedManifest {
 SignedManifest ReadSignedManifest(const doc::Value& object, const std::string& domain);
 
 // Whether an attestor from CheckAttestors signed the message. If so, the text is the subject of
-// the signer's certificate.
+// the signer's certificate. `tenant` is the namespace of a namespaced policy, and otherwise empty.
 provider::ImageCheck VerifyManifestSigner(const SignedManifest& manifest,
-                                          const doc::Value& attestor,
+                                          const doc::Value& attestor, std::string_view tenant,
                                           const provider::Providers& providers, base::Arena& arena);
 
 }  // namespace portcullis::policy::kyverno::classic

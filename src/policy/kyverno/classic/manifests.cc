@@ -165,8 +165,8 @@ class ManifestCheck final : public Check {
     const AttestorAnswer answer = CheckAttestors(
         doc::Items(settings.value, "attestors"), ".attestors", defaults,
         [&](const Value& attestor) {
-          ImageCheck signer =
-              VerifyManifestSigner(signed_manifest, attestor, run.request.providers, run.arena());
+          ImageCheck signer = VerifyManifestSigner(signed_manifest, attestor, run.policy.info.ns,
+                                                   run.request.providers, run.arena());
           if (signer.state != ImageCheck::State::kVerified) return signer;
           signers.push_back(signer.text);
           return CompareWithManifest(signed_manifest, subject, run);

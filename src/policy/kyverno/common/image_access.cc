@@ -5,6 +5,7 @@
 #include "doc/edit.h"
 #include "policy/kyverno/common/images.h"
 #include "policy/kyverno/common/objects.h"
+#include "signature/kms_address.h"
 
 namespace portcullis::policy::kyverno {
 
@@ -63,7 +64,8 @@ void ExplainAttestor(RequestContext& context, const PolicyInfo& policy, std::str
 void CheckKeyReference(std::string_view key, const std::string& path, FieldErrors& errors) {
   const std::string_view scheme =
       key.substr(0, key.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789"));
-  if (scheme == "k8s" || !key.substr(scheme.size()).starts_with(scheme == "pkcs11" ? ":" : "://"))
+  if (scheme == "k8s" || signature::HasKmsScheme(key) ||
+      !key.substr(scheme.size()).starts_with(scheme == "pkcs11" ? ":" : "://"))
     return;
   errors.Refused(path, path + ": " + std::string(scheme) +
                            " keys are not supported; export the public key with `cosign public-key "

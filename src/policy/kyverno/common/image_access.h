@@ -30,7 +30,7 @@ void ExplainAttestor(RequestContext& context, const PolicyInfo& policy, std::str
                      const doc::Value& attestor, std::string_view attestation,
                      const provider::ImageCheck& check);
 
-// Adds an error if `key` is a URL of a kind that is not supported, such as that of a KMS.
+// Adds an error if `key` is a URL of a kind that is not supported, such as https:// or env://.
 void CheckKeyReference(std::string_view key, const std::string& path, FieldErrors& errors);
 
 }  // namespace portcullis::policy::kyverno

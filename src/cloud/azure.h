@@ -1,0 +1,17 @@
+#ifndef PORTCULLIS_CLOUD_AZURE_H_
+#define PORTCULLIS_CLOUD_AZURE_H_
+
+// Logins for Azure Container Registry, and keys in Key Vault.
+
+#include <string_view>
+
+#include "cloud/exchange.h"
+
+namespace portcullis::cloud {
+
+MaybeLogin AzureLogin(std::string_view host, Exchange& exchange);
+base::Result<KmsKey> AzureKey(const signature::KmsAddress& address, Exchange& exchange);
+
+}  // namespace portcullis::cloud
+
+#endif  // PORTCULLIS_CLOUD_AZURE_H_

@@ -1,0 +1,117 @@
+#include "registry/kms_keys.h"
+
+#include <memory>
+
+#include "signature/decode.h"
+
+namespace portcullis::registry {
+namespace {
+
+constexpr std::chrono::minutes kKmsKeyLife(5);
+constexpr std::chrono::hours kKmsKeyLifeInOutage(1);
+constexpr std::chrono::minutes kKmsRefreshAfter(4);
+constexpr std::chrono::seconds kKmsRetryAfter(20);
+constexpr std::chrono::seconds kKmsTimeout(10);
+static_assert(kKmsRefreshAfter + KmsKeys::kRefreshTick + kKmsTimeout < kKmsKeyLife);
+
+base::Error UnlistedKey(std::string_view address) {
+  if (const auto parsed = signature::ParseKmsAddress(address); !parsed.ok()) return parsed.error();
+  return {base::ErrorCode::kForbidden,
+          "--allow-kms (chart value allowKMS) does not list " + signature::Printable(address)};
+}
+
+}  // namespace
+
+base::Result<void> KmsKeys::Allow(const std::string& address) {
+  PC_ASSIGN(signature::KmsAddress parsed, signature::ParseKmsAddress(address));
+  entries_.emplace(address, Entry{.text = address, .address = std::move(parsed)});
+  return {};
+}
+
+std::optional<KmsKeys::Answer> KmsKeys::Find(std::string_view address) {
+  const auto found = entries_.find(address);
+  if (found == entries_.end()) return UnlistedKey(address);
+  const std::lock_guard lock(mutex_);
+  Entry& entry = found->second;
+  const Time now = now_();
+  FetchIfDue(entry, now);
+  if (!entry.refusal.empty())
+    return base::Error(base::ErrorCode::kRefused, entry.text + ": " + entry.refusal);
+  // An old key counts only if the KMS has recently been asked in vain.
+  if (entry.finished == 0 || now - entry.tried >= kKmsKeyLife) return std::nullopt;
+  if (entry.key && now - entry.fetched < kKmsKeyLifeInOutage) return *entry.key;
+  return base::Error(base::ErrorCode::kIo, entry.text + ": " + entry.outage);
+}
+
+net::Task KmsKeys::Wait(const std::string& address) {
+  const Entry& entry = entries_.at(address);
+  const auto wait = [this, &entry](net::TaskBudget& budget) -> net::TaskResult {
+    constexpr std::chrono::milliseconds kDeadlinePoll(100);  // a task's deadline can move
+    std::unique_lock lock(mutex_);
+    while (entry.is_fetching) {
+      if (budget.is_late())
+        return base::Error(base::ErrorCode::kIo, entry.text + " did not respond in time");
+      finished_.wait_for(lock, kDeadlinePoll);
+    }
+    return std::string();
+  };
+  // A command remembers each task's result by its key, so each fetch needs another one.
+  const std::lock_guard lock(mutex_);
+  const std::size_t number = entry.finished + (entry.is_fetching ? 1 : 0);
+  return {"fetch " + std::to_string(number) + " of " + address, address, wait};
+}
+
+void KmsKeys::RefreshDue() {
+  const std::lock_guard lock(mutex_);
+  for (auto& [address, entry] : entries_) {
+    if (entry.finished != 0) FetchIfDue(entry, now_());
+  }
+}
+
+std::map<std::string, std::string> KmsKeys::Problems() const {
+  const std::lock_guard lock(mutex_);
+  std::map<std::string, std::string> out;
+  for (const auto& [address, entry] : entries_) {
+    if (!entry.problem().empty()) out[address] = entry.problem();
+  }
+  return out;
+}
+
+void KmsKeys::FetchIfDue(Entry& entry, Time now) {
+  const std::chrono::seconds pause = entry.problem().empty() ? kKmsRefreshAfter : kKmsRetryAfter;
+  if (entry.is_fetching || (entry.finished != 0 && now - entry.tried < pause)) return;
+  entry.is_fetching = true;
+  // A task yields only text. It does not run at all if its deadline passes in the queue.
+  const auto key = std::make_shared<cloud::KmsKey>();
+  const auto run = [this, &entry, key](net::TaskBudget& budget) -> net::TaskResult {
+    PC_ASSIGN(*key, fetch_(entry.address, budget));
+    return std::string();
+  };
+  pool_.Submit({{}, entry.text, run}, net::Deadline::clock::now() + kKmsTimeout,
+               [this, &entry, key, now](const net::TaskResult& result) {
+                 Finish(entry, now, result.ok() ? Answer(*key) : Answer(result.error()));
+               });
+}
+
+void KmsKeys::Finish(Entry& entry, Time began, Answer answer) {
+  const std::lock_guard lock(mutex_);
+  const std::string earlier_problem = entry.problem();
+  entry.outage.clear();
+  if (answer.ok()) {
+    entry.key = std::move(answer).value();
+    entry.fetched = began;
+    entry.refusal.clear();
+  } else if (answer.error().code == base::ErrorCode::kIo) {
+    entry.outage = answer.error().message;
+  } else {
+    entry.key.reset();
+    entry.refusal = answer.error().message;
+  }
+  entry.tried = began;
+  ++entry.finished;
+  entry.is_fetching = false;
+  if (observer_ && entry.problem() != earlier_problem) observer_(entry.text, entry.problem());
+  finished_.notify_all();
+}
+
+}  // namespace portcullis::registry
