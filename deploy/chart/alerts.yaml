@@ -83,6 +83,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A replica cannot read policies from the API server or from files.
+      - alert: PortcullisKMSKeyFailing
+        expr: max(portcullis_kms_key_problems) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A KMS refuses a key, or cannot be reached. In an outage, the last key is used for only an hour. See /readyz?verbose.
       - alert: PortcullisUnreadableResources
         expr: max(portcullis_unreadable_resources) > 0
         for: 10m

@@ -59,6 +59,8 @@ registry:
   ca: "" # more CAs, in PEM: `--set-file registry.ca=ca.pem`
   trustedRoot: "" # the content of a Sigstore trusted_root.json, to use instead of TUF
   tufRoot: "" # the content of the initial root.json of the TUF repository
+# The KMS keys that policies may use, written as in the policies: ["awskms:///alias/ci"]. An address with a host sends credentials there.
+allowKMS: []
 # Hosts that apiCall.service and CEL http may call: [inventory.tools.svc:8443].
 allowHTTP: []
 # Let namespaced policies call those hosts too.
@@ -160,7 +162,7 @@ service:
   ipFamilies: [] # IPv4, IPv6 or both
 
 networkPolicy:
-  # Create a NetworkPolicy. It allows the webhook's port, and egress to the API server, DNS and what `registry`, `allowHTTP` and a proxy need.
+  # Create a NetworkPolicy. It allows the webhook's port, and egress to the API server, DNS and what `registry`, `allowKMS`, `allowHTTP` and a proxy need.
   enabled: true
   # The ports of the API server's endpoints: `kubectl get endpointslice kubernetes -n default`
   apiServerPorts: [443, 6443, 8443]

@@ -16,6 +16,10 @@ attention:
   permission-missing: A controller needs a permission for a policy that Kyverno lacks too
   service-call: A policy calls a service, which gets no token from Portcullis
   service-unknown: A policy calls a service whose host is not written out
+  key-unusable: A policy has a key that Portcullis cannot use, such as the path of a file. If it is a KMS key, this blocks the cut-over
+  kms-key: Policies use keys in a KMS, for which Portcullis needs a login of its own
+  kms-host: The address of a KMS key names the host that will get the credentials of Portcullis
+  kms-unknown: A policy uses a KMS key whose address is not written out
   controller-change: Objects that a generate or mutate-existing rule would create, change or delete. `scan --plan` shows them
   rule-fails: A generate or mutate-existing rule would fail. `scan --plan` shows each error
   rollback-regenerates: Objects whose random values or times Kyverno can overwrite at each start, and so in a rollback

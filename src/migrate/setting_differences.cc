@@ -8,14 +8,16 @@
 #include "background/excluded_users.h"
 #include "go/text.h"
 #include "migrate/differences.h"
+#include "migrate/keys.h"
 
 namespace portcullis::migrate {
 namespace {
 
 // Variables by which Kyverno's libraries choose whom to trust and how to log in.
 bool IsTrustVariable(std::string_view name) {
-  constexpr std::string_view kStarts[] = {"SIGSTORE_",    "COSIGN_", "SSL_CERT_", "DOCKER_CONFIG",
-                                          "GITHUB_TOKEN", "AWS_",    "AZURE_",    "GOOGLE_"};
+  constexpr std::string_view kStarts[] = {
+      "SIGSTORE_", "COSIGN_", "SSL_CERT_", "DOCKER_CONFIG", "GITHUB_TOKEN",      "AWS_",
+      "AZURE_",    "GOOGLE_", "VAULT_",    "BAO_",          "REGISTRY_AUTH_FILE"};
   return std::ranges::any_of(kStarts,
                              [name](std::string_view start) { return name.starts_with(start); });
 }
@@ -92,7 +94,8 @@ void CheckFlags(const Survey& survey, Findings& findings) {
                        "Portcullis does not deny changes of generated objects; the policy in "
                        "examples/generated-objects/protect.yaml does");
   for (const Value& variable : doc::Items(admission.container(), "env")) {
-    if (const std::string name(variable.StringAt("name")); IsTrustVariable(name))
+    if (const std::string name(variable.StringAt("name"));
+        IsTrustVariable(name) && !IsKmsSetting(name))
       findings.Attention("setting", name,
                          "this variable of Kyverno is not carried over; put what it stands for "
                          "into the values below registry, or into extraEnv");

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "analysis/analysis.h"
+#include "analysis/keys.h"
 #include "base/join.h"
 #include "controllers/requirements/gaps.h"
 #include "doc/accessors.h"
@@ -13,6 +14,7 @@
 #include "go/text.h"
 #include "go/time.h"
 #include "migrate/differences.h"
+#include "migrate/keys.h"
 #include "migrate/permissions.h"
 #include "migrate/policy_findings.h"
 #include "migrate/sizing.h"
@@ -67,10 +69,11 @@ class ValueChooser {
                  {"exceptionNamespaces", doc::MakeStringList(arena_, survey_.exception_namespaces)},
                  {"userRoles", TrueOrNull(survey_.grants.HasUserRoles())},
                  {"registry", Registry()},
+                 {"allowKMS", TextListOrNull(arena_, kms_keys_)},
                  {"allowHTTP", TextListOrNull(arena_, uses_.hosts)},
                  {"allowHTTPInNamespacedPolicies", TrueOrNull(AllowsTenantsHttp())},
                  {"extraArgs", TextListOrNull(arena_, Arguments(look_ups))},
-                 {"extraEnv", ProxyVariables()},
+                 {"extraEnv", CarriedVariables()},
                  {"serviceAccount",
                   UnlessEmpty(MapWithoutUnset(arena_, {{"annotations", CloudIdentity()}}))},
                  {"podLabels", UnlessEmpty(MapWithoutUnset(arena_, {{kAzureLabel, AzureLabel()}}))},
@@ -167,6 +170,8 @@ class ValueChooser {
     const analysis::Outside uses = analysis::OutsideOf(document);
     if (uses.images) CheckCloudRegistries(document);
     uses_.images = uses_.images || uses.images;
+    FindInKeys(document, findings_);
+    for (const auto& [text, address] : analysis::KeysOf(document).in_kms) kms_keys_.insert(text);
     const bool is_tenants = !MetadataField(document, "namespace").empty();
     for (const std::string& secret : is_tenants ? std::set<std::string>() : uses.secrets) {
       const std::size_t slash = secret.find('/');
@@ -228,11 +233,11 @@ class ValueChooser {
     return out;
   }
 
-  Value ProxyVariables() {
+  Value CarriedVariables() {
     doc::ListBuilder out;
     for (const Value& variable : doc::Items(admission_.container(), "env")) {
       const std::string name(variable.StringAt("name"));
-      if (!go::ToLower(name).ends_with("_proxy")) continue;
+      if (!go::ToLower(name).ends_with("_proxy") && !IsKmsSetting(name)) continue;
       // A password must not get into a file that is likely to be committed.
       if (variable.Find("value") != nullptr && !Contains(variable.StringAt("value"), "@")) {
         out.Add(variable);
@@ -274,6 +279,7 @@ class ValueChooser {
   base::Arena& arena_;
   Findings& findings_;
   analysis::Outside uses_;  // of all policies
+  std::set<std::string> kms_keys_;
 };
 
 }  // namespace
@@ -309,6 +315,11 @@ std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& in
   const ValueChooser chooser(survey, arena, ignored);
   for (const std::string& host : chooser.called_hosts()) {
     if (!controllers::MayAllowHost(flag("allow-http"), host)) lacks("the allowHTTP of " + host);
+  }
+  for (const Value& document : survey.documents) {
+    for (std::string& obstacle : KmsObstacles(document, installed)) {
+      if (std::ranges::count(out, obstacle) == 0) out.push_back(std::move(obstacle));
+    }
   }
   const auto covers = [](const std::vector<std::string>& list, const std::string& ns) {
     return std::ranges::count(list, ns) + std::ranges::count(list, "*") != 0;

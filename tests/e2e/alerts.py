@@ -30,6 +30,7 @@ FAULTS = {
     "PortcullisCleanupFailing": ("portcullis_controller_policy_errors_total", "0+0x70 1+0x50"),
     "PortcullisTTLFailing": ('portcullis_controller_errors_total.*"ttl"', "0+1x120"),
     "PortcullisPoliciesStale": ("portcullis_source_problems", "1+0x120"),
+    "PortcullisKMSKeyFailing": ("portcullis_kms_key_problems", "1+0x120"),
     "PortcullisUnreadableResources": ("portcullis_unreadable_resources", "1+0x120"),
     "PortcullisUnansweredRequests": ('portcullis_unanswered_requests_total.*"tls"', "0+1x120"),
     "PortcullisContestedObjects": ('portcullis_contested_objects.*"webhooks"', "1+0x120"),

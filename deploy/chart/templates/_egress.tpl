@@ -1,4 +1,4 @@
-{{- /* The NetworkPolicy rules for what the values turn on: registries, cloud identities, HTTP calls and proxies. */}}
+{{- /* The NetworkPolicy rules for what the values turn on: registries, KMS keys, cloud identities, HTTP calls and proxies. */}}
 {{- define "portcullis.egress" -}}
 {{- $registry := .Values.registry | default dict }}
 {{- $ports := list }}
@@ -14,9 +14,22 @@
 {{- end }}
 {{- end }}
 {{- $verifies := ne (toString $registry.enabled) "false" }}
+{{- $providers := $registry.providers | default list }}
 {{- if $verifies }}
 {{- $ports = concat $ports (list 443) ($registry.allowInsecure | default false | ternary (list 80) list) }}
 {{- $addresses = concat $addresses ($registry.hosts | default list) (list ($registry.tufMirror | default "")) }}
+{{- range .Values.allowKMS }}
+{{- $addresses = append $addresses . }}
+{{- if hasPrefix "awskms:" . }}{{ $providers = append $providers "amazon" }}{{ end }}
+{{- if hasPrefix "gcpkms:" . }}{{ $providers = append $providers "google" }}{{ end }}
+{{- /* Vault's Pods listen on 8200, whatever port their Service has. */}}
+{{- if hasPrefix "hashivault:" . }}{{ $ports = append $ports 8200 }}{{ end }}
+{{- end }}
+{{- range .Values.extraEnv }}
+{{- if and $.Values.allowKMS .value (regexMatch "^(VAULT_ADDR|AWS_ENDPOINT_URL(_KMS|_STS)?)$" .name) }}
+{{- $addresses = append $addresses .value }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- range $addresses }}
 {{- $host := regexReplaceAll "^([a-z0-9]+://)?([^/@]*@)?([^/]*).*$" . "${3}" }}
@@ -33,11 +46,11 @@
   to:
     - ipBlock: {cidr: 0.0.0.0/0, except: [169.254.0.0/16, 168.63.129.16/32, 100.100.100.200/32]}
     - ipBlock: {cidr: "2000::/3"}
-{{- if has "amazon" ($registry.providers | default list) }}
+{{- if has "amazon" $providers }}
 - ports: [{port: 80}] # the EKS Pod Identity agent
   to: [{ipBlock: {cidr: 169.254.170.23/32}}, {ipBlock: {cidr: "fd00:ec2::23/128"}}]
 {{- end }}
-{{- if has "google" ($registry.providers | default list) }}
+{{- if has "google" $providers }}
 - ports: [{port: 80}, {port: 8080}] # GKE's metadata server with Dataplane V2
   to: [{ipBlock: {cidr: 169.254.169.254/32}}]
 - ports: [{port: 987}, {port: 988}] # and with Calico

@@ -17,6 +17,7 @@
   "registry-providers" $registry.providers
   "allow-insecure-registry" $registry.allowInsecure
   "tuf-mirror" $registry.tufMirror
+  "allow-kms" .Values.allowKMS
   "allow-http" .Values.allowHTTP
   "allow-http-in-namespaced-policies" .Values.allowHTTPInNamespacedPolicies }}
 {{- with $value }}

@@ -81,6 +81,8 @@ doc::Path ChartPathOf(const Requirement& requirement) {
       return {"registry", "secrets"};
     case kCloudProvider:
       return {"registry", "providers"};
+    case kKmsKey:
+      return {"allowKMS"};
     case kController:
       return {"controllers", std::string(requirement.controller->value), "enabled"};
     case kRule:

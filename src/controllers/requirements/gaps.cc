@@ -7,6 +7,7 @@
 
 #include "controllers/requirements/chart_grants.h"
 #include "net/destinations.h"
+#include "signature/kms_address.h"
 
 namespace portcullis::controllers {
 namespace {
@@ -125,6 +126,12 @@ class GapFinder {
       case kCloudProvider:
         if (std::ranges::count(registry.providers, one.entry) != 0) break;
         return "the chart's NetworkPolicy may block the policy's login with " + one.entry;
+      case kKmsKey: {
+        if (std::ranges::count(registry.kms_keys, one.entry) != 0) break;
+        const std::string caution = signature::KmsHostCaution(one.entry);
+        return "the policy cannot use " + one.entry + ": --allow-kms does not list it" +
+               (caution.empty() ? "" : " (" + caution + ")");
+      }
       case kExceptionNamespace:  // world::ExceptionSettings decides, and also knows self-service
       case kRule:
         break;

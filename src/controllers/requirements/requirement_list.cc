@@ -252,6 +252,21 @@ void RequirementList::AddOutside(const analysis::Outside& outside, bool uses_reg
   }
 }
 
+void RequirementList::AddKeys(const analysis::Keys& keys) {
+  for (const auto& [text, address] : keys.in_kms)
+    out_.all.push_back({.type = Requirement::Type::kKmsKey, .entry = text});
+  if (!keys.in_kms.empty()) {
+    out_.all.push_back({.type = Requirement::Type::kRegistry});
+    out_.unknown.insert("it uses a KMS, for which Portcullis needs a login; see docs/kms.md");
+  }
+  if (keys.computes_kms_address)
+    out_.unknown.insert("it computes the address of a KMS key; add each address to allowKMS");
+  for (const base::Error& key : keys.unusable) {
+    out_.unknown.insert("it has a key that no value can make work; see portcullis check");
+    out_.warnings.insert(key.path + ": " + key.message + " (" + key.hint + ")");
+  }
+}
+
 void RequirementList::AddGlobalEntry(const std::string& name) {
   if (IsSpelledOut(name)) {
     out_.global_entries.insert(name);

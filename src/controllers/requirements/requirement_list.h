@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "analysis/analysis.h"
+#include "analysis/keys.h"
 #include "controllers/requirements/requirements.h"
 
 namespace portcullis::controllers {
@@ -36,6 +37,7 @@ class RequirementList {
   void AddLookUp(Permission permission);
   void AddParameters(const std::string& kind);
   void AddOutside(const analysis::Outside& outside, bool uses_registry);
+  void AddKeys(const analysis::Keys& keys);
   void AddGlobalEntry(const std::string& name);
   void AddExceptionNamespace();
 

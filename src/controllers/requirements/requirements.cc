@@ -296,6 +296,7 @@ PolicyRequirements RequirementsOf(const Value& document, const schema::TypeTable
     for (const std::string& name : rule.global_entries) out.AddGlobalEntry(name);
     if (rule.type == analysis::Type::kException) out.AddExceptionNamespace();
   }
+  out.AddKeys(analysis::KeysOf(document));
   if (AsksForNativePolicy(document)) out.AddController(kNativeController);
   return std::move(out).Take();
 }

@@ -41,6 +41,7 @@ struct Requirement {
     kRegistry,
     kRegistrySecret,
     kCloudProvider,
+    kKmsKey,
     kController,
     kRule,  // RBAC for a controller
   };

@@ -11,6 +11,7 @@
 #include "base/join.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
+#include "signature/kms_address.h"
 #include "yaml/text_edits.h"
 #include "yaml/yaml.h"
 
@@ -67,6 +68,12 @@ std::vector<std::string> CautionsOf(const Requirement& one) {
         "Namespace.");
   if (one.type == kCloudProvider)
     out.emplace_back("REVIEW: all policies then log in to registries with this cloud identity.");
+  if (one.type == kKmsKey) {
+    if (const std::string caution = signature::KmsHostCaution(one.entry); !caution.empty())
+      out.push_back("REVIEW: " + caution + ".");
+    if (signature::ParseKmsAddress(one.entry)->service == signature::KmsAddress::Service::kGoogle)
+      out.emplace_back("REVIEW: Portcullis then logs in through Google's metadata server.");
+  }
   if (is_limited)
     out.emplace_back(
         "Helm fails while that namespace does not exist, also in a rollback. Remove this entry "
@@ -243,6 +250,9 @@ base::Result<Value> ValuesFile::AddGrants(Written& out) {
                                   ? ", so that controller will delete objects"
                                   : ""));
     }
+    if (const std::string caution = signature::KmsHostCaution(grants[i].requirement.entry);
+        !caution.empty())
+      out.warnings.push_back(base::Join(grants[i].policies) + ": " + caution);
     PC_ASSIGN(wanted, grants[i].AddTo(wanted, grants[i].ToValue(arena_), arena_));
     PC_ASSIGN(marked, grants[i].AddTo(marked, doc::MakeString(arena_, MarkOfGrant(i)), arena_));
   }
