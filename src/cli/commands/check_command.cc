@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "analysis/keys.h"
 #include "cli/commands/check_report.h"
 #include "cli/commands/check_writes.h"
 #include "cli/commands/commands.h"
@@ -112,6 +113,7 @@ class CheckCheckRun {
       WarnOfFields(document, mistakes::FindSelectorsOnSubresources(document.root));
       CheckVariables(document);
       CheckParamKind(document);
+      WarnOfFields(document, analysis::KeysOf(document.root).unusable);
       CheckReach(document);
     }
     const CheckReport::Count policies{"policy", "policies", count_};

@@ -15,6 +15,7 @@
 #include "differences/facts.h"
 #include "doc/literals.h"
 #include "json/json.h"
+#include "migrate/keys.h"
 #include "migrate/policy_findings.h"
 #include "migrate/template_readers.h"
 #include "pipeline/inputs/inputs.h"
@@ -171,6 +172,7 @@ base::Result<int> CheckPolicyFiles(const Args& args, const differences::Table& t
     if (!document.StringAt("apiVersion").starts_with("admissionregistration.k8s.io/"))
       migrate::FindBlindPatches(document, findings);
     migrate::FindServiceCalls(document, findings);
+    migrate::FindInKeys(document, findings);
   }
   const std::size_t attention = findings.Count(migrate::Level::kAttention);
   const std::size_t notes = findings.Count(migrate::Level::kNote);
