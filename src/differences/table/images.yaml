@@ -20,6 +20,14 @@
   policy: >-
     rule.family == 'classic' && rule.type == 'verifyImages' && rule.fields.exists(f, f.item && f.key == 'entries' && type(f.value) == map &&
     type(f.value.?keys.orValue(0)) == map && !(f.value.?signatureAlgorithm.orValue('') in [null, '', 'sha256', f.value.keys.?signatureAlgorithm.orValue('')]))
+- id: kms-keys
+  about: Keys in a KMS
+  peer: Kyverno uses any address in any policy, and asks the KMS for each image that it has not verified yet. It takes no address from a CEL expression, and lets Vault check RSA signatures with another padding than cosign signs with
+  what: Portcullis uses a [KMS key](kms.md) only in a cluster-wide policy, and only if the chart value `allowKMS` lists its address. It verifies signatures itself, with a public key that is up to five minutes old, or up to an hour while the KMS is down. It refuses Ed25519 keys in a KMS
+  reason: A policy must not choose where credentials go, and admission should not stop with the KMS
+  advice: List the addresses in `allowKMS`, and give Portcullis a login
+  directions: [admits-more, denies-more]
+  policy: rule.constants.exists(c, c.matches('^(awskms|gcpkms|azurekms|hashivault)://'))
 - id: manifest-options
   about: "`dryRun` or `repository` in a `validate.manifests` rule"
   peer: Kyverno can send the signed manifest through a dry run, so that fields which the cluster adds do not count as changes. It can also fetch that manifest from the repository

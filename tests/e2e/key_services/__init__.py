@@ -1,0 +1,1 @@
+"""The key management services of the scenario `kms`. Start them only in an isolated network namespace."""
