@@ -1,1 +1,2 @@
-pc_library(background SUBDIRS cluster reports triggers cleanup DEPS pc_controllers pc_lookup)
+pc_library(background SUBDIRS cluster reports triggers/model triggers/journal triggers/run triggers/leader cleanup
+           DEPS pc_controllers pc_lookup)

@@ -9,9 +9,9 @@
 #include "background/catalog.h"
 #include "background/excluded_users.h"
 #include "background/reports/results.h"
-#include "background/triggers/checkpoint.h"
-#include "background/triggers/downstream.h"
-#include "background/triggers/recorded_request.h"
+#include "background/triggers/journal/recorded_request.h"
+#include "background/triggers/model/checkpoint.h"
+#include "background/triggers/model/downstream.h"
 #include "json/json.h"
 
 namespace portcullis::background {

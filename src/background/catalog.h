@@ -21,7 +21,7 @@
 #include "background/attachment.h"
 #include "background/cluster/named_versions.h"
 #include "background/generated_kinds.h"
-#include "background/triggers/object_decision.h"
+#include "background/triggers/model/object_decision.h"
 #include "controllers/selection.h"
 #include "engine/snapshot.h"
 #include "webhooks/needs.h"

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "background/cleanup/deletion.h"
-#include "background/triggers/kyverno_prediction.h"
-#include "background/triggers/rule_life.h"
-#include "background/triggers/rule_run.h"
-#include "background/triggers/trigger_watches.h"
+#include "background/triggers/leader/trigger_watches.h"
+#include "background/triggers/model/kyverno_prediction.h"
+#include "background/triggers/run/rule_life.h"
+#include "background/triggers/run/rule_run.h"
 #include "json/json.h"
 #include "policy/kyverno/common/ttl.h"
 #include "schema/quantity.h"

@@ -12,7 +12,7 @@
 #include "background/cluster/objects.h"
 #include "background/plan.h"
 #include "background/reports/results.h"
-#include "background/triggers/downstream.h"
+#include "background/triggers/model/downstream.h"
 #include "migrate/policy_findings.h"
 #include "migrate/sleeping_findings.h"
 

@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "background/plan.h"
-#include "background/triggers/backlog.h"
-#include "background/triggers/held_objects.h"
-#include "background/triggers/stored_state.h"
-#include "background/triggers/sync_state_store.h"
+#include "background/triggers/journal/backlog.h"
+#include "background/triggers/journal/stored_state.h"
+#include "background/triggers/journal/sync_state_store.h"
+#include "background/triggers/leader/held_objects.h"
 
 namespace portcullis::migrate {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
-#include "background/triggers/downstream.h"
+#include "background/triggers/model/downstream.h"
 #include "base/arena.h"
 #include "doc/value.h"
 

@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <vector>
 
-#include "background/triggers/situation_fixture.h"
+#include "background/triggers/model/situation_fixture.h"
 #include "decision_44ec7724.h"
 
 namespace portcullis::background {

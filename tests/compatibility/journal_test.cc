@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "background/catalog.h"
-#include "background/triggers/backlog.h"
-#include "background/triggers/checkpoint.h"
-#include "background/triggers/journal.h"
-#include "background/triggers/kept_triggers.h"
-#include "background/triggers/recorded_request.h"
+#include "background/triggers/journal/backlog.h"
+#include "background/triggers/journal/journal.h"
+#include "background/triggers/journal/kept_triggers.h"
+#include "background/triggers/journal/recorded_request.h"
+#include "background/triggers/model/checkpoint.h"
 #include "go/encoding.h"
 #include "input/files.h"
 #include "json/json.h"

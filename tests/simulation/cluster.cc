@@ -6,7 +6,7 @@
 #include "background/cluster/objects.h"
 #include "background/excluded_users.h"
 #include "background/switches.h"
-#include "background/triggers/journal.h"
+#include "background/triggers/journal/journal.h"
 #include "doc/accessors.h"
 #include "go/encoding.h"
 #include "input/document_stream.h"

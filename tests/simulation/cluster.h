@@ -17,7 +17,7 @@
 
 #include "api_server.h"
 #include "background/runtime.h"
-#include "background/triggers/backlog.h"
+#include "background/triggers/journal/backlog.h"
 #include "seeded_scheduler.h"
 #include "webhooks/request_filter.h"
 

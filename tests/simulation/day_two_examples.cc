@@ -4,8 +4,8 @@
 #include <functional>
 #include <string>
 
-#include "background/triggers/checkpoint.h"
-#include "background/triggers/journal.h"
+#include "background/triggers/journal/journal.h"
+#include "background/triggers/model/checkpoint.h"
 #include "example.h"
 #include "invariants.h"
 #include "model.h"

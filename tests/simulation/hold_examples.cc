@@ -7,8 +7,8 @@
 #include <string>
 
 #include "background/cluster/objects.h"
-#include "background/triggers/journal.h"
-#include "background/triggers/sync_state_store.h"
+#include "background/triggers/journal/journal.h"
+#include "background/triggers/journal/sync_state_store.h"
 #include "doc/accessors.h"
 #include "example.h"
 #include "go/encoding.h"

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
-#include "background/triggers/checkpoint.h"
+#include "background/triggers/model/checkpoint.h"
 #include "causes.h"
 #include "excuses.h"
 #include "go/encoding.h"

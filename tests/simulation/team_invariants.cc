@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "background/cluster/objects.h"
-#include "background/triggers/journal.h"
+#include "background/triggers/journal/journal.h"
 #include "excuses.h"
 #include "invariants.h"
 #include "model.h"

@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "background/triggers/backlog.h"
+#include "background/triggers/journal/backlog.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/migration_site.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "background/plan.h"
-#include "background/triggers/held_objects.h"
+#include "background/triggers/leader/held_objects.h"
 #include "cli/commands/commands.h"
 #include "cli/output/item_output.h"
 #include "doc/accessors.h"

@@ -10,7 +10,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/switches.h"
-#include "background/triggers/backlog.h"
+#include "background/triggers/journal/backlog.h"
 #include "cli/commands/commands.h"
 #include "cli/output/item_output.h"
 #include "doc/accessors.h"

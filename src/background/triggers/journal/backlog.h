@@ -1,0 +1,66 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_BACKLOG_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_BACKLOG_H_
+
+// The unfinished work of the leader, as operators see it. It is only shown: no controller acts on
+// it.
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "background/cluster/cluster_client.h"
+#include "background/policy_metrics.h"
+
+namespace portcullis::background {
+
+// Of kCheckpointShard.
+inline constexpr const char* kBacklogKey = "backlog";
+
+class Backlog {
+ public:
+  // Of each state. The others are only counted.
+  static constexpr std::size_t kMaxListed = 200;
+
+  struct Item {
+    BacklogState state = BacklogState::kPending;
+    std::string rule;    // RuleId
+    std::string object;  // the trigger or the downstream: "Namespace shop"
+    std::string detail;
+    std::string command = {};  // that ends the state; may be empty
+  };
+
+  // `object` may lack a resource.
+  void Add(BacklogState state, const std::string& rule, const ObjectRef& object,
+           std::string_view detail, std::string_view command = {});
+
+  const std::vector<Item>& items() const { return items_; }
+  const BacklogCounts& totals() const { return totals_; }
+  // The next two are not stored.
+  std::map<PolicyKey, BacklogCounts> CountsByPolicy() const;
+  // A sentence for the status of each policy that has failed triggers.
+  std::map<PolicyKey, std::string> FailuresByPolicy() const;
+
+  // Empty if there is no backlog.
+  std::string ToJson() const;
+  static base::Result<Backlog> Parse(std::string_view text);
+  // What the leader has stored, and the recorded requests that it has not taken yet. `ns` and
+  // `name` are those of the Service. Blocks.
+  static base::Result<Backlog> Read(ClusterClient& client, const std::string& ns,
+                                    const std::string& name);
+
+ private:
+  struct OfRule {
+    BacklogCounts counts = {};
+    std::string first_failure;
+  };
+
+  std::vector<Item> items_;
+  BacklogCounts totals_ = {};
+  std::map<std::string, OfRule> rules_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_BACKLOG_H_

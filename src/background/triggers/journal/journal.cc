@@ -1,0 +1,146 @@
+#include "background/triggers/journal/journal.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "background/switches.h"
+#include "background/triggers/journal/unseen_writes.h"
+#include "go/encoding.h"
+#include "json/json.h"
+
+namespace portcullis::background {
+
+using doc::Value;
+
+namespace {
+
+// The status 422 does not tell, because admission policies deny with it too.
+bool IsTooLarge(const kube::ApiAnswer& answer) {
+  const auto is_size = [](const Value& cause) {
+    return cause.StringAt("reason") == "FieldValueTooLong";
+  };
+  return answer.status == 413 ||
+         std::ranges::any_of(doc::Items(MapAt(answer.object, "details"), "causes"), is_size);
+}
+
+}  // namespace
+
+std::size_t ShardOf(std::span<const std::size_t> shards, std::string_view digest, bool is_tenant) {
+  return is_tenant ? shards.back()
+                   : shards[static_cast<unsigned char>(digest.front()) % (shards.size() - 1)];
+}
+
+std::string JournalName(const RuntimeOptions& options, std::size_t shard) {
+  return options.name + "-journal-" + std::to_string(shard);
+}
+
+std::string PackEntry(std::string_view text) { return go::Base64Encode(go::GzipCompress(text)); }
+
+base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& client,
+                                                             const RuntimeOptions& options,
+                                                             std::size_t shard,
+                                                             std::string_view prefix) {
+  constexpr std::size_t kMaxEntry = std::size_t{16} << 20;
+  base::Arena arena;
+  PC_ASSIGN(const Value secret, client.Get(kube::CollectionPath("", "v1", "secrets", options.ns) +
+                                               "/" + JournalName(options, shard),
+                                           arena));
+  std::map<std::string, std::string> out;
+  for (const auto& [key, value] : MapAt(secret, "data").as_map()) {
+    if (!key.as_string().starts_with(prefix) || !value.is_string()) continue;
+    base::Result<std::string> text = go::Base64Decode(value.as_string());
+    if (text.ok()) text = go::GzipDecompress(*text, kMaxEntry);
+    out.emplace(key.as_string(), text.ok() ? *text : "");
+  }
+  return out;
+}
+
+JournalWriter::JournalWriter(Environment& env)
+    : env_(env), recovery_(env.loop(), [this] { ForgetComplaints(); }) {}
+
+void JournalWriter::ForgetComplaints() {
+  for (std::size_t i = 0; i < shards_.size(); ++i) {
+    if (std::exchange(shards_[i].has_complained, false))
+      env_.complaints.Forget("write the Secret " + JournalName(env_, i));
+  }
+}
+
+JournalWriter::~JournalWriter() {
+  ForgetComplaints();
+  for (const Shard& shard : shards_) env_.client.api().Cancel(shard.call);
+}
+
+void JournalWriter::Set(std::size_t shard, const std::string& key, std::string packed, Done done) {
+  if (const auto unseen = env_.unseen_writes.lock()) unseen->Begin(shard, key, packed);
+  std::deque<Batch>& next = shards_[shard].next;
+  if (next.empty() || next.back().bytes + packed.size() > kMaxBatchBytes) next.emplace_back();
+  next.back().bytes += packed.size();
+  next.back().entries[key] = std::move(packed);
+  next.back().waiting.push_back(std::move(done));
+  Flush(shard);
+}
+
+void JournalWriter::Flush(std::size_t shard) {
+  Shard& own = shards_[shard];
+  if (own.call != 0 || own.next.empty()) return;
+  own.sent = std::move(own.next.front());
+  own.next.pop_front();
+  Send(shard, /*creates=*/false);
+}
+
+void JournalWriter::Send(std::size_t shard, bool creates) {
+  base::Arena arena;
+  doc::MapBuilder data;
+  for (const auto& [key, packed] : shards_[shard].sent.entries) {
+    if (!creates || !packed.empty())
+      data.Set(key, packed.empty() ? Value() : Value::String(packed));
+  }
+  const std::string name = JournalName(env_, shard);
+  const std::string path = kube::CollectionPath("", "v1", "secrets", env_.ns);
+  const Value metadata = MapWithoutUnset(
+      arena,
+      {{"name", name},
+       {"labels",
+        creates ? MapWithoutUnset(arena, {{"app.kubernetes.io/part-of", "portcullis"}}) : Value()},
+       {"annotations", MapWithoutUnset(arena, {{kJournalMark, "written"}})}});
+  const auto finish = [this, shard, name](bool is_stored, const std::string& problem,
+                                          std::string_view version = {}) {
+    env_.complaints.Tell("write the Secret " + name, problem);
+    // A failure is a lasting problem only while it recurs.
+    shards_[shard].has_complained = !is_stored;
+    if (!is_stored) recovery_.Start(60'000);
+    const Batch sent = std::exchange(shards_[shard].sent, {});
+    shards_[shard].call = 0;
+    if (const auto unseen = env_.unseen_writes.lock()) unseen->End(shard, sent.entries, version);
+    for (const Done& done : sent.waiting) done(is_stored);
+    Flush(shard);
+  };
+  // Helm deletes the journal when the controllers are disabled, before their Pods stop. It would
+  // refuse to enable them again if it found a Secret of ours in that place.
+  const auto create_unless_helm_does = [this, shard, finish](const kube::ApiAnswer& lease) {
+    if (!lease.ok() && !lease.is_refused()) return finish(false, lease.problem);
+    if (lease.ok() && LabelsOf(lease.object).StringAt(kManagedByLabel) == "Helm")
+      return finish(false, "it was deleted; `helm upgrade` creates it again");
+    Send(shard, /*creates=*/true);
+  };
+  const auto on_answer = [=, this](const kube::ApiAnswer& answer) {
+    shards_[shard].is_full = IsTooLarge(answer);
+    if (creates && answer.is_conflict()) return Send(shard, /*creates=*/false);
+    if (answer.ok()) return finish(true, {}, MetadataField(answer.object, "resourceVersion"));
+    if (creates || !IsMissing(answer)) return finish(false, answer.problem);
+    shards_[shard].call = env_.client.api().Send(
+        {.target = SwitchesPath(env_.ns, env_.name), .silence = 5'000}, create_unless_helm_does);
+  };
+  shards_[shard].call = env_.client.api().Send(
+      {.target = creates ? path : path + "/" + name,
+       .method = creates ? "POST" : "PATCH",
+       .accept = kube::kMetadataOnly,
+       .content_type = creates ? "application/json" : "application/merge-patch+json",
+       .body = json::ToString(
+           MapWithoutUnset(arena, {{"metadata", metadata}, {"data", data.Build(arena)}})),
+       .silence = 5'000},
+      on_answer);
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,288 @@
+#include "background/triggers/journal/recorded_request.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string_view>
+
+#include "background/cluster/objects.h"
+#include "background/triggers/journal/journal.h"
+#include "engine/review.h"
+#include "json/json.h"
+#include "patch/json_patch.h"
+#include "webhooks/housekeeping.h"
+#include "webhooks/route.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+using match::Operation;
+
+// The object as an update has left it, if that was stored. `stored` is a later version.
+base::Result<Value> AfterUpdate(ClusterClient& client, const match::AdmissionRequest& request,
+                                const ObjectRef& ref, const Value& stored, base::Arena& arena) {
+  const auto history =
+      client.History(ref, MetadataField(request.old_object, "resourceVersion"), arena);
+  if (!history.ok() && IsTransient(history.error())) return history.error();
+  // Only one update can have followed the version that this one replaces.
+  return history.ok() && !history->empty() ? MapAt(history->front(), "object") : stored;
+}
+
+// Whether the update changes `replicas`, but `after` has its number from a write to /scale.
+bool IsScaledInstead(const match::AdmissionRequest& update, const Value& after) {
+  const auto is_of_scaling = [](const Value& entry) {
+    return entry.StringAt("subresource") == "scale" &&
+           FieldAt(entry, {"fieldsV1", "f:spec", "f:replicas"}).is_map();
+  };
+  return !doc::DataEqual(FieldAt(update.old_object, {"spec", "replicas"}),
+                         FieldAt(update.object, {"spec", "replicas"})) &&
+         std::ranges::any_of(doc::Items(MapAt(after, "metadata"), "managedFields"), is_of_scaling);
+}
+
+base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionRequest& request,
+                                const ObjectRef& ref, const Value& stored) {
+  const std::string_view version = MetadataField(request.old_object, "resourceVersion");
+  if (MetadataField(stored, "resourceVersion") == version) return Fate::kUndecided;
+  base::Arena arena;
+  const auto part = [&](const Value& object) {
+    return request.sub_resource == "status" ? MapAt(object, "status")
+                                            : ref.resource->Updatable(object, arena);
+  };
+  const auto fate = [&](const Value& object) {
+    return object.is_map() &&
+                   HasChanges(part(object), part(request.old_object), part(request.object))
+               ? Fate::kStored
+               : Fate::kRejected;
+  };
+  if (request.sub_resource == "scale") {
+    PC_ASSIGN(const Value scale, client.Get(ref.Path() + "/scale", arena));
+    return fate(scale);
+  }
+  if (doc::DataEqual(part(stored), part(request.object)) && !IsScaledInstead(request, stored))
+    return fate(stored);
+  // It may have changed again.
+  PC_ASSIGN(const Value after, AfterUpdate(client, request, ref, {}, arena));
+  if (after.is_null()) return fate(stored);
+  return IsScaledInstead(request, after) ? Fate::kRejected : fate(after);
+}
+
+Value WithoutManagedFields(const Value& object, base::Arena& arena) {
+  return doc::Member(object, "metadata") == nullptr
+             ? object
+             : WithMetadata(object, "managedFields", {}, arena);
+}
+
+// What identifies an old version, and what rules select it by.
+Value WithoutContent(const Value& object, base::Arena& arena) {
+  return MapWithoutUnset(arena, {{"apiVersion", object.StringAt("apiVersion")},
+                                 {"kind", object.StringAt("kind")},
+                                 {"metadata", MapAt(object, "metadata")}});
+}
+
+// Whether it has more than the three fields that WithoutContent leaves.
+bool HasContent(const Value& object) { return object.is_map() && object.size() > 3; }
+
+JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
+                           std::span<const TriggerRule* const> rules, bool is_excluded) {
+  base::Arena arena;
+  const Value after = WithoutManagedFields(request.object, arena);
+  const Value before = WithoutManagedFields(request.old_object, arena);
+  // Beyond this distance, gzip does not notice that the two are nearly the same.
+  constexpr std::size_t kGzipWindow = 30'000;
+  const Value undo =
+      after.is_map() && before.is_map() && json::ToString(before).size() > kGzipWindow
+          ? patch::ToDocument(arena, patch::Diff(arena, after, before))
+          : Value();
+  // Deleting a collection names no object.
+  const std::string_view name =
+      request.name.empty()
+          ? MetadataField(request.object.is_null() ? request.old_object : request.object, "name")
+          : request.name;
+  const Value kind = MapWithoutUnset(arena, {{"group", Value::String(request.kind.group)},
+                                             {"version", request.kind.version},
+                                             {"kind", request.kind.kind}});
+  const Value resource = MapWithoutUnset(arena, {{"group", Value::String(request.resource.group)},
+                                                 {"version", request.resource.version},
+                                                 {"resource", request.resource.resource}});
+  const Value recorded =
+      MapWithoutUnset(arena, {{"uid", request.uid},
+                              {"kind", kind},
+                              {"resource", resource},
+                              {"subResource", request.sub_resource},
+                              {"name", name},
+                              {"namespace", request.ns},
+                              {"operation", match::OperationName(request.operation)},
+                              {"userInfo", request.user_info},
+                              {"options", request.options},
+                              {"object", after},
+                              {"oldObject", undo.is_null() ? before : Value()}});
+  doc::ListBuilder ids;
+  for (const TriggerRule* rule : rules) ids.Add(Value::String(rule->id));
+  const std::string text = json::ToString(
+      MapWithoutUnset(arena, {{"version", Value::Int(undo.is_null() ? 1 : 2)},
+                              {"undo", undo},
+                              {"time", Value::Int(NowSeconds())},
+                              {is_excluded ? "excludedFrom" : "rules", ids.Build(arena)},
+                              {"request", recorded}}));
+  const std::string object =
+      webhooks::ShortDigest(arena.Join({request.resource.group, "/", request.resource.resource, "/",
+                                        request.ns, "/", name}),
+                            16);
+  const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
+      std::chrono::system_clock::now().time_since_epoch());
+  return {ShardOf(kRequestShards, object, !rules.front()->policy->info->ns.empty()),
+          object + "." + std::to_string(now.count()) + "." + webhooks::ShortDigest(text, 8),
+          PackEntry(text),
+          std::string(is_excluded ? ""
+                                  : arena.Join({match::OperationName(request.operation), " ",
+                                                request.resource.resource, " ", request.ns,
+                                                request.ns.empty() ? "" : "/", name}))};
+}
+
+// An eviction is no DELETE, so the request that removes an evicted Pod is the first that rules see.
+// The API server asks about that request a second time, once it has set the grace period to zero.
+bool RemovesEvictedPod(const match::AdmissionRequest& request, base::Arena& arena) {
+  const auto is_eviction = [](const Value& condition) {
+    return condition.StringAt("type") == "DisruptionTarget" &&
+           condition.StringAt("reason") == "EvictionByEvictionAPI";
+  };
+  const Value& pod = request.old_object;
+  return IntegerAt(pod, {"metadata", "deletionGracePeriodSeconds"}) > 0 &&
+         std::ranges::any_of(doc::Items(FieldAt(pod, {"status"}), "conditions"), is_eviction) &&
+         webhooks::FindNeverDenied(request, arena) != nullptr;
+}
+
+}  // namespace
+
+bool HasNoEffect(const match::AdmissionRequest& request) {
+  if (request.dry_run) return true;
+  base::Arena arena;
+  // The kubelet deletes a Pod a second time when it has stopped.
+  if (request.operation == Operation::kDelete)
+    return IsTerminating(request.old_object) && !RemovesEvictedPod(request, arena);
+  return request.operation == Operation::kUpdate &&
+         doc::DataEqual(WithoutManagedFields(request.object, arena),
+                        WithoutManagedFields(request.old_object, arena));
+}
+
+JournalEntry EntryFor(const match::AdmissionRequest& request,
+                      std::span<const TriggerRule* const> rules, bool is_excluded) {
+  JournalEntry whole = WholeEntryFor(request, rules, is_excluded);
+  if (FitsJournal(whole.packed) || request.operation != Operation::kUpdate ||
+      std::ranges::any_of(rules, &TriggerRule::reads_old_content))
+    return whole;
+  base::Arena arena;
+  match::AdmissionRequest reduced = request;
+  reduced.old_object = WithoutContent(request.old_object, arena);
+  return WholeEntryFor(reduced, rules, is_excluded);
+}
+
+base::Result<Value> ParseEntry(const std::string& text, base::Arena& arena) {
+  PC_ASSIGN(const Value entry, json::Parse(text, arena));
+  const std::int64_t version = IntegerAt(entry, {"version"});
+  if (version == 1) return entry;
+  if (version != 2) return base::Error(base::ErrorCode::kUnsupported, "unknown format version");
+  const Value request = MapAt(entry, "request");
+  PC_ASSIGN(const auto undo, patch::DecodeJsonPatch(FieldAt(entry, {"undo"})));
+  const patch::JsonPatchResult before =
+      patch::ApplyJsonPatch(arena, MapAt(request, "object"), undo);
+  if (!before.ok()) return base::Error(base::ErrorCode::kInvalid, "undo: the patch does not apply");
+  return doc::WithEntry(arena, entry, "request",
+                        doc::WithEntry(arena, request, "oldObject", before.value));
+}
+
+std::string OriginOf(const std::string& request, const TriggerRule& rule) {
+  base::Arena arena;
+  const base::Result<Value> parsed = json::Parse(request, arena);
+  if (!rule.synchronizes || !parsed.ok() || parsed->StringAt("operation") == "DELETE" ||
+      parsed->Find("subResource") != nullptr)
+    return {};
+  if (rule.reads_old_object) return request;
+  return json::ToString(
+      doc::WithoutEntry(arena, doc::WithoutEntry(arena, *parsed, "object"), "oldObject"));
+}
+
+base::Result<std::string> RequestAsSeenBy(const TriggerRule& rule, ClusterClient& client,
+                                          const Value& recorded, const ObjectRef& ref,
+                                          const Value& stored) {
+  PC_ASSIGN(const match::AdmissionRequest request, engine::ReadRequest(recorded));
+  if (!rule.generates || rule.is_cel() || !request.sub_resource.empty() ||
+      !request.object.is_map() || stored.is_null())
+    return json::ToString(recorded);
+  base::Arena arena;
+  Value after = stored;
+  if (request.operation == Operation::kUpdate &&
+      !doc::DataEqual(ref.resource->Updatable(stored, arena),
+                      ref.resource->Updatable(request.object, arena))) {
+    PC_ASSIGN(after, AfterUpdate(client, request, ref, stored, arena));
+  }
+  const Value object = WithMetadata(request.object, "resourceVersion",
+                                    FieldAt(after, {"metadata", "resourceVersion"}), arena);
+  return json::ToString(doc::WithEntry(arena, recorded, "object", object));
+}
+
+bool HasChanges(const Value& after, const Value& from, const Value& to) {
+  if (doc::DataEqual(from, to) || doc::DataEqual(after, to)) return true;
+  if (!(to.is_map() || to.is_null()) || !(from.is_map() || from.is_null())) return false;
+  const auto holds = [&](const doc::MapEntry& entry) {
+    const std::string_view key = entry.key.as_string();
+    return HasChanges(FieldAt(after, {key}), FieldAt(from, {key}), FieldAt(to, {key}));
+  };
+  return (to.is_null() || std::ranges::all_of(to.as_map(), holds)) &&
+         (from.is_null() || std::ranges::all_of(from.as_map(), holds));
+}
+
+bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionRequest& request,
+                   const Value& later) {
+  const Value seen = other.old_object;
+  if (request.operation != Operation::kUpdate || other.kind != request.kind ||
+      MetadataField(seen, "uid") != MetadataField(request.old_object, "uid"))
+    return false;
+  // EntryFor may have left its content out.
+  if (!HasContent(seen) && (HasContent(other.object) || HasContent(request.object))) return false;
+  const std::string_view version = MetadataField(seen, "resourceVersion");
+  return kube::IsOlder(MetadataField(request.old_object, "resourceVersion"), version) &&
+         (later.is_null() || kube::IsOlder(version, MetadataField(later, "resourceVersion")));
+}
+
+bool ChangesMore(const match::AdmissionRequest& other, const match::AdmissionRequest& request) {
+  return request.operation == Operation::kUpdate && other.operation == Operation::kUpdate &&
+         other.kind == request.kind &&
+         MetadataField(other.old_object, "resourceVersion") ==
+             MetadataField(request.old_object, "resourceVersion") &&
+         HasChanges(other.object, request.old_object, request.object) &&
+         !HasChanges(request.object, other.old_object, other.object);
+}
+
+base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
+                          const match::AdmissionRequest& request, std::int64_t admitted,
+                          const ObjectRef& ref, const Value& stored) {
+  const auto once = [](bool is_stored) { return is_stored ? Fate::kStored : Fate::kUndecided; };
+  const auto has = [&](const Value& object, std::string_view field) {
+    return MetadataField(stored, field) == MetadataField(object, field);
+  };
+  if (request.operation == Operation::kUpdate) return FateOfUpdate(client, request, ref, stored);
+  if (request.operation == Operation::kDelete)
+    return once(!has(request.old_object, "uid") || IsTerminating(stored));
+  if (request.sub_resource.empty() && ref.resource->is_stored)
+    return once(!stored.is_null() && has(request.object, "uid"));
+  if (request.sub_resource == "binding")
+    return once(doc::DataEqual(FieldAt(stored, {"spec", "nodeName"}),
+                               FieldAt(request.object, {"target", "name"})));
+  if (request.sub_resource == "eviction")
+    return once(stored.is_null() || IsTerminating(stored) ||
+                CreationOf(stored).seconds >= admitted);
+  // Such a request leaves no trace, so only our own denial can be known.
+  return FateByOwnPolicies(client, view, request);
+}
+
+base::Result<Fate> FateByOwnPolicies(ClusterClient& client, const PolicyView& view,
+                                     const match::AdmissionRequest& request) {
+  Evaluator evaluator(client, view, Evaluator::Use::kReport);
+  engine::Options options;
+  options.part = engine::Part::kValidation;
+  PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
+  return answer.allowed ? Fate::kStored : Fate::kRejected;
+}
+
+}  // namespace portcullis::background

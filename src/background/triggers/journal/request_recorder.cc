@@ -1,0 +1,142 @@
+#include "background/triggers/journal/request_recorder.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "background/cluster/objects.h"
+
+namespace portcullis::background {
+namespace {
+
+constexpr std::size_t kMaxBacklogBytes = std::size_t{4} << 20;
+constexpr std::uint64_t kBacklogRetry = 500;
+constexpr std::size_t kOptionalBytes = kJournalShardBytes / 2;
+
+}  // namespace
+
+RequestRecorder::RequestRecorder(Environment& env)
+    : env_(env),
+      journal_(env),
+      retry_(env.loop(),
+             [this] {
+               for (auto& [shard, backlog] : backlogs_) Retry(backlog);
+             }),
+      measure_(env.loop(), [this] { MeasureWhatIsDue(); }) {}
+
+RequestRecorder::~RequestRecorder() {
+  for (const auto& [shard, usage] : usage_) env_.client.api().Cancel(usage.call);
+}
+
+void RequestRecorder::RecordOptional(JournalEntry entry,
+                                     const std::function<void(bool is_kept)>& done) {
+  Usage& usage = usage_[entry.shard];
+  const std::size_t bytes = entry.packed.size() / 4 * 3;
+  if (usage.measured.value_or(0) + usage.added + bytes > kOptionalBytes) {
+    Lose(entry, "it would fill more than half of a Secret of the journal");
+    return done(false);
+  }
+  usage.added += bytes;
+  measure_.StartWithin(0);
+  Record(std::move(entry), /*may_hold=*/true, done);
+}
+
+void RequestRecorder::MeasureWhatIsDue() {
+  constexpr std::size_t kMostUnmeasured = std::size_t{32} << 10;
+  constexpr std::uint64_t kWhileFilled = 2000;
+  for (auto& [shard, usage] : usage_) {
+    const bool is_due =
+        !usage.measured || usage.added > kMostUnmeasured || *usage.measured > kOptionalBytes / 2;
+    if (!is_due || usage.call != 0) continue;
+    usage.call = env_.client.api().Send(
+        {.target =
+             kube::CollectionPath("", "v1", "secrets", env_.ns) + "/" + JournalName(env_, shard)},
+        [this, &known = usage, sent = usage.added](const kube::ApiAnswer& answer) {
+          known.call = 0;
+          measure_.StartWithin(kWhileFilled);
+          if (!answer.ok() && !answer.is_absent()) return;
+          std::size_t bytes = 0;
+          const doc::Value data = MapAt(answer.object, "data");
+          for (const auto& [key, value] : data.as_map()) {
+            if (value.is_string()) bytes += value.as_string().size() / 4 * 3;
+          }
+          known.measured = bytes;
+          known.added -= sent;
+        });
+  }
+}
+
+void RequestRecorder::Record(JournalEntry entry, bool may_hold,
+                             const std::function<void(bool is_kept)>& done) {
+  if (!FitsJournal(entry.packed)) {
+    if (may_hold) Lose(entry, "the request is too large for the journal");
+    return done(false);
+  }
+  // It must not overtake an earlier request for the same object.
+  if (may_hold && !backlogs_[entry.shard].entries.empty()) return done(Hold(std::move(entry)));
+  journal_.Set(entry.shard, entry.key, entry.packed, [this, entry, may_hold, done](bool is_stored) {
+    done(is_stored || (may_hold && Hold(entry)));
+  });
+}
+
+std::size_t RequestRecorder::held() const {
+  std::size_t count = 0;
+  for (const auto& [shard, backlog] : backlogs_) count += backlog.entries.size();
+  return count;
+}
+
+void RequestRecorder::Abandon() {
+  for (auto& [shard, backlog] : backlogs_) {
+    for (const JournalEntry& entry : std::exchange(backlog, {}).entries)
+      Lose(entry, "the replica stopped before the journal could take it");
+  }
+}
+
+bool RequestRecorder::Hold(JournalEntry entry) {
+  Backlog& backlog = backlogs_[entry.shard];
+  if (backlog.bytes + entry.packed.size() > kMaxBacklogBytes) {
+    Lose(entry, "too many requests are waiting for the journal");
+    return false;
+  }
+  backlog.bytes += entry.packed.size();
+  backlog.entries.push_back(std::move(entry));
+  retry_.StartWithin(kBacklogRetry);
+  return true;
+}
+
+void RequestRecorder::Lose(const JournalEntry& entry, const std::string& why) {
+  if (entry.description.empty()) return;
+  env_.Fail(Controller::kGenerate, "the lost trigger " + entry.description,
+            base::Error(base::ErrorCode::kUnsupported, why));
+  ++env_.counters(Controller::kGenerate).dropped;
+}
+
+void RequestRecorder::Retry(Backlog& backlog) {
+  if (backlog.writing != 0) return;
+  std::size_t bytes = 0;
+  for (const JournalEntry& entry : backlog.entries) {
+    bytes += entry.packed.size();
+    if (backlog.writing != 0 && bytes > JournalWriter::kMaxBatchBytes) break;
+    ++backlog.writing;
+    journal_.Set(
+        entry.shard, entry.key, entry.packed,
+        [this, &backlog, key = entry.key](bool is_stored) { OnRetried(backlog, key, is_stored); });
+  }
+}
+
+void RequestRecorder::OnRetried(Backlog& backlog, const std::string& key, bool is_stored) {
+  const auto entry = std::ranges::find(backlog.entries, key, &JournalEntry::key);
+  if (entry == backlog.entries.end()) return;
+  if (is_stored) {
+    backlog.bytes -= entry->packed.size();
+    backlog.entries.erase(entry);
+  } else if (entry->packed.size() > JournalWriter::kMaxBatchBytes) {
+    // It needs a nearly empty journal, and the others need not wait for that.
+    std::rotate(entry, entry + 1, backlog.entries.end());
+  }
+  if (--backlog.writing != 0) return;
+  is_stored ? Retry(backlog) : retry_.StartWithin(kBacklogRetry);
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,566 @@
+#include "background/triggers/leader/generated_objects.h"
+
+#include <algorithm>
+#include <cstddef>
+
+#include "background/cluster/permissions.h"
+#include "json/json.h"
+#include "policy/kyverno/classic/match.h"
+
+namespace portcullis::background {
+namespace {
+
+constexpr std::uint64_t kUntilAnswered = 20;
+
+base::Result<std::vector<ResourcePtr>> ResourcesWithDownstreams(ClusterClient& client) {
+  PC_ASSIGN(const std::vector<ResourcePtr> candidates, DeletableResources(client));
+  std::vector<ResourcePtr> out;
+  for (const ResourcePtr& resource : candidates) {
+    bool is_found = false;
+    const base::Result<void> listed =
+        client.List(*resource, {.label_selector = kPolicyNameLabel, .metadata_only = true},
+                    [&](const doc::Value&) {
+                      is_found = true;
+                      return false;
+                    });
+    // A watch goes on trying.
+    if (is_found || !listed.ok()) out.push_back(resource);
+  }
+  return out;
+}
+
+std::size_t TriggerKindKey(std::string_view group, std::string_view kind) {
+  return kind.empty() ? 0 : std::hash<std::string>()(std::string(kind).append(".").append(group));
+}
+
+std::size_t SourceKey(const std::string& rule, std::string_view uid) {
+  return uid.empty() ? 0 : std::hash<std::string>()(std::string(uid) + rule);
+}
+
+}  // namespace
+
+GeneratedObjects::GeneratedObjects(Environment& env, TriggerStates& states,
+                                   const std::map<std::string, RuleRecord>& records,
+                                   Callbacks callbacks)
+    : env_(env),
+      states_(states),
+      records_(records),
+      callbacks_(std::move(callbacks)),
+      retry_(env.loop(), [this] { Search(); }),
+      jobs_(env) {}
+
+void GeneratedObjects::Search() {
+  if (std::exchange(is_searching_, true)) return;
+  jobs_.Run([](Environment& env) { return ResourcesWithDownstreams(env.client); },
+            [this](const base::Result<std::vector<ResourcePtr>>& found) {
+              env_.complaints.Tell("search for generated objects",
+                                   found.ok() ? "" : found.error().message);
+              is_searching_ = false;
+              if (!found.ok()) return retry_.Start(1000);
+              for (const ResourcePtr& resource : *found) Watch(resource);
+              has_searched_ = true;
+              callbacks_.synced();
+            });
+}
+
+void GeneratedObjects::Watch(const ResourcePtr& resource) {
+  if (!resource->is_stored || downstreams_.contains(resource->name())) return;
+  Downstreams& watched = downstreams_[resource->name()];
+  watched.resource = resource;
+  const auto store = [this](const doc::Value& object, const Seen*) {
+    const Owner owner = Owner::Of(object, *env_.view->catalog);
+    const LastWrite last = LastWriteOf(object);
+    return Seen{owner,
+                std::string(MetadataField(object, "uid")),
+                ContentHash(object),
+                CreationOf(object),
+                SourceKey(owner.rule, GenerateLabel(object, "source-uid")),
+                last.of_controllers > last.by_others,
+                FieldLayout::Of(object),
+                IsAppliedByOthers(object),
+                HasManifestOfOthers(object),
+                IsOriginal(object),
+                TriggerKindKey(GenerateLabel(object, "trigger-group"),
+                               GenerateLabel(object, "trigger-kind"))};
+  };
+  watched.informer.emplace(env_.client.api(), env_.complaints,
+                           kube::WatchTarget{.path = resource->Path(),
+                                             .page_size = 100,
+                                             .label_selector = std::string(kPolicyNameLabel),
+                                             .limit = env_.watch_limit,
+                                             .is_urgent = true},
+                           store, [this, &watched, was_synced = false]() mutable {
+                             if (!std::exchange(was_synced, watched.informer->is_synced()))
+                               callbacks_.synced();
+                           });
+  watched.informer->Observe(
+      [this, &watched](const Key& key, const Seen* before, const Seen* after) {
+        OnDownstream({watched.resource, key.first, key.second}, before, after);
+      });
+}
+
+void GeneratedObjects::WatchResourcesOf(const RuleRecord& record) {
+  const std::shared_ptr<const ApiResources> served = env_.client.resources();
+  for (const ResourcePtr& resource : served->all()) {
+    if (resource->is_preferred && record.paired.contains(resource->name())) Watch(resource);
+  }
+}
+
+std::map<std::string, std::string> GeneratedObjects::ProblemsOf(const RuleRecord& record) const {
+  std::map<std::string, std::string> out;
+  for (const auto& [name, watched] : downstreams_) {
+    if (record.paired.contains(name) && !watched.informer->is_synced())
+      out[name] = "cannot list " + name + ": " + watched.informer->problem();
+  }
+  return out;
+}
+
+bool GeneratedObjects::MayHaveTriggerOf(const ObjectRef& object, const ApiResource& kind) const {
+  const Seen* seen = Find(object);
+  return seen == nullptr || seen->trigger_kind == 0 ||
+         seen->trigger_kind == TriggerKindKey(kind.group, kind.kind);
+}
+
+void GeneratedObjects::FollowVersions() {
+  const auto follow = [served = env_.client.resources()](auto& watched) {
+    const ResourcePtr current = served->Served(*watched.resource);
+    if (current == nullptr || current->version == watched.resource->version) return false;
+    watched.resource = current;
+    watched.informer->Move(current->Path());
+    return true;
+  };
+  for (auto& item : sources_) follow(item.second);
+  for (auto& [name, watched] : downstreams_) {
+    if (!follow(watched)) continue;
+    for (auto& [owner, state] : states_.all()) {
+      for (Downstream& object : state.objects) {
+        if (object.ref.resource->name() == name) object.ref.resource = watched.resource;
+      }
+    }
+  }
+}
+
+bool GeneratedObjects::is_synced() const {
+  return has_searched_ && std::ranges::all_of(downstreams_, [](const auto& item) {
+           return item.second.informer->is_synced() || !item.second.informer->problem().empty();
+         });
+}
+
+bool GeneratedObjects::is_complete() const {
+  return has_searched_ && std::ranges::all_of(downstreams_, [](const auto& item) {
+           return item.second.informer->is_synced();
+         });
+}
+
+bool GeneratedObjects::IsCompleteFor(const TriggerRule& rule) const {
+  const auto record = records_.find(rule.id);
+  return has_searched_ && std::ranges::all_of(downstreams_, [&](const auto& item) {
+           const ApiResource& resource = *item.second.resource;
+           return item.second.informer->is_synced() ||
+                  !(rule.CanGenerate(resource.group, resource.kind) ||
+                    (record != records_.end() && record->second.paired.contains(item.first)));
+         });
+}
+
+std::vector<ResourcePtr> GeneratedObjects::resources() const {
+  std::vector<ResourcePtr> out;
+  for (const auto& [name, watched] : downstreams_) out.push_back(watched.resource);
+  return out;
+}
+
+Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) const {
+  const Seen* seen = Find(object.ref);
+  object.is_clone = seen != nullptr && seen->source != 0;
+  object.is_source = !clones_.empty() && clones_.contains(SourceKey(owner.rule, object.uid));
+  object.has_new_manifest =
+      seen != nullptr && seen->has_manifest && seen->layout != object.synced.layout;
+  object.is_copy = seen != nullptr && !seen->is_original && !object.is_confirmed;
+  object.heir.clear();
+  const auto found = contenders_.empty() ? contenders_.end() : contenders_.find(object.ref.Key());
+  if (found == contenders_.end()) return object;
+  const auto heir = std::ranges::find_if(found->second, [&](const Owner& other) {
+    return other.rule == owner.rule && other != owner;
+  });
+  if (heir == found->second.end()) return object;
+  object.heir = heir->trigger_uid;
+  const TriggerState& next = states_.Of(*heir);
+  object.heir_lacks_hold =
+      states_.Of(owner).marks.held_updates.contains(object.uid) &&
+      (!next.marks.held_updates.contains(object.uid) || !next.unsaved_marks.empty());
+  return object;
+}
+
+bool GeneratedObjects::Shows(const Owner& owner, const Downstream& object) const {
+  const Seen* seen = Find(object.ref);
+  return (seen != nullptr && seen->uid == object.uid) ||
+         states_.Of(owner).Find(object.uid) != nullptr;
+}
+
+std::vector<Downstream> GeneratedObjects::Of(const Owner& owner) const {
+  std::vector<Downstream> out;
+  for (const Downstream& object : states_.Of(owner).objects)
+    out.push_back(Completed(owner, object));
+  return out;
+}
+
+void GeneratedObjects::ForEach(
+    const std::string& rule,
+    const std::function<void(const Owner&, const Downstream&)>& visit) const {
+  for (const auto& [owner, state] : states_.OfRule(rule)) {
+    for (const Downstream& object : state.objects) {
+      if (!object.expected_for) visit(owner, Completed(owner, object));
+    }
+  }
+}
+
+void GeneratedObjects::ForEachUnpaired(
+    const std::string& rule,
+    const std::function<void(const Owner&, const ObjectRef&)>& visit) const {
+  for (const auto& [owner, state] : states_.OfRule(rule)) {
+    for (const Downstream& object : state.objects) {
+      if (!object.expected_for && !object.is_paired) visit(owner, object.ref);
+    }
+  }
+}
+
+std::vector<std::string> GeneratedObjects::TriggersOf(const std::string& rule) const {
+  std::vector<std::string> out;
+  for (const auto& [owner, state] : states_.OfRule(rule)) {
+    if (!state.objects.empty()) out.push_back(owner.trigger_uid);
+  }
+  return out;
+}
+
+const GeneratedObjects::Seen* GeneratedObjects::Find(const ObjectRef& ref) const {
+  const auto watched = downstreams_.find(ref.resource->name());
+  if (watched == downstreams_.end()) return nullptr;
+  const auto& entries = watched->second.informer->entries();
+  const auto found = entries.find({ref.ns, ref.name});
+  return found == entries.end() ? nullptr : &found->second.stored;
+}
+
+std::set<std::string> GeneratedObjects::Withdraw(const Owner& owner) {
+  std::set<std::string> keys = std::exchange(states_.Edit(owner).contested, {});
+  for (const std::string& key : keys) {
+    contenders_[key].erase(owner);
+    if (contenders_[key].empty()) contenders_.erase(key);
+  }
+  return keys;
+}
+
+void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
+  TriggerState& state = states_.Edit(owner);
+  const bool is_repeated = outcome.error && IsTransient(*outcome.error);
+  // The watch may have shown both the creation and the deletion before the rule's run had ended.
+  std::erase_if(state.objects, [&](const Downstream& known) {
+    return !is_repeated && known.expected_for && outcome.vanished.contains(known.uid);
+  });
+  for (const Downstream& object : outcome.objects) {
+    Watch(object.ref.resource);
+    Downstream* known = state.Find(object.uid);
+    if (known == nullptr) {
+      known = &state.objects.emplace_back(object);
+      known->expected_for = 0;
+      // After a takeover, the next run may come before the watch has shown the new labels.
+      const Seen* seen = Find(object.ref);
+      const Downstream* former =
+          seen == nullptr ? nullptr : states_.Of(seen->owner).Find(object.uid);
+      if (former != nullptr) known->synced = former->synced;
+    }
+    known->is_confirmed = true;
+    known->generated_in = object.generated_in;
+    known->left_because.reset();
+    known->saw_source = object.saw_source;
+    known->is_doubtful = known->is_doubtful && object.is_doubtful;
+    if (!object.synced.is_known()) continue;
+    if (known->synced.layout != object.synced.layout) has_pairing_changed_ = true;
+    known->synced = object.synced;
+  }
+  for (Downstream& known : state.objects) {
+    if (outcome.uncertain.contains(known.uid)) {
+      known.synced.ForgetValues();
+      Pair(owner, {known});  // the run has seen both, even if the answer to its write was lost
+    }
+    if (outcome.is_conclusive) known.left_because.reset();
+    if (outcome.left.contains(known.uid)) known.left_because = outcome.left.at(known.uid);
+  }
+  state.drawn_version = std::max(state.drawn_version, outcome.drawn_version);
+  Pair(owner, outcome.objects);
+  state.maybe_created.insert(outcome.maybe_created.begin(), outcome.maybe_created.end());
+  PairCreated(state);
+  if (is_repeated) return;
+  state.stale_clones = outcome.stale_clones;
+  const std::set<std::string> before = Withdraw(owner);
+  for (const ObjectRef& object : outcome.contested) {
+    contenders_[object.Key()].insert(owner);
+    state.contested.insert(object.Key());
+    // It may have been deleted since it was read.
+    if (!before.contains(object.Key()) && Find(object) == nullptr)
+      callbacks_.notify(owner, kResync, nullptr);
+  }
+}
+
+void GeneratedObjects::Doubt(const std::string& rule) {
+  for (auto& [owner, state] : states_.OfRule(rule)) {
+    for (Downstream& object : state.objects) object.is_doubtful = true;
+  }
+}
+
+void GeneratedObjects::Pair(const Owner& owner, const std::vector<Downstream>& seen) {
+  for (Downstream& known : states_.Edit(owner).objects) {
+    if (!known.is_paired && std::ranges::count(seen, known.uid, &Downstream::uid) != 0)
+      known.is_paired = has_pairing_changed_ = true;
+  }
+}
+
+void GeneratedObjects::PairCreated(TriggerState& state) {
+  if (state.maybe_created.empty()) return;
+  for (Downstream& known : state.objects) {
+    const Seen* seen = Find(known.ref);
+    if (known.is_paired || known.is_spared || seen == nullptr || !seen->is_original) continue;
+    if (state.maybe_created.erase(known.ref.Key()) != 0)
+      known.is_paired = has_pairing_changed_ = true;
+  }
+}
+
+void GeneratedObjects::Unpair(const Owner& owner) {
+  for (Downstream& known : states_.Edit(owner).objects) {
+    known.is_spared = true;
+    if (std::exchange(known.is_paired, false)) has_pairing_changed_ = true;
+    if (!contenders_.contains(known.ref.Key())) continue;
+    for (const Owner& other : contenders_[known.ref.Key()]) {
+      if (other != owner) callbacks_.notify(other, kResync, nullptr);
+    }
+  }
+}
+
+void GeneratedObjects::NotePairing(const std::string& rule, RuleRecord& record) const {
+  std::map<std::string, std::vector<Pairing::Object>> objects;  // by ApiResource::name
+  for (const auto& [owner, state] : states_.OfRule(rule)) {
+    for (const Downstream& one : state.objects) {
+      const FieldLayout layout = one.synced.layout.value_or(FieldLayout());
+      objects[one.ref.resource->name()].push_back(
+          {one.uid, one.created, one.is_paired, {layout.body, layout.metadata}});
+    }
+  }
+  for (const auto& [name, watched] : downstreams_) {
+    if (!watched.informer->is_synced()) continue;
+    record.paired[name] = Pairing::Of(std::move(objects[name]));
+    if (record.paired[name].before == 0) record.paired.erase(name);
+  }
+}
+
+std::map<std::string, Pairing> GeneratedObjects::UnlistedOf(const std::string& rule) const {
+  std::map<std::string, Pairing> out;
+  const auto record = records_.find(rule);
+  if (record == records_.end()) return out;
+  for (const auto& [resource, pairing] : record->second.paired) {
+    const auto watched = downstreams_.find(resource);
+    if (watched == downstreams_.end() || !watched->second.informer->is_synced())
+      out.emplace(resource, pairing);
+  }
+  return out;
+}
+
+const Pairing* GeneratedObjects::StoredPairingOf(const ObjectRef& ref, const Seen& seen) const {
+  const std::string resource = ref.resource->name();
+  const auto record = records_.find(seen.owner.rule);
+  // The checkpoint speaks only of what was there before this leader.
+  if (record == records_.end() || downstreams_.at(resource).informer->is_synced()) return nullptr;
+  const auto pairing = record->second.paired.find(resource);
+  const bool is_covered = pairing != record->second.paired.end() &&
+                          pairing->second.Covers(seen.uid, seen.created.seconds);
+  return is_covered ? &pairing->second : nullptr;
+}
+
+void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after) {
+  if (after != nullptr && after->source != 0) ++clones_[after->source];
+  if (before != nullptr && before->source != 0 && --clones_[before->source] == 0)
+    clones_.erase(before->source);
+  const bool is_same = before != nullptr && after != nullptr && before->uid == after->uid;
+  if (is_same && before->owner == after->owner) {
+    if (Downstream* known = states_.Edit(after->owner).Find(after->uid))
+      known->is_applied = after->is_applied;
+    if (before->content != after->content) OnWritten(ref, *after);
+    return;
+  }
+  has_pairing_changed_ = true;
+  Downstream former{ref, before == nullptr ? "" : before->uid};
+  if (before != nullptr) {
+    TriggerState& state = states_.Edit(before->owner);
+    if (const Downstream* known = state.Find(before->uid)) former = *known;
+    former.grace.reset();
+    std::erase_if(state.objects, [&](const Downstream& one) { return one.uid == before->uid; });
+    const bool is_edit =
+        is_same && env_.own_writes.Contains(ref.Key(), after->created.version) == false;
+    callbacks_.notify(before->owner, is_edit ? kObjectEdited : kResync, &former);
+  }
+  if (after != nullptr) return OnAppeared(ref, *after, before, is_same ? &former : nullptr);
+  if (!contenders_.contains(ref.Key())) return;
+  for (const Owner& owner : contenders_[ref.Key()]) callbacks_.notify(owner, kResync, nullptr);
+}
+
+void GeneratedObjects::OnWritten(const ObjectRef& ref, const Seen& after) {
+  const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), after.created.version);
+  if (is_own == true) return;
+  // During a cut-over Kyverno still synchronizes. That is no edit, so its random values stay. An
+  // edit that only removes fields looks the same here, but changes the layout.
+  const bool is_by_kyverno = env_.paused && after.is_by_controller;
+  if (Downstream* known = states_.Edit(after.owner).Find(after.uid);
+      known != nullptr && is_by_kyverno)
+    known->synced.ForgetValues();
+  if (is_own.has_value())
+    return callbacks_.notify(after.owner, is_by_kyverno ? kResync : kObjectEdited, nullptr);
+  unanswered_.emplace_back(ref, after);
+  answers_.StartWithin(kUntilAnswered);
+}
+
+void GeneratedObjects::CheckUnanswered() {
+  for (const auto& [ref, seen] : std::exchange(unanswered_, {})) {
+    const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), seen.created.version);
+    if (!is_own.has_value()) unanswered_.emplace_back(ref, seen);
+    // It may still be our write, if the answer was lost.
+    if (is_own == false) callbacks_.notify(seen.owner, kResync, nullptr);
+  }
+  if (!unanswered_.empty()) answers_.StartWithin(kUntilAnswered);
+}
+
+void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const Seen* before,
+                                  const Downstream* former) {
+  TriggerState& state = states_.Edit(after.owner);
+  const bool is_heir = state.contested.contains(ref.Key()) &&
+                       (former == nullptr || before->owner.rule == after.owner.rule);
+  Downstream* known = state.Find(after.uid);
+  if (known == nullptr) known = &state.objects.emplace_back(Downstream{ref, after.uid});
+  known->expected_for.reset();
+  state.passing_holds.erase(after.uid);
+  known->is_applied = after.is_applied;
+  known->created = after.created.seconds;
+  known->was_clone = after.source != 0;
+  const Pairing* stored = StoredPairingOf(ref, after);
+  known->is_paired = known->is_paired || stored != nullptr;
+  if (former != nullptr) {
+    // Anybody can write the UID of a trigger into the labels, and that trigger may never have
+    // existed. The watch may show our own write before its answer arrives.
+    const bool stays_paired =
+        is_heir || before->owner.trigger_uid == after.owner.trigger_uid ||
+        env_.own_writes.Contains(ref.Key(), after.created.version).value_or(after.is_by_controller);
+    known->is_paired = known->is_paired || (former->is_paired && stays_paired);
+    known->is_doubtful = former->is_doubtful;
+    if (!known->synced.is_known()) known->synced = former->synced;
+    callbacks_.moved(before->owner, after.owner, after.uid);
+  }
+  if (!known->synced.layout) known->synced.layout = after.layout.AsStored(stored);
+  PairCreated(state);
+  // Its trigger may have changed while this was not known.
+  callbacks_.notify(after.owner, kResync, nullptr);
+}
+
+bool GeneratedObjects::Labels::MayMatch(const std::string& selector) const {
+  if (json == nullptr || selector.empty()) return true;
+  base::Arena arena;
+  const auto parsed = [&](const std::string& text) {
+    return json::Parse(text, arena).value_or(doc::Value::EmptyMap());
+  };
+  return policy::kyverno::classic::WildcardSelector::Compile(parsed(selector))
+      .Matches(parsed(*json));
+}
+
+void GeneratedObjects::Depend(const Owner& owner, const SourceRef& source, std::uint64_t read_at) {
+  Sources& sources = sources_[source.resource->name()];
+  if (!sources.informer) {
+    sources.resource = source.resource;
+    const auto changed = [this, &sources] {
+      if (!sources.informer->is_synced() || sources.known_since != 0) return;
+      sources.known_since = ++clock_;
+      for (const auto& [key, owners] : sources.dependents) {
+        for (const Owner& one : owners) callbacks_.notify(one, kResync, nullptr);
+      }
+    };
+    const auto store = [&selected = sources.selected_namespaces](const doc::Value& object,
+                                                                 const Labels*) {
+      if (!selected.contains("") && !selected.contains(MetadataField(object, "namespace")))
+        return Labels();
+      return Labels{std::make_unique<const std::string>(json::ToString(LabelsOf(object)))};
+    };
+    sources.informer.emplace(env_.client.api(), env_.complaints,
+                             kube::WatchTarget{.path = source.resource->Path(),
+                                               .metadata_only = true,
+                                               .limit = env_.watch_limit,
+                                               .is_urgent = true},
+                             store, changed);
+    sources.informer->Observe(
+        [this, &sources](const Key& key, const Labels* before, const Labels* after) {
+          OnSource(sources, {sources.resource, key.first, key.second}, before, after);
+        });
+  }
+  if (!source.selector.empty()) sources.selected_namespaces.insert(source.ns);
+  sources.dependents[{Key(source.ns, source.name), source.selector}].insert(owner);
+  for (const auto& [time, key] : sources.recent) {
+    if (time > read_at && (source.ns.empty() || source.ns == key.first) &&
+        (source.name.empty() || source.name == key.second))
+      NotifyOfSource(owner, {source.resource, key.first, key.second});
+  }
+  if (read_at < sources.known_since) callbacks_.notify(owner, kResync, nullptr);
+}
+
+// A rule that lists its own downstreams must not draw new random values for each of its writes.
+void GeneratedObjects::NotifyOfSource(const Owner& owner, const ObjectRef& source) const {
+  const Seen* seen = Find(source);
+  callbacks_.notify(
+      owner, seen != nullptr && seen->owner.rule == owner.rule ? kResync : kSourceChanged, nullptr);
+}
+
+void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref, const Labels* before,
+                                const Labels* after) {
+  const Key key(ref.ns, ref.name);
+  constexpr std::size_t kMaxRecent = 512;
+  if (!sources.informer->is_synced()) return;
+  sources.recent.emplace_back(++clock_, key);
+  if (sources.recent.size() > kMaxRecent) {
+    sources.known_since = sources.recent.front().first;
+    sources.recent.pop_front();
+  }
+  for (const Key& read : {key, Key(key.first, {}), Key()}) {
+    for (auto at = sources.dependents.lower_bound({read, ""});
+         at != sources.dependents.end() && at->first.first == read; ++at) {
+      const auto is_selected = [&](const Labels* labels) {
+        return labels != nullptr && labels->MayMatch(at->first.second);
+      };
+      if (!is_selected(before) && !is_selected(after)) continue;
+      for (const Owner& owner : at->second) NotifyOfSource(owner, ref);
+    }
+  }
+}
+
+void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
+  constexpr unsigned kLongestExpected = 10;
+  constexpr unsigned kListedWithin = 2;
+  std::set<Owner> unseen;
+  for (auto& [owner, state] : states_.all()) {
+    for (Downstream& object : state.objects) {
+      if (object.expected_for && ++*object.expected_for <= kListedWithin) unseen.insert(owner);
+    }
+    std::erase_if(state.objects, [](const Downstream& object) {
+      return object.expected_for.value_or(0) > kLongestExpected;
+    });
+    if (!state.contested.empty() && !keep(owner)) Withdraw(owner);
+    if (!state.stale_clones.empty() && !keep(owner)) state.stale_clones.clear();
+  }
+  // No event comes for an object that was created and deleted between two lists.
+  for (const Owner& owner : unseen) callbacks_.notify(owner, kResync, nullptr);
+  for (auto& [name, sources] : sources_) {
+    for (auto& [key, owners] : sources.dependents) std::erase_if(owners, std::not_fn(keep));
+    std::erase_if(sources.dependents, [](const auto& item) { return item.second.empty(); });
+  }
+  std::erase_if(sources_, [](const auto& item) { return item.second.dependents.empty(); });
+  // Their CRD is gone, or the permission was removed after the last object.
+  std::erase_if(downstreams_, [](const auto& item) {
+    const kube::Informer<Seen>& informer = *item.second.informer;
+    return informer.entries().empty() &&
+           (informer.problem_status() == 404 ||
+            (informer.problem_status() == 403 && informer.is_synced()));
+  });
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,96 @@
+#include "background/triggers/leader/grace_periods.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "background/reports/events.h"
+#include "background/triggers/leader/held_objects.h"
+#include "background/triggers/model/timed_decisions.h"
+#include "go/time.h"
+
+namespace portcullis::background {
+
+std::string EndOfGracePeriod(const Environment& env) {
+  return go::FormatRfc3339({NowSeconds() + static_cast<std::int64_t>(env.grace() / 1000), 0, 0});
+}
+
+GracePeriods::GracePeriods(Environment& env, TriggerStates& states,
+                           std::function<void(const Owner&)> due)
+    : env_(env), states_(states), due_(std::move(due)), timer_(env.loop(), [this] { Check(); }) {}
+
+void GracePeriods::ForEach(const std::function<void(const Owner&, Downstream&)>& visit) const {
+  for (auto& [owner, state] : states_.all()) {
+    for (Downstream& object : state.objects) {
+      if (object.grace) visit(owner, object);
+    }
+  }
+}
+
+void GracePeriods::Begin(GracePeriod& period) {
+  period.since = uv_now(env_.loop());
+  period.end = EndOfGracePeriod(env_);
+  period.is_over = false;
+  timer_.StartWithin(env_.grace());
+}
+
+void GracePeriods::Learn(const PolicyEntry& policy, const Owner& owner, const RuleOutcome& outcome,
+                         bool is_complete) {
+  for (Downstream& object : states_.Edit(owner).objects) {
+    const auto due = std::ranges::find_if(
+        outcome.obsolete, [&](const auto& one) { return one.first.uid == object.uid; });
+    const bool is_generated =
+        object.grace && std::ranges::count(outcome.objects, object.uid, &Downstream::uid) != 0;
+    if (due == outcome.obsolete.end() && (is_complete || is_generated)) object.grace.reset();
+    if (due == outcome.obsolete.end() || object.grace) continue;
+    object.grace = GracePeriod{due->second};
+    GracePeriod& period = *object.grace;
+    Begin(period);
+    if (object.is_applied) continue;
+    env_.log.Write(telemetry::Level::kWarning, "an object will be deleted",
+                   {{"object", object.ref.Describe()},
+                    {"policy", policy.Describe()},
+                    {"reason", period.reason},
+                    {"after", period.end}});
+    env_.events->Record({"kyverno-generate",
+                         "PolicyError",
+                         "None",
+                         Subject::Of(policy),
+                         {},
+                         object.ref.Describe() + " will be deleted after " + period.end +
+                             ", because " + std::string(period.reason)});
+  }
+}
+
+void GracePeriods::Retain(const std::function<bool(const Owner&)>& keep) {
+  ForEach([&](const Owner& owner, Downstream& object) {
+    if (!keep(owner)) object.grace.reset();
+  });
+}
+
+void GracePeriods::Restart() {
+  ForEach([this](const Owner&, Downstream& object) { Begin(*object.grace); });
+}
+
+void GracePeriods::Check() {
+  constexpr std::uint64_t kResolution = 250;  // bounds the number of passes
+  std::vector<Owner> owners;
+  ForEach([&](const Owner& owner, Downstream& object) {
+    if (object.grace->is_over) return;
+    const std::uint64_t left = GraceLeft(object.grace->since, env_.grace(), uv_now(env_.loop()));
+    object.grace->is_over = left == 0;
+    left == 0 ? owners.push_back(owner) : timer_.StartWithin(left + kResolution);
+  });
+  for (const Owner& owner : owners) due_(owner);
+}
+
+void GracePeriods::List(Backlog& out) const {
+  ForEach([&](const Owner& owner, const Downstream& object) {
+    if (object.is_applied) return ListApplied(owner.rule, object.ref, out);
+    out.Add(BacklogState::kDeleting, owner.rule, object.ref,
+            std::string(object.grace->reason) + "; it is deleted after " + object.grace->end);
+  });
+}
+
+}  // namespace portcullis::background

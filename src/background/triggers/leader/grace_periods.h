@@ -1,0 +1,48 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_GRACE_PERIODS_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_GRACE_PERIODS_H_
+
+// Times the downstreams that their rule no longer generates, for example because their source is
+// missing. Thread of the loop only.
+
+#include <functional>
+#include <string>
+
+#include "background/environment.h"
+#include "background/triggers/journal/backlog.h"
+#include "background/triggers/run/rule_run.h"
+
+namespace portcullis::background {
+
+class GracePeriods {
+ public:
+  // `states` is borrowed. `due` runs when the rule should look at the trigger again, to delete a
+  // downstream.
+  GracePeriods(Environment& env, TriggerStates& states, std::function<void(const Owner&)> due);
+
+  // Starts and announces the periods that the outcome asks for. If it `is_complete`, it also ends
+  // the owner's other periods.
+  void Learn(const PolicyEntry& policy, const Owner& owner, const RuleOutcome& outcome,
+             bool is_complete);
+  // Ends the periods of the owners for which `keep` is false.
+  void Retain(const std::function<bool(const Owner&)>& keep);
+  // Starts all periods again.
+  void Restart();
+  void List(Backlog& out) const;
+
+ private:
+  void Begin(GracePeriod& period);
+  void ForEach(const std::function<void(const Owner&, Downstream&)>& visit) const;
+  void Check();
+
+  Environment& env_;
+  TriggerStates& states_;
+  const std::function<void(const Owner&)> due_;
+  net::Timer timer_;
+};
+
+// When a grace period that starts now will end, as a timestamp.
+std::string EndOfGracePeriod(const Environment& env);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_GRACE_PERIODS_H_

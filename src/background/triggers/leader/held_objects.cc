@@ -1,0 +1,173 @@
+#include "background/triggers/leader/held_objects.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <set>
+
+#include "base/shell_word.h"
+
+namespace portcullis::background {
+namespace {
+
+std::string KubectlFor(std::string_view verb, const ObjectRef& object) {
+  return "kubectl " + (object.ns.empty() ? "" : "-n " + base::ShellWord(object.ns) + " ") +
+         std::string(verb) + " " + base::ShellWord(object.resource->name() + "/" + object.name);
+}
+
+}  // namespace
+
+std::string DetailOf(const Hold& hold) {
+  const Reason reason = hold.decision.reason;
+  // These follow from the rules of the flag, whatever Kyverno would do.
+  if (reason == Reason::kDifferedFirst || reason == Reason::kEditWithOperations ||
+      reason == Reason::kEditOfRandomValues || reason == Reason::kNeedsNewValues)
+    return std::string(Explain(reason));
+  return std::string(Explain(reason)) +
+         (hold.decision.is_in_doubt ? "; Kyverno might not " : "; Kyverno would not ") +
+         (hold.decision.action == Action::kHoldDeletion ? "delete it" : "update it");
+}
+
+std::string DeleteCommand(const ObjectRef& object) { return KubectlFor("delete", object); }
+
+std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
+                            const std::string& trigger_uid) {
+  std::string out = KubectlFor("label --overwrite", object);
+  for (const auto& [label, value] : OwnerLabels(rule, trigger_uid))
+    out.append(" ").append(label).append(value.empty() ? "-" : "=" + base::ShellWord(value));
+  return out;
+}
+
+std::string CommandFor(const Hold& hold) {
+  if (hold.decision.action == Action::kHoldDeletion) return DeleteCommand(hold.object.ref);
+  return KubectlFor("annotate", hold.object.ref) + " " + std::string(kOverwriteAnnotation) +
+         "=true" + (hold.is_watched ? "" : " && portcullis triggers retry");
+}
+
+void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out) {
+  const std::string label(kPolicyNameLabel);
+  out.Add(BacklogState::kUnclaimed, rule, object,
+          "it is kept as it is, because somebody else has applied or edited it while no rule "
+          "generated it; to make it yours, remove its label " +
+              label,
+          KubectlFor("label", object) + " " + label + "-");
+}
+
+void ListFailureOfRule(const std::string& rule, const std::string& problem, Backlog& out) {
+  const PolicyKey policy = PolicyKey::OfRule(rule);
+  const auto resource = std::make_shared<ApiResource>();
+  resource->kind = policy.kind;
+  out.Add(BacklogState::kFailed, rule, {resource, policy.ns, policy.name}, problem);
+}
+
+void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold) {
+  log.Write(telemetry::Level::kWarning, "an object is held",
+            {{"object", hold.object.ref.Describe()},
+             {"policy", policy},
+             {"reason", DetailOf(hold)},
+             {"command", CommandFor(hold)}});
+}
+
+void HeldObjects::End(const Key& key) {
+  const auto entry = owners_.extract(key);
+  if (!entry.empty()) states_.Edit(entry.mapped()).holds.erase(entry.key().second);
+}
+
+void HeldObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
+  // The watch shows an update before its request has left the journal, and that ends the hold.
+  constexpr std::uint64_t kUntilRecorded = 1000;
+  if (owners_.empty() && outcome.held.empty()) return;
+  std::set<std::string> settled;
+  for (const auto& [key, hold] : states_.Of(owner).holds) {
+    if (outcome.is_conclusive || outcome.applied.contains(hold.object.uid)) settled.insert(key);
+  }
+  // Another trigger of the rule may have held it.
+  if (outcome.has_written) {
+    for (const Downstream& object : outcome.objects) settled.insert(object.ref.Key());
+  }
+  for (Hold hold : outcome.held) {
+    const Key key(owner.rule, hold.object.ref.Key());
+    settled.erase(key.second);
+    hold.announce_at =
+        uv_now(env_.loop()) + (hold.decision.action == Action::kHoldDeletion ? kUntilRecorded : 0);
+    if (const auto known = owners_.find(key); known != owners_.end()) {
+      const Hold& before = states_.Of(known->second).holds.at(key.second);
+      if (before.decision.action == hold.decision.action) hold.announce_at = before.announce_at;
+    }
+    End(key);
+    owners_[key] = owner;
+    states_.Edit(owner).holds[key.second] = std::move(hold);
+  }
+  for (const std::string& key : settled) End({owner.rule, key});
+}
+
+void HeldObjects::Retain(const std::function<bool(const Owner&, const Downstream&)>& keep) {
+  std::vector<Key> ended;
+  for (const auto& [key, owner] : owners_) {
+    const TriggerState& state = states_.Of(owner);
+    const Hold& hold = state.holds.at(key.second);
+    const bool has_passed_on =
+        hold.decision.action == Action::kHoldDeletion && state.Find(hold.object.uid) == nullptr;
+    if (has_passed_on || !keep(owner, hold.object)) ended.push_back(key);
+  }
+  for (const Key& key : ended) End(key);
+}
+
+void HeldObjects::StoreTarget(const Downstream& target, RuleRecord& record) {
+  constexpr std::size_t kMaxStored = 5000;  // of all rules; the checkpoint must fit into a Secret
+  if (record.held_targets.contains(target.uid)) return;
+  std::size_t count = 0;
+  for (const auto& item : records_) count += item.second.held_targets.size();
+  if (count < kMaxStored) {
+    record.held_targets.insert(target.uid);
+  } else {
+    record.holds_targets_until = std::max(record.holds_targets_until, target.created);
+  }
+}
+
+void HeldObjects::LearnTargets(const std::string& rule, const RuleOutcome& outcome) {
+  if (!records_.contains(rule)) return;
+  if (outcome.is_conclusive) swept_.insert(rule);
+  if (outcome.error) failed_.insert(rule);
+  std::set<std::string>& stored = records_.at(rule).held_targets;
+  for (const Downstream& target : outcome.objects) {
+    if (!Has(rule, target.ref)) stored.erase(target.uid);
+  }
+  for (const Hold& hold : outcome.held) StoreTarget(hold.object, records_.at(rule));
+}
+
+void HeldObjects::RecallTargets(RuleTask& task) const {
+  if (records_.contains(task.rule->id)) task.RecallTargets(records_.at(task.rule->id));
+}
+
+void HeldObjects::OnResync() {
+  for (auto& [id, record] : records_) {
+    if (!swept_.contains(id) || failed_.contains(id)) continue;
+    record.held_targets.clear();
+    record.holds_targets_until = 0;
+    for (const auto& [owner, state] : states_.OfRule(id)) {
+      for (const auto& [key, hold] : state.holds) StoreTarget(hold.object, record);
+    }
+  }
+  swept_.clear();
+  failed_.clear();
+}
+
+std::vector<Owner> HeldObjects::owners() const {
+  std::set<Owner> all;
+  for (const auto& item : owners_) all.insert(item.second);
+  return {all.begin(), all.end()};
+}
+
+void HeldObjects::List(Backlog& out) {
+  for (const auto& [key, owner] : owners_) {
+    Hold& hold = states_.Edit(owner).holds.at(key.second);
+    if (hold.announce_at > uv_now(env_.loop())) continue;
+    if (std::exchange(hold.announce_at, 0) != 0)
+      Announce(env_.log, PolicyKey::OfRule(owner.rule).Describe(), hold);
+    out.Add(BacklogState::kHeld, key.first, hold.object.ref, DetailOf(hold), CommandFor(hold));
+  }
+}
+
+}  // namespace portcullis::background

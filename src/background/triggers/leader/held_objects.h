@@ -1,0 +1,76 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_HELD_OBJECTS_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_HELD_OBJECTS_H_
+
+// Logs and lists the objects that --kyverno-compat keeps from being deleted or overwritten
+// (docs/holds.md). Each leader finds them again. Thread of the loop only.
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "background/environment.h"
+#include "background/triggers/journal/backlog.h"
+#include "background/triggers/run/rule_run.h"
+
+namespace portcullis::background {
+
+class HeldObjects {
+ public:
+  // All are borrowed. `records` are those of the checkpoint.
+  HeldObjects(Environment& env, TriggerStates& states, std::map<std::string, RuleRecord>& records)
+      : env_(env), states_(states), records_(records) {}
+
+  bool Has(const std::string& rule, const ObjectRef& object) const {
+    return owners_.contains({rule, object.Key()});
+  }
+  // Adds the holds of the outcome to the owner's record, and ends those that it has settled.
+  void Learn(const Owner& owner, const RuleOutcome& outcome);
+  // Ends the holds for which `keep` is false, and those of deletions whose object has passed to
+  // another trigger or rule.
+  void Retain(const std::function<bool(const Owner&, const Downstream&)>& keep);
+  // The next three keep RuleRecord::held_targets, so that those holds outlast the prediction.
+  void LearnTargets(const std::string& rule, const RuleOutcome& outcome);
+  void RecallTargets(RuleTask& task) const;
+  // Forgets the targets that the passes since the last call have not held again.
+  void OnResync();
+  std::vector<Owner> owners() const;
+  // Also logs those that it lists for the first time.
+  void List(Backlog& out);
+
+ private:
+  using Key = std::pair<std::string, std::string>;  // RuleId, ObjectRef::Key
+
+  void End(const Key& key);
+  void StoreTarget(const Downstream& target, RuleRecord& record);
+
+  Environment& env_;
+  TriggerStates& states_;
+  std::map<std::string, RuleRecord>& records_;
+  // The mutate-existing rules that this leader has run for existing triggers, and those of them
+  // that have failed since the last resync.
+  std::set<std::string> swept_, failed_;
+  // Whose record has each hold. Several triggers of a rule may hold one object, which is listed
+  // once.
+  std::map<Key, Owner> owners_;
+};
+
+// "its source is missing; Kyverno would not delete it".
+std::string DetailOf(const Hold& hold);
+// The command that deletes the object, or lets the controllers update it.
+std::string CommandFor(const Hold& hold);
+std::string DeleteCommand(const ObjectRef& object);
+// The command that makes an object of another rule one of this rule and trigger.
+std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
+                            const std::string& trigger_uid);
+// Lists an object that its user has applied, with the command that keeps it.
+void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out);
+// Lists the policy itself, for a failure that belongs to no trigger.
+void ListFailureOfRule(const std::string& rule, const std::string& problem, Backlog& out);
+void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_HELD_OBJECTS_H_

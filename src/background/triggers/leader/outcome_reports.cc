@@ -1,0 +1,56 @@
+#include "background/triggers/leader/outcome_reports.h"
+
+#include <algorithm>
+#include <string_view>
+#include <vector>
+
+#include "background/reports/events.h"
+
+namespace portcullis::background {
+
+void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRun& run) {
+  const TriggerRule& rule = *run.task.rule;
+  const RuleOutcome& outcome = run.outcome;
+  const std::string_view component = rule.generates ? "kyverno-generate" : "kyverno-mutate";
+  const Subject policy = Subject::Of(*rule.policy);
+  const std::string name = "policy " + rule.policy->Name() + (rule.is_cel() ? "" : "/" + rule.name);
+  if (outcome.error && !IsTransient(*outcome.error))
+    events.Record({component, "PolicyError", "None", policy, outcome.trigger,
+                   name + " error: " + outcome.error->message});
+  for (const Subject& object : outcome.written) {
+    events.Record({component, "PolicyApplied",
+                   rule.generates ? "Resource Generated" : "Resource Mutated", policy, object,
+                   rule.generates ? "resource generated" : "resource mutated"});
+    events.Record({component,
+                   "PolicyApplied",
+                   "None",
+                   object,
+                   {},
+                   (rule.generates ? "Created " : "Mutated ") + object.kind + " " + object.name +
+                       " as a result of applying " + name});
+  }
+  if (run.trigger.resource == nullptr || run.uid.empty()) return;
+  // A MutatingPolicy reports on its targets.
+  if (!rule.generates && rule.is_cel() && !outcome.error) {
+    std::vector<Finding> findings = outcome.findings;
+    for (Finding& finding : findings) finding.properties.erase("patched-target");
+    for (const Downstream& target : outcome.objects)
+      reports.Observe(target.ref, {run.catalog, findings, target.uid});
+    if (!run.has_failed_before) return;
+  }
+  const auto is_plain_skip = [](const Finding& finding) {
+    return finding.outcome == policy::Outcome::kSkip && finding.exceptions.empty();
+  };
+  // A mutation that finds its own work done does not take its result back.
+  const bool is_news =
+      (!run.task.request.empty() || (run.task.causes & (kCreated | kUpdated)) != 0) &&
+      (rule.generates || !std::ranges::all_of(outcome.findings, is_plain_skip));
+  // Any other success replaces only an error, which an earlier leader may have reported.
+  reports.Observe(run.trigger, {.catalog = run.catalog,
+                                .findings = outcome.findings,
+                                .uid = run.uid,
+                                .only_corrects = !is_news && !outcome.error &&
+                                                 !outcome.has_written && !run.has_failed_before});
+}
+
+}  // namespace portcullis::background

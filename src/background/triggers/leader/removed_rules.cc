@@ -1,0 +1,398 @@
+#include "background/triggers/leader/removed_rules.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "background/triggers/leader/grace_periods.h"
+
+namespace portcullis::background {
+namespace {
+
+constexpr std::uint64_t kSlowRemovalRetry = 60'000;
+
+// The same rule under the name of another policy, or null. If it has random values, settings such
+// as `synchronize` may differ, because the record may not have the last edit of those.
+const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const RuleRecord& record) {
+  const PolicyKey removed = PolicyKey::OfRule(id);
+  const auto twin = std::ranges::find_if(catalog.rules(), [&](const TriggerRule& rule) {
+    const bool is_same =
+        rule.WorksAs(record.digest) ||
+        (record.content_digest != 0 && rule.content_digest == record.content_digest);
+    return is_same && rule.policy->info->kind == removed.kind &&
+           rule.policy->info->ns == removed.ns;
+  });
+  return twin == catalog.rules().end() ? nullptr : &*twin;
+}
+
+void ListLeftover(const std::string& id, const RuleRecord& record, const ObjectRef& object,
+                  Backlog& out) {
+  std::string detail = "its rule was removed, and no rule has taken it over";
+  if (record.is_recorded)
+    detail += "; it was made for a request, so if you delete it, it does not come back";
+  out.Add(BacklogState::kUnclaimed, id, object, detail, DeleteCommand(object));
+}
+
+}  // namespace
+
+RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
+                           const GeneratedObjects& generated, const HeldObjects& held,
+                           TriggerStates& states, Callbacks callbacks)
+    : env_(env),
+      records_(records),
+      generated_(generated),
+      held_(held),
+      states_(states),
+      callbacks_(std::move(callbacks)),
+      confirmed_(std::make_shared<RemovedRuleSet>()),
+      jobs_(env),
+      queue_(env.loop(), 4, [] { return true; }, std::bind_front(&RemovedRules::Reconcile, this)) {}
+
+void RemovedRules::OnUnloaded(const std::string& id) {
+  if (records_.at(id).has_ended) return;
+  if (removals_.try_emplace(id, std::make_shared<Removal>()).second) queue_.Hurry(id);
+}
+
+void RemovedRules::OnLoaded(const std::string& id) {
+  if (records_.contains(id) && records_.at(id).has_ended) {
+    // A new leader needs the layouts to find out what was applied while the rule was gone.
+    RuleRecord fresh;
+    fresh.paired = std::move(records_.at(id).paired);
+    records_.at(id) = std::move(fresh);
+  }
+  End(id, /*is_gone=*/false);
+}
+
+void RemovedRules::MarkApplied(SyncStateStore& store) const {
+  for (const auto& item : records_) {
+    const RuleRecord& record = item.second;
+    if (!record.lists_objects && !(record.deletes && IsUnderWay(item.first))) continue;
+    generated_.ForEach(item.first, [&](const Owner& owner, const Downstream& one) {
+      const TriggerState& state = states_.Of(owner);
+      if (!one.has_new_manifest) return;
+      RuleRecord deleting = record;
+      deleting.deletes = true;
+      const Action fate =
+          FateOfRemnant(owner.rule, deleting, Remnant::Of(one, state, record), *env_.view).action;
+      // The mark replaces a hold, but a deletion without a grace period spares only what is held.
+      const bool needs_hold = fate == Action::kHoldDeletion && record.deletes && env_.grace() == 0;
+      if (fate != Action::kLeave && !needs_hold) store.MarkApplied(owner, one.uid);
+    });
+  }
+}
+
+void RemovedRules::End(const std::string& id, bool is_gone) {
+  removals_.erase(id);
+  const auto record = records_.find(id);
+  if (record != records_.end() && is_gone && record->second.lists_objects) {
+    record->second.has_ended = true;
+    record->second.deletes = false;  // earlier releases do not know that it has ended
+  } else if (record != records_.end() && is_gone) {
+    records_.erase(record);
+  } else if (record != records_.end() && std::exchange(record->second.is_removed, false)) {
+    record->second.digest = record->second.match_digest = 0;  // it begins anew
+    record->second.lists_objects = false;
+  }
+  if (!confirmed_->contains(id)) return;
+  auto others = std::make_shared<RemovedRuleSet>(*confirmed_);
+  others->erase(id);
+  confirmed_ = std::move(others);
+}
+
+void RemovedRules::Restart() {
+  for (const auto& [id, removal] : removals_) {
+    if (!removal->since) continue;
+    removal->since = uv_now(env_.loop());
+    removal->end = EndOfGracePeriod(env_);
+    queue_.Hurry(id);
+  }
+}
+
+void RemovedRules::RetryFailed() {
+  for (const auto& [id, removal] : removals_) queue_.Hurry(id);
+}
+
+void RemovedRules::Reconcile(const std::string& id, const Done& done) {
+  constexpr std::uint64_t kOverdue = 60'000;
+  const auto found = removals_.find(id);
+  if (found == removals_.end()) return done({});
+  Removal& removal = *found->second;
+  const auto known = records_.find(id);
+  const bool leaves_nothing = known != records_.end() && !known->second.deletes &&
+                              !known->second.has_deleted && !known->second.is_removed &&
+                              generated_.TriggersOf(id).empty();
+  // `synchronize` may have been turned on since the record was stored.
+  if (leaves_nothing && generated_.is_listing()) return done({true});
+  if (known == records_.end() || !env_.enabled.generate || leaves_nothing) {
+    End(id, /*is_gone=*/true);
+    return done({});
+  }
+  RuleRecord& record = known->second;
+  if (record.api_version.empty()) {  // nothing can confirm that a file was removed on purpose
+    record.is_removed = true;
+    record.deletes = false;
+  }
+  // The history of the policy expires, so this does not wait for anything.
+  if (!record.is_removed) return Confirm(id, record, done);
+  if (record.deletes && !generated_.is_synced()) return done({true});
+  if (!removal.since) BeginGracePeriod(id, record, removal);
+  const std::uint64_t now = uv_now(env_.loop());
+  const std::uint64_t left = GraceLeft(*removal.since, env_.grace(), now);
+  removal.is_busy = left == 0 && !env_.paused && removal.attempts < Failures::kQuickAttempts;
+  if (env_.paused) return done({});  // until Restart
+  if (left != 0) {
+    done({});
+    return queue_.Add(id, left);
+  }
+  const bool is_overdue = GraceLeft(*removal.since, env_.grace() + kOverdue, now) == 0;
+  Obstacles obstacles = callbacks_.obstacles(id, is_overdue);
+  Waits& waits = obstacles.by_object;
+  if (record.deletes) waits.merge(generated_.ProblemsOf(record));
+  const TriggerRule* twin = env_.grace() == 0 ? nullptr : TwinOf(*env_.view->catalog, id, record);
+  const bool has_more_to_delete = record.deletes && twin == nullptr && waits != removal.left_out;
+  if (!obstacles.for_all.empty() || (!waits.empty() && !has_more_to_delete)) {
+    removal.problem = obstacles.for_all.empty() ? waits.begin()->second : obstacles.for_all;
+    removal.is_busy = !is_overdue;
+    return done({true});
+  }
+  // It could not take over what it cannot evaluate again, such as the downstreams of DELETE
+  // requests.
+  if (twin != nullptr && record.deletes) {
+    record.deletes = false;
+    record.lists_objects = !twin->MatchesEvents();  // those are meant to outlive their triggers
+  }
+  if (record.deletes) return Delete(id, record, waits, done);
+  End(id, /*is_gone=*/true);
+  callbacks_.changed();
+  done({});
+}
+
+void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, const Done& done) {
+  jobs_.Run(
+      [id, record, recent = policy_versions_[PolicyKey::OfRule(id).kind][0]](Environment& env) {
+        return LastSettings(env.client, id, record, recent);
+      },
+      [this, id, done, weak = std::weak_ptr(removals_.at(id))](
+          const base::Result<std::optional<RuleRecord>>& last) {
+        if (weak.expired() || !records_.contains(id)) return done({});
+        RuleRecord& removed = records_.at(id);
+        if (!last.ok()) {
+          const bool is_lasting = NoteFailure(id, last.error());
+          if (!is_lasting || last.error().code == base::ErrorCode::kForbidden)
+            return done({true, is_lasting ? kSlowRemovalRetry : 0});
+          // A rule that has synchronized once may have done so again in its last version.
+          removed.lists_objects = std::exchange(removed.deletes, false) || removed.has_deleted ||
+                                  !removed.paired.empty();
+          if (removed.lists_objects)
+            env_.Fail(Controller::kGenerate,
+                      "the downstreams of the removed rule " + id + " are kept", last.error());
+        } else if (!*last) {
+          End(id, /*is_gone=*/false);
+          return done({});
+        } else {
+          removed.deletes = (*last)->deletes;
+          removed.clones_list = (*last)->clones_list;
+          removed.lists_objects = (*last)->lists_objects;
+          removed.is_recorded = (*last)->is_recorded;
+        }
+        removed.is_removed = true;
+        *removals_.at(id) = Removal();
+        callbacks_.changed();
+        done({});
+        queue_.Add(id);
+      });
+}
+
+void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& record,
+                                    Removal& removal) {
+  removal.since = uv_now(env_.loop());
+  removal.end = EndOfGracePeriod(env_);
+  auto all = std::make_shared<RemovedRuleSet>(*confirmed_);
+  all->insert_or_assign(id, record);
+  confirmed_ = std::move(all);
+  callbacks_.changed();
+  std::size_t count = 0;
+  for (const auto& [uid, one] : RemnantsOf(id))
+    count += !one.is_left_for_successor &&
+                     FateOfRemnant(id, record, one, *env_.view).action == Action::kDelete
+                 ? 1
+                 : 0;
+  if (count == 0 || env_.grace() == 0) return;
+  env_.log.Write(telemetry::Level::kWarning,
+                 "the downstreams of a removed rule will be deleted unless a rule takes them over",
+                 {{"rule", id}, {"objects", count}, {"after", removal.end}});
+}
+
+std::vector<std::pair<const TriggerRule*, ResourcePtr>> RemovedRules::SuccessorsOf(
+    const std::string& id) const {
+  std::vector<std::pair<const TriggerRule*, ResourcePtr>> out;
+  for (const TriggerRule& rule : env_.view->catalog->rules()) {
+    const auto record = records_.find(rule.id);
+    const bool is_newer = record == records_.end() || record->second.since > records_.at(id).since;
+    if (!rule.generates || !is_newer || !HasScopeOf(rule, id)) continue;
+    for (const ResourcePtr& resource : env_.client.resources()->Matching(rule.resources))
+      out.emplace_back(&rule, resource);
+  }
+  return out;
+}
+
+std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) const {
+  std::map<std::string, Remnant> out;
+  const RuleRecord& record = records_.at(id);
+  std::vector<std::pair<const TriggerRule*, ResourcePtr>> successors;
+  if (record.is_recorded && record.deletes) successors = SuccessorsOf(id);
+  generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
+    const auto may_want_it = [&](const auto& successor) {
+      return successor.first->CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
+             generated_.MayHaveTriggerOf(one.ref, *successor.second);
+    };
+    Remnant& remnant = out[one.uid] = Remnant::Of(one, states_.Of(owner), record);
+    // Without the request, no rule can be asked about it, and none could generate it again.
+    remnant.is_left_for_successor =
+        states_.Of(owner).request.empty() && std::ranges::any_of(successors, may_want_it);
+  });
+  return out;
+}
+
+std::vector<Hold> RemovedRules::LeftoversOf(const std::string& id, RuleRecord record) const {
+  record.deletes = true;
+  std::vector<Hold> out;
+  for (const auto& [uid, one] : RemnantsOf(id)) {
+    const Decision fate = FateOfRemnant(id, record, one, *env_.view);
+    if (fate.action != Action::kLeave) out.push_back({one, fate});
+  }
+  return out;
+}
+
+void RemovedRules::ForgetEnded() {
+  if (env_.enabled.generate && !generated_.is_complete()) return;
+  std::set<std::pair<Moment, std::string>> unused;
+  for (const auto& [id, record] : records_) {
+    if (record.has_ended && LeftoversOf(id, record).empty()) unused.emplace(record.since, id);
+  }
+  // A backup may bring their objects back.
+  constexpr std::size_t kMaxUnused = 100;
+  for (; unused.size() > kMaxUnused; unused.erase(unused.begin()))
+    records_.erase(unused.begin()->second);
+}
+
+void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const Waits& waits,
+                          const Done& done) {
+  const std::weak_ptr weak = removals_.at(id);
+  Writer writer = jobs_.LeaderWriter(Controller::kGenerate);
+  writer.own = &env_.own_writes;
+  // The rule may come back while its downstreams are being deleted.
+  writer.may_write = [leads = writer.may_write, weak] { return leads() && !weak.expired(); };
+  std::map<std::string, Remnant> known = RemnantsOf(id);
+  for (auto& [uid, one] : known) one.is_left_for_successor |= waits.contains(uid);
+  std::vector<ResourcePtr> resources = generated_.resources();
+  std::erase_if(resources, [&](const ResourcePtr& one) { return waits.contains(one->name()); });
+  jobs_.Run(
+      [id, record, writer, known, resources, view = env_.view](Environment& env) {
+        return DeleteWithRule(writer, *view, id, record, resources, known, env.grace() != 0);
+      },
+      [this, id, done, weak, waits](const base::Result<bool>& deleted) {
+        if (weak.expired()) return done({});
+        if (deleted.value_or(false) && !waits.empty()) {
+          Removal& removal = *removals_.at(id);
+          removal.left_out = waits;
+          removal.errors = removal.attempts = 0;
+          return done({true});
+        }
+        if (!deleted.ok()) {
+          const bool is_lasting = NoteFailure(id, deleted.error());
+          if (!is_lasting || deleted.error().code != base::ErrorCode::kNotFound)
+            return done({true, is_lasting ? kSlowRemovalRetry : 0});
+          env_.Fail(Controller::kGenerate,
+                    "the downstreams of the removed rule " + id + " are kept", deleted.error());
+        }
+        if (records_.contains(id)) records_.at(id).lists_objects = deleted.ok();
+        End(id, /*is_gone=*/deleted.value_or(true));
+        callbacks_.changed();
+        done({});
+      });
+}
+
+bool RemovedRules::NoteFailure(const std::string& id, const base::Error& error) {
+  Removal& removal = *removals_.at(id);
+  if (std::exchange(removal.problem, error.message) != error.message)
+    env_.Fail(Controller::kGenerate, "the removed rule " + id, error);
+  removal.left_out.clear();
+  ++removal.errors;
+  if (IsTransient(error)) return false;
+  removal.is_busy = ++removal.attempts < Failures::kQuickAttempts;
+  return !removal.is_busy;
+}
+
+void RemovedRules::NoteVersions() {
+  std::set<std::string> kinds;
+  for (const auto& item : records_) {
+    const std::string kind = PolicyKey::OfRule(item.first).kind;
+    if (!item.second.deletes || item.second.api_version.empty() || !kinds.insert(kind).second)
+      continue;
+    jobs_.Run(
+        [item](Environment& env) {
+          return CurrentVersion(env.client, item.first, item.second).value_or(0);
+        },
+        [this, kind](std::int64_t version) {
+          auto& versions = policy_versions_[kind];
+          if (version != 0) versions = {versions[1] != 0 ? versions[1] : version, version};
+        });
+  }
+}
+
+std::size_t RemovedRules::busy() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(removals_, [](const auto& item) { return item.second->is_busy; }));
+}
+
+// Without a permission, the objects themselves may not be known.
+void RemovedRules::ListFailure(const std::string& id, const Removal& removal, Backlog& out) const {
+  const RuleRecord& record = records_.at(id);
+  const Waits unlisted = removal.since && record.deletes ? generated_.ProblemsOf(record) : Waits();
+  if (unlisted.empty() && removal.errors < Failures::kQuickAttempts) return;
+  ListFailureOfRule(id,
+                    "the rule was removed, and its objects remain: " +
+                        (unlisted.empty() ? removal.problem : unlisted.begin()->second),
+                    out);
+}
+
+void RemovedRules::List(Backlog& out) const {
+  for (const auto& [id, record] : records_) {
+    if (!record.lists_objects) continue;
+    for (const Hold& kept : LeftoversOf(id, record)) {
+      if (held_.Has(id, kept.object.ref)) continue;
+      if (kept.decision.action == Action::kHoldDeletion) {
+        out.Add(BacklogState::kHeld, id, kept.object.ref, DetailOf(kept), CommandFor(kept));
+      } else if (kept.object.is_applied) {
+        ListApplied(id, kept.object.ref, out);
+      } else {
+        ListLeftover(id, record, kept.object.ref, out);
+      }
+    }
+  }
+  for (const auto& item : removals_) {
+    const Removal& removal = *item.second;
+    const auto record = records_.find(item.first);
+    if (record != records_.end()) ListFailure(item.first, removal, out);
+    if (!removal.since || record == records_.end()) continue;
+    const std::string detail =
+        std::string(Explain(Reason::kRuleRemoved)) + "; " +
+        (removal.problem.empty() ? "it is deleted after " + removal.end : removal.problem);
+    for (const auto& [uid, one] : RemnantsOf(item.first)) {
+      const Hold fate{one, FateOfRemnant(item.first, record->second, one, *env_.view)};
+      const bool is_due = fate.decision.action == Action::kDelete;
+      if (is_due && one.is_applied) {
+        ListApplied(item.first, one.ref, out);
+      } else if (is_due && one.is_left_for_successor) {
+        ListLeftover(item.first, record->second, one.ref, out);
+      } else if (is_due) {
+        out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
+      }
+      if (fate.decision.action == Action::kHoldDeletion && !held_.Has(item.first, one.ref))
+        out.Add(BacklogState::kHeld, item.first, one.ref, DetailOf(fate), CommandFor(fate));
+    }
+  }
+}
+
+}  // namespace portcullis::background

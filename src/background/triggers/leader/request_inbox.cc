@@ -1,0 +1,310 @@
+#include "background/triggers/leader/request_inbox.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "background/triggers/journal/recorded_request.h"
+#include "background/triggers/run/recorded_update.h"
+#include "background/triggers/run/rule_life.h"
+#include "engine/review.h"
+#include "json/json.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+struct Record {
+  Value entry;
+  match::AdmissionRequest request;
+};
+
+base::Result<Record> ParseRecord(const std::string& text, base::Arena& arena) {
+  PC_ASSIGN(const Value entry, ParseEntry(text, arena));
+  PC_ASSIGN(const match::AdmissionRequest request, engine::ReadRequest(MapAt(entry, "request")));
+  return Record{entry, request};
+}
+
+using Records = std::map<std::string, base::Result<Record>>;  // by key
+
+// The earliest known version of the object after an update. `stored`, the current one, may show
+// what a later request has changed.
+Value VersionAfter(const match::AdmissionRequest& request, const Records& records, Value stored) {
+  for (const auto& [key, other] : records) {
+    if (other.ok() && StartsBetween(other->request, request, stored))
+      stored = other->request.old_object;
+  }
+  return stored;
+}
+
+// Like FateOf, with what the other requests for the object show.
+base::Result<Fate> FateAmong(const Records& records, ClusterClient& client, const PolicyView& view,
+                             const match::AdmissionRequest& request, std::int64_t time,
+                             const ObjectRef& ref, const Value& stored) {
+  const Value after = VersionAfter(request, records, stored);
+  PC_ASSIGN(const Fate fate, FateOf(client, view, request, time, ref, after));
+  if (fate != Fate::kStored) return fate;
+  for (const auto& [key, other] : records) {
+    if (!other.ok() || !ChangesMore(other->request, request)) continue;
+    PC_ASSIGN(const Fate of_other, FateOf(client, view, other->request, time, ref, after));
+    // Either may be the stored one: a request that was not recorded may have made the rest.
+    if (of_other == Fate::kStored) return FateByOwnPolicies(client, view, request);
+  }
+  return fate;
+}
+
+// Equal for requests of which at most one can have been stored. That is taken to be the last.
+std::string RivalKey(const match::AdmissionRequest& request) {
+  if (request.operation == match::Operation::kUpdate)
+    return std::string(MetadataField(request.old_object, "resourceVersion")) + "/" +
+           std::to_string(ContentHash(request.object) +
+                          HashOf(FieldAt(request.object, {"status"})));
+  if (request.operation == match::Operation::kDelete)
+    return std::string(MetadataField(request.old_object, "uid")) + "/delete";
+  if (request.sub_resource == "eviction") return "eviction";
+  const std::string_view uid = MetadataField(request.object, "uid");
+  return std::string(uid.empty() ? request.uid : uid).append(request.sub_resource);
+}
+
+// Cleanup deletes with the same account, but `skipBackgroundRequests` does not cover that.
+// Writer::Delete gives this form only to the deletions of rules.
+bool MayBeDeletionByRule(const match::AdmissionRequest& request) {
+  return !FieldAt(request.options, {"preconditions", "resourceVersion"}).is_null() &&
+         request.options.StringAt("propagationPolicy") == "Background" &&
+         LabelsOf(request.old_object).Find(kPolicyNameLabel) != nullptr;
+}
+
+base::Result<bool> IsOwnRequest(Environment& env, const match::AdmissionRequest& request) {
+  const std::string_view user = request.user_info.StringAt("username");
+  const bool may_be = request.operation == match::Operation::kDelete
+                          ? MayBeDeletionByRule(request)
+                          : request.options.StringAt("fieldManager") == kFieldManager;
+  if (!may_be) return false;
+  base::Arena arena;
+  const kube::ApiAnswer self =
+      env.client.Call({.target = "/apis/authentication.k8s.io/v1/selfsubjectreviews",
+                       .method = "POST",
+                       .body = "{}"},
+                      arena);
+  if (self.is_absent()) return true;  // Kubernetes 1.27
+  if (!self.ok()) return ErrorOf("identify the service account", self);
+  return FieldAt(self.object, {"status", "userInfo"}).StringAt("username") == user;
+}
+
+// A removed rule may have come back, so only the API server can tell that it is gone.
+bool IsLoadedOrGone(ClusterClient& client, const PolicyView& view, const RemovedRuleSet& removed,
+                    const std::string& id) {
+  return std::ranges::count(view.catalog->rules(), id, &TriggerRule::id) != 0 ||
+         (removed.contains(id) && IsGoneNow(client, id, removed.at(id)));
+}
+
+}  // namespace
+
+RequestInbox::RequestInbox(Environment& env, JournalGuard& guard,
+                           const std::shared_ptr<const RemovedRuleSet>& removed_rules,
+                           Handler handler)
+    : env_(env),
+      removed_rules_(removed_rules),
+      handler_(std::move(handler)),
+      journal_(env),
+      jobs_(env),
+      queue_(env.loop(), 2, [] { return true; }, std::bind_front(&RequestInbox::Reconcile, this)) {
+  guard.Follow([this](std::size_t shard, const JournalGuard::Entries& now,
+                      const JournalGuard::Entries* before) {
+    constexpr std::uint64_t kUntilStored = 20;
+    if (std::ranges::count(kRequestShards, shard) == 0) return;
+    bytes_[shard] = 0;
+    for (const auto& [key, packed] : now) {
+      bytes_[shard] += packed.size() / 4 * 3;
+      if (before == nullptr || !before->contains(key))
+        queue_.Hurry(std::to_string(shard) + key.substr(0, key.find('.')), kUntilStored);
+    }
+  });
+}
+
+double RequestInbox::usage() const {
+  std::size_t most = 0;
+  for (const auto& [shard, bytes] : bytes_) most = std::max(most, bytes);
+  return static_cast<double>(most) / static_cast<double>(kJournalShardBytes);
+}
+
+base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
+                                      const RemovedRuleSet& removed_rules,
+                                      const std::string& object,
+                                      const std::set<std::string>& done_before, Batch& batch) {
+  PC_ASSIGN(const auto entries, ReadJournal(env.client, env, batch.shard, object));
+  base::Arena arena;
+  Records records;
+  for (const auto& [key, text] : entries) {
+    if (done_before.contains(key)) {
+      batch.decided.push_back(key);
+    } else {
+      records.emplace(key, ParseRecord(text, arena));
+    }
+  }
+  std::map<std::string, Value> stored;  // by path, read once for all entries
+  const auto fate_of = [&](const match::AdmissionRequest& request, std::int64_t time,
+                           const ObjectRef& ref) -> base::Result<Fate> {
+    if (ref.resource->is_stored && ref.is_valid() && !stored.contains(ref.Path())) {
+      PC_ASSIGN(stored[ref.Path()], env.client.Get(ref.Path(), arena));
+    }
+    return FateAmong(records, env.client, view, request, time, ref, stored[ref.Path()]);
+  };
+  std::set<std::string> handled;
+  std::vector<std::pair<const match::AdmissionRequest*, Value>> compared;  // with that version
+  for (auto item = records.rbegin(); item != records.rend(); ++item) {
+    const base::Result<Record>& record = item->second;
+    if (!record.ok()) {
+      env.Fail(Controller::kGenerate,
+               "the key " + item->first + " of " + JournalName(env, batch.shard), record.error());
+      continue;
+    }
+    const match::AdmissionRequest& request = record->request;
+    const std::int64_t time = IntegerAt(record->entry, {"time"});
+    const auto rules = doc::Items(record->entry, "rules");
+    // The replica that recorded it may have newer policies and CRDs.
+    const bool knows_rules = std::ranges::all_of(rules, [&](const Value& id) {
+      return id.is_string() &&
+             IsLoadedOrGone(env.client, view, removed_rules, std::string(id.as_string()));
+    });
+    const auto named = std::make_shared<ApiResource>(
+        ApiResource{std::string(request.resource.group), std::string(request.resource.version),
+                    std::string(request.resource.resource), std::string(request.kind.kind)});
+    const ResourcePtr served = env.client.resources()->Served(*named);
+    ObjectRef ref{served == nullptr ? named : served, {}, std::string(request.name)};
+    if (served == nullptr || served->namespaced) ref.ns = request.ns;
+    const bool is_recent = MayBeUnderWay(time, NowSeconds());
+    base::Result<Fate> fate = Fate::kUndecided;
+    if (served != nullptr && (knows_rules || !is_recent)) {
+      fate = fate_of(request, time, ref);
+      if (!fate.ok() && IsTransient(fate.error())) return fate.error();
+    } else if (!is_recent) {
+      // An aggregated API is missing from discovery while its server is down.
+      fate = base::Error(base::ErrorCode::kNotFound, "its resource is not served");
+    }
+    const Disposal disposal =
+        DisposalOf(fate.ok() ? std::optional(*fate) : std::nullopt, time, NowSeconds());
+    if (disposal == Disposal::kWait) {
+      if (!std::exchange(batch.waits, true) && !fate.ok())
+        env.Fail(Controller::kGenerate, ref.Describe(), fate.error());
+      continue;
+    }
+    if (disposal == Disposal::kLose) {
+      env.Fail(Controller::kGenerate, "a dropped request for " + ref.Describe(), fate.error());
+      ++env.counters(Controller::kGenerate).dropped;
+    }
+    if (disposal == Disposal::kDiscard && *fate == Fate::kUndecided && !rules.empty() &&
+        request.operation == match::Operation::kCreate) {
+      env.log.Write(telemetry::Level::kInfo,
+                    "a recorded request does not run: it was rejected, or its object is gone again",
+                    {{"object", ref.Describe()}});
+    }
+    batch.decided.push_back(item->first);
+    if (disposal != Disposal::kHandle) continue;
+    const Value after = VersionAfter(request, records, stored[ref.Path()]);
+    compared.emplace_back(&request, after);
+    for (const Value& id : doc::Items(record->entry, "excludedFrom")) {
+      if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
+    }
+    PC_ASSIGN(const bool is_own, IsOwnRequest(env, request));
+    // The stored object may be a later one of that name, so it is the last resort.
+    Value trigger = request.object.is_null() ? request.old_object : request.object;
+    if (!request.sub_resource.empty())
+      trigger = MetadataField(request.old_object, "uid").empty() ? stored[ref.Path()]
+                                                                 : request.old_object;
+    for (auto id = rules.rbegin(); id != rules.rend(); ++id) {
+      if (!id->is_string() || !handled.insert(RivalKey(request).append(id->as_string())).second)
+        continue;
+      const Value recorded = MapAt(record->entry, "request");
+      const auto rule = std::ranges::find(view.catalog->rules(), id->as_string(), &TriggerRule::id);
+      std::string seen = json::ToString(recorded);
+      if (rule != view.catalog->rules().end()) {
+        PC_ASSIGN(seen, RequestAsSeenBy(*rule, env.client, recorded, ref, after));
+      }
+      batch.accepted.push_front({ref, std::string(MetadataField(trigger, "uid")),
+                                 std::string(id->as_string()), std::move(seen), is_own,
+                                 IsUpdateOfObject(request)});
+    }
+  }
+  if (batch.accepted.empty()) return {};
+  // What looks stored may be the work of a request that was recorded since.
+  PC_ASSIGN(const auto now, ReadJournal(env.client, env, batch.shard, object));
+  for (const auto& [key, text] : now) {
+    if (entries.contains(key)) continue;
+    const base::Result<Record> late = ParseRecord(text, arena);
+    if (!late.ok()) continue;
+    const auto rival = handled.lower_bound(RivalKey(late->request));
+    const bool shows_more = std::ranges::any_of(compared, [&](const auto& one) {
+      return StartsBetween(late->request, *one.first, one.second) ||
+             ChangesMore(late->request, *one.first);
+    });
+    if (shows_more || (rival != handled.end() && rival->starts_with(RivalKey(late->request))))
+      batch = {batch.shard, {}, {}, true};
+  }
+  return {};
+}
+
+void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueue::Done& done) {
+  if (const auto open = open_.find(key); open != open_.end())
+    return open->second->accepted.empty() ? Remove(key, done) : done({});
+  const std::string object = key.substr(1);
+  std::set<std::string> done_before;
+  for (auto at = removed_.lower_bound(object); at != removed_.end() && at->starts_with(object);
+       ++at)
+    done_before.insert(*at);
+  jobs_.Run(
+      [key, object, done_before, view = env_.view, removed = removed_rules_](Environment& env) {
+        auto batch = std::make_shared<Batch>();
+        batch->shard = static_cast<std::size_t>(key.front() - '0');
+        if (const base::Result<void> read = Read(env, *view, *removed, object, done_before, *batch);
+            !read.ok()) {
+          env.Fail(Controller::kGenerate, "a recorded request", read.error());
+          *batch = {batch->shard, {}, {}, true};
+        }
+        return batch;
+      },
+      [this, key, done](const std::shared_ptr<Batch>& batch) {
+        if (batch->decided.empty() || is_stopped_) return done({batch->waits});
+        open_[key] = batch;
+        done({});
+        Handle(key);
+      });
+}
+
+void RequestInbox::Handle(const std::string& key) {
+  const std::shared_ptr<Batch> batch = open_.at(key);
+  if (batch->accepted.empty()) return queue_.Add(key);
+  handler_(AcceptedRequest(batch->accepted.front()), [this, key, batch] {
+    batch->accepted.pop_front();
+    Handle(key);
+  });
+}
+
+void RequestInbox::Remember(const std::string& entry) {
+  constexpr std::size_t kMostRemembered = 1000;
+  if (!removed_.insert(entry).second) return;
+  removed_in_order_.push_back(entry);
+  if (removed_in_order_.size() <= kMostRemembered) return;
+  removed_.erase(removed_in_order_.front());
+  removed_in_order_.pop_front();
+}
+
+void RequestInbox::Remove(const std::string& key, const controllers::WorkQueue::Done& done) {
+  const std::shared_ptr<Batch> batch = open_.at(key);
+  const auto left = std::make_shared<std::size_t>(batch->decided.size());
+  for (const std::string& entry : std::exchange(batch->decided, {})) {
+    Remember(entry);
+    journal_.Set(batch->shard, entry, {}, [this, key, done, batch, left, entry](bool is_removed) {
+      if (!is_removed) batch->decided.push_back(entry);
+      if (--*left != 0) return;
+      if (batch->decided.empty()) open_.erase(key);
+      queue_.Add(key);  // for entries that have arrived meanwhile
+      done({!batch->decided.empty()});
+    });
+  }
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,137 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_CONTROLLER_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_CONTROLLER_H_
+
+// Decides which generate and mutate-existing rule must look at which trigger, on the leader
+// (docs/controller-internals.md). Thread of the loop only.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "background/triggers/leader/backlog_publisher.h"
+#include "background/triggers/leader/paused_pairing.h"
+#include "background/triggers/leader/removed_rules.h"
+#include "background/triggers/leader/request_inbox.h"
+#include "background/triggers/leader/trigger_queue.h"
+#include "background/triggers/leader/unattended_objects.h"
+#include "background/triggers/leader/update_requests.h"
+#include "background/triggers/model/checkpoint.h"
+#include "background/triggers/model/kyverno_prediction.h"
+
+namespace portcullis::background {
+
+class TriggerController {
+ public:
+  // Both are borrowed.
+  TriggerController(Environment& env, ReportQueue& reports);
+  ~TriggerController() { env_.journal_usage = 0; }
+  TriggerController(const TriggerController&) = delete;
+  TriggerController& operator=(const TriggerController&) = delete;
+
+  // Must be called whenever the catalog of the environment's view has changed.
+  void Update();
+  void Resync();
+  // Environment::paused has changed.
+  void OnPauseToggled();
+  void RetryFailed();
+  // Starts no more work. True once the checkpoint says what has been done.
+  bool Drain();
+  // Whether the deletion of a trigger would leave its objects held, because the leader has just
+  // started. That ends after half a minute at the latest.
+  bool WouldMissDeletions() const;
+  std::size_t queued() const;
+
+ private:
+  struct RuleState : ActiveRule {
+    std::int64_t digest = 0;          // of the version that `written` belongs to; 0: not known yet
+    std::int64_t content_digest = 0;  // the same
+    std::uint64_t exceptions_digest = 0;
+    bool is_new = false;             // existing triggers have not seen this version
+    bool is_redefined = false;       // but they have seen another
+    bool keeps_values = false;       // and that differs only in settings, so random values stay
+    bool has_sought_lost = false;    // FindLostTriggers has queued its work
+    std::set<std::string> swept;     // paths whose existing objects this version has seen
+    std::set<std::string> followed;  // paths whose changes reach the rule
+  };
+
+  static bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
+    return rule.policy->info->ns.empty() || rule.policy->info->ns == object.ns;
+  }
+
+  KyvernoPrediction prediction() const { return KyvernoPrediction(*env_.view); }
+
+  void Load();
+  void ReconcileRule(const std::string& id, const controllers::WorkQueue::Done& done);
+  void OnKeptLoaded(const std::vector<KeptTrigger>& all);
+  // Lets the rule look at the triggers that have downstreams of removed rules.
+  void OfferInheritance(const std::shared_ptr<RuleState>& state);
+  RemovedRules::Obstacles ObstaclesToDeletion(const std::string& id, bool is_overdue) const;
+  // The UIDs of the triggers for which rules that have ended have left clones of its kinds.
+  std::set<std::string> TriggersWithOldClones(const TriggerRule& rule);
+  void SweepNew();
+  void NoteRecording(RuleState& state);
+  void ReplaceLostMarks(RuleState& state);
+  void MarkAppliedInAbsence(const std::string& id);
+  void NoteTarget(const TriggerRule& rule);
+  void WarnOfUndoneEdits(const RuleState& state);
+  void Sweep(const std::shared_ptr<RuleState>& state, const std::string& path, bool is_resync);
+  void FindLostTriggers(const std::shared_ptr<RuleState>& state);
+  void OnTrigger(const TriggerWatches::Change& change);
+  void OnGenerated(const Owner& owner, Cause cause, const Downstream* former);
+  void OnMoved(const Owner& from, const Owner& to, const std::string& uid);
+  void OnRequest(const AcceptedRequest& request, std::function<void()> done);
+  void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
+  void NoteProgress();
+  // Lets a rule delete again once the journal holds each deletion that was due at the switch.
+  void NoteEndOfPrediction();
+  // `paths` are those whose mark in the checkpoint has just been set.
+  void NoteRecentTriggers(const std::set<std::string>& paths);
+  Checkpoint StorableCheckpoint() const;
+  void Save();
+  void Publish();
+  void Tidy();
+
+  Environment& env_;
+  ReportQueue& reports_;
+  JournalWriter journal_;
+  JournalGuard guard_{env_};
+  Checkpoint checkpoint_;
+  Checkpoint saved_;
+  bool is_saving_ = false;
+  bool has_searched_ = false;
+  bool has_had_rules_ = false;                               // from now on, it sees each rule go
+  unsigned lives_ = 0;                                       // the last ActiveRule::life
+  std::map<std::string, std::shared_ptr<RuleState>> rules_;  // by RuleId
+  // By KeptTrigger::Key. The last leader may have stopped before it took them out of the inbox.
+  std::set<std::string> inherited_requests_;
+  const std::uint64_t began_;
+  const std::int64_t began_seconds_ = NowSeconds();
+  TriggerStates states_;
+  TriggerWatches triggers_;
+  GeneratedObjects generated_;
+  PausedPairing pairing_{env_, triggers_, generated_};
+  HeldObjects held_{env_, states_, checkpoint_.rules};
+  RemovedRules removed_;
+  GracePeriods grace_periods_;
+  // These exist once the journal is loaded.
+  std::optional<SyncStateStore> store_;
+  std::optional<KeptTriggers> kept_;
+  std::optional<BacklogPublisher> publisher_;
+  std::optional<TriggerQueue> queue_;
+  std::optional<UnattendedObjects> unattended_;
+  std::optional<RequestInbox> inbox_;  // after `kept_`, which has the older requests
+  std::optional<UpdateRequests> update_requests_;
+  net::Timer load_, save_, publish_, tidy_;
+  Jobs jobs_;
+  controllers::WorkQueue lifecycle_;  // rules that have come or changed
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_CONTROLLER_H_

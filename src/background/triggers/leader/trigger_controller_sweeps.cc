@@ -1,0 +1,253 @@
+// The passes of TriggerController over all triggers of a rule: when the rule is new to this leader
+// or has been edited, at each resync, and when a user asks for a retry.
+
+#include <algorithm>
+#include <cstddef>
+#include <string_view>
+#include <utility>
+
+#include "background/triggers/leader/trigger_controller.h"
+
+namespace portcullis::background {
+namespace {
+
+// Seconds by which an object's timestamps can precede its being stored.
+constexpr std::int64_t kAdmissionSlack = 35;
+
+// Of kCreated and kUpdated, those that the checkpoint has as handled for a recent trigger.
+unsigned HandledChanges(const Checkpoint& checkpoint, const std::string& path,
+                        const Trigger& trigger) {
+  const auto recent = checkpoint.recent.find(path);
+  if (recent == checkpoint.recent.end() || !recent->second.contains(trigger.uid)) return 0;
+  return recent->second.at(trigger.uid) == trigger.content ? kCreated | kUpdated
+                                                           : unsigned{kCreated};
+}
+
+}  // namespace
+
+void TriggerController::SweepNew() {
+  removed_.MarkApplied(*store_);
+  for (const auto& [id, state] : rules_) {
+    if (state->digest != state->rule->digest ||
+        (state->rule->synchronizes && !generated_.is_synced()))
+      continue;
+    ReplaceLostMarks(*state);
+    if (state->swept.size() == state->resources.size()) continue;
+    NoteTarget(*state->rule);
+    if (state->rule->synchronizes && state->is_new && !state->is_redefined &&
+        state->followed.empty())
+      MarkAppliedInAbsence(id);
+    for (const auto& [path, resource] : state->resources) {
+      if (!triggers_.IsSynced(path) || !state->swept.insert(path).second) continue;
+      if (state->followed.empty()) {
+        WarnOfUndoneEdits(*state);
+        if (prediction().LosesAtStart(*state->rule)) generated_.Doubt(id);
+      }
+      FindLostTriggers(state);
+      Sweep(state, path, /*is_resync=*/false);
+      state->followed.insert(path);
+      OfferInheritance(state);
+    }
+  }
+}
+
+// Any of the rule's triggers may be behind. A run that finds no difference removes the mark.
+void TriggerController::ReplaceLostMarks(RuleState& state) {
+  const std::string& id = state.id;
+  RuleRecord& record = checkpoint_.rules[id];
+  if (!record.lacks_marks) return;
+  // A resource that could not be listed may have more of its objects.
+  record.lacks_marks = state.rule->synchronizes && !generated_.IsCompleteFor(*state.rule);
+  if (record.lacks_marks) state.is_compared = false;
+  for (const std::string& uid : generated_.TriggersOf(id)) {
+    if (!state.swept.empty() &&
+        std::ranges::all_of(states_.Of({id, uid}).objects, &Downstream::is_confirmed))
+      continue;
+    SyncMarks marks = states_.Of({id, uid}).marks;
+    marks.is_behind = marks.needs_comparison = true;
+    store_->SetMarks({id, uid}, std::move(marks));
+  }
+}
+
+// The rule may have gone and come back without a leader. A new trigger must not take over what
+// somebody has applied in that time.
+void TriggerController::MarkAppliedInAbsence(const std::string& id) {
+  generated_.ForEach(id, [this](const Owner& owner, const Downstream& object) {
+    if (object.has_new_manifest) store_->MarkApplied(owner, object.uid);
+  });
+}
+
+void TriggerController::NoteTarget(const TriggerRule& rule) {
+  RuleRecord& record = checkpoint_.rules[rule.id];
+  const bool are_lost = prediction().LosesAtEdit(rule, record);
+  record.target_digest = rule.target_digest;
+  if (!are_lost) return;
+  generated_.ForEach(rule.id, [this](const Owner& owner, const Downstream& object) {
+    SyncMarks marks = states_.Of(owner).marks;
+    marks.doubtful.insert(object.uid);
+    store_->SetMarks(owner, std::move(marks));
+  });
+}
+
+void TriggerController::WarnOfUndoneEdits(const RuleState& state) {
+  const TriggerRule& rule = *state.rule;
+  const auto has_doubts = [](const auto& item) { return !item.second.marks.doubtful.empty(); };
+  const std::string_view when = prediction().WhenEditsWereKept(
+      rule, std::ranges::any_of(states_.OfRule(rule.id), has_doubts));
+  if (when.empty()) return;
+  env_.log.Write(state.is_compared ? telemetry::Level::kInfo : telemetry::Level::kWarning,
+                 "edits of this rule's objects are undone, also where Kyverno and Portcullis 0.1 "
+                 "kept them",
+                 {{"policy", rule.policy->Describe()}, {"rule", rule.name}, {"keptWhen", when}});
+}
+
+void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state) {
+  const auto has_answered = [&](const auto& item) {
+    return state->swept.contains(item.first) || triggers_.CannotList(item.first);
+  };
+  if (!state->rule->synchronizes || state->rule->MatchesEvents() || state->swept.empty() ||
+      !std::ranges::all_of(state->resources, has_answered))
+    return;
+  state->has_sought_lost = true;
+  auto lost = std::make_shared<std::set<std::string>>();
+  for (const std::string& uid : generated_.TriggersOf(state->id)) {
+    if (uid.empty() || triggers_.Find(uid) != nullptr) continue;
+    lost->insert(uid);
+    queue_->Add(uid, {}, {state, kResync});
+  }
+  // Some may be of a kind that cannot be listed. The queued work finds that out.
+  state->lost_triggers =
+      lost->empty() || state->swept.size() != state->resources.size() ? nullptr : lost;
+}
+
+void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std::string& path,
+                              bool is_resync) {
+  const TriggerRule& rule = *state->rule;
+  state->is_sweep_done = false;
+  // The changes that the rule has not seen are those after the checkpoint, or after it was written.
+  const Moment* mark = checkpoint_.HandledUpTo(*state->resources.at(path));
+  const bool is_followed = state->followed.contains(path);
+  const bool resumes = !is_followed && mark != nullptr && checkpoint_.rules[state->id].digest != 0;
+  const Moment floor =
+      std::max({is_followed ? state->written : state->since, Moment{checkpoint_.start, 0},
+                Moment{resumes ? mark->seconds - kAdmissionSlack : 0, 0}});
+  const bool on_existing =
+      rule.on_existing && !rule.synchronizes && (is_resync ? !rule.generates : state->is_new);
+  const std::set<std::string> with_old_clones = TriggersWithOldClones(rule);
+  triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
+    if (!IsInScope(rule, ref)) return;
+    TriggerQueue::Item item{state};
+    // The last leader may have handled the change before it held an object.
+    const TriggerState& known = states_.Of({state->id, trigger.uid});
+    const bool may_end_hold = resumes && known.marks.is_behind;
+    if (!is_resync && !may_end_hold && (!resumes || trigger.created.version > mark->version))
+      item.causes = ChangesSince(trigger, rule, floor);
+    if (resumes && !rule.synchronizes) item.causes &= ~HandledChanges(checkpoint_, path, trigger);
+    if (item.causes != 0)
+      item.event = {std::max(floor.seconds, trigger.created.seconds), trigger.created.version};
+    if (on_existing) item.causes |= kExisting;
+    if (rule.synchronizes) {
+      const bool has_applied = known.has_applied();
+      if (has_applied) item.causes &= ~kCreated;  // an earlier leader has seen it
+      if (has_applied || state->lost_triggers != nullptr || with_old_clones.contains(trigger.uid) ||
+          StandingCauses(trigger, rule, state->since) != 0)
+        item.causes |=
+            state->is_redefined && !state->keeps_values && !is_resync ? kRuleChanged : kResync;
+      if (item.causes != 0 && state->is_new && !state->is_redefined && !is_resync)
+        item.causes |= kIntroduced;
+    }
+    item.is_sweep = !is_resync;
+    if (item.causes != 0) queue_->Add(trigger.uid, ref, std::move(item));
+  });
+}
+
+void TriggerController::NoteRecentTriggers(const std::set<std::string>& paths) {
+  constexpr std::size_t kMaxRecent = 1000;  // of all paths; further triggers may run twice
+  std::set<std::string> needed;
+  for (const auto& [id, state] : rules_) {
+    if (!state->rule->synchronizes && state->rule->follows_watch())
+      needed.insert(state->followed.begin(), state->followed.end());
+  }
+  std::map<std::string, unsigned> unfinished;  // causes, by ObjectRef::Key
+  queue_->ForEach([&](const ObjectRef& ref, const TriggerQueue::Item& item) {
+    if (item.event != Moment() && item.rule->rule != nullptr && !item.rule->rule->synchronizes &&
+        (item.is_kept == nullptr || !*item.is_kept))
+      unfinished[ref.Key()] |= item.causes;
+  });
+  for (const std::string& path : paths) {
+    checkpoint_.recent.erase(path);
+    if (!needed.contains(path)) continue;
+    const std::int64_t since = checkpoint_.handled.at(path).seconds - kAdmissionSlack;
+    std::size_t room = kMaxRecent / needed.size();
+    triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
+      if (room == 0 || std::max(trigger.created.seconds, trigger.written.by_anyone) < since) return;
+      const auto work = unfinished.find(ref.Key());
+      const unsigned causes = work == unfinished.end() ? 0 : work->second;
+      if ((causes & kCreated) != 0) return;
+      checkpoint_.recent[path][trigger.uid] = (causes & kUpdated) != 0 ? 0 : trigger.content;
+      --room;
+    });
+  }
+}
+
+bool TriggerController::WouldMissDeletions() const {
+  constexpr std::uint64_t kLongestStart = 30'000;
+  if (!prediction().NeedsEvidence() || uv_now(env_.loop()) - began_ > kLongestStart) return false;
+  return !queue_ || std::ranges::any_of(rules_, [](const auto& item) {
+    return item.second->rule->synchronizes &&
+           item.second->followed.size() != item.second->resources.size();
+  });
+}
+
+void TriggerController::NoteEndOfPrediction() {
+  if (std::ranges::none_of(rules_,
+                           [](const auto& item) { return item.second->holds_due_deletions; }))
+    return;
+  std::set<const ActiveRule*> unfinished;
+  queue_->ForEach([&](const ObjectRef&, const TriggerQueue::Item& item) {
+    if (item.failures.attempts == 0 || item.failures.outages != 0)
+      unfinished.insert(item.rule.get());
+  });
+  for (const auto& [id, state] : rules_) {
+    if (!state->holds_due_deletions || state->digest == 0 ||
+        state->swept.size() != state->resources.size() ||
+        (state->rule->synchronizes && !generated_.IsCompleteFor(*state->rule)) ||
+        unfinished.contains(state.get()) || store_->HasUnsavedMarks(id))
+      continue;
+    state->holds_due_deletions = checkpoint_.rules[id].was_predicted = false;
+    save_.StartWithin(0);
+  }
+}
+
+void TriggerController::RetryFailed() {
+  if (!queue_) return;
+  queue_->RetryFailed();
+  removed_.RetryFailed();
+  // An object that is held may have been released.
+  for (const Owner& owner : held_.owners()) {
+    const auto state = rules_.find(owner.rule);
+    if (state != rules_.end() && triggers_.Find(owner.trigger_uid) != nullptr)
+      queue_->Add(owner.trigger_uid, {},
+                  {state->second,
+                   state->second->rule->synchronizes ? unsigned{kResync} : kResync | kExisting});
+  }
+  // A new leader knows which targets are held, but not for which triggers.
+  for (const auto& [id, record] : checkpoint_.rules) {
+    if (!rules_.contains(id) || (record.held_targets.empty() && record.holds_targets_until == 0))
+      continue;
+    for (const std::string& path : rules_.at(id)->swept)
+      Sweep(rules_.at(id), path, /*is_resync=*/true);
+  }
+  if (update_requests_) update_requests_->Reconsider();
+}
+
+void TriggerController::Resync() {
+  if (has_searched_) generated_.Search();
+  if (queued() == 0) held_.OnResync();
+  for (const auto& [id, state] : rules_) {
+    FindLostTriggers(state);
+    for (const std::string& path : state->swept) Sweep(state, path, /*is_resync=*/true);
+  }
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,586 @@
+#include "background/triggers/leader/trigger_queue.h"
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <optional>
+#include <tuple>
+#include <utility>
+
+#include "background/kyverno_metrics.h"
+#include "background/triggers/journal/recorded_request.h"
+#include "background/triggers/leader/outcome_reports.h"
+#include "background/triggers/run/trigger_presence.h"
+
+namespace portcullis::background {
+namespace {
+
+// Milliseconds. A trigger that was replaced has another UID, and gets this long to take its
+// downstreams over.
+constexpr std::uint64_t kLostTriggerDelay = 2000;
+// Another controller may keep changing a downstream, or rules may trigger each other.
+constexpr unsigned kWritesBeforeThrottling = 20;
+constexpr std::uint64_t kThrottle = 3000;
+// A rule with more errors in a minute gets no quick attempts, which would hold up other rules.
+constexpr unsigned kErrorsBeforeCrowding = 600;
+constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
+// Discovery lacks CRDs while an API server starts.
+constexpr std::uint64_t kLongestUnserved = 600'000;
+
+Controller ControllerOf(const TriggerRule& rule) {
+  return rule.generates ? Controller::kGenerate : Controller::kMutateExisting;
+}
+
+std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid) {
+  return PolicyKey::OfRule(rule).Describe() + " for " +
+         (trigger.resource != nullptr ? trigger.Describe() : uid);
+}
+
+// Running tasks share the set, so it is replaced.
+void NoteLostTrigger(const ActiveRule& rule, const std::string& uid) {
+  if (rule.lost_triggers != nullptr && rule.lost_triggers->contains(uid)) return;
+  auto lost = std::make_shared<std::set<std::string>>();
+  if (rule.lost_triggers != nullptr) *lost = *rule.lost_triggers;
+  lost->insert(uid);
+  rule.lost_triggers = std::move(lost);
+}
+
+}  // namespace
+
+void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& trigger,
+                   const std::string& uid, std::string_view why) {
+  env.log.Write(telemetry::Level::kWarning,
+                "an unfinished trigger is discarded, because " + std::string(why),
+                {{"subject", SubjectOf(rule, trigger, uid)}});
+}
+
+// One job: all waiting rules of a trigger.
+struct TriggerQueue::Run {
+  ViewPtr view;
+  std::string uid;
+  ObjectRef trigger;
+  std::uint64_t source_clock = 0;
+  std::vector<RuleTask> tasks;
+  std::vector<ResourcePtr> versions;  // in which each rule reads the trigger; null: any
+  std::vector<RuleOutcome> outcomes;
+  bool has_postponed = false;  // a rule waits for the journal
+
+  void ExecuteAll(Environment& env, Writer writer) {
+    std::atomic<std::uint64_t> writes{0};
+    writer.own = &env.own_writes;
+    writer.writes = &writes;
+    for (std::size_t i = 0; i < tasks.size(); ++i) {
+      const TriggerRule& rule = *tasks[i].rule;
+      // A request must not overtake one that is about to be tried again.
+      const bool waits = i != 0 && tasks[i - 1].rule == &rule && outcomes.back().error &&
+                         IsTransient(*outcomes.back().error);
+      const auto begin = std::chrono::steady_clock::now();
+      base::Result<RuleOutcome> outcome =
+          waits ? base::Result<RuleOutcome>(*outcomes.back().error) : Execute(writer, i);
+      outcomes.push_back(outcome.ok() ? std::move(*outcome) : RuleOutcome());
+      if (!outcome.ok()) {
+        outcomes.back().error = outcome.error();
+        outcomes.back().is_cut_short = true;
+      }
+      env.counters(ControllerOf(rule)).writes += writes;
+      env.policy_metrics.Count(*rule.policy, writes.exchange(0), 0);
+      if (env.kyverno_metrics != nullptr && trigger.resource != nullptr)
+        CountResults(*env.kyverno_metrics, std::chrono::steady_clock::now() - begin);
+    }
+  }
+
+  // Those of the last task.
+  void CountResults(KyvernoMetrics& metrics, std::chrono::nanoseconds time) const {
+    const std::vector<Finding>& findings = outcomes.back().findings;
+    for (const Finding& one : findings)
+      metrics.CountResult(*one.policy, one.rule, one.outcome,
+                          {.kind = trigger.resource->kind, .ns = trigger.ns},
+                          static_cast<std::uint64_t>(time.count()) / findings.size());
+  }
+
+  base::Result<RuleOutcome> Execute(const Writer& writer, std::size_t number) {
+    const RuleTask& task = tasks[number];
+    // Such a rule may leave many downstreams behind, and each search lists all triggers.
+    if (trigger.resource == nullptr && task.rule->with_trigger != Deletes::kAlways &&
+        std::ranges::none_of(task.state.objects, &Downstream::is_paired))
+      return RuleOutcome();
+    for (std::size_t i = 0; trigger.resource == nullptr && i < task.state.objects.size(); ++i) {
+      PC_ASSIGN(const std::optional<ObjectRef> found,
+                LocateTrigger(writer.client, task.state.objects[i], uid));
+      if (found) trigger = *found;
+    }
+    if (trigger.resource == nullptr) return RuleOutcome();
+    ObjectRef ref = trigger;
+    if (versions[number] != nullptr) ref.resource = versions[number];
+    if (!task.request.empty()) return RunRequest(writer, task, ref);
+    base::Arena arena;
+    doc::Value object;
+    if (!ref.name.empty()) {
+      PC_ASSIGN(object, writer.client.Get(ref.Path(), arena));
+    }
+    return RunRule(writer, *view, task, ref, uid,
+                   MetadataField(object, "uid") == uid ? object : doc::Value());
+  }
+
+  base::Result<RuleOutcome> RunRequest(const Writer& writer, const RuleTask& task,
+                                       const ObjectRef& ref) const {
+    PC_ASSIGN(const Presence presence,
+              PresenceOf(writer.client, task.request, ref, uid, task.queued_at));
+    RuleOutcome out;
+    if (presence == Presence::kReplaced) {
+      out.why_discarded = "its object is gone, and its name or namespace is in use again";
+      return out;
+    }
+    out = RunRule(writer, *view, task, ref, uid, {});
+    if (!out.error || !out.why_discarded.empty()) return out;
+    // A target may have gone with the trigger, and later requests would wait for each attempt.
+    const bool may_lack_target =
+        !task.rule->generates && out.error->code == base::ErrorCode::kInvalid;
+    if (task.has_failed || task.is_last_quick_attempt ||
+        (may_lack_target && presence == Presence::kGone))
+      out.why_discarded = WhyRetriesEnd(presence, out.error->code, NowSeconds() - task.queued_at);
+    return out;
+  }
+};
+
+TriggerQueue::TriggerQueue(Environment& env, const Parts& parts)
+    : env_(env),
+      parts_(parts),
+      jobs_(env),
+      queue_(
+          env.loop(), 3, [this] { return !is_stopped_ && !env_.paused; },
+          std::bind_front(&TriggerQueue::Reconcile, this)),
+      retries_(env.loop(), 2, [] { return true; }, std::bind_front(&TriggerQueue::Retry, this)) {}
+
+void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
+  const auto same = std::ranges::find_if(items, [&](const Item& other) {
+    return other.rule == item.rule && other.request == item.request;
+  });
+  if (same == items.end()) return items.push_back(std::move(item));
+  if (item.failures.since && !same->failures.since) {
+    same->failures = item.failures;
+    same->problem = std::move(item.problem);
+  }
+  if (same->kept_key.empty()) same->kept_key = std::move(item.kept_key);
+  if (item.done) {
+    same->done = [first = std::move(same->done), second = std::move(item.done)] {
+      if (first) first();
+      second();
+    };
+  }
+  if (!item.request.empty()) return;  // a crash has left it in both parts of the journal
+  const unsigned unsettled =
+      (same->causes & ~same->settled_causes) | (item.causes & ~item.settled_causes);
+  same->causes |= item.causes;
+  same->settled_causes = same->causes & ~unsettled;
+  same->order = std::max(same->order, item.order);
+  if (!item.last_state.empty()) same->last_state = std::move(item.last_state);
+  // What is kept no longer holds the checkpoint back.
+  for (Item* one : {&*same, &item}) {
+    if (const auto is_kept = std::exchange(one->is_kept, nullptr); is_kept != nullptr && *is_kept) {
+      one->event = {};
+      one->is_sweep = false;
+    }
+  }
+  same->is_sweep = same->is_sweep || item.is_sweep;
+  if (same->event == Moment() ||
+      (item.event != Moment() && item.event.version < same->event.version))
+    same->event = item.event;
+  // A new cause mutates all targets again.
+  if (item.rule->rule != nullptr && !item.rule->rule->generates) return same->objects.clear();
+  for (const Downstream& former : item.objects) {
+    if (std::ranges::count(same->objects, former.uid, &Downstream::uid) == 0)
+      same->objects.push_back(former);
+  }
+}
+
+bool TriggerQueue::Revive(Work& work, const std::function<bool(const Item&)>& which) {
+  const std::size_t before = work.failed.size();
+  for (Item& item : std::exchange(work.failed, {})) {
+    if (!which(item)) {
+      work.failed.push_back(std::move(item));
+      continue;
+    }
+    unkept_bytes_ -= std::exchange(item.unkept_bytes, 0);
+    Merge(work.waiting, std::move(item));
+  }
+  return work.failed.size() != before;
+}
+
+void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, Item item) {
+  Work& work = work_[uid];
+  if (trigger.resource != nullptr) work.trigger = trigger;
+  if (work.trigger.resource == nullptr) parts_.triggers.Find(uid, &work.trigger);
+  const bool has_targets = item.rule->rule != nullptr && !item.rule->rule->generates;
+  if ((has_targets || !item.request.empty()) && item.order == 0) {
+    const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
+        std::chrono::system_clock::now().time_since_epoch());
+    item.order = std::max<std::int64_t>(last_order_ + 1, now.count());
+  }
+  last_order_ = std::max(last_order_, item.order);
+  Revive(work, [&](const Item& failed) {
+    return failed.rule == item.rule && failed.request == item.request;
+  });
+  Merge(work.waiting, std::move(item));
+  KeepRequests(uid, work);
+  Schedule(uid, work);
+}
+
+void TriggerQueue::Schedule(const std::string& uid, const Work& work) {
+  const auto writes = writes_.find(uid);
+  const bool is_throttled = writes != writes_.end() && writes->second > kWritesBeforeThrottling;
+  if (work.trigger.resource == nullptr) return queue_.Hurry(uid, kLostTriggerDelay);
+  if (is_throttled) return queue_.Hurry(uid, kThrottle);
+  // A change of the trigger goes ahead of a resync. A retry relies on coming after what is queued.
+  const auto is_new = [](const Item& item) {
+    return item.event != Moment() || !item.request.empty();
+  };
+  const auto is_retry = [](const Item& item) { return item.failures.since.has_value(); };
+  if (std::ranges::any_of(work.waiting, is_new) && std::ranges::none_of(work.waiting, is_retry))
+    return queue_.Prefer(uid);
+  queue_.Hurry(uid);
+}
+
+void TriggerQueue::RetryFailed() {
+  for (const auto& [uid, work] : work_) RetryFailed(uid);
+}
+
+void TriggerQueue::RetryFailed(const std::string& uid) {
+  if (const auto work = work_.find(uid); work != work_.end() && !work->second.failed.empty())
+    retries_.Hurry(uid);
+}
+
+void TriggerQueue::OnRuleChanged(const std::string& id) {
+  for (auto& [uid, work] : work_) {
+    const auto is_affected = [&](const Item& item) { return item.rule->id == id; };
+    const auto is_gone = [&](const Item& item) { return item.rule->rule == nullptr; };
+    if (Revive(work, is_gone)) Schedule(uid, work);
+    if (std::ranges::any_of(work.failed, is_affected)) retries_.Hurry(uid);
+  }
+}
+
+void TriggerQueue::Retry(const std::string& uid, const controllers::WorkQueue::Done& done) {
+  const auto found = work_.find(uid);
+  if (found == work_.end() || !Revive(found->second, [](const Item&) { return true; }))
+    return done({});
+  found->second.retried = done;
+  Schedule(uid, found->second);
+}
+
+void TriggerQueue::OnPauseToggled() {
+  for (auto& [uid, work] : work_) KeepRequests(uid, work);
+  queue_.Resume();
+}
+
+void TriggerQueue::Stop() {
+  if (!std::exchange(is_stopped_, true)) OnPauseToggled();
+}
+
+void TriggerQueue::ForEach(const std::function<void(const ObjectRef&, const Item&)>& visit) const {
+  for (const auto& [uid, work] : work_) {
+    for (const std::vector<Item>* items : {&work.waiting, &work.running, &work.failed}) {
+      for (const Item& item : *items) visit(work.trigger, item);
+    }
+  }
+}
+
+void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueue::Done& done) {
+  Work& work = work_.at(uid);
+  const std::uint64_t now = uv_now(env_.loop());
+  const Trigger* known = parts_.triggers.Find(uid, &work.trigger);
+  // The trigger that would take its downstreams over may be among those that failed.
+  if (work.trigger.resource == nullptr && now < last_failure_ + 2 * kLostTriggerDelay)
+    return done({true});
+  bool is_unserved = false;
+  if (work.trigger.resource != nullptr) {
+    const ResourcePtr served = env_.client.resources()->Served(*work.trigger.resource);
+    is_unserved = served == nullptr;
+    if (!is_unserved) work.trigger.resource = served;
+  }
+  auto run = std::make_shared<Run>(
+      Run{env_.view, uid, work.trigger, parts_.generated.clock(), {}, {}, {}});
+  std::vector<Item> items = std::exchange(work.waiting, {});
+  // In the order of the policy, and for each rule in that of the requests.
+  std::ranges::stable_sort(items, {}, [](const Item& item) {
+    return std::tuple(item.rule->rule, item.request.empty(), item.order);
+  });
+  for (Item& item : items) {
+    const ActiveRule& active = *item.rule;
+    const bool went_with_its_kind = is_unserved && item.request.empty() &&
+                                    parts_.states.Of({active.id, uid}).objects.empty() &&
+                                    now - item.failures.since.value_or(now) > kLongestUnserved;
+    if (active.rule == nullptr || went_with_its_kind ||
+        (active.is_sweep_done && item.causes == kExisting)) {
+      if (active.rule == nullptr && (item.failures.since || !item.request.empty()))
+        NoteDiscarded(env_, active.id, work.trigger, uid);
+      Release(item);
+      continue;
+    }
+    const Owner owner{active.id, uid};
+    if (!parts_.states.Of(owner).objects.empty()) parts_.store.AcceptOffer(owner);
+    RuleTask task = TaskFor(uid, item, known);
+    const bool awaits_offer = task.is_request_inherited && task.state.objects.empty() &&
+                              !parts_.store.Offer(owner, task.state.request);
+    // The task of a synchronized rule has a copy of the state, which an earlier run would outdate.
+    const bool awaits_run =
+        active.rule->synchronizes && !run->tasks.empty() && run->tasks.back().rule == active.rule;
+    // Such evidence counts once, so the objects that it is about must be known.
+    const bool awaits_objects = (!task.update.empty() || !task.last_state.empty()) &&
+                                (!parts_.generated.is_synced() || active.followed_since == 0);
+    if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
+      run->has_postponed = run->has_postponed || !awaits_run;
+      work.waiting.push_back(std::move(item));
+      continue;
+    }
+    run->tasks.push_back(std::move(task));
+    ResourcePtr& version = run->versions.emplace_back();
+    for (const auto& [path, resource] : active.resources) {
+      if (work.trigger.resource != nullptr && resource->name() == work.trigger.resource->name())
+        version = resource;
+    }
+    work.running.push_back(std::move(item));
+  }
+  ++running_;
+  work.is_running = true;
+  jobs_.Run(
+      [run, writer = jobs_.LeaderWriter(Controller::kGenerate)](Environment& env) {
+        run->ExecuteAll(env, writer);
+        return run;
+      },
+      [this, done](const std::shared_ptr<Run>& ran) { OnRunEnded(*ran, done); });
+}
+
+void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done& done) {
+  --running_;
+  Work& work = work_.at(run.uid);
+  work.is_running = false;
+  if (work.retried) std::exchange(work.retried, nullptr)({});
+  bool retries = run.has_postponed;
+  std::size_t number = 0;
+  for (Item& item : std::exchange(work.running, {})) {
+    const RuleOutcome& outcome = run.outcomes[number];
+    if (outcome.unpairs && !outcome.has_trigger && run.tasks[number].request.empty())
+      NoteLostTrigger(*item.rule, run.uid);
+    Learn(run, run.tasks[number], outcome);
+    if (outcome.checked_source != 0) item.rule->checked_source = outcome.checked_source;
+    // What it contests may have lost its trigger during the run.
+    if (!outcome.contested.empty() && run.tasks[number].lost_triggers != item.rule->lost_triggers)
+      Add(run.uid, run.trigger, {item.rule, kResync});
+    if (!outcome.why_discarded.empty()) {
+      NoteDiscarded(env_, item.rule->id, run.trigger, run.uid, outcome.why_discarded);
+      Release(item);
+    } else if (!outcome.error || (outcome.is_settled && !run.tasks[number].request.empty())) {
+      OnSuccess(run, number, item, work);
+    } else if (OnFailure(run, number, item, work)) {
+      retries = true;
+      Merge(work.waiting, std::move(item));
+    }
+    ++number;
+  }
+  KeepRequests(run.uid, work);
+  const bool is_throttled = !work.waiting.empty() && writes_[run.uid] > kWritesBeforeThrottling;
+  if (!work.waiting.empty()) queue_.Add(run.uid);
+  if (work.waiting.empty() && work.failed.empty()) work_.erase(run.uid);
+  done({retries || is_throttled, is_throttled ? kThrottle : 0});
+}
+
+void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome& outcome) {
+  const TriggerRule& rule = *task.rule;
+  const Owner owner{rule.id, run.uid};
+  if (outcome.has_written) ++writes_[run.uid];
+  parts_.held.Learn(owner, outcome);
+  if (!rule.generates) parts_.held.LearnTargets(rule.id, outcome);
+  if (!rule.synchronizes) return;
+  parts_.generated.Learn(owner, outcome);
+  parts_.store.SetMarks(owner, MarksAfter(parts_.states.Of(owner), task, outcome, *run.view));
+  for (const Downstream& object : outcome.objects) {
+    if (object.synced.is_known() && task.state.marks.held_updates.contains(object.uid))
+      parts_.store.EndHold(object.uid);
+  }
+  for (const auto& [uid, heir] : outcome.passing_holds) {
+    parts_.states.Edit({rule.id, heir}).passing_holds.insert(uid);
+    parts_.store.CopyHold(owner, {rule.id, heir}, uid);
+  }
+  if (outcome.unpairs) {
+    parts_.generated.Unpair(owner);
+  } else if (outcome.has_trigger) {
+    parts_.generated.Pair(owner, task.state.objects);
+  }
+  for (const SourceRef& source : outcome.sources)
+    parts_.generated.Depend(owner, source, run.source_clock);
+  parts_.grace_periods.Learn(*rule.policy, owner, outcome,
+                             !outcome.is_cut_short && task.request.empty());
+  if (!task.is_request_inherited) return;
+  const auto withdraw = [&store = parts_.store, owner] { store.WithdrawOffer(owner); };
+  if (outcome.has_taken_over) return parts_.store.SetRequest(owner, task.state.request, withdraw);
+  if (!outcome.error && outcome.objects.empty()) withdraw();
+}
+
+void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Work& work) {
+  const TriggerRule& rule = *run.tasks[number].rule;
+  const RuleOutcome& outcome = run.outcomes[number];
+  if (item.failures.has_failed && item.request.empty() && !outcome.has_trigger &&
+      !outcome.has_written)
+    NoteDiscarded(env_, rule.id, run.trigger, run.uid, "its object is gone");
+  if (outcome.has_listed && !rule.reads_trigger && item.rule->rule != nullptr &&
+      item.rule->rule->digest == rule.digest)
+    item.rule->is_sweep_done = true;
+  ReportOutcome(*env_.events, parts_.reports,
+                {run.view->catalog, run.trigger, run.uid, run.tasks[number], outcome,
+                 item.failures.attempts != 0});
+  if (outcome.is_update && !outcome.matched && rule.deletes_on_record) {
+    // Only the stored trigger can show that its objects are obsolete.
+    item.causes = kUpdateRecorded;
+    return Merge(work.waiting, std::move(item));
+  }
+  if (run.tasks[number].request.empty() || !outcome.matched) return Release(item);
+  // An older request would undo this one.
+  std::erase_if(work.failed, [&](Item& older) {
+    if (older.rule != item.rule || older.request.empty() || older.order > item.order ||
+        (rule.generates && !rule.synchronizes))
+      return false;
+    Release(older);
+    return true;
+  });
+  const std::string origin = OriginOf(item.request, rule);
+  if (origin.empty() || run.uid.empty()) return Release(item);
+  // The trigger may have changed since. That run also repeats a refused write, because repeating
+  // this request would bring back what a later one deletes.
+  const unsigned repeated = outcome.error ? kUpdated : 0U;
+  Add(run.uid, run.trigger,
+      {.rule = item.rule, .causes = kResync | repeated, .settled_causes = repeated});
+  parts_.store.SetRequest({rule.id, run.uid}, origin,
+                          [this, handled = item]() mutable { Release(handled); });
+}
+
+bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Work& work) {
+  constexpr unsigned kLoggedOutage = 3;  // one conflict is routine
+  const RuleTask& task = run.tasks[number];
+  const TriggerRule& rule = *task.rule;
+  const RuleOutcome& outcome = run.outcomes[number];
+  const bool is_transient = IsTransient(*outcome.error);
+  if (!rule.generates) {
+    std::set<std::string> finished;
+    for (const Downstream& target : item.objects) finished.insert(target.uid);
+    for (const Downstream& target : outcome.objects) {
+      if (finished.insert(target.uid).second) item.objects.push_back(target);
+    }
+  } else if (!is_transient) {
+    // The rule cannot restore these now, so what has their name later has not just replaced them.
+    for (Downstream& former : item.objects) {
+      former.is_confirmed = false;
+      if (outcome.vanished.contains(former.uid)) former.uid.clear();
+    }
+  }
+  if (outcome.is_settled) item.settled_causes = item.causes;
+  if (is_transient && !task.has_failed && run.trigger.resource != nullptr &&
+      task.lost_triggers != nullptr)
+    last_failure_ = uv_now(env_.loop());
+  const bool is_news = !is_transient && item.problem != outcome.error->message;
+  if (outcome.has_written || is_news)
+    ReportOutcome(*env_.events, parts_.reports,
+                  {run.view->catalog, run.trigger, run.uid, task, outcome});
+  if (item.rule->rule == nullptr || (env_.paused && is_transient)) return true;
+  // Quick attempts for each update of a failing trigger would let the journal fill up.
+  const bool is_crowded =
+      ++errors_[rule.id] > kErrorsBeforeCrowding || (!task.update.empty() && !is_transient);
+  const std::optional<std::uint64_t> delay =
+      item.failures.Add(outcome.error->code, is_crowded, uv_now(env_.loop()));
+  if (!is_transient || item.failures.outages >= kLoggedOutage)
+    item.problem = outcome.error->message;
+  if (is_news || (is_transient && item.failures.outages == kLoggedOutage)) {
+    env_.Fail(ControllerOf(rule), SubjectOf(rule.id, run.trigger, run.uid), *outcome.error);
+    env_.policy_metrics.Count(*rule.policy, 0, 1);
+  }
+  // A new cause that arrived during the run is tried at once.
+  const auto is_newer = [&](const Item& other) {
+    return other.rule == item.rule && other.request == item.request;
+  };
+  if (!delay || std::ranges::any_of(work.waiting, is_newer)) return true;
+  SetAside(run.uid, work, std::move(item), *delay);
+  return false;
+}
+
+void TriggerQueue::SetAside(const std::string& uid, Work& work, Item item, std::uint64_t delay) {
+  const TriggerRule& rule = *item.rule->rule;
+  // The last update calls for new values as well as the earlier ones do.
+  std::erase_if(work.failed, [&](Item& older) {
+    const bool is_replaced = older.rule == item.rule && older.order < item.order &&
+                             (older.causes & item.causes & kUpdateRecorded) != 0;
+    if (is_replaced) Release(older);
+    return is_replaced;
+  });
+  if (rule.synchronizes && item.request.empty()) {
+    item.is_kept = std::make_shared<bool>(true);  // every leader looks at all its triggers
+  } else if (!Keep(uid, work.trigger, item) && !item.request.empty()) {
+    // It must not take the room of new requests, so only this process has it from now on.
+    if (item.done) jobs_.OnLoop(std::exchange(item.done, nullptr))();
+    if (unkept_bytes_ + item.request.size() > kMaxUnkeptBytes) {
+      env_.Fail(ControllerOf(rule), "the lost trigger of " + SubjectOf(rule.id, work.trigger, uid),
+                {base::ErrorCode::kUnsupported, "too many requests have failed"});
+      ++env_.counters(ControllerOf(rule)).dropped;
+      return;
+    }
+    unkept_bytes_ += item.unkept_bytes = item.request.size();
+  }
+  work.failed.push_back(std::move(item));
+  retries_.Add(uid, delay);
+}
+
+bool TriggerQueue::Keep(const std::string& uid, const ObjectRef& trigger, Item& item) {
+  KeptTrigger entry{item.rule->id, item.rule->policy_uid, uid,       trigger,
+                    item.causes,   item.request,          item.order};
+  for (const Downstream& target : item.objects) entry.finished.push_back(target.uid);
+  entry.last_state = item.last_state;
+  const auto is_kept = std::make_shared<bool>(false);
+  if (!parts_.kept.Keep(entry, [is_kept, done = item.done] {
+        *is_kept = true;
+        if (done) done();
+      }))
+    return false;
+  item.done = nullptr;
+  item.is_kept = is_kept;
+  item.kept_key = entry.Key();
+  return true;
+}
+
+// Later, the API server would have forgotten what shows that they were stored.
+void TriggerQueue::KeepRequests(const std::string& uid, Work& work) {
+  if (!env_.paused && !is_stopped_) return;
+  // Evidence of updates and deletions must leave room for the requests whose loss would deny other
+  // requests.
+  constexpr double kRoomForEvidence = 0.5;
+  for (Item& item : work.waiting) {
+    const bool has_room = parts_.kept.usage() < kRoomForEvidence;
+    // The next leader must know that this one has seen the deletion, or it would hold its objects.
+    if (!item.last_state.empty() && item.kept_key.empty() && has_room)
+      Keep(uid, work.trigger, item);
+    if (!item.done) continue;
+    if ((item.causes & kUpdateRecorded) == 0 || has_room) {
+      Keep(uid, work.trigger, item);
+    } else if (env_.paused) {
+      env_.Fail(Controller::kGenerate,
+                "the lost update of " + SubjectOf(item.rule->id, work.trigger, uid),
+                {base::ErrorCode::kUnsupported, "too many requests wait for the end of the pause"});
+      ++env_.counters(Controller::kGenerate).dropped;
+      Release(item);
+      item.request.clear();
+    }
+  }
+}
+
+void TriggerQueue::Release(Item& item) {
+  unkept_bytes_ -= std::exchange(item.unkept_bytes, 0);
+  if (!item.kept_key.empty()) parts_.kept.Remove(item.kept_key);
+  if (item.done) jobs_.OnLoop(std::exchange(item.done, nullptr))();
+}
+
+void TriggerQueue::Tidy() {
+  writes_.clear();
+  errors_.clear();
+  // Their generated objects may have gone after them, or a recorded update may have come late.
+  for (auto next = work_.begin(); env_.paused && next != work_.end();)
+    ForgetDeleted(std::string((next++)->first));
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,169 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_QUEUE_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_QUEUE_H_
+
+// The work of generate and mutate-existing rules, keyed by trigger. Each rule is retried on its
+// own. Work that keeps failing waits aside, and only a little of it is tried at a time. Thread of
+// the loop only.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "background/reports/report_queue.h"
+#include "background/triggers/journal/kept_triggers.h"
+#include "background/triggers/journal/sync_state_store.h"
+#include "background/triggers/leader/generated_objects.h"
+#include "background/triggers/leader/grace_periods.h"
+#include "background/triggers/leader/held_objects.h"
+#include "background/triggers/leader/trigger_watches.h"
+#include "background/triggers/model/timed_decisions.h"
+
+namespace portcullis::background {
+
+// A rule that is loaded and whose age is known.
+struct ActiveRule {
+  std::string id;
+  std::string policy_uid;
+  const TriggerRule* rule = nullptr;  // of the environment's view; null: it is gone
+  Moment since;
+  Moment written;                                // of the version that this leader has
+  std::int64_t followed_since = 0;               // as in RuleRecord
+  bool is_compared = false;                      // the same
+  std::int64_t upgraded_at = 0;                  // as in Checkpoint
+  bool holds_due_deletions = false;              // as in RuleTask
+  bool saw_edit = false;                         // this leader has had an earlier version
+  std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
+  unsigned life = 0;                             // a rule that comes back gets a new number
+  std::optional<RuleRecord> predecessor;         // of the same ID, if this leader has seen it go
+  mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
+  // One trigger of the current sweep has done what all others would do.
+  mutable bool is_sweep_done = false;
+  mutable std::int64_t checked_source = 0;  // as in RuleTask
+};
+
+// Logs that a trigger which has failed, or was recorded, will never run. `rule` is a RuleId.
+void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& trigger,
+                   const std::string& uid, std::string_view why = "its rule is gone");
+
+class TriggerQueue {
+ public:
+  struct Item {
+    std::shared_ptr<const ActiveRule> rule;
+    unsigned causes = 0;
+    Moment event = {};                     // the earliest change that it stands for, if any
+    std::vector<Downstream> objects = {};  // former downstreams, or finished targets
+    std::string request = {};              // RuleTask::request, or RuleTask::update
+    std::int64_t order = 0;                // when it was queued, in microseconds; may be 0
+    std::function<void()> done = {};       // lets the journal forget the recorded request
+    bool is_sweep = false;                 // part of a rule's first pass over its triggers
+    std::string last_state = {};           // as in RuleTask
+    unsigned settled_causes = 0;           // the same
+    Failures failures = {};
+    std::string problem = {};
+    std::string kept_key = {};  // of its entry in KeptTriggers, if it may have one
+    // Becomes true once the next leader would find it without the checkpoint.
+    std::shared_ptr<bool> is_kept = {};
+    std::size_t unkept_bytes = 0;  // of a failed request that only this process has
+  };
+
+  // What the queue works with. All outlive it.
+  struct Parts {
+    const TriggerWatches& triggers;
+    GeneratedObjects& generated;
+    ReportQueue& reports;
+    TriggerStates& states;
+    SyncStateStore& store;
+    KeptTriggers& kept;
+    GracePeriods& grace_periods;
+    HeldObjects& held;
+    // RemovedRules::confirmed
+    const std::shared_ptr<const RemovedRuleSet>& removed_rules;
+  };
+
+  TriggerQueue(Environment& env, const Parts& parts);
+
+  // Without a resource in `trigger`, it is looked up by its UID.
+  void Add(const std::string& uid, const ObjectRef& trigger, Item item);
+  // Tries the failed work again now: all of it, or that of one trigger.
+  void RetryFailed();
+  void RetryFailed(const std::string& uid);
+  // The same for the rules with this ID. The work of one that is gone is dropped.
+  void OnRuleChanged(const std::string& id);
+  // If the watch shows that the trigger is gone, drops the work that would find nothing to do.
+  void ForgetDeleted(const std::string& uid);
+  // Environment::paused has changed.
+  void OnPauseToggled();
+  // Starts no more work, and leaves the requests that wait to the next leader.
+  void Stop();
+  // Called about once a minute.
+  void Tidy();
+
+  // Whether the rule with this RuleId has unfinished work for the trigger.
+  bool Has(const std::string& uid, const std::string& rule) const;
+  // Whether any rule has, without the work that has failed and waits aside.
+  bool IsWorkingOn(const std::string& uid) const {
+    return work_.contains(uid) && !(work_.at(uid).waiting.empty() && work_.at(uid).running.empty());
+  }
+  // Visits all unfinished work.
+  void ForEach(const std::function<void(const ObjectRef&, const Item&)>& visit) const;
+  // Without the triggers that have only failed work.
+  std::size_t size() const { return queue_.size(); }
+  std::size_t running() const { return running_; }
+
+ private:
+  struct Work {
+    ObjectRef trigger;
+    std::vector<Item> waiting;
+    std::vector<Item> running;
+    std::vector<Item> failed;
+    controllers::WorkQueue::Done retried;  // of `retries_`, until the next run has ended
+    bool is_running = false;               // a job has it, even one without items
+  };
+  struct Run;
+
+  static void Merge(std::vector<Item>& items, Item item);
+  // Moves the failed items for which `which` holds to those that wait. Returns whether there were
+  // any.
+  bool Revive(Work& work, const std::function<bool(const Item&)>& which);
+  bool OutlivesTrigger(const std::string& uid, const Item& item) const;
+  void Schedule(const std::string& uid, const Work& work);
+  void Retry(const std::string& uid, const controllers::WorkQueue::Done& done);
+  void Reconcile(const std::string& uid, const controllers::WorkQueue::Done& done);
+  RuleTask TaskFor(const std::string& uid, const Item& item, const Trigger* known) const;
+  void OnRunEnded(const Run& run, const controllers::WorkQueue::Done& done);
+  void Learn(const Run& run, const RuleTask& task, const RuleOutcome& outcome);
+  // Returns whether to try again soon. Otherwise the item has been moved to the failed ones.
+  bool OnFailure(const Run& run, std::size_t number, Item& item, Work& work);
+  void OnSuccess(const Run& run, std::size_t number, Item& item, Work& work);
+  void SetAside(const std::string& uid, Work& work, Item item, std::uint64_t delay);
+  // False: the journal has no room for it.
+  bool Keep(const std::string& uid, const ObjectRef& trigger, Item& item);
+  void KeepRequests(const std::string& uid, Work& work);
+  // The item needs no further attempt.
+  void Release(Item& item);
+
+  Environment& env_;
+  const Parts parts_;
+  std::map<std::string, Work> work_;        // by the UID of the trigger
+  std::map<std::string, unsigned> writes_;  // the same, since Tidy
+  std::map<std::string, unsigned> errors_;  // by RuleId, since Tidy
+  std::uint64_t last_failure_ = 0;
+  std::int64_t last_order_ = 0;
+  std::size_t unkept_bytes_ = 0;
+  std::size_t running_ = 0;
+  bool is_stopped_ = false;
+  Jobs jobs_;
+  controllers::WorkQueue queue_;
+  controllers::WorkQueue retries_;  // feeds failed work into `queue_`
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_QUEUE_H_

@@ -1,0 +1,55 @@
+// The work that TriggerQueue drops when its trigger is deleted. Without that, a pause would keep
+// every object that has come and gone.
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "background/triggers/leader/trigger_queue.h"
+
+namespace portcullis::background {
+
+bool TriggerQueue::Has(const std::string& uid, const std::string& rule) const {
+  const auto found = work_.find(uid);
+  const auto is_of_rule = [&](const Item& item) { return item.rule->id == rule; };
+  return found != work_.end() && (std::ranges::any_of(found->second.waiting, is_of_rule) ||
+                                  std::ranges::any_of(found->second.running, is_of_rule) ||
+                                  std::ranges::any_of(found->second.failed, is_of_rule));
+}
+
+// A recorded request runs at least once, and the deletion of generated objects is never dropped.
+bool TriggerQueue::OutlivesTrigger(const std::string& uid, const Item& item) const {
+  if ((item.done || !item.request.empty()) && (item.causes & kUpdateRecorded) == 0) return true;
+  const TriggerRule* rule = item.rule->rule;
+  if (rule == nullptr || !rule->synchronizes) return false;
+  const TriggerState& state = parts_.states.Of({rule->id, uid});
+  return state.has_applied() || !state.maybe_created.empty() ||
+         !parts_.generated.IsCompleteFor(*rule);
+}
+
+void TriggerQueue::ForgetDeleted(const std::string& uid) {
+  const auto found = work_.find(uid);
+  if (found == work_.end()) return;
+  Work& work = found->second;
+  const bool is_watched =
+      work.trigger.resource == nullptr || parts_.triggers.IsSynced(work.trigger.resource->Path());
+  if (work.is_running || !is_watched || parts_.triggers.Find(uid) != nullptr) return;
+  for (std::vector<Item>* items : {&work.waiting, &work.failed}) {
+    std::erase_if(*items, [&](Item& item) {
+      if (OutlivesTrigger(uid, item)) return false;
+      if (item.failures.has_failed)
+        NoteDiscarded(env_, item.rule->id, work.trigger, uid, "its object is gone");
+      Release(item);
+      return true;
+    });
+  }
+  if (!work.waiting.empty()) return;
+  queue_.Remove(uid);
+  if (work.retried) std::exchange(work.retried, nullptr)({});
+  if (!work.failed.empty()) return;
+  retries_.Remove(uid);
+  work_.erase(found);
+}
+
+}  // namespace portcullis::background

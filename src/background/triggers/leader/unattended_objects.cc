@@ -1,0 +1,127 @@
+#include "background/triggers/leader/unattended_objects.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+namespace portcullis::background {
+
+void UnattendedObjects::List(const std::vector<const TriggerRule*>& rules, Backlog& out) {
+  const Keys had_no_trigger = std::exchange(without_trigger_, {});
+  const Keys had_no_request = std::exchange(without_request_, {});
+  for (const TriggerRule* rule : rules) {
+    if (rule->synchronizes && !rule->MatchesEvents()) {
+      ListWithoutTrigger(*rule, had_no_trigger, out);
+      ListLeftBehind(*rule, out);
+      ListStaleClones(*rule, out);
+    }
+    if (!DependsOnRequest(*rule)) continue;
+    ListWithoutRequest(*rule, had_no_request, out);
+    ListUnrestored(*rule, out);
+  }
+}
+
+void UnattendedObjects::OnDeparted(const TriggerRule& rule, const Owner& owner,
+                                   const Downstream& former) {
+  const TriggerState& state = parts_.states.Of(owner);
+  if (!DependsOnRequest(rule) || !state.request.empty() || parts_.generated.Shows(owner, former) ||
+      env_.own_writes.HasDeleted(former.uid))
+    return;
+  SyncMarks marks = state.marks;
+  marks.awaits_source = true;
+  parts_.store.SetMarks(owner, std::move(marks));
+  env_.log.Write(
+      telemetry::Level::kWarning,
+      "a generated object is gone, and its rule lacks the request that it needs to restore it",
+      {{"object", former.ref.Describe()}, {"policy", rule.policy->Describe()}});
+}
+
+void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) const {
+  for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) {
+    for (const Downstream& object : state.objects) {
+      const bool is_applied = state.marks.applied.contains(object.uid);
+      if (!(is_applied || object.left_because) ||
+          parts_.triggers.Find(owner.trigger_uid) == nullptr ||
+          parts_.held.Has(rule.id, object.ref))
+        continue;
+      if (is_applied) {
+        ListApplied(rule.id, object.ref, out);
+      } else {
+        out.Add(BacklogState::kUnclaimed, rule.id, object.ref,
+                "it is kept, but not updated: " + std::string(Explain(*object.left_because)),
+                DeleteCommand(object.ref));
+      }
+    }
+  }
+}
+
+void UnattendedObjects::ListStaleClones(const TriggerRule& rule, Backlog& out) const {
+  for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) {
+    for (const auto& [uid, former] : state.stale_clones) {
+      const Downstream* clone = parts_.states.Of(former).Find(uid);
+      if (clone == nullptr || !clone->was_clone || parts_.removed_rules->contains(former.rule) ||
+          std::ranges::count(env_.view->catalog->rules(), former.rule, &TriggerRule::id) != 0)
+        continue;
+      out.Add(BacklogState::kUnclaimed, rule.id, clone->ref,
+              "a removed rule has cloned it, so it no longer follows its source; if you hand it "
+              "over, this rule overwrites it, and deletes it with its trigger or source",
+              HandOverCommand(clone->ref, rule, owner.trigger_uid));
+    }
+  }
+}
+
+void UnattendedObjects::ListUnrestored(const TriggerRule& rule, Backlog& out) const {
+  for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) {
+    if (!state.marks.awaits_source || !state.request.empty() || !state.objects.empty()) continue;
+    ObjectRef ref;
+    const Trigger* trigger = parts_.triggers.Find(owner.trigger_uid, &ref);
+    if (trigger == nullptr || trigger->is_terminating) continue;
+    out.Add(BacklogState::kHeld, rule.id, ref,
+            "the object that was generated for this trigger is gone, and is not restored, because "
+            "its rule reads the requester or the old object, and that request is not known; this "
+            "ends with the next CREATE or UPDATE that the rule matches, or when you restore the "
+            "object with its labels");
+  }
+}
+
+void UnattendedObjects::ListWithoutTrigger(const TriggerRule& rule, const Keys& logged,
+                                           Backlog& out) {
+  parts_.generated.ForEachUnpaired(rule.id, [&](const Owner& owner, const ObjectRef& object) {
+    const bool is_logged = logged.contains(object.Key());
+    if (parts_.triggers.Find(owner.trigger_uid) != nullptr || parts_.held.Has(rule.id, object) ||
+        (!is_logged && !env_.paused && queue_.IsWorkingOn(owner.trigger_uid)))
+      return;
+    out.Add(BacklogState::kUnclaimed, rule.id, object, "its trigger is unknown, so it is kept",
+            DeleteCommand(object));
+    without_trigger_.insert(object.Key());
+    if (!is_logged)
+      env_.log.Write(
+          telemetry::Level::kWarning, kUnclaimedMessage,
+          {{"object", object.Describe()}, {"policy", PolicyKey::OfRule(rule.id).Describe()}});
+  });
+}
+
+void UnattendedObjects::ListWithoutRequest(const TriggerRule& rule, const Keys& logged,
+                                           Backlog& out) {
+  constexpr std::string_view kReason =
+      "it is not synchronized, because its rule reads the requester or the old object, and that "
+      "request is not known; if you delete it, it does not come back; this ends with the next "
+      "CREATE or UPDATE of its trigger that the rule "
+      "matches, or when synchronize is turned off";
+  parts_.generated.ForEach(rule.id, [&](const Owner& owner, const Downstream& object) {
+    const bool is_logged = logged.contains(object.ref.Key());
+    if (parts_.triggers.Find(owner.trigger_uid) == nullptr ||
+        !parts_.states.Of(owner).request.empty() || parts_.held.Has(rule.id, object.ref) ||
+        (!is_logged && queue_.IsWorkingOn(owner.trigger_uid)))
+      return;
+    out.Add(BacklogState::kHeld, rule.id, object.ref, kReason);
+    without_request_.insert(object.ref.Key());
+    if (!is_logged)
+      env_.log.Write(telemetry::Level::kWarning, "an object is held",
+                     {{"object", object.ref.Describe()},
+                      {"policy", rule.policy->Describe()},
+                      {"reason", kReason}});
+  });
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,555 @@
+#include "background/triggers/model/downstream.h"
+
+#include <algorithm>
+#include <iterator>
+#include <vector>
+
+#include "background/cluster/objects.h"
+#include "go/encoding.h"
+#include "json/json.h"
+#include "patch/json_patch.h"
+#include "schema/names.h"
+#include "schema/schema.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+constexpr std::string_view kGeneratePrefix = "generate.kyverno.io/";
+
+// Controllers of Kubernetes write these, and would write them again if they were removed. Not
+// pod-security.kubernetes.io or ingress annotations, which users set.
+bool IsControllerKey(std::string_view key) {
+  constexpr std::string_view kPrefixes[] = {
+      "kubernetes.io/metadata.name", "kubernetes.io/service-account.",
+      "kubernetes.io/legacy-token-", "deployment.kubernetes.io/",
+      "deprecated.daemonset.",       "batch.kubernetes.io/",
+      "pv.kubernetes.io/",           "volume.kubernetes.io/",
+      "volume.beta.kubernetes.io/",  "generate.kyverno.io/clone-source"};
+  return std::ranges::any_of(kPrefixes,
+                             [key](std::string_view prefix) { return key.starts_with(prefix); });
+}
+
+bool IsLinkLabel(const Value& key) {
+  return key.is_string() && key.as_string().starts_with(kGeneratePrefix) &&
+         !IsControllerKey(key.as_string());
+}
+
+// Replacing the object could destroy data, such as the volume of a claim.
+base::Error WithRemedy(base::Error error, bool changes_role) {
+  if (error.code == base::ErrorCode::kInvalid &&
+      (changes_role || error.message.find("immutable") != std::string::npos))
+    error.message += "; delete the object to have it generated again";
+  return error;
+}
+
+Value ContentOfPart(const Value& object, ObjectPart part, base::Arena& arena) {
+  const Value content = ContentOf(object, arena);
+  if (part == ObjectPart::kBody) return doc::WithoutEntry(arena, content, "metadata");
+  doc::MapBuilder labels;
+  for (const auto& [key, value] : LabelsOf(content).as_map()) {
+    if (!IsLinkLabel(key)) labels.Set(key, value);
+  }
+  return doc::WithEntry(arena, MapAt(content, "metadata"), "labels", labels.Build(arena));
+}
+
+// `field` is a map of base64 texts, which the API server decodes and encodes again.
+Value WithoutLineBreaks(const Value& object, std::string_view field, base::Arena& arena) {
+  doc::MapBuilder out(MapAt(object, field));
+  for (const auto& [key, value] : MapAt(object, field).as_map()) {
+    if (!value.is_string()) continue;
+    std::string text(value.as_string());
+    if (std::erase(text, '\n') + std::erase(text, '\r') != 0)
+      out.Set(key, doc::MakeString(arena, text));
+  }
+  return out.size() == 0 ? object : doc::WithEntry(arena, object, field, out.Build(arena));
+}
+
+// The same maps and lists, with `true` in place of each other value.
+Value ShapeOf(const Value& value, base::Arena& arena) {
+  if (value.is_list()) {
+    doc::ListBuilder items;
+    for (const Value& item : value.as_list()) items.Add(ShapeOf(item, arena));
+    return items.Build(arena);
+  }
+  if (!value.is_map()) return value.is_null() ? value : Value::Bool(true);
+  std::vector<doc::MapEntry> fields;
+  for (const auto& [key, member] : value.as_map()) fields.push_back({key, ShapeOf(member, arena)});
+  return doc::MakeMap(arena, fields);
+}
+
+// The entries of managedFields in which others than the controllers have fields of this part.
+std::vector<Value> EntriesOfOthers(const Value& object, ObjectPart part) {
+  const auto is_in_part = [part](const doc::MapEntry& field) {
+    const std::string_view name = field.key.as_string();
+    return name != "f:status" && (name == "f:metadata") == (part == ObjectPart::kMetadata);
+  };
+  std::vector<Value> out;
+  for (const Value& entry : doc::Items(MapAt(object, "metadata"), "managedFields")) {
+    if (!IsControllersManager(entry.StringAt("manager")) &&
+        std::ranges::any_of(MapAt(entry, "fieldsV1").as_map(), is_in_part))
+      out.push_back(entry);
+  }
+  return out;
+}
+
+std::uint64_t LayoutOfPart(const Value& object, ObjectPart part) {
+  base::Arena arena;
+  std::uint64_t out = HashOf(ShapeOf(ContentOfPart(object, part, arena), arena));
+  for (const Value& entry : EntriesOfOthers(object, part)) {
+    const Value fields = doc::WithoutEntry(arena, MapAt(entry, "fieldsV1"), "f:status");
+    out ^= HashOf(
+        MapWithoutUnset(arena, {{"manager", entry.StringAt("manager")},
+                                {"fields", part == ObjectPart::kMetadata
+                                               ? MapAt(fields, "f:metadata")
+                                               : doc::WithoutEntry(arena, fields, "f:metadata")}}));
+  }
+  return out;
+}
+
+// Whoever has written the rule's labels too has restored the object from a backup.
+bool IsOfRestore(const Value& entry) {
+  const Value labels = MapAt(FieldAt(entry, {"fieldsV1", "f:metadata"}), "f:labels");
+  return std::ranges::any_of(labels.as_map(), [](const doc::MapEntry& label) {
+    return label.key.as_string().find(kGeneratePrefix) != std::string_view::npos;
+  });
+}
+
+bool IsOfEdit(const Value& entry, const Value& object) {
+  return !IsOfRestore(entry) || SecondsOf(entry.StringAt("time")) > CreationOf(object).seconds;
+}
+
+// Whether others have written fields of this part, other than by restoring the object.
+bool HasEditOfOthers(const Value& object, ObjectPart part) {
+  return std::ranges::any_of(EntriesOfOthers(object, part),
+                             [&](const Value& entry) { return IsOfEdit(entry, object); });
+}
+
+// `field` is "labels" or "annotations".
+bool IsValueEdited(const Value& object, std::string_view field, std::string_view key) {
+  return std::ranges::any_of(
+      EntriesOfOthers(object, ObjectPart::kMetadata), [&](const Value& entry) {
+        const Value owned = MapAt(MapAt(entry, "fieldsV1"), "f:metadata");
+        return !IsOfRestore(entry) &&
+               MapAt(owned, "f:" + std::string(field)).Find("f:" + std::string(key)) != nullptr;
+      });
+}
+
+// Whether a set of fields has a value inside a map. Whoever has added a map goes on owning the map
+// itself after their edit has been undone.
+bool OwnsMembers(const Value& fields) {
+  return std::ranges::any_of(fields.as_map(), [](const doc::MapEntry& field) {
+    if (!field.value.is_map()) return false;
+    if (field.key.as_string() == "f:metadata") return OwnsMembers(field.value);
+    return field.value.size() > (field.value.Find(".") == nullptr ? 0U : 1U);
+  });
+}
+
+// Whether an entry of managedFields has fields that a manifest sets, unlike a finalizer.
+bool OwnsContent(const Value& entry) {
+  const auto has_members = [](const doc::MapEntry& field) {
+    const std::string_view name = field.key.as_string();
+    if (name != "f:metadata") return name != "f:status";
+    return MapAt(field.value, "f:labels").size() + MapAt(field.value, "f:annotations").size() != 0;
+  };
+  return std::ranges::any_of(MapAt(entry, "fieldsV1").as_map(), has_members);
+}
+
+// The entries of managedFields for what users have written, and no rule has undone.
+std::vector<Value> StandingEdits(const Value& object) {
+  // Whoever has restored the object from a backup has written it at its creation.
+  const std::int64_t since =
+      std::max(LastWriteOf(object).of_controllers, CreationOf(object).seconds + 1);
+  const auto has_applied = [&](const Value& entry) {
+    const std::string_view manager = entry.StringAt("manager");
+    if (IsControllersManager(manager) || manager.starts_with("kube-") ||
+        manager == "clusterrole-aggregation-controller" || !entry.StringAt("subresource").empty() ||
+        !OwnsContent(entry))
+      return false;
+    // Times have whole seconds, so only the fields tell whether the rule wrote last.
+    if (SecondsOf(entry.StringAt("time")) == since) return OwnsMembers(MapAt(entry, "fieldsV1"));
+    // A server-side apply that changes no value gets no time.
+    return entry.StringAt("time").empty() || SecondsOf(entry.StringAt("time")) >= since;
+  };
+  std::vector<Value> out;
+  std::ranges::copy_if(doc::Items(MapAt(object, "metadata"), "managedFields"),
+                       std::back_inserter(out), has_applied);
+  return out;
+}
+
+// Whether a set of fields has one that `others` lacks.
+bool HasFieldBeyond(const Value& fields, const Value& others) {
+  return std::ranges::any_of(fields.as_map(), [&](const doc::MapEntry& field) {
+    const Value other = FieldAt(others, {field.key.as_string()});
+    return field.key.as_string() != "." &&
+           (other.is_null() || (field.value.is_map() && HasFieldBeyond(field.value, other)));
+  });
+}
+
+}  // namespace
+
+FieldLayout FieldLayout::Of(const Value& object) {
+  return {LayoutOfPart(object, ObjectPart::kBody), LayoutOfPart(object, ObjectPart::kMetadata)};
+}
+
+FieldLayout FieldLayout::AsStored(const Pairing* stored) const {
+  if (stored == nullptr || !stored->layouts) return *this;
+  const std::set<std::uint64_t>& known = *stored->layouts;
+  return {known.contains(body) ? body : 0, known.contains(metadata) ? metadata : 0};
+}
+
+Fingerprint Fingerprint::Of(const Value& object) {
+  base::Arena arena;
+  return {HashOf(ContentOfPart(object, ObjectPart::kBody, arena)),
+          HashOf(ContentOfPart(object, ObjectPart::kMetadata, arena)), FieldLayout::Of(object)};
+}
+
+std::string_view GenerateLabel(const Value& object, std::string_view name) {
+  return LabelsOf(object).StringAt(std::string(kGeneratePrefix).append(name));
+}
+
+Owner Owner::Of(const Value& object, const Catalog& catalog) {
+  const std::string_view policy = GenerateLabel(object, "policy-name");
+  const std::string_view rule = GenerateLabel(object, "rule-name");
+  const std::string_view ns = GenerateLabel(object, "policy-namespace");
+  const std::string_view own = MetadataField(object, "namespace");
+  if (policy.empty() || (!ns.empty() && ns != own)) return {};
+  // Many controllers copy an object's labels to what they make for it, as for the Secret of an
+  // ExternalSecret.
+  if (HasController(object) && !LastWriteOf(object).by_controllers) return {};
+  Owner out{{}, std::string(GenerateLabel(object, "trigger-uid"))};
+  // A stored classic policy can have a rule whose name is empty.
+  if (LabelsOf(object).Find("generate.kyverno.io/rule-name") != nullptr) {
+    out.rule = RuleId(ns.empty() ? "ClusterPolicy" : "Policy", ns, policy, rule);
+    return out;
+  }
+  // Kyverno's labels do not tell the two CEL kinds apart.
+  const auto exists = [&](const std::string& id) {
+    return std::ranges::count(catalog.rules(), id, &TriggerRule::id) != 0;
+  };
+  const std::string cluster_wide = RuleId("GeneratingPolicy", {}, policy, {});
+  const std::string namespaced = RuleId("NamespacedGeneratingPolicy", own, policy, {});
+  out.rule =
+      !ns.empty() || (!exists(cluster_wide) && exists(namespaced)) ? namespaced : cluster_wide;
+  return out;
+}
+
+bool IsOriginal(const Value& object) {
+  // A new object gets its managedFields before admission, and its creationTimestamp after it.
+  const LastWrite write = LastWriteOf(object);
+  return write.by_controllers && write.of_controllers + 1 >= CreationOf(object).seconds;
+}
+
+bool HasController(const Value& object) {
+  return std::ranges::any_of(doc::Items(MapAt(object, "metadata"), "ownerReferences"),
+                             [](const Value& owner) { return BoolAt(owner, {"controller"}); });
+}
+
+bool IsWrittenByOthers(const Value& object) {
+  const LastWrite write = LastWriteOf(object);
+  // Times have whole seconds, and a rule can take an object over in the second of its restore.
+  if (write.by_others == write.of_controllers)
+    return HasEditOfOthers(object, ObjectPart::kBody) ||
+           HasEditOfOthers(object, ObjectPart::kMetadata);
+  return write.by_others > write.of_controllers;
+}
+
+bool HasBodyOfOthers(const Value& object) {
+  const std::int64_t since = LastWriteOf(object).of_controllers;
+  return std::ranges::any_of(EntriesOfOthers(object, ObjectPart::kBody), [&](const Value& entry) {
+    return SecondsOf(entry.StringAt("time")) >= since;
+  });
+}
+
+bool HasValueOfOthers(const Value& object) {
+  base::Arena arena;
+  return std::ranges::any_of(EntriesOfOthers(object, ObjectPart::kBody), [&](const Value& entry) {
+    return IsOfEdit(entry, object) &&
+           OwnsMembers(doc::WithoutEntry(arena, MapAt(entry, "fieldsV1"), "f:metadata"));
+  });
+}
+
+bool IsAppliedByOthers(const Value& object) {
+  // A mere edit keeps no access. An object that was listed has no type, but its managedFields do.
+  const auto is_of_rbac = [](const Value& entry) {
+    return schema::ParseApiVersion(entry.StringAt("apiVersion")).group ==
+           "rbac.authorization.k8s.io";
+  };
+  const std::vector<Value> edits = StandingEdits(object);
+  return std::ranges::any_of(edits, is_of_rbac) ? HasManifestOfOthers(object) : !edits.empty();
+}
+
+bool HasManifestOfOthers(const Value& object) {
+  return std::ranges::any_of(StandingEdits(object), [](const Value& entry) {
+    const Value annotations = MapAt(FieldAt(entry, {"fieldsV1", "f:metadata"}), "f:annotations");
+    return entry.StringAt("operation") == "Apply" ||
+           annotations.Find("f:kubectl.kubernetes.io/last-applied-configuration") != nullptr ||
+           annotations.Find("f:meta.helm.sh/release-name") != nullptr;
+  });
+}
+
+bool GrantsAccess(const ObjectRef& ref, const Value& object) {
+  return IsRbac(*ref.resource) || !GenerateLabel(object, "source-uid").empty();
+}
+
+bool HasOwnContent(const ObjectRef& ref, const Value& object, const Fingerprint& synced) {
+  if (GrantsAccess(ref, object) || !HasManifestOfOthers(object)) return false;
+  if (synced.is_known()) return Fingerprint::Of(object).body != synced.body;
+  // The controllers go on owning a field to which somebody applies the same value.
+  base::Arena arena;
+  Value ours = Value::EmptyMap();
+  for (const Value& entry : doc::Items(MapAt(object, "metadata"), "managedFields")) {
+    if (IsControllersManager(entry.StringAt("manager")))
+      ours = patch::ApplyMergePatch(arena, ours, MapAt(entry, "fieldsV1"));
+  }
+  return std::ranges::any_of(StandingEdits(object), [&](const Value& entry) {
+    return HasFieldBeyond(doc::WithoutEntry(arena, MapAt(entry, "fieldsV1"), "f:metadata"), ours);
+  });
+}
+
+bool CanBeEdited(const Value& live, const Value& wanted, ObjectPart part) {
+  base::Arena arena;
+  return HasEditOfOthers(live, part) || !Covers(ShapeOf(ContentOfPart(live, part, arena), arena),
+                                                ShapeOf(ContentOfPart(wanted, part, arena), arena));
+}
+
+Value WithMetadataRestored(const Value& live, const Value& wanted, base::Arena& arena) {
+  const Value replacement = Replacement(live, wanted, arena);
+  Value out = live;
+  for (const std::string_view field : {"labels", "annotations"}) {
+    const Value present = MapAt(MapAt(live, "metadata"), field);
+    doc::MapBuilder pairs;
+    for (const auto& [key, value] : MapAt(MapAt(replacement, "metadata"), field).as_map()) {
+      const Value* kept = present.Find(key.as_string());
+      pairs.Set(key,
+                kept == nullptr || IsValueEdited(live, field, key.as_string()) ? value : *kept);
+    }
+    out = WithMetadata(out, field, pairs.size() == 0 ? Value() : pairs.Build(arena), arena);
+  }
+  return out;
+}
+
+Value WithGenerateLabels(const Value& object, const policy::PolicyInfo& policy,
+                         const Value& trigger, const Value& source, base::Arena& arena) {
+  doc::MapBuilder labels;
+  for (const auto& [key, value] : LabelsOf(object).as_map()) {
+    if (key.is_string() && !key.as_string().starts_with(kGeneratePrefix)) labels.Set(key, value);
+  }
+  const auto set = [&](std::string_view name, std::string_view value) {
+    labels.Set(arena.Join({kGeneratePrefix, name}), Value::String(value));
+  };
+  const schema::GroupVersion version = schema::ParseApiVersion(trigger.StringAt("apiVersion"));
+  labels.Set(kManagedByLabel, Value::String("kyverno"));
+  set("policy-name", policy.name);
+  if (!policy.ns.empty()) set("policy-namespace", policy.ns);
+  set("trigger-group", version.group);
+  set("trigger-version", version.version);
+  set("trigger-kind", trigger.StringAt("kind"));
+  set("trigger-namespace", MetadataField(trigger, "namespace"));
+  set("trigger-uid", MetadataField(trigger, "uid"));
+  if (schema::IsLabelValue(MetadataField(trigger, "name")))
+    set("trigger-name", MetadataField(trigger, "name"));
+  if (!source.is_null()) set("source-uid", MetadataField(source, "uid"));
+  return WithMetadata(object, "labels", labels.Build(arena), arena);
+}
+
+Value Relabelled(const Value& live, const Value& wanted, base::Arena& arena) {
+  doc::MapBuilder labels;
+  for (const auto& [key, value] : LabelsOf(live).as_map()) {
+    if (!IsLinkLabel(key)) labels.Set(key, value);
+  }
+  for (const auto& [key, value] : LabelsOf(wanted).as_map()) {
+    if (IsLinkLabel(key)) labels.Set(key, value);
+  }
+  return WithMetadata(live, "labels", labels.Build(arena), arena);
+}
+
+Value Storable(const ApiResource& resource, const Value& generated, base::Arena& arena) {
+  Value out = resource.Typed(ContentOf(generated, arena), arena);
+  out = WithMetadata(out, "name", FieldAt(generated, {"metadata", "name"}), arena);
+  if (resource.namespaced)
+    out = WithMetadata(out, "namespace", FieldAt(generated, {"metadata", "namespace"}), arena);
+  // The controller that has put a finalizer on the source would never release the clone.
+  if (!GenerateLabel(out, "source-uid").empty())
+    out = doc::WithEntry(arena, out, "metadata",
+                         doc::WithoutEntry(arena, MapAt(out, "metadata"), "finalizers"));
+  // Kubernetes fills in the rules of an aggregated role, which is often written with `rules: []`.
+  if (IsRbac(resource) && doc::Member(out, "aggregationRule") != nullptr)
+    out = doc::WithoutEntry(arena, out, "rules");
+  // A variable such as `{{elementIndex}}` keeps its type.
+  for (const std::string_view field : {"labels", "annotations"}) {
+    doc::MapBuilder pairs;
+    for (const auto& [key, value] : MapAt(MapAt(out, "metadata"), field).as_map())
+      pairs.Set(key, value.is_number() || value.is_bool()
+                         ? doc::MakeString(arena, json::ToString(value))
+                         : value);
+    if (pairs.size() != 0) out = WithMetadata(out, field, pairs.Build(arena), arena);
+  }
+  if (resource.name() == "secrets") out = WithoutLineBreaks(out, "data", arena);
+  if (resource.name() == "configmaps") out = WithoutLineBreaks(out, "binaryData", arena);
+  const Value plain = MapAt(out, "stringData");
+  if (resource.name() != "secrets" || plain.size() == 0) return out;
+  doc::MapBuilder data(MapAt(out, "data"));
+  for (const auto& [key, value] : plain.as_map()) {
+    if (!value.is_string()) return out;  // for the API server to reject
+    data.Set(key, doc::MakeString(arena, go::Base64Encode(value.as_string())));
+  }
+  return doc::WithEntry(arena, doc::WithoutEntry(arena, out, "stringData"), "data",
+                        data.Build(arena));
+}
+
+Value Replacement(const Value& live, const Value& wanted, base::Arena& arena) {
+  Value out = doc::WithEntry(arena, wanted, "metadata", MapAt(live, "metadata"));
+  for (const std::string_view field : {"labels", "annotations"}) {
+    doc::MapBuilder pairs(MapAt(MapAt(wanted, "metadata"), field));
+    for (const auto& [key, value] : MapAt(MapAt(live, "metadata"), field).as_map()) {
+      if (IsControllerKey(key.as_string())) pairs.Set(key, value);
+    }
+    out = WithMetadata(out, field, pairs.size() == 0 ? Value() : pairs.Build(arena), arena);
+  }
+  if (const Value owners = FieldAt(wanted, {"metadata", "ownerReferences"}); !owners.is_null())
+    out = WithMetadata(out, "ownerReferences", owners, arena);
+  const auto keep = [&](std::string_view field) {
+    if (const Value* value = doc::Member(live, field);
+        value != nullptr && doc::Member(out, field) == nullptr)
+      out = doc::WithEntry(arena, out, field, *value);
+  };
+  keep("status");
+  if (live.StringAt("kind") == "Secret") keep("type");
+  if (live.StringAt("kind") == "ServiceAccount") keep("secrets");
+  if (live.StringAt("type") == "kubernetes.io/service-account-token") keep("data");
+  if (doc::Member(wanted, "aggregationRule") != nullptr) keep("rules");
+  return out;
+}
+
+base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref,
+                                       const Value& live, const Value& wanted,
+                                       const SyncOptions& options, base::Arena& arena) {
+  const bool applies = options.applies;
+  const Value before = ContentOf(live, arena);
+  const auto differs = [&](const Value& object) {
+    return !doc::DataEqual(ContentOf(object, arena), before);
+  };
+  const auto is_invalid = [](const base::Result<Value>& result) {
+    return !result.ok() && result.error().code == base::ErrorCode::kInvalid;
+  };
+  const Value replacement = Replacement(live, wanted, arena);
+  if (!differs(replacement)) return Synchronized{false, live};
+  const Value merged = patch::ApplyMergePatch(arena, live, replacement);
+  const Value object = !applies ? replacement : writer.plan ? merged : wanted;
+  // Only the API server knows whether the other fields are defaults or were added. A plan cannot
+  // ask it.
+  const bool is_covered = Covers(before, ContentOf(replacement, arena));
+  if (is_covered && writer.plan && (applies || doc::Member(live, "data") == nullptr))
+    return Synchronized{false, live};
+  if (is_covered || options.is_resync || options.only_compares) {
+    const auto dry_run = [&](const Value& candidate) {
+      return writer.Update(ref, live, candidate, {.applies = applies, .is_dry_run = true}, arena);
+    };
+    base::Result<Value> tried = dry_run(object);
+    if (is_invalid(tried) && is_covered) return Synchronized{false, live};
+    if (is_invalid(tried) && !applies) tried = dry_run(merged);
+    if (!tried.ok() && options.only_compares && !IsTransient(tried.error()))
+      return Synchronized{true, live};
+    if (!tried.ok()) return WithRemedy(tried.error(), ChangesRole(ref, live, wanted));
+    if (!differs(*tried)) return Synchronized{false, live};
+  }
+  if (options.only_compares) return Synchronized{true, live};
+  const controllers::IntendedWrite write{
+      controllers::WriteType::kGenerated, ref.Describe(),
+      ContentHash(wanted) + HashOf(FieldAt(live, {"metadata", "uid"})),
+      std::string(MetadataField(live, "resourceVersion"))};
+  if (writer.BacksOff(write, live))
+    return Transient("another writer keeps changing " + ref.Describe());
+  base::Result<Value> stored =
+      writer.Update(ref, live, object, {.applies = applies, .reason = options.reason}, arena);
+  // A controller may have filled in an immutable field, such as the volume of a claim.
+  if (is_invalid(stored) && !applies)
+    stored = writer.Update(ref, live, merged, {.reason = options.reason}, arena);
+  if (!stored.ok()) return WithRemedy(stored.error(), ChangesRole(ref, live, wanted));
+  writer.Wrote(write, *stored);
+  return Synchronized{differs(*stored), *stored};
+}
+
+bool ChangesRole(const ObjectRef& ref, const Value& live, const Value& wanted) {
+  const auto differs = [&](std::string_view field) {
+    return MapAt(live, "roleRef").StringAt(field) != MapAt(wanted, "roleRef").StringAt(field);
+  };
+  return IsRbac(*ref.resource) && live.Find("roleRef") != nullptr &&
+         (differs("kind") || differs("name"));
+}
+
+base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, const Value& live,
+                                    Reason reason) {
+  base::Arena arena;
+  base::Result<Value> last = live;
+  // A role or binding goes on granting access for as long as a finalizer delays its deletion.
+  if (IsRbac(*ref.resource) && !writer.plan &&
+      !doc::Items(MapAt(live, "metadata"), "finalizers").empty()) {
+    PC_ASSIGN(const Value whole,
+              writer.client.Get(ref.Path(), arena));  // `live` may be only metadata
+    if (whole.is_null()) return {};
+    Value empty = whole;
+    for (const std::string_view field : {"subjects", "rules", "aggregationRule"})
+      empty = doc::WithoutEntry(arena, empty, field);
+    if (!doc::DataEqual(empty, whole))
+      last = writer.Update(ref, live, empty, {.reason = "a finalizer must not keep its access"},
+                           arena);
+  }
+  PC_TRY(writer.Delete(ref, last.ok() ? *last : live,
+                       {.propagation = "Background",
+                        .policy = GenerateLabel(live, "policy-name"),
+                        .reason = Explain(reason)}));
+  return last.ok() ? base::Result<void>() : last.TakeError();
+}
+
+std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,
+                                               const std::string& trigger_uid) {
+  const std::string prefix(kGeneratePrefix);
+  return {{prefix + "policy-name", rule.policy->info->name},
+          {prefix + "policy-namespace", rule.policy->info->ns},
+          {prefix + "rule-name", rule.name},
+          {prefix + "trigger-uid", trigger_uid}};
+}
+
+base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
+                        const std::string& trigger_uid) {
+  std::string text = ref.Describe() +
+                     " already exists and was not generated by this rule, so it is left "
+                     "unchanged; to hand it over, label it";
+  for (const auto& [label, value] : OwnerLabels(rule, trigger_uid)) {
+    if (!value.empty()) text.append(" ").append(label).append("=").append(value);
+  }
+  return {base::ErrorCode::kDuplicate, std::move(text)};
+}
+
+bool IsReleased(const Value& object) {
+  return MapAt(MapAt(object, "metadata"), "annotations").StringAt(kOverwriteAnnotation) == "true";
+}
+
+Value WithAnnotation(const Value& object, std::string_view key, const Value& value,
+                     base::Arena& arena) {
+  const Value before = MapAt(MapAt(object, "metadata"), "annotations");
+  const Value after = value.is_null() ? doc::WithoutEntry(arena, before, key)
+                                      : doc::WithEntry(arena, before, key, value);
+  return WithMetadata(object, "annotations", after.size() == 0 ? Value() : after, arena);
+}
+
+Value WithoutRelease(const Value& object, base::Arena& arena) {
+  return IsReleased(object) ? WithAnnotation(object, kOverwriteAnnotation, {}, arena) : object;
+}
+
+base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,
+                                    std::string_view ns, std::string_view uid) {
+  std::string name;
+  const auto visit = [&](const Value& object) {
+    if (MetadataField(object, "uid") == uid) name = MetadataField(object, "name");
+    return name.empty();
+  };
+  const ListOptions options{.ns = ns, .metadata_only = true, .page_size = 500};
+  PC_TRY(client.List(resource, options, visit));
+  return name;
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,133 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_KYVERNO_PREDICTION_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_KYVERNO_PREDICTION_H_
+
+// All that the controllers do differently while they predict what Kyverno would do (docs/holds.md).
+// No other code in this directory reads that setting. Pure: callers read the cluster, and pass in
+// what they have found.
+
+#include <optional>
+#include <string_view>
+
+#include "background/evaluator.h"
+#include "background/triggers/model/object_decision.h"
+#include "background/triggers/run/rule_run.h"
+
+namespace portcullis::background {
+
+// What takes the place of DecideWithoutHolds. Nullopt: the prediction is off.
+std::optional<Decision> PredictedDecision(const Situation& situation);
+// Nullopt: the prediction is off, or Kyverno would change the target too.
+std::optional<Decision> PredictedHold(const TargetSituation& target);
+
+// What is known about the request behind one run of a generate rule.
+struct RunEvidence {
+  const RuleTask& task;
+  bool is_creation = false;
+  bool update_matches = false;  // the rule generates for a recorded update
+  bool may_be_ignored = false;  // Kyverno may not have got the request
+  bool is_exempt = false;       // it gets no request about the trigger
+
+  // Whether Kyverno surely runs the rule for that request.
+  bool RunsInKyverno() const;
+  // Whether Kyverno would notice a change of the source of an object that the run has created, or
+  // has found. `known` is null if the leader had not seen the object.
+  bool FollowsSourceOfCreated(const doc::Value& source, bool has_existed) const;
+  bool FollowsSourceOfFound(const doc::Value& source, const Downstream* known) const;
+  // For a request, a classic rule in Kyverno gives its objects their labels again.
+  bool RelabelsInKyverno() const { return !task.rule->is_cel() && RunsInKyverno(); }
+};
+
+// While the prediction is off, each question about the present has the answer false.
+class KyvernoPrediction {
+ public:
+  // `view` is borrowed.
+  explicit KyvernoPrediction(const PolicyView& view)
+      : view_(view), is_on_(view.kyverno_compat && !view.stops_predicting) {}
+
+  Situation NewSituation() const { return {.kyverno_compat = is_on_}; }
+  // Adds the evidence about an object that the rule generates.
+  void DescribeWanted(const RunEvidence& run, const Downstream* known, Situation& out) const;
+  // The same for one that it no longer generates. If Kyverno has deleted the object with an earlier
+  // policy, nothing is left to predict, and no update of the trigger cuts the grace period short.
+  void DescribeUnwanted(const Downstream& known, Situation& out) const {
+    if (!is_on_ || !known.is_of_deleted_policy) return;
+    out.kyverno_compat = false;
+    if (out.IsByTrigger()) out.event = Situation::Event::kNone;
+  }
+  // `created` is the creation of the target.
+  TargetSituation DescribeTarget(const RuleTask& task, const Moment& created, bool may_be_ignored,
+                                 bool matches_in_kyverno) const;
+
+  // Whether it needs the evidence that costs memory or requests, such as the last state of a
+  // deleted trigger.
+  bool NeedsEvidence() const { return is_on_; }
+  // Kyverno acts on the DELETE request, and does not notice when the trigger finally goes. After a
+  // rollback, nothing would delete an object that had waited for that.
+  bool TakesTerminatingForDeleted() const { return is_on_; }
+  bool MayIgnoreChangeOf(const ApiResource& resource, const doc::Value& trigger,
+                         bool is_exempt) const;
+  // For a GeneratingPolicy, Kyverno learns of edits from a watch, which no exemption limits.
+  bool MayIgnoreEditsUnder(const TriggerRule& rule) const { return is_on_ && !rule.is_cel(); }
+  // Whether an object with random values that no leader has seen in sync counts as edited. Without
+  // a hold, that would draw new values for an old edit. A takeover makes the controllers the last
+  // writer, which only the journal could tell.
+  bool HoldsOldEditOf(const RuleTask& task, const doc::Value& live) const {
+    return is_on_ && (HasBodyOfOthers(live) || (task.needs_comparison && HasValueOfOthers(live)));
+  }
+  // Whether an object that the rule no longer generates has an edit that would be held if it did.
+  bool KeepsEditOfUnwanted(const TriggerRule& rule, const Downstream& known,
+                           const doc::Value& live) const;
+
+  // Whether what differs from a rule is held if no leader has followed the object so far: at a
+  // cut-over, after a takeover, or when marks are lost.
+  bool HoldsUnfollowedObjects() const { return is_on_; }
+  // Whether it decides in each run about the holds of objects that belong to another trigger or
+  // rule, and of targets. Otherwise only the journal can show them.
+  bool FindsHoldsAgain() const { return is_on_; }
+  // Version 0.2 takes no restored object over, and an upgrade must not change those that it has
+  // left.
+  bool HoldsRestored(const RuleTask& task, const doc::Value& live) const {
+    return is_on_ && CreationOf(live).seconds <= task.upgraded_at;
+  }
+  // Whether a pass over existing triggers holds the rule's targets, or did until the switch.
+  bool MayHaveHeldTargetsOf(const TriggerRule& rule) const {
+    return view_.kyverno_compat && !rule.generates && rule.on_existing &&
+           (rule.is_unlisted || rule.names_operations || !rule.runs_in_background);
+  }
+  // Whether an earlier release, which does not store that, has predicted Kyverno here.
+  bool WasOnBeforeUpgrade() const { return view_.kyverno_compat; }
+  // Whether the prediction has just ended for the rule. That must delete nothing.
+  bool HasJustEnded(const RuleRecord& record) const { return !is_on_ && record.was_predicted; }
+  void NoteUse(RuleRecord& record) const { record.was_predicted = record.was_predicted || is_on_; }
+  // Whether a new leader holds the deletion of the objects of a rule that is gone: no leader has
+  // seen the rule go, or its grace period began under the prediction.
+  bool HoldsObjectsOfMissing(const RuleRecord& record) const {
+    return is_on_ ? !record.is_removed : record.was_predicted && !record.has_ended;
+  }
+  // Whether the next leader must hold the deletions that it finds due for this trigger.
+  bool FallsBehind(const RuleOutcome& outcome) const { return is_on_ && outcome.falls_behind; }
+
+  // The next ones say whether Kyverno would not know an object as one of the rule, and so would not
+  // delete it.
+
+  bool LosesTakenOver(const RunEvidence& run) const { return is_on_ && !run.RelabelsInKyverno(); }
+  // A GeneratingPolicy writes only what has the labels of its trigger.
+  bool LosesRestored(const TriggerRule& rule) const { return is_on_ && rule.is_cel(); }
+  // Somebody has removed the rule's labels.
+  bool LosesUnlabelled(const Situation& situation, Action action, bool may_be_ignored) const;
+  bool LosesAtStart(const TriggerRule& rule) const;
+  bool LosesAtEdit(const TriggerRule& rule, const RuleRecord& before) const;
+  // `policy` is what is left of the policy without the rule, or null.
+  bool LosesAtRemoval(const doc::Value& policy) const;
+
+  // As WhenKyvernoKeepsEdits, or empty.
+  std::string_view WhenEditsWereKept(const TriggerRule& rule, bool has_doubts) const;
+
+ private:
+  const PolicyView& view_;
+  const bool is_on_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_KYVERNO_PREDICTION_H_

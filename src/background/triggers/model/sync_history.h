@@ -1,0 +1,46 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_SYNC_HISTORY_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_SYNC_HISTORY_H_
+
+// Finds out what has happened to a generated object since it last agreed with its rule: whether
+// somebody has edited it, and whether a hold still stands (docs/holds.md). Pure functions.
+
+#include "background/triggers/model/kyverno_prediction.h"
+#include "background/triggers/run/rule_run.h"
+
+namespace portcullis::background {
+
+// Of an object that has the name of one that the rule generates.
+struct SyncHistory {
+  // All are borrowed.
+  struct Inputs {
+    const RuleTask& task;
+    const KyvernoPrediction& prediction;
+    const doc::Value& trigger;
+    const ObjectRef& ref;
+    const doc::Value& live;
+    const doc::Value& wanted;
+    const doc::Value& source;  // null: it is no clone
+    bool is_own;               // it belongs to this rule and trigger
+  };
+  static SyncHistory Of(const Inputs& inputs);
+
+  Situation::History state = Situation::History::kInSync;
+  bool is_edit_held = false;  // by an earlier run
+};
+
+// Whether the object belongs in SyncMarks::applied. `source` is what the rule clones now, or null.
+bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const doc::Value& live,
+                   const doc::Value& source);
+
+// What to store when the update of `live` is held.
+UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const doc::Value& live,
+                     const doc::Value& source);
+
+// Of an object that the rule no longer generates. `is_dropped`: a recorded update shows that the
+// rule generated it until then, which ends the hold that the watch's event has caused.
+Situation::History HistoryOfUnwanted(const RuleTask& task, const Downstream& object,
+                                     bool is_dropped);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_SYNC_HISTORY_H_

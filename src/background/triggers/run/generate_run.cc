@@ -1,0 +1,412 @@
+#include "background/triggers/run/generate_run.h"
+
+#include <algorithm>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include "background/triggers/model/sync_history.h"
+#include "background/triggers/run/clone_sources.h"
+#include "background/triggers/run/rule_life.h"
+
+namespace portcullis::background {
+
+using match::Operation;
+
+// The rule, and what has happened to the trigger. The caller adds the result and the object.
+Situation GenerateRun::Described(unsigned ignored_causes) const {
+  const auto has = [&](unsigned causes) { return Has(causes & ~ignored_causes); };
+  using Event = Situation::Event;
+  Situation out = prediction_.NewSituation();
+  out.form = rule_.is_cel()         ? Situation::Form::kCel
+             : rule_.has_one_target ? Situation::Form::kOneObject
+             : rule_.has_loops      ? Situation::Form::kLoop
+                                    : Situation::Form::kCloneList;
+  out.upkeep = rule_.synchronizes                ? Situation::Upkeep::kSynchronized
+               : rule_.applies && rule_.is_cel() ? Situation::Upkeep::kOnRequest
+                                                 : Situation::Upkeep::kNone;
+  // A rule that does not synchronize looks at existing triggers only when it is new or edited.
+  if (rule_.synchronizes ? has(kIntroduced) : has(kExisting) && !rule_.is_unlisted) {
+    out.rule_change = Situation::RuleChange::kIntroduced;
+  } else if (has(kRuleChanged)) {
+    out.rule_change = Situation::RuleChange::kEdited;
+  }
+  out.matches_every_request = rule_.after_update == Deletes::kAlways;
+  const bool is_fresh = has(kCreated | kUpdated) || !task_.request.empty();
+  out.event = is_fresh || (draws_values_ && update_.matches) ? Event::kRequested
+              : has(kTriggerChanged | kUpdateRecorded)       ? Event::kChanged
+                                                             : Event::kNone;
+  out.saw_rule_edit = task_.saw_rule_edit;
+  return out;
+}
+
+base::Result<void> GenerateRun::OnTriggerRead(const ObjectRef& trigger, const Value& stored) {
+  trigger_ = trigger;
+  stored_trigger_ = stored;
+  return {};
+}
+
+base::Result<void> GenerateRun::OnEvaluated() {
+  lookups_ =
+      RuleLookups::Of(evaluator_.memo(), rule_, request_.ns, *writer_.client.resources(), arena_);
+  out_.sources = lookups_.sources;
+  const std::string& update =
+      out_.is_update && rule_.deletes_on_record ? task_.request : task_.update;
+  if (!update.empty()) {
+    PC_ASSIGN(update_, RecordedUpdate::Evaluate(writer_.client, view_, rule_, update));
+  }
+  draws_values_ = rule_.is_volatile && CallsForNewValues();
+  // Random values differ each time, and so may names. Then only what is missing is created.
+  keeps_values_ = rule_.is_volatile && !draws_values_ && task_.HasEvidence();
+  const bool has_failed = out_.error.has_value();
+  WriteProduced();
+  if (rule_.is_volatile && !keeps_values_ && out_.has_written && !out_.error && refusals_.empty())
+    out_.drawn_version = CreationOf(TriggerObject()).version;
+  Situation situation = Described(task_.settled_causes);
+  situation.result = ResultOfRun(has_failed);
+  for (const base::Error& refusal : refusals_) NoteFailure(refusal);
+  // The names of the objects that it keeps may be random too.
+  if (keeps_values_ && out_.matched) situation.event = Situation::Event::kNone;
+  // A result shows that `match` still holds, so the preconditions have turned false.
+  if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
+    may_miss_trigger_ = true;
+  PC_TRY(SettleUnwanted(situation));
+  out_.is_settled = rule_.synchronizes && !has_failed && !draws_values_ && !awaits_replacement_ &&
+                    situation.result != Result::kUnknown;
+  out_.is_conclusive = situation.result != Result::kUnknown && !out_.error;
+  return {};
+}
+
+bool GenerateRun::IsCreation() const {
+  return task_.request.empty()
+             ? Has(kCreated)
+             : request_.operation == Operation::kCreate && request_.sub_resource.empty();
+}
+
+// A change that only a watch has shown never does: it may be a write to a subresource.
+bool GenerateRun::CallsForNewValues() const {
+  if (Has(kSourceChanged | kRuleChanged)) return true;
+  if (!IsCreation()) {
+    return !task_.request.empty() ||
+           (update_.matches && task_.state.drawn_version <= update_.replaced_version);
+  }
+  // Kyverno may have handled it during a cut-over, or a leader before it crashed. If they did not
+  // finish, all objects get new values, because they may share them.
+  const auto is_its = [this](const policy::ProducedObject& one) { return rule_.Owns(one.rule); };
+  return std::cmp_greater(std::ranges::count_if(answer_.produced, is_its),
+                          std::max<std::size_t>(downstreams().size(), 1));
+}
+
+// Null: the watch does not show it with the labels of this rule and trigger.
+const Downstream* GenerateRun::Known(const Value& live) const {
+  return task_.state.Find(MetadataField(live, "uid"));
+}
+
+bool GenerateRun::IsDoubtful(const Value& live) const {
+  const Downstream* known = Known(live);
+  return (known != nullptr && known->is_doubtful) ||
+         task_.state.marks.doubtful.contains(std::string(MetadataField(live, "uid")));
+}
+
+RunEvidence GenerateRun::Evidence() const {
+  return {task_, IsCreation(), update_.matches, may_miss_trigger_, is_exempt_};
+}
+
+// Whether the removed rule that has generated the object would delete it.
+bool GenerateRun::WouldGoWithItsRule(const Value& live) const {
+  const std::string id = OwnerOf(live).rule;
+  if (task_.removed_rules == nullptr || !task_.removed_rules->contains(id)) return false;
+  Remnant remnant;
+  remnant.is_clone = !GenerateLabel(live, "source-uid").empty();
+  return FateOfRemnant(id, task_.removed_rules->at(id), remnant, view_).action == Action::kDelete;
+}
+
+Owner GenerateRun::OwnerOf(const Value& object) const { return Owner::Of(object, *view_.catalog); }
+
+NameOwnership GenerateRun::Names() const {
+  return {writer_, view_, task_, lookups_, owner_, only_adopts_, IsCreation()};
+}
+
+base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
+  Value wanted = produced.object;
+  PC_ASSIGN(const ResourcePtr resource,
+            writer_.client.ResourceOf(wanted.StringAt("apiVersion"), wanted.StringAt("kind")));
+  const ObjectRef ref = ObjectRef::Of(resource, wanted);
+  if (!ref.is_valid())
+    return base::Error(
+        base::ErrorCode::kInvalid,
+        "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
+  if (!wanted_.insert(ref.Key()).second) return {};
+  const Value source = SourceOf(*view_.catalog, rule_, lookups_, ref, wanted);
+  if (rule_.is_cel())
+    wanted = WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), source, arena_);
+  wanted = Storable(*resource, wanted, arena_);
+  if (!source.is_null()) wanted = WithoutTracking(wanted, source, arena_);
+  PC_ASSIGN(const Value live, writer_.client.Get(ref.Path(), arena_));
+  for (const Downstream& known : downstreams()) {
+    if (known.ref.Key() == ref.Key() && known.uid != MetadataField(live, "uid"))
+      out_.vanished.insert(known.uid);
+  }
+  if (live.is_null()) {
+    NoteIfRefused(Create(ref, wanted, source));
+    return {};
+  }
+  if (LeaveToUser(ref, live, source)) {
+    if (Known(live) == nullptr && !only_adopts_) out_.contested.push_back(ref);
+    return {};
+  }
+
+  Situation situation = Described();
+  situation.result = Result::kGenerates;
+  PC_ASSIGN(situation.owner, Names().Of(ref, live, produced.object));
+  const bool is_own = situation.owner == Ownership::kOwn;
+  if (only_adopts_ && situation.owner == Ownership::kForeign && !source.is_null())
+    out_.stale_clones.emplace(MetadataField(live, "uid"), OwnerOf(live));
+  const SyncHistory history =
+      SyncHistory::Of({task_, prediction_, TriggerObject(), ref, live, wanted, source, is_own});
+  situation.history = Names().IsRestored(live) ? History::kInSync : history.state;
+  situation.keeps_edits = history.is_edit_held;
+  if (rule_.is_volatile) {
+    // A new trigger or rule has no values of its own yet.
+    const bool is_first =
+        !is_own && (IsCreation() || (Has(kIntroduced) && situation.owner == Ownership::kAbandoned));
+    situation.values = draws_values_ || is_first ? Values::kOutdated : Values::kKept;
+  }
+  prediction_.DescribeWanted(Evidence(), Known(live), situation);
+  situation.is_doubtful = IsDoubtful(live);
+  NoteIfRefused(SettleWanted(situation, ref, live, wanted, source));
+  return {};
+}
+
+void GenerateRun::NoteIfRefused(const base::Result<void>& written) {
+  if (written.ok()) return;
+  // The only object of a rule replaces an old one only once it exists. And a recorded request stays
+  // in the queue until it has drawn all its random values.
+  const bool is_needed = rule_.has_one_target || (draws_values_ && !task_.request.empty());
+  is_needed ? NoteFailure(written.error()) : refusals_.push_back(written.error());
+}
+
+bool GenerateRun::LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source) {
+  if (!IsTakenByUser(task_, ref, live, source)) return false;
+  if (OwnerOf(live) == owner_) out_.applied.emplace(MetadataField(live, "uid"));
+  is_kept_for_user_ = true;
+  return true;
+}
+
+base::Result<void> GenerateRun::Create(const ObjectRef& ref, const Value& wanted,
+                                       const Value& source) {
+  const bool has_existed = std::ranges::any_of(
+      downstreams(), [&](const Downstream& known) { return known.ref.Key() == ref.Key(); });
+  if (only_adopts_ || (keeps_values_ && !has_existed)) return {};
+  if (!IsFresh() && IsLeaving(ref.ns)) return {};
+  if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
+  return Store(ref, wanted, source, has_existed);
+}
+
+base::Result<void> GenerateRun::Store(const ObjectRef& ref, const Value& wanted,
+                                      const Value& source, bool has_existed) {
+  base::Result<Value> created = writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_);
+  if (!created.ok() && IsTransient(created.error())) out_.maybe_created.insert(ref.Key());
+  if (!created.ok())
+    return !IsTransient(created.error()) && IsLeaving(ref.ns) ? base::Result<void>()
+                                                              : created.TakeError();
+  out_.objects.push_back({.ref = ref,
+                          .uid = std::string(MetadataField(*created, "uid")),
+                          .saw_source = Evidence().FollowsSourceOfCreated(source, has_existed),
+                          .created = CreationOf(*created).seconds,
+                          .synced = Fingerprint::Of(*created)});
+  Written(*created);
+  return {};
+}
+
+// Deletes a binding once it is sure that `wanted` can take its place. False: admission would give
+// that the same role again, so the binding stays.
+base::Result<bool> GenerateRun::DeleteForNewRole(const ObjectRef& ref, const Value& live,
+                                                 const Value& wanted) {
+  if (IsTerminating(live))
+    return base::Error(base::ErrorCode::kInvalid, "a finalizer delays its deletion");
+  PC_TRY(writer_.Create(ref, wanted, {.is_dry_run = true}, arena_));
+  // Only under a free name does the answer show what mutating policies do.
+  const ObjectRef free{ref.resource, ref.ns, ref.name + "-dry-run"};
+  const base::Result<Value> admitted =
+      writer_.Create(free, WithMetadata(wanted, "name", Value::String(free.name), arena_),
+                     {.is_dry_run = true}, arena_);
+  if (admitted.ok() && !ChangesRole(ref, live, *admitted)) return false;
+  // After a crash, nothing else would tell the next leader that the rule applies to this trigger.
+  if (!Has(kExisting | kOnceCreated) && task_.request.empty() && task_.state.request.empty())
+    out_.awaits_source = true;
+  PC_TRY(AwaitMarks(!out_.awaits_source || task_.state.marks.awaits_source));
+  PC_TRY(CheckPolicyIsCurrent());
+  const controllers::IntendedWrite write{controllers::WriteType::kGenerated, ref.Describe(),
+                                         ContentHash(wanted),
+                                         std::string(MetadataField(live, "resourceVersion"))};
+  if (writer_.BacksOff(write, live)) return Transient("another writer keeps changing it");
+  PC_TRY(DeleteDownstream(writer_, ref, live, Reason::kOtherRole));
+  writer_.Wrote(write, wanted);
+  return true;
+}
+
+// What the leader must remember of an object that the rule generates.
+Downstream GenerateRun::Remembered(const ObjectRef& ref, const Value& live,
+                                   const Value& source) const {
+  const Downstream* known = Known(live);
+  return {.ref = ref,
+          .uid = std::string(MetadataField(live, "uid")),
+          .saw_source = Evidence().FollowsSourceOfFound(source, known),
+          .is_doubtful = known != nullptr && known->is_doubtful && !IsFresh(),
+          .created = CreationOf(live).seconds};
+}
+
+base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const ObjectRef& ref,
+                                             Value live, Value wanted, const Value& source) {
+  const Decision decision = Decide(situation);
+  wanted = WithEarlierTracking(task_, decision, live, wanted, source, arena_);
+  const bool is_own = situation.owner == Ownership::kOwn;
+  Downstream object = Remembered(ref, live, source);
+  SyncOptions options{.applies = rule_.applies,
+                      .is_resync = situation.event == Situation::Event::kNone &&
+                                   !Has(kSourceChanged | kRuleChanged | kObjectEdited),
+                      .reason = Explain(decision.reason)};
+  if (is_own && Names().IsRestored(live)) {
+    out_.doubtful[object.uid] = prediction_.LosesRestored(rule_);
+  } else if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
+    if (decision.action == Action::kHoldUpdate) {  // after the next write, it looks unedited
+      out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
+      PC_TRY(AwaitMarks(task_.state.marks.held_updates.contains(object.uid)));
+      out_.held_updates.erase(object.uid);
+    }
+    PC_ASSIGN(live, RestoreLabels(situation, decision, ref, live, wanted));
+  }
+  if (decision.action == Action::kOverwrite && rule_.synchronizes &&
+      (is_own || OwnerOf(live).rule == rule_.id) && ChangesRole(ref, live, wanted)) {
+    const base::Result<bool> deleted = DeleteForNewRole(ref, live, wanted);
+    if (!deleted.ok())
+      return base::Error(deleted.error().code,
+                         ref.Describe() + " still grants the old role " +
+                             std::string(MapAt(live, "roleRef").StringAt("name")) + ": " +
+                             deleted.error().message);
+    if (*deleted) return Store(ref, wanted, source, /*has_existed=*/true);
+    wanted = doc::WithEntry(arena_, wanted, "roleRef", MapAt(live, "roleRef"));
+  }
+  Synchronized result{false, live};
+  switch (decision.action) {
+    case Action::kRelabel:
+      PC_TRY(MarkTakeover(live, situation.keeps_edits || rule_.is_volatile));
+      // If its content differs, the watch of downstreams leads to another run.
+      PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_), {.reason = options.reason},
+                            arena_));
+      out_.has_taken_over = true;
+      object.synced.layout = FieldLayout::Of(live);  // an edit may come before the watch's event
+      result = {true, {}};
+      break;
+    case Action::kRestoreMetadata:
+    case Action::kOverwrite: {
+      const bool is_whole = decision.action == Action::kOverwrite;
+      options.applies = options.applies && is_whole;
+      // A later run must not take this write for somebody's edit if its answer is lost.
+      if (situation.history != History::kEdited) out_.uncertain.insert(object.uid);
+      PC_ASSIGN(result,
+                Overwrite(ref, live, is_whole ? wanted : WithMetadataRestored(live, wanted, arena_),
+                          options));
+      out_.uncertain.erase(object.uid);
+      if (!is_own && prediction_.LosesTakenOver(Evidence())) out_.doubtful[object.uid] = true;
+      break;
+    }
+    case Action::kHoldUpdate: {
+      options.only_compares = true;
+      PC_ASSIGN(result, Synchronize(writer_, ref, live, wanted, options, arena_));
+      if (result.has_differed) {
+        out_.held.push_back({object, decision, is_own && rule_.synchronizes});
+        if (is_own) out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
+        result = {};
+      }
+      if (is_own) break;
+      [[fallthrough]];
+    }
+    case Action::kYield:
+    case Action::kRefuse:
+      if (only_adopts_) return {};
+      out_.contested.push_back(ref);
+      return decision.action == Action::kRefuse ? NameIsTaken(ref, rule_, owner_.trigger_uid)
+                                                : base::Result<void>();
+    default:
+      if (decision.reason == Reason::kIsSource) return {};
+  }
+  if (!result.stored.is_null()) {
+    object.synced = Fingerprint::Of(result.stored);
+    if (Evidence().RelabelsInKyverno()) out_.doubtful[object.uid] = false;
+  }
+  out_.objects.push_back(std::move(object));
+  if (result.has_differed) Written(live);
+  return {};
+}
+
+base::Result<Synchronized> GenerateRun::Overwrite(const ObjectRef& ref, Value live,
+                                                  const Value& wanted, const SyncOptions& options) {
+  // Whoever may edit the object may keep it in deletion with a finalizer.
+  if (IsTerminating(live) && Known(live) == nullptr)
+    return Transient(ref.Describe() + " is still being deleted");
+  const std::int64_t newest = lookups_.NewestVersion();
+  if (Has(kObjectEdited) ||
+      (Has(kSourceChanged) && (newest == 0 || newest != task_.checked_source))) {
+    PC_TRY(CheckPolicyIsCurrent());
+    out_.checked_source = newest;
+  }
+  // Server-side apply would leave the annotation.
+  if (IsReleased(live) && rule_.applies) {
+    PC_ASSIGN(live, writer_.Update(ref, live, WithoutRelease(live, arena_), {}, arena_));
+  }
+  return Synchronize(writer_, ref, live, wanted, options, arena_);
+}
+
+// For an object that has lost the labels of its rule. Without them, no later leader would find
+// one that is not overwritten. Returns the object as it is stored afterwards.
+base::Result<doc::Value> GenerateRun::RestoreLabels(const Situation& situation,
+                                                    const Decision& decision, const ObjectRef& ref,
+                                                    const Value& live, const Value& wanted) {
+  PC_ASSIGN(const bool may_be_missed, MayMissObject(ref, live));
+  if (prediction_.LosesUnlabelled(situation, decision.action, may_be_missed))
+    out_.doubtful[std::string(MetadataField(live, "uid"))] = true;
+  if (decision.action == Action::kOverwrite) return live;
+  return writer_.Update(ref, live, Relabelled(live, wanted, arena_),
+                        {.reason = "it has lost the labels of its rule"}, arena_);
+}
+
+// Call it before a write after which the next leader could not derive the marks of the outcome.
+// The run then fails until they are stored. `are_known`: the task has them already.
+base::Result<void> GenerateRun::AwaitMarks(bool are_known) const {
+  if (!task_.stores_marks || (are_known && task_.state.unsaved_marks.empty())) return {};
+  return Transient("it waits for a write to the journal");
+}
+
+// With its new labels the object looks unedited, so its hold must be in the journal first.
+base::Result<void> GenerateRun::MarkTakeover(const Value& live, bool keeps_edits) {
+  const std::string uid(MetadataField(live, "uid"));
+  const SyncMarks& marks = task_.state.marks;
+  const UpdateHold* hold = task_.StoredHoldOf(uid);
+  if (hold != nullptr) out_.held_updates[uid] = *hold;
+  if (!prediction_.HoldsUnfollowedObjects())
+    return hold == nullptr ? base::Result<void>() : AwaitMarks(marks.held_updates.contains(uid));
+  // Only fields of other writers count, because this rule may make more fields than the last.
+  if (hold == nullptr && keeps_edits && CanBeEdited(live, /*wanted=*/live, ObjectPart::kBody))
+    out_.held_updates[uid] = {.is_edit = true};
+  // Kyverno would have generated it anew, or would have run this rule for it.
+  const bool is_doubtful = !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
+  out_.doubtful[uid] = is_doubtful;
+  out_.wants_takeover = true;
+  return AwaitMarks(marks.needs_comparison && (!is_doubtful || marks.doubtful.contains(uid)) &&
+                    (!out_.held_updates.contains(uid) || marks.held_updates.contains(uid)));
+}
+
+// Synchronization may just have been switched off, and the watch of policies may lag.
+base::Result<void> GenerateRun::CheckPolicyIsCurrent() {
+  if (!is_current_) PC_TRY(CurrentPolicy(writer_.client, *rule_.policy, arena_));
+  is_current_ = true;
+  return {};
+}
+
+std::unique_ptr<RuleEvaluation> NewGenerateRun(const RuleEvaluation::Inputs& inputs) {
+  return std::make_unique<GenerateRun>(inputs);
+}
+
+}  // namespace portcullis::background

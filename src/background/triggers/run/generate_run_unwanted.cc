@@ -1,0 +1,231 @@
+// The part of GenerateRun that deals with the objects which the rule no longer generates.
+
+#include <algorithm>
+#include <string_view>
+
+#include "background/triggers/model/sync_history.h"
+#include "background/triggers/run/clone_sources.h"
+#include "background/triggers/run/generate_run.h"
+
+namespace portcullis::background {
+
+using match::Operation;
+
+base::Result<void> GenerateRun::OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) {
+  if (!rule_.synchronizes || rule_.MatchesEvents() || downstreams().empty()) return {};
+  // The watch is about to tell what the trigger was like at its end.
+  if (prediction_.NeedsEvidence() && stored.is_null() && task_.watched_version) return {};
+  out_.takes_trigger_for_deleted = true;
+  needs_pairing_ = stored.is_null();
+  Situation situation = Described();
+  situation.event = Situation::Event::kGone;
+  situation.result = Result::kNoMatch;
+  situation.matches_every_request = rule_.with_trigger == Deletes::kAlways;
+  if (prediction_.NeedsEvidence()) {
+    PC_ASSIGN(situation.saw_trigger_change, SawDeletion(trigger, stored, owner_.trigger_uid));
+  }
+  PC_TRY(SettleUnwanted(situation));
+  // No later run can find these holds again if the rule is removed or stops synchronizing.
+  for (const Hold& hold : out_.held) {
+    if (stored.is_null()) out_.doubtful[hold.object.uid] = true;
+  }
+  out_.unpairs = out_.obsolete.empty() &&
+                 (!situation.matches_every_request || !out_.held.empty() || is_kept_for_user_);
+  out_.is_conclusive = true;
+  return {};
+}
+
+// What this run says about the downstreams that it has not generated.
+Situation::Result GenerateRun::ResultOfRun(bool has_evaluation_failed) const {
+  if (is_excepted_ || is_exempt_) return Result::kUnknown;
+  if (has_evaluation_failed && lookups_.misses_object) return Result::kMissesObject;
+  // A stored object can show that a downstream is obsolete; one request of many cannot.
+  if (out_.error || (!out_.matched && !task_.request.empty()) ||
+      request_.operation == Operation::kDelete || !request_.sub_resource.empty())
+    return Result::kUnknown;
+  if (out_.matched && lookups_.misses_object && !rule_.has_one_target) return Result::kMissesObject;
+  if (out_.matched)
+    return lookups_.has_any || rule_.is_volatile ? Result::kOthersByLookup : Result::kOthers;
+  if (!lookups_.has_any) return rule_.is_volatile ? Result::kNoMatchByTime : Result::kNoMatch;
+  return ShowsOutputOf(evaluator_.memo(), rule_.policy->info->name) ? Result::kNoMatchByOwnOutput
+                                                                    : Result::kNoMatchByLookup;
+}
+
+Situation::Owner GenerateRun::OwnershipOfUnwanted(const Downstream& known,
+                                                  const Value& live) const {
+  if (known.is_source) return Ownership::kSource;
+  if (MetadataField(live, "uid") != known.uid || OwnerOf(live) != owner_)
+    return Ownership::kForeign;
+  if (!known.is_confirmed && !IsOriginal(live)) return Ownership::kCopy;
+  if (needs_pairing_ && !known.is_paired) return Ownership::kUnpaired;
+  return known.heir.empty() ? Ownership::kOwn : Ownership::kShared;
+}
+
+base::Result<Situation::Source> GenerateRun::SourceOfUnwanted(const ObjectRef& ref,
+                                                              const Value& live,
+                                                              Situation::Event event) const {
+  const std::string_view source = GenerateLabel(live, "source-uid");
+  if (source.empty()) return Source::kNone;
+  if (event == Situation::Event::kGone)
+    return source == owner_.trigger_uid ? Source::kMissing : Source::kPresent;
+  const auto is_read = [&](const ObjectRef& read) {
+    return read.resource->name() == ref.resource->name() &&
+           read.ns == GenerateLabel(live, "source-namespace");
+  };
+  if (out_.matched && !rule_.is_cel() && event != Situation::Event::kRequested &&
+      std::ranges::none_of(out_.sources, is_read))
+    return Source::kOther;
+  PC_ASSIGN(const bool is_missing, LacksSource(writer_, ref, live));
+  return is_missing ? Source::kMissing : Source::kPresent;
+}
+
+// Calls that were repeated may have taken seconds, in which the trigger can match again.
+base::Result<void> GenerateRun::CheckTriggerIsCurrent() {
+  if (stored_trigger_.is_null()) return {};
+  PC_ASSIGN(const Value now, writer_.client.Get(trigger_.Path(), arena_));
+  if (now.is_null() || ContentHash(now) == ContentHash(stored_trigger_)) return {};
+  return Transient("the trigger has changed again");
+}
+
+// Goes through the downstreams that the rule has not generated in this run.
+base::Result<void> GenerateRun::SettleUnwanted(const Situation& of_run) {
+  if (of_run.result == Result::kUnknown) return {};  // Decide would leave them all
+  base::Result<void> result;
+  for (const Downstream& known : downstreams()) {
+    if (wanted_.contains(known.ref.Key())) continue;
+    const base::Result<void> settled = SettleObject(of_run, known);
+    if (!settled.ok() && (result.ok() || IsTransient(settled.error()))) result = settled.error();
+  }
+  return result;
+}
+
+// A refused object may be its replacement if names are random, or if each is the rule's only one.
+bool GenerateRun::MayBeReplacedByRefused() const {
+  return !refusals_.empty() &&
+         (draws_values_ || (wanted_.size() == 1 && downstreams().size() == 1));
+}
+
+base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Downstream& known) {
+  PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
+  if (MetadataField(live, "uid") != known.uid || OwnerOf(live).rule.empty())
+    out_.vanished.insert(known.uid);
+  if (live.is_null() || LeaveToUser(known.ref, live)) return {};
+  if (known.grace && IsAppliedByOthers(live)) {
+    // Its grace period never ends, and it outlives its trigger.
+    NoteIfEdited(known, live);
+    is_kept_for_user_ = true;
+    if (of_run.event != Situation::Event::kGone)
+      out_.obsolete.emplace_back(known, known.grace->reason);
+    return {};
+  }
+  if (MayBeReplacedByRefused() && !GrantsAccess(known.ref, live)) {
+    awaits_replacement_ = true;
+    return {};
+  }
+  Situation situation = of_run;
+  prediction_.DescribeUnwanted(known, situation);
+  situation.owner = OwnershipOfUnwanted(known, live);
+  PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
+  const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
+  situation.history = HistoryOfUnwanted(task_, known, is_dropped);
+  situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
+  situation.is_doubtful = IsDoubtful(live) && !Has(kDeletedUnderKyverno);
+  if (known.saw_source && situation.source == Source::kMissing) {
+    PC_ASSIGN(const bool may_be_missed, MayMissObject(known.ref, live));
+    situation.saw_source = !may_be_missed;
+  }
+  // The last leader may have begun a grace period for a change of the rule.
+  const bool has_newer_rule =
+      !known.is_confirmed && !is_dropped && task_.rule_version > CreationOf(live).version;
+  if (of_run.event != Situation::Event::kGone && (has_newer_rule || HasNewerNamespace(live))) {
+    if (of_run.result == Result::kNoMatch) situation.result = Result::kNoMatchByNamespace;
+    if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
+  }
+  Decision decision = Decide(situation);
+  if (task_.holds_due_deletions && !known.is_confirmed &&
+      IsAnyOf(decision.action, Action::kDelete, Action::kDeleteAfterGrace)) {
+    situation.history = History::kDeletionHeld;
+    decision = Decide(situation);
+  }
+  if (decision.action == Action::kDeleteAfterGrace && !task_.has_grace_period) {
+    situation.history = History::kGraceOver;
+    decision = Decide(situation);
+  }
+  out_.awaits_source =
+      out_.awaits_source || (decision.reason == Reason::kSourceMissing && task_.IsEvidence(known) &&
+                             of_run.event != Situation::Event::kGone);
+  NoteIfLeft(situation, decision, known);
+  return CarryOut(decision, known, live);
+}
+
+// The rule may generate the object again after the prediction has ended.
+void GenerateRun::NoteIfEdited(const Downstream& known, const Value& live) {
+  if (prediction_.KeepsEditOfUnwanted(rule_, known, live) &&
+      !task_.state.marks.held_updates.contains(known.uid))
+    out_.held_updates[known.uid] = {.is_edit = true};
+}
+
+void GenerateRun::NoteIfLeft(const Situation& situation, const Decision& decision,
+                             const Downstream& known) {
+  // A random name differs in each run, and "if it does not exist yet" is meant to turn false.
+  if (decision.action != Action::kLeave || (rule_.is_volatile && out_.matched) ||
+      situation.result == Result::kNoMatchByOwnOutput)
+    return;
+  if (decision.reason == Reason::kKeptByRule) out_.left[known.uid] = Reason::kNoLongerGenerated;
+  if (IsAnyOf(decision.reason, Reason::kOtherName, Reason::kOtherSource))
+    out_.left[known.uid] = decision.reason;
+}
+
+// Whether the rule has read a Namespace that changed after the downstream was written.
+bool GenerateRun::HasNewerNamespace(const Value& downstream) const {
+  const bool is_trigger = request_.ns == request_.name && request_.kind.kind == "Namespace";
+  return !is_trigger && evaluator_.namespace_version() > CreationOf(downstream).version;
+}
+
+base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstream& known,
+                                         const Value& live) {
+  // A hold or a grace period would outlast the change of the trigger that has caused it.
+  if (is_ahead_of_watch_ &&
+      (decision.action == Action::kHoldDeletion || decision.action == Action::kDeleteAfterGrace))
+    return Transient("the watch has not reported the last change of the trigger");
+  if (IsAnyOf(decision.action, Action::kHoldDeletion, Action::kDeleteAfterGrace))
+    NoteIfEdited(known, live);
+  if (decision.action == Action::kHoldDeletion) out_.held.push_back({known, decision});
+  if (decision.action == Action::kDeleteAfterGrace)
+    out_.obsolete.emplace_back(known, Explain(decision.reason));
+  if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};
+  // A manifest can also remove the label that shows a clone.
+  const bool is_clone =
+      known.was_clone || (rule_.has_sources && !rule_.is_cel() && !rule_.has_loops);
+  if (decision.action == Action::kDelete && !is_clone &&
+      HasOwnContent(known.ref, live, known.synced)) {
+    out_.applied.insert(known.uid);
+    is_kept_for_user_ = true;
+    return {};
+  }
+  if (!task_.knows_heirs) return Transient("other triggers may need " + known.ref.Describe());
+  if (out_.awaits_source) PC_TRY(AwaitMarks(task_.state.marks.awaits_source));
+  PC_TRY(CheckPolicyIsCurrent());
+  if (decision.reason == Reason::kTriggerUnmatched) PC_TRY(CheckTriggerIsCurrent());
+  // A source can also return while the run deletes the other clones.
+  if (known.grace && is_clone) {
+    PC_ASSIGN(const bool has_returned, HasSourceReturned(writer_.client, lookups_, known.ref));
+    if (has_returned) return Transient("the source of " + known.ref.Describe() + " has returned");
+  }
+  if (decision.action == Action::kDelete) {
+    PC_TRY(DeleteDownstream(writer_, known.ref, live, decision.reason));
+  } else {
+    if (known.heir_lacks_hold) {
+      out_.passing_holds[known.uid] = known.heir;
+      PC_TRY(AwaitMarks(/*are_known=*/false));
+    }
+    const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
+                                        Value::String(known.heir));
+    PC_TRY(writer_.Update(known.ref, live, WithMetadata(live, "labels", labels, arena_),
+                          {.reason = "it passes to another trigger that generates it"}, arena_));
+  }
+  out_.has_written = true;
+  return {};
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,214 @@
+#include "background/triggers/run/rule_evaluation.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "background/excluded_users.h"
+#include "background/triggers/run/recorded_update.h"
+#include "engine/review.h"
+#include "go/url.h"
+#include "json/json.h"
+
+namespace portcullis::background {
+
+using doc::Value;
+using match::Operation;
+using policy::Outcome;
+
+base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& object) {
+  const auto leave_all = [this] {
+    for (const Downstream& one : downstreams()) out_.left[one.uid] = Reason::kNoLongerGenerated;
+  };
+  if (task_.request.empty()) {
+    // The watch's event about the deletion has an item of its own.
+    if (object.is_null() && !task_.update.empty()) return {};
+    if (object.is_null()) return OnTriggerDeleted(trigger, object);
+    is_ahead_of_watch_ =
+        task_.watched_version && CreationOf(object).version > *task_.watched_version;
+    if (IsTerminating(object) && rule_.generates) return OnTerminating(trigger, object);
+    const match::AdmissionRequest request = RequestFor(*trigger.resource, object);
+    PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));
+    // An exempt object generates nothing, but what Kyverno has generated for it must not go stale.
+    if (is_exempt && downstreams().empty()) return {};
+    only_adopts_ = is_exempt && !task_.HasEvidence();
+    is_exempt_ = is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace);
+    out_.unpairs = is_exempt_;
+    if (is_exempt_ && std::ranges::count(view_.excluded_namespaces, request.ns) != 0) {
+      leave_all();
+      return {};
+    }
+    may_miss_trigger_ = prediction_.MayIgnoreChangeOf(*trigger.resource, object, is_exempt_);
+    PC_TRY(OnTriggerRead(trigger, object));
+    // Only this leader will know whether a rule has deleted such a trigger.
+    out_.falls_behind = !downstreams().empty() && !GenerateLabel(object, "policy-name").empty();
+  }
+  PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
+  out_.unpairs = is_exempt_ || (is_excepted_ && rule_.exceptions_digest != 0);
+  if (is_excepted_ && !out_.matched && task_.request.empty()) leave_all();
+  if (!is_known) return {};
+  PC_TRY(OnEvaluated());
+  if (task_.request.empty() && !downstreams().empty() && !out_.has_written &&
+      (is_excepted_ || !out_.matched))
+    out_.falls_behind = true;
+  return {};
+}
+
+base::Result<void> RuleEvaluation::OnTerminating(const ObjectRef& trigger, const Value& object) {
+  if (prediction_.TakesTerminatingForDeleted()) return OnTriggerDeleted(trigger, object);
+  PC_ASSIGN(out_.unpairs, IsExcepted(RequestFor(*trigger.resource, object)));
+  return {};
+}
+
+base::Result<bool> RuleEvaluation::IsExcepted(const match::AdmissionRequest& request) {
+  if (!rule_.synchronizes || rule_.exceptions_digest == 0) return false;
+  PC_TRY(RunEngine(request, {.rule = rule_.name}));
+  return std::ranges::any_of(answer_.rows, [this](const policy::ResultRow& row) {
+    return rule_.Owns(row.rule) && !row.exceptions.empty();
+  });
+}
+
+base::Result<bool> RuleEvaluation::MayBeMissed(const ApiResource& resource, const Value& object) {
+  if (MayBeOfExcludedUser(view_, resource, object)) return true;
+  const match::AdmissionRequest request = RequestFor(resource, object, Operation::kUpdate);
+  if (object.is_null() || (!request.ns.empty() && request.ns == view_.own_namespace)) return false;
+  return evaluator_.IsExempt(request);
+}
+
+base::Result<bool> RuleEvaluation::SawDeletion(const ObjectRef& trigger, const Value& stored,
+                                               const std::string& uid) {
+  if (Has(kDeletedUnderKyverno)) return true;
+  Value last = stored;
+  if (last.is_null() && !task_.last_state.empty()) {
+    PC_ASSIGN(last, json::Parse(task_.last_state, arena_));
+  }
+  if (last.is_null() ||
+      (rule_.skips_own_requests && writer_.own != nullptr && writer_.own->HasDeleted(uid)))
+    return false;
+  // A classic rule looks for such a trigger in vain (pkg/background/common/resource.go).
+  if (!rule_.is_cel() && stored.is_null() && !GenerateLabel(last, "policy-name").empty())
+    return false;
+  PC_ASSIGN(const bool may_be_missed, MayBeMissed(*trigger.resource, last));
+  if (may_be_missed) return false;
+  const match::AdmissionRequest request = RequestFor(
+      *trigger.resource, last, rule_.on_create ? Operation::kCreate : Operation::kUpdate);
+  PC_ASSIGN(const bool is_selected, Selects(request));
+  if (!is_selected) return false;
+  PC_ASSIGN(const bool is_excepted, IsExcepted(request));
+  return !is_excepted;
+}
+
+base::Result<bool> RuleEvaluation::MayMissObject(const ObjectRef& ref, const Value& live) {
+  if (!prediction_.MayIgnoreEditsUnder(rule_)) return false;
+  PC_ASSIGN(const bool may_miss_edit, MayBeMissed(*ref.resource, live));
+  const std::string_view ns = GenerateLabel(live, "source-namespace");
+  if (may_miss_edit || ns.empty()) return may_miss_edit;
+  // The clone stands for its source.
+  return MayBeMissed(*ref.resource, WithMetadata(live, "namespace", Value::String(ns), arena_));
+}
+
+bool RuleEvaluation::IsLeaving(const std::string& ns) {
+  const bool has_trigger = ns == request_.ns;
+  if (ns.empty() || (!has_trigger && (IsFresh() || !rule_.synchronizes))) return false;
+  const base::Result<Value> found =
+      writer_.client.Get("/api/v1/namespaces/" + go::PathEscape(ns), arena_);
+  return found.ok() && (found->is_null() ? has_trigger : IsTerminating(*found));
+}
+
+// A transient failure wins, because it is retried for longer.
+void RuleEvaluation::NoteFailure(const base::Error& error) {
+  if (!out_.error || IsTransient(error)) out_.error = error;
+}
+
+void RuleEvaluation::WriteProduced() {
+  for (const policy::ProducedObject& produced : answer_.produced) {
+    if (!rule_.Owns(produced.rule)) continue;
+    const base::Result<void> written = Write(produced);
+    if (!written.ok()) NoteFailure({written.error().code, Masked(written.error().message)});
+  }
+}
+
+base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Value& object) {
+  if (const std::string& recorded = task_.request.empty() ? task_.state.request : task_.request;
+      !recorded.empty()) {
+    only_adopts_ = only_adopts_ || (task_.request.empty() && task_.is_request_inherited);
+    PC_ASSIGN(const Value parsed, json::Parse(recorded, arena_));
+    PC_ASSIGN(request_, engine::ReadRequest(parsed));
+    out_.is_update = !task_.request.empty() && IsUpdateOfObject(request_);
+    if (task_.request.empty() && !request_.object.is_null()) {
+      match::AdmissionRequest current = request_;
+      current.object = object;
+      PC_ASSIGN(const bool is_selected, Selects(current));
+      if (!is_selected) return true;
+    }
+    if (request_.object.is_null() && request_.operation != Operation::kDelete)
+      request_.object = object;
+    PC_TRY(EvaluateRequest());
+    return true;
+  }
+  const bool has_downstreams = !downstreams().empty();
+  if ((rule_.reads_requester || rule_.reads_old_object) && (has_downstreams || !Has(kExisting)))
+    return false;
+  const bool as_created = task_.HasEvidence() || Has(kCreated | kExisting | kOnceCreated);
+  const bool as_updated = task_.HasEvidence() || Has(kUpdated | kOnceUpdated);
+  const auto evaluate = [&](bool creates, bool updates) -> base::Result<void> {
+    for (const Operation operation : {Operation::kCreate, Operation::kUpdate}) {
+      if (out_.matched || !(operation == Operation::kCreate ? creates : updates)) continue;
+      request_ = RequestFor(*trigger.resource, object, operation);
+      PC_TRY(EvaluateRequest());
+    }
+    return {};
+  };
+  PC_TRY(evaluate(as_created, as_updated));
+  // A request that is not known to have happened creates nothing, but it explains what exists.
+  if (!out_.matched && (has_downstreams || (!as_created && !as_updated))) {
+    only_adopts_ = true;
+    PC_TRY(evaluate(!as_created, !as_updated));
+  }
+  // Its downstreams may stem from a request that no stored object stands for.
+  return out_.matched || (!rule_.MatchesEvents() && (rule_.on_create || !out_.findings.empty()));
+}
+
+base::Result<bool> RuleEvaluation::Selects(const match::AdmissionRequest& request) {
+  PC_TRY(RunEngine(request, {.rule = rule_.name, .match_only = true}));
+  return std::ranges::any_of(answer_.rows,
+                             [this](const auto& row) { return rule_.Owns(row.rule); });
+}
+
+base::Result<void> RuleEvaluation::RunEngine(const match::AdmissionRequest& request,
+                                             const policy::Reconciling& reconciling) {
+  engine::Options options;
+  options.purpose = rule_.mutates_trigger ? policy::Purpose::kReport : policy::Purpose::kBackground;
+  if (rule_.mutates_trigger) options.part = engine::Part::kMutation;
+  options.reinvoke = false;
+  options.reconciling = &reconciling;
+  options.only = [this](const policy::PolicyInfo& info) { return &info == rule_.policy->info; };
+  PC_ASSIGN(answer_, evaluator_.Evaluate(request, options));
+  if (const auto& error = pages_.error(); error && IsTransient(*error)) return *error;
+  return {};
+}
+
+base::Result<void> RuleEvaluation::EvaluateRequest() {
+  PC_TRY(RunEngine(request_,
+                   {.rule = rule_.name,
+                    .targets = rule_.generates || rule_.has_random_context ? nullptr : &pages_}));
+  // A report cannot hold every target, so it gets the first page that has a result.
+  const bool is_reported = !out_.matched;
+  if (is_reported) out_.findings.clear();
+  out_.trigger = Subject::Of(TriggerObject());
+  for (const policy::ResultRow& row : answer_.rows) {
+    if (!rule_.Owns(row.rule)) continue;
+    if (is_reported) out_.findings.push_back(Finding::Of(*rule_.policy, row, evaluator_.secrets()));
+    is_excepted_ = is_excepted_ || !row.exceptions.empty();
+    out_.matched = out_.matched || row.outcome != Outcome::kSkip;
+    if (row.outcome == Outcome::kError || row.outcome == Outcome::kFail || row.ignored_error)
+      NoteFailure({base::ErrorCode::kInvalid, Masked(std::string(row.message))});
+  }
+  return {};
+}
+
+void RuleEvaluation::Written(const Value& object) {
+  out_.has_written = true;
+  out_.written.push_back(Subject::Of(object));
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,233 @@
+#include "background/triggers/run/rule_life.h"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "background/policy_key.h"
+#include "background/triggers/leader/held_objects.h"
+#include "background/triggers/model/kyverno_prediction.h"
+#include "background/triggers/run/rule_run.h"
+#include "schema/names.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+base::Result<ObjectRef> PolicyOf(ClusterClient& client, std::string_view id,
+                                 const RuleRecord& record) {
+  const PolicyKey key = PolicyKey::OfRule(id);
+  PC_ASSIGN(ResourcePtr resource, client.ResourceOf(record.api_version, key.kind));
+  return ObjectRef{std::move(resource), key.ns, key.name};
+}
+
+// Takes the settings of the rule from a version of its policy. False: that has no such rule.
+bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record) {
+  for (const TriggerRule& rule : ReadTriggerRules(policy)) {
+    if (rule.id != id) continue;
+    record.deletes = rule.synchronizes && !rule.orphans;
+    record.clones_list = rule.clones_list;
+    // The objects of a `clone` stay, so its end needs no permission. If the rule has made others
+    // before an edit, they are listed.
+    record.lists_objects =
+        record.deletes && !rule.is_cel() && rule.has_sources && rule.has_one_target;
+    record.deletes = record.deletes && !record.lists_objects;
+    // What a CEL policy reads is known only while it is loaded.
+    if (!rule.is_cel() && !rule.on_delete && (rule.reads_requester || rule.reads_old_object))
+      record.is_recorded = true;
+    return true;
+  }
+  return false;
+}
+
+// Whether a watch event gives the policy as it is now. The API server ends a watch on time,
+// whatever it has not sent yet.
+bool LeadsTo(const Value& event, const Value& policy) {
+  if (policy.is_null()) return event.StringAt("type") == "DELETED";
+  const Value seen = MapAt(event, "object");
+  return MetadataField(seen, "uid") == MetadataField(policy, "uid") &&
+         IntegerAt(seen, {"metadata", "generation"}) ==
+             IntegerAt(policy, {"metadata", "generation"});
+}
+
+// Deleting the CRD, as uninstalling Kyverno does, deletes all policies.
+base::Result<void> CheckDefinition(ClusterClient& client, const ObjectRef& policy,
+                                   const RuleRecord& record) {
+  base::Arena arena;
+  PC_ASSIGN(const Value crd, client.Get("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" +
+                                            policy.resource->name(),
+                                        arena));
+  if (crd.is_null() || IsTerminating(crd) || CreationOf(crd).seconds > record.since.seconds)
+    return base::Error(base::ErrorCode::kNotFound, "the policy was deleted with its CRD");
+  return {};
+}
+
+// At the end of the grace period, if the object is an original whose trigger is known.
+Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Remnant& remnant,
+                       const PolicyView& view) {
+  const bool is_cel = RuleKindOf(PolicyKey::OfRule(id).kind) == RuleKind::kCel;
+  Situation out = KyvernoPrediction(view).NewSituation();
+  out.form = is_cel               ? Situation::Form::kCel
+             : record.clones_list ? Situation::Form::kCloneList
+                                  : Situation::Form::kOneObject;
+  out.upkeep = record.deletes ? Situation::Upkeep::kRemoved : Situation::Upkeep::kNone;
+  out.result = Situation::Result::kNoMatch;
+  out.source = remnant.is_clone ? Situation::Source::kPresent : Situation::Source::kNone;
+  out.owner = remnant.is_source ? Situation::Owner::kSource : Situation::Owner::kOwn;
+  out.history = remnant.is_held && is_cel ? Situation::History::kDeletionHeld
+                                          : Situation::History::kGraceOver;
+  out.is_doubtful = remnant.is_doubtful;
+  return out;
+}
+
+// Adds what only the object and its trigger can tell, and deletes it if that is the decision.
+base::Result<void> SettleRemnant(const Writer& writer, const std::string& id, const ObjectRef& ref,
+                                 const Value& object, const Remnant& known, Situation situation) {
+  const Decision at_most = Decide(situation);
+  if (at_most.action == Action::kHoldDeletion && writer.log != nullptr)
+    Announce(*writer.log, PolicyKey::OfRule(id).Describe(), {{ref, known.uid}, at_most});
+  if (at_most.action != Action::kDelete || known.is_applied || known.is_left_for_successor)
+    return {};
+  if (!known.is_confirmed && !IsOriginal(object)) {
+    situation.owner = Situation::Owner::kCopy;
+  } else if (!known.is_paired) {
+    PC_ASSIGN(
+        const std::optional<ObjectRef> trigger,
+        LocateTrigger(writer.client, {ref, {}}, std::string(GenerateLabel(object, "trigger-uid"))));
+    if (!trigger || trigger->name.empty()) situation.owner = Situation::Owner::kUnpaired;
+  }
+  const Decision decision = Decide(situation);
+  if (decision.action == Action::kDelete)
+    return DeleteDownstream(writer, ref, object, decision.reason);
+  if (decision.reason == Reason::kUnclaimed && writer.log != nullptr)
+    writer.log->Write(telemetry::Level::kWarning, kUnclaimedMessage, {{"object", ref.Describe()}});
+  return {};
+}
+
+}  // namespace
+
+base::Result<Moment> WrittenAt(ClusterClient& client, const std::string& id,
+                               const RuleRecord& record) {
+  base::Arena arena;
+  Value policy;
+  if (!record.api_version.empty()) {
+    PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
+    PC_ASSIGN(policy, client.Get(ref.Path(), arena));
+  }
+  if (policy.is_null()) return Moment{NowSeconds(), 0};
+  Moment out = CreationOf(policy);
+  if (IntegerAt(policy, {"metadata", "generation"}) > 1)
+    out.seconds = LastWriteOf(policy).by_anyone;
+  return out;
+}
+
+base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::string& id,
+                                          const RuleRecord& record) {
+  base::Arena arena;
+  PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
+  PC_ASSIGN(const Value list, client.Get(ref.resource->Path() + "?limit=1", arena));
+  return CreationOf(list).version;
+}
+
+bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record) {
+  if (record.api_version.empty()) return false;
+  const base::Result<ObjectRef> ref = PolicyOf(client, id, record);
+  if (!ref.ok()) return false;
+  base::Arena arena;
+  const base::Result<Value> policy = client.Get(ref->Path(), arena);
+  return policy.ok() && !ReadSettings(*policy, id, record);
+}
+
+base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
+                                                     RuleRecord record, std::int64_t recent) {
+  base::Arena arena;
+  PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
+  // The policy may have been set to orphan its downstreams just before it was deleted.
+  auto history = client.History(ref, std::to_string(record.version), arena);
+  if (!history.ok() && recent > record.version)
+    history = client.History(ref, std::to_string(recent), arena);
+  PC_ASSIGN(const Value policy, client.Get(ref.Path(), arena));
+  if (ReadSettings(policy, id, record)) return std::optional<RuleRecord>();
+  if (!history.ok()) return history.error();
+  if (history->empty() || !LeadsTo(history->back(), policy))
+    return base::Error(base::ErrorCode::kInvalid, "the last version of the policy is not known");
+  for (const Value& event : *history) ReadSettings(MapAt(event, "object"), id, record);
+  record.deletes = record.deletes && schema::IsLabelValue(ref.name);
+  if (record.deletes) PC_TRY(CheckDefinition(client, ref, record));
+  return std::optional(std::move(record));
+}
+
+Remnant Remnant::Of(const Downstream& object, const TriggerState& state, const RuleRecord& record) {
+  // The others stay in any case, so there is no deletion to hold.
+  const bool can_go = !object.is_copy && !state.marks.applied.contains(object.uid);
+  Remnant out{object, can_go && state.MayHoldDeletionOf(object)};
+  out.is_applied = object.is_applied || state.marks.applied.contains(object.uid);
+  out.is_doubtful = can_go && (object.is_doubtful || record.lacks_marks ||
+                               state.marks.doubtful.contains(object.uid));
+  return out;
+}
+
+Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Remnant& remnant,
+                       const PolicyView& view) {
+  return Decide(AfterRemoval(id, record, remnant, view));
+}
+
+base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
+                                  const std::string& id, const RuleRecord& record,
+                                  std::span<const ResourcePtr> generated,
+                                  const std::map<std::string, Remnant>& known,
+                                  bool had_grace_period) {
+  ClusterClient& client = writer.client;
+  base::Arena arena;
+  PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
+  PC_ASSIGN(const Value policy, client.Get(ref.Path(), arena));
+  if (RuleRecord unused; ReadSettings(policy, id, unused)) return false;
+  PC_TRY(CheckDefinition(client, ref, record));
+
+  const std::string selector = std::string(kPolicyNameLabel) + "=" + ref.name;
+  const ListOptions options{.ns = ref.ns, .label_selector = selector, .metadata_only = true};
+  const bool is_unnoticed = KyvernoPrediction(view).LosesAtRemoval(policy);
+  std::optional<base::Error> failure;
+  for (const ResourcePtr& watched : generated) {
+    const ResourcePtr resource = client.resources()->Served(*watched);
+    if (resource == nullptr) {
+      if (client.resources()->IsStale(watched->group))
+        failure = Transient("the API of " + watched->name() + " is down");
+      continue;
+    }
+    const base::Result<void> listed = client.List(*resource, options, [&](const Value& object) {
+      if (Owner::Of(object, *view.catalog).rule != id) return true;
+      const auto seen = known.find(std::string(MetadataField(object, "uid")));
+      Remnant remnant = seen == known.end() ? Remnant() : seen->second;
+      remnant.is_clone = !GenerateLabel(object, "source-uid").empty();
+      remnant.is_applied = had_grace_period
+                               ? remnant.is_applied || IsAppliedByOthers(object)
+                               : HasOwnContent(ObjectRef::Of(resource, object), object);
+      remnant.is_doubtful = remnant.is_doubtful || is_unnoticed || record.lacks_marks;
+      const base::Result<void> deleted =
+          SettleRemnant(writer, id, ObjectRef::Of(resource, object), object, remnant,
+                        AfterRemoval(id, record, remnant, view));
+      if (!deleted.ok()) failure = deleted.error();
+      return !writer.may_write || writer.may_write();
+    });
+    const auto is_of_resource = [&](const auto& item) {
+      return item.second.ref.resource->name() == resource->name();
+    };
+    // A kind in which the rule is not known to have objects must not keep it from ending.
+    if (!listed.ok() && !record.paired.contains(resource->name()) &&
+        std::ranges::none_of(known, is_of_resource))
+      continue;
+    // Discovery has not caught up with a change of versions yet.
+    if (!listed.ok())
+      failure = listed.error().code == base::ErrorCode::kNotFound
+                    ? Transient(listed.error().message)
+                    : listed.error();
+  }
+  if (failure) return *failure;
+  if (writer.may_write && !writer.may_write()) return Transient("the deletion was interrupted");
+  return true;
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,100 @@
+#include "background/triggers/run/rule_run.h"
+
+#include <algorithm>
+#include <cstddef>
+
+#include "background/triggers/run/rule_evaluation.h"
+#include "base/shorten.h"
+
+namespace portcullis::background {
+
+using doc::Value;
+using policy::Outcome;
+
+RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
+                    const ObjectRef& trigger, const std::string& uid, const Value& object) {
+  writer.tenant = task.rule->policy->info->ns;
+  RuleOutcome out;
+  const RuleEvaluation::Inputs inputs{writer, view, task, uid, out};
+  const auto run = task.rule->generates ? NewGenerateRun(inputs) : NewMutateExistingRun(inputs);
+  if (const base::Result<void> ended = run->Run(trigger, object); !ended.ok()) {
+    out.error = ended.error();
+    out.is_cut_short = true;
+  }
+  for (Downstream& generated : out.objects) generated.generated_in = task.life;
+  out.has_trigger = !object.is_null();
+  if (!out.error) return out;
+  out.is_cut_short = out.is_cut_short || IsTransient(*out.error);
+  out.error->message = base::Shortened(run->Masked(out.error->message), 4096);
+  out.findings.resize(std::min<std::size_t>(out.findings.size(), IsTransient(*out.error) ? 0 : 1));
+  for (Finding& finding : out.findings) {
+    finding.outcome = Outcome::kError;
+    finding.message = out.error->message;
+    std::erase_if(finding.properties, [](const auto& item) { return item.first != "process"; });
+  }
+  return out;
+}
+
+SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const RuleOutcome& outcome,
+                     const PolicyView& view) {
+  const KyvernoPrediction prediction(view);
+
+  SyncMarks out = state.marks;
+  out.awaits_source = out.awaits_source || outcome.awaits_source;
+  out.applied.insert(outcome.applied.begin(), outcome.applied.end());
+  for (const auto& [uid, is_doubtful] : outcome.doubtful) {
+    out.doubtful.erase(uid);
+    if (is_doubtful) out.doubtful.insert(uid);
+  }
+  for (const Downstream& object : outcome.objects) {
+    if (object.synced.is_known()) out.held_updates.erase(object.uid);
+    if (!prediction.NeedsEvidence()) out.doubtful.erase(object.uid);
+  }
+  if (outcome.is_conclusive) {
+    std::erase_if(out.held_updates, [&](const auto& item) {
+      const bool is_passing =
+          state.passing_holds.contains(item.first) && !outcome.contested.empty();
+      return state.Find(item.first) == nullptr && !is_passing;
+    });
+  }
+  for (const auto& [uid, hold] : outcome.held_updates) out.held_updates[uid] = hold;
+
+  const auto is_uncompared = [&](const Downstream& object) {
+    return !object.synced.is_known() && !out.held_updates.contains(object.uid);
+  };
+  const bool is_trigger_gone = outcome.takes_trigger_for_deleted ||
+                               (!outcome.has_trigger && !outcome.error && task.request.empty());
+  if (!is_trigger_gone) {
+    const bool has_compared_all = (outcome.is_conclusive && outcome.matched) ||
+                                  std::ranges::none_of(state.objects, is_uncompared);
+    out.needs_comparison = outcome.wants_takeover || (task.needs_comparison && !has_compared_all);
+  }
+  out.is_behind = (out.is_behind && !outcome.is_conclusive) || out.needs_comparison ||
+                  !out.held_updates.empty() || !outcome.held.empty() ||
+                  prediction.FallsBehind(outcome);
+  return out;
+}
+
+base::Result<std::optional<ObjectRef>> LocateTrigger(ClusterClient& client,
+                                                     const Downstream& downstream,
+                                                     const std::string& uid) {
+  base::Arena arena;
+  PC_ASSIGN(const Value live, client.Get(downstream.ref.Path(), arena));
+  std::optional<ObjectRef> out;
+  if (uid.empty() || GenerateLabel(live, "trigger-uid") != uid) return out;
+  // The version in the labels may no longer be served.
+  const std::shared_ptr<const ApiResources> served = client.resources();
+  const auto found = std::ranges::find_if(served->all(), [&](const ResourcePtr& one) {
+    return one->kind == GenerateLabel(live, "trigger-kind") &&
+           one->group == GenerateLabel(live, "trigger-group");
+  });
+  const ResourcePtr resource = found == served->all().end() ? nullptr : *found;
+  if (resource == nullptr || !resource->is_stored) return out;
+  out = {resource,
+         std::string(resource->namespaced ? GenerateLabel(live, "trigger-namespace") : ""),
+         {}};
+  PC_ASSIGN(out->name, FindByUid(client, *resource, out->ns, uid));
+  return out;
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,23 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_TRIGGER_PRESENCE_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_TRIGGER_PRESENCE_H_
+
+// What has become of the object that a recorded request is about. Waiting work belongs to that one
+// object: it never runs for a later one of the same name, and it does not fail for ever. Blocks.
+
+#include <cstdint>
+#include <string>
+
+#include "background/cluster/cluster_client.h"
+#include "background/triggers/model/timed_decisions.h"
+
+namespace portcullis::background {
+
+// `request` is an AdmissionRequest as JSON, and `uid` that of `trigger`, or empty if no stored
+// object stands for it. `queued` is when the leader took the request from the journal, in seconds.
+base::Result<Presence> PresenceOf(ClusterClient& client, const std::string& request,
+                                  const ObjectRef& trigger, const std::string& uid,
+                                  std::int64_t queued);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_RUN_TRIGGER_PRESENCE_H_
