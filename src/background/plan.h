@@ -8,7 +8,7 @@
 
 #include "background/cluster/writer.h"
 #include "background/evaluator.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 

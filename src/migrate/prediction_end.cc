@@ -11,7 +11,7 @@
 #include "background/triggers/journal/backlog.h"
 #include "background/triggers/journal/stored_state.h"
 #include "background/triggers/journal/sync_state_store.h"
-#include "background/triggers/leader/held_objects.h"
+#include "background/triggers/run/object_advice.h"
 
 namespace portcullis::migrate {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "background/plan.h"
-#include "background/triggers/leader/held_objects.h"
+#include "background/triggers/run/object_advice.h"
 #include "cli/commands/commands.h"
 #include "cli/output/item_output.h"
 #include "doc/accessors.h"

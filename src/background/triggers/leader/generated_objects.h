@@ -16,7 +16,7 @@
 
 #include "background/environment.h"
 #include "background/triggers/model/checkpoint.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 #include "kube/informer.h"
 
 namespace portcullis::background {

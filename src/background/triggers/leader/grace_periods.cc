@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "background/reports/events.h"
-#include "background/triggers/leader/held_objects.h"
 #include "background/triggers/model/timed_decisions.h"
+#include "background/triggers/run/object_advice.h"
 #include "go/time.h"
 
 namespace portcullis::background {

@@ -9,7 +9,7 @@
 
 #include "background/environment.h"
 #include "background/triggers/journal/backlog.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 

@@ -13,7 +13,7 @@
 
 #include "background/environment.h"
 #include "background/triggers/journal/backlog.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 
@@ -56,20 +56,6 @@ class HeldObjects {
   // once.
   std::map<Key, Owner> owners_;
 };
-
-// "its source is missing; Kyverno would not delete it".
-std::string DetailOf(const Hold& hold);
-// The command that deletes the object, or lets the controllers update it.
-std::string CommandFor(const Hold& hold);
-std::string DeleteCommand(const ObjectRef& object);
-// The command that makes an object of another rule one of this rule and trigger.
-std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
-                            const std::string& trigger_uid);
-// Lists an object that its user has applied, with the command that keeps it.
-void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out);
-// Lists the policy itself, for a failure that belongs to no trigger.
-void ListFailureOfRule(const std::string& rule, const std::string& problem, Backlog& out);
-void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold);
 
 }  // namespace portcullis::background
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "background/reports/report_queue.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 

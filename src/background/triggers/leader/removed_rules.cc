@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "background/triggers/leader/grace_periods.h"
+#include "background/triggers/run/object_advice.h"
 
 namespace portcullis::background {
 namespace {

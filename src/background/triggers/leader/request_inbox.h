@@ -17,7 +17,7 @@
 #include "background/cluster/objects.h"
 #include "background/triggers/journal/journal.h"
 #include "background/triggers/journal/journal_guard.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 

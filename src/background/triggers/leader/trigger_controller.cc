@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "background/triggers/journal/stored_state.h"
+#include "background/triggers/run/object_advice.h"
 #include "background/triggers/run/rule_life.h"
 #include "json/json.h"
 

@@ -10,6 +10,7 @@
 #include "background/kyverno_metrics.h"
 #include "background/triggers/journal/recorded_request.h"
 #include "background/triggers/leader/outcome_reports.h"
+#include "background/triggers/run/rule_run.h"
 #include "background/triggers/run/trigger_presence.h"
 
 namespace portcullis::background {

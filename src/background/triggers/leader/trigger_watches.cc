@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "background/triggers/model/kyverno_prediction.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 

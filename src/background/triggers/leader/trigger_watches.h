@@ -30,7 +30,7 @@ struct Trigger {
 };
 
 Trigger TriggerOf(const ApiResource& resource, const doc::Value& object);
-// kCreated and kUpdated (rule_run.h), as far as timestamps tell.
+// kCreated and kUpdated (rule_task.h), as far as timestamps tell.
 unsigned ChangesSince(const Trigger& trigger, const TriggerRule& rule, const Moment& since);
 // The causes for which a synchronized rule, written at `since`, always applies to the trigger.
 unsigned StandingCauses(const Trigger& trigger, const TriggerRule& rule, const Moment& since);

@@ -4,6 +4,8 @@
 #include <string_view>
 #include <utility>
 
+#include "background/triggers/run/object_advice.h"
+
 namespace portcullis::background {
 
 void UnattendedObjects::List(const std::vector<const TriggerRule*>& rules, Backlog& out) {

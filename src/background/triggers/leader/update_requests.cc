@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "background/triggers/journal/recorded_request.h"
+#include "background/triggers/model/rule_task.h"
 #include "background/triggers/run/recorded_update.h"
-#include "background/triggers/run/rule_run.h"
 #include "engine/review.h"
 
 namespace portcullis::background {

@@ -36,14 +36,6 @@ bool IsLinkLabel(const Value& key) {
          !IsControllerKey(key.as_string());
 }
 
-// Replacing the object could destroy data, such as the volume of a claim.
-base::Error WithRemedy(base::Error error, bool changes_role) {
-  if (error.code == base::ErrorCode::kInvalid &&
-      (changes_role || error.message.find("immutable") != std::string::npos))
-    error.message += "; delete the object to have it generated again";
-  return error;
-}
-
 Value ContentOfPart(const Value& object, ObjectPart part, base::Arena& arena) {
   const Value content = ContentOf(object, arena);
   if (part == ObjectPart::kBody) return doc::WithoutEntry(arena, content, "metadata");
@@ -423,85 +415,12 @@ Value Replacement(const Value& live, const Value& wanted, base::Arena& arena) {
   return out;
 }
 
-base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref,
-                                       const Value& live, const Value& wanted,
-                                       const SyncOptions& options, base::Arena& arena) {
-  const bool applies = options.applies;
-  const Value before = ContentOf(live, arena);
-  const auto differs = [&](const Value& object) {
-    return !doc::DataEqual(ContentOf(object, arena), before);
-  };
-  const auto is_invalid = [](const base::Result<Value>& result) {
-    return !result.ok() && result.error().code == base::ErrorCode::kInvalid;
-  };
-  const Value replacement = Replacement(live, wanted, arena);
-  if (!differs(replacement)) return Synchronized{false, live};
-  const Value merged = patch::ApplyMergePatch(arena, live, replacement);
-  const Value object = !applies ? replacement : writer.plan ? merged : wanted;
-  // Only the API server knows whether the other fields are defaults or were added. A plan cannot
-  // ask it.
-  const bool is_covered = Covers(before, ContentOf(replacement, arena));
-  if (is_covered && writer.plan && (applies || doc::Member(live, "data") == nullptr))
-    return Synchronized{false, live};
-  if (is_covered || options.is_resync || options.only_compares) {
-    const auto dry_run = [&](const Value& candidate) {
-      return writer.Update(ref, live, candidate, {.applies = applies, .is_dry_run = true}, arena);
-    };
-    base::Result<Value> tried = dry_run(object);
-    if (is_invalid(tried) && is_covered) return Synchronized{false, live};
-    if (is_invalid(tried) && !applies) tried = dry_run(merged);
-    if (!tried.ok() && options.only_compares && !IsTransient(tried.error()))
-      return Synchronized{true, live};
-    if (!tried.ok()) return WithRemedy(tried.error(), ChangesRole(ref, live, wanted));
-    if (!differs(*tried)) return Synchronized{false, live};
-  }
-  if (options.only_compares) return Synchronized{true, live};
-  const controllers::IntendedWrite write{
-      controllers::WriteType::kGenerated, ref.Describe(),
-      ContentHash(wanted) + HashOf(FieldAt(live, {"metadata", "uid"})),
-      std::string(MetadataField(live, "resourceVersion"))};
-  if (writer.BacksOff(write, live))
-    return Transient("another writer keeps changing " + ref.Describe());
-  base::Result<Value> stored =
-      writer.Update(ref, live, object, {.applies = applies, .reason = options.reason}, arena);
-  // A controller may have filled in an immutable field, such as the volume of a claim.
-  if (is_invalid(stored) && !applies)
-    stored = writer.Update(ref, live, merged, {.reason = options.reason}, arena);
-  if (!stored.ok()) return WithRemedy(stored.error(), ChangesRole(ref, live, wanted));
-  writer.Wrote(write, *stored);
-  return Synchronized{differs(*stored), *stored};
-}
-
 bool ChangesRole(const ObjectRef& ref, const Value& live, const Value& wanted) {
   const auto differs = [&](std::string_view field) {
     return MapAt(live, "roleRef").StringAt(field) != MapAt(wanted, "roleRef").StringAt(field);
   };
   return IsRbac(*ref.resource) && live.Find("roleRef") != nullptr &&
          (differs("kind") || differs("name"));
-}
-
-base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, const Value& live,
-                                    Reason reason) {
-  base::Arena arena;
-  base::Result<Value> last = live;
-  // A role or binding goes on granting access for as long as a finalizer delays its deletion.
-  if (IsRbac(*ref.resource) && !writer.plan &&
-      !doc::Items(MapAt(live, "metadata"), "finalizers").empty()) {
-    PC_ASSIGN(const Value whole,
-              writer.client.Get(ref.Path(), arena));  // `live` may be only metadata
-    if (whole.is_null()) return {};
-    Value empty = whole;
-    for (const std::string_view field : {"subjects", "rules", "aggregationRule"})
-      empty = doc::WithoutEntry(arena, empty, field);
-    if (!doc::DataEqual(empty, whole))
-      last = writer.Update(ref, live, empty, {.reason = "a finalizer must not keep its access"},
-                           arena);
-  }
-  PC_TRY(writer.Delete(ref, last.ok() ? *last : live,
-                       {.propagation = "Background",
-                        .policy = GenerateLabel(live, "policy-name"),
-                        .reason = Explain(reason)}));
-  return last.ok() ? base::Result<void>() : last.TakeError();
 }
 
 std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,
@@ -538,18 +457,6 @@ Value WithAnnotation(const Value& object, std::string_view key, const Value& val
 
 Value WithoutRelease(const Value& object, base::Arena& arena) {
   return IsReleased(object) ? WithAnnotation(object, kOverwriteAnnotation, {}, arena) : object;
-}
-
-base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,
-                                    std::string_view ns, std::string_view uid) {
-  std::string name;
-  const auto visit = [&](const Value& object) {
-    if (MetadataField(object, "uid") == uid) name = MetadataField(object, "name");
-    return name.empty();
-  };
-  const ListOptions options{.ns = ns, .metadata_only = true, .page_size = 500};
-  PC_TRY(client.List(resource, options, visit));
-  return name;
 }
 
 }  // namespace portcullis::background

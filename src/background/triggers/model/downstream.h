@@ -162,30 +162,9 @@ doc::Value WithAnnotation(const doc::Value& object, std::string_view key, const 
 // `wanted`, with the parts of `live` that belong to Kubernetes and other controllers.
 doc::Value Replacement(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);
 
-struct SyncOptions {
-  bool applies = false;  // server-side apply
-  // Nothing is known to have changed. A difference is then probably the work of the API server,
-  // which normalizes values and calls mutating webhooks, so a dry run comes first.
-  bool is_resync = false;
-  bool only_compares = false;    // nothing is written
-  std::string_view reason = {};  // as in WriteOptions
-};
-struct Synchronized {
-  bool has_differed = false;
-  doc::Value stored = {};
-};
-// Updates `live` in place if it differs from `wanted`. Blocks.
-base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref,
-                                       const doc::Value& live, const doc::Value& wanted,
-                                       const SyncOptions& options, base::Arena& arena);
-
 // Whether it is a RoleBinding or ClusterRoleBinding whose `roleRef` differs, which no update can
 // change.
 bool ChangesRole(const ObjectRef& ref, const doc::Value& live, const doc::Value& wanted);
-
-// Deletes a generated object and, in the background, its dependents. Blocks.
-base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref,
-                                    const doc::Value& live, Reason reason);
 
 // The labels that Owner::Of reads, with their values for this rule and trigger. Some may be empty.
 std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,
@@ -197,10 +176,6 @@ base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
 // Whether the object has kOverwriteAnnotation, and the object without it.
 bool IsReleased(const doc::Value& object);
 doc::Value WithoutRelease(const doc::Value& object, base::Arena& arena);
-
-// The name of the object with this UID; empty: there is none. Blocks.
-base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,
-                                    std::string_view ns, std::string_view uid);
 
 inline bool IsRbac(const ApiResource& resource) {
   return resource.group == "rbac.authorization.k8s.io";

@@ -10,7 +10,7 @@
 
 #include "background/evaluator.h"
 #include "background/triggers/model/object_decision.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 

@@ -5,7 +5,7 @@
 // somebody has edited it, and whether a hold still stands (docs/holds.md). Pure functions.
 
 #include "background/triggers/model/kyverno_prediction.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 

@@ -5,6 +5,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/triggers/model/downstream.h"
+#include "background/triggers/run/downstream_calls.h"
 #include "base/text.h"
 
 namespace portcullis::background {

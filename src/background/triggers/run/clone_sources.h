@@ -9,7 +9,7 @@
 #include "background/catalog.h"
 #include "background/cluster/writer.h"
 #include "background/triggers/model/rule_lookups.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 

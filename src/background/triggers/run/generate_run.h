@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "background/triggers/model/rule_lookups.h"
+#include "background/triggers/run/downstream_calls.h"
 #include "background/triggers/run/name_ownership.h"
 #include "background/triggers/run/recorded_update.h"
 #include "background/triggers/run/rule_evaluation.h"

@@ -5,6 +5,7 @@
 
 #include "background/triggers/model/kyverno_prediction.h"
 #include "background/triggers/run/clone_sources.h"
+#include "background/triggers/run/rule_run.h"
 
 namespace portcullis::background {
 

@@ -3,7 +3,7 @@
 
 // Finds out whose object has the name that a rule generates in one run. Blocks.
 
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 

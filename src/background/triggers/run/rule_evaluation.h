@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "background/triggers/model/kyverno_prediction.h"
-#include "background/triggers/run/rule_run.h"
+#include "background/triggers/model/rule_task.h"
 #include "background/triggers/run/target_pages.h"
 
 namespace portcullis::background {

@@ -6,8 +6,9 @@
 #include <utility>
 
 #include "background/policy_key.h"
-#include "background/triggers/leader/held_objects.h"
 #include "background/triggers/model/kyverno_prediction.h"
+#include "background/triggers/run/downstream_calls.h"
+#include "background/triggers/run/object_advice.h"
 #include "background/triggers/run/rule_run.h"
 #include "schema/names.h"
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "background/triggers/run/downstream_calls.h"
 #include "background/triggers/run/rule_evaluation.h"
 #include "base/shorten.h"
 

@@ -1,0 +1,181 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_TASK_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_TASK_H_
+
+// What the leader gives a job that runs one rule for one trigger, and what the job returns. Both
+// are copies, so a job shares no mutable state with the loop.
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "background/cluster/objects.h"
+#include "background/reports/results.h"
+#include "background/triggers/model/checkpoint.h"
+#include "background/triggers/model/downstream.h"
+#include "background/triggers/model/object_decision.h"
+#include "background/triggers/model/rule_lookups.h"
+#include "background/triggers/model/trigger_state.h"
+
+namespace portcullis::background {
+
+// Why a rule looks at a trigger; a set of bits. The journal stores them.
+enum Cause : unsigned {
+  kCreated = 1,
+  kUpdated = 2,
+  kExisting = 4,  // generateExisting, mutateExistingOnPolicyUpdate
+  // The rest are for synchronized rules.
+  kResync = 8,  // nothing is known to have changed
+  kSourceChanged = 16,
+  kRuleChanged = 32,
+  // The trigger was created or updated at some time since the rule exists.
+  kOnceCreated = 64,
+  kOnceUpdated = 128,
+  kTriggerChanged = 256,  // a watch shows it, and the rule needs the request
+  // For any generate rule: a removed rule has downstreams of this trigger.
+  kInherits = 512,
+  kIntroduced = 1024,           // a synchronized rule sees the trigger for the first time
+  kDeletedUnderKyverno = 2048,  // an UpdateRequest says so
+  kObjectEdited = 4096,         // somebody else has written a generated object
+  // The item's request is not evaluated. It proves that a change of the trigger was an update of
+  // the whole object, which a watch cannot tell from a write to a subresource.
+  kUpdateRecorded = 8192,
+};
+
+// Whether a synchronized rule needs a trigger's original request to generate the same again.
+inline bool DependsOnRequest(const TriggerRule& rule) {
+  return rule.FollowsStoredTriggers() && (rule.reads_requester || rule.reads_old_object);
+}
+
+// The rules that are in their grace period, by RuleId.
+using RemovedRuleSet = std::map<std::string, RuleRecord>;
+
+struct RuleTask {
+  const TriggerRule* rule = nullptr;
+  unsigned causes = 0;
+  // Some of `causes`, which only a refused write keeps in the queue. An earlier attempt has made
+  // their deletions, so they do not explain why an object is obsolete now.
+  unsigned settled_causes = 0;
+  std::string request = {};  // a recorded AdmissionRequest that triggers the rule now, as JSON
+  std::string update = {};   // the same for kUpdateRecorded
+  // For a synchronized rule. Its objects include those that were just deleted or lost their labels.
+  TriggerState state = {};
+  // By ApiResource::name: what the checkpoint says about objects that no watch could list yet.
+  std::map<std::string, Pairing> unlisted = {};
+  bool is_request_inherited = false;     // state.request is that of a removed rule
+  std::vector<Downstream> mutated = {};  // targets that an earlier attempt has finished
+  // UIDs of triggers that seem to be gone. Others may take their downstreams over.
+  std::shared_ptr<const std::set<std::string>> lost_triggers = {};
+  // Others may take their downstreams over.
+  std::shared_ptr<const RemovedRuleSet> removed_rules = {};
+  bool has_grace_period = false;
+  bool has_failed = false;  // the quick attempts did not help
+  bool is_last_quick_attempt = false;
+  bool knows_heirs = true;  // false: other triggers have not been evaluated yet
+  // The resourceVersion in which the watch shows the trigger, if it does.
+  std::optional<std::int64_t> watched_version = {};
+  std::int64_t queued_at = 0;  // of a request, in seconds
+  // When work that has failed or was kept should have run, in seconds. Otherwise 0.
+  std::int64_t overdue_since = 0;
+  // The resourceVersion of a source that a job has read, and after which it has found the policy
+  // unchanged. The other clones of that version need not ask again.
+  std::int64_t checked_source = 0;
+  bool stores_marks = false;  // false in a plan, which has no journal
+  std::shared_ptr<const std::set<std::string>> applied = {};  // SyncMarks::applied of all rules
+
+  // The next three are what the prediction has left. While it is on, only the first is set,
+  // and only for a trigger that has no objects yet.
+  std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};  // of any rule
+  std::set<std::string> held_targets = {};
+  std::int64_t holds_targets_until = 0;  // as in RuleRecord
+  // The prediction has just ended, so only what this leader has seen generated may be deleted.
+  bool holds_due_deletions = false;
+
+  // The rest are evidence for the prediction.
+
+  // An object that this leader has not compared with the rule may have differed for a long time.
+  bool needs_comparison = false;
+  std::int64_t followed_since = 0;  // seconds; later changes are for Portcullis to carry out
+  std::int64_t upgraded_at = 0;     // as in Checkpoint
+  std::int64_t rule_version = 0;    // a resourceVersion of the policy since its last edit
+  unsigned life = 0;                // as in ActiveRule
+  bool saw_rule_edit = false;       // this leader has had an earlier version of the rule
+  std::string last_state = {};      // of a deleted trigger, as JSON; empty: no watch has shown it
+
+  // Null: it is not among `all_held_updates`.
+  const UpdateHold* StoredHoldOf(const std::string& uid) const {
+    return all_held_updates != nullptr && all_held_updates->contains(uid)
+               ? &all_held_updates->at(uid)
+               : nullptr;
+  }
+  // Whether the object shows that the rule has applied to the trigger. Anybody may put the rule's
+  // labels on the kinds that it cannot generate, because the webhook does not guard those.
+  bool IsEvidence(const Downstream& object) const {
+    return object.is_confirmed ||
+           rule->CanGenerate(object.ref.resource->group, object.ref.resource->kind);
+  }
+  bool HasEvidence() const {
+    return std::ranges::any_of(state.objects,
+                               [this](const Downstream& one) { return IsEvidence(one); });
+  }
+  void RecallTargets(const RuleRecord& record) {
+    held_targets = record.held_targets;
+    holds_targets_until = record.holds_targets_until;
+  }
+  bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
+  bool HasUnsettled(unsigned any_of) const { return Has(any_of & ~settled_causes); }
+  // Whether it runs for a request about the trigger.
+  bool IsFresh() const { return Has(kCreated | kUpdated) || !request.empty(); }
+};
+
+struct RuleOutcome {
+  std::optional<base::Error> error;
+  bool matched = false;
+  bool has_written = false;
+  bool has_listed = false;                 // it got as far as listing targets
+  bool has_trigger = false;                // it was read, and exists
+  bool takes_trigger_for_deleted = false;  // even if the run has failed afterwards
+  bool is_update = false;                  // the task's request updates the whole trigger
+  bool has_taken_over = false;
+  bool wants_takeover = false;     // it has taken an object over, or waits for the journal to do so
+  bool unpairs = false;            // the downstreams must outlive the trigger
+  std::string_view why_discarded;  // a literal; if it is set, the request is not tried again
+  bool awaits_source = false;      // a clone goes, or will go, with its source
+  bool is_cut_short = false;       // `obsolete` may be incomplete
+  bool is_settled = false;     // all that is left to do is to repeat the writes that were refused
+  bool is_conclusive = false;  // `held` is complete
+  bool falls_behind = false;   // the downstreams stay, but were not brought up to date
+  // The resourceVersion of the trigger for which all random values were drawn; 0: they were not.
+  std::int64_t drawn_version = 0;
+  std::vector<Hold> held;
+  std::map<std::string, UpdateHold> held_updates;  // by UID, for SyncMarks
+  std::map<std::string, bool> doubtful;  // by UID, the objects that now are, or no longer are
+  std::set<std::string> applied;         // for SyncMarks
+  // By UID: the trigger that must get the object's hold before it can get the object.
+  std::map<std::string, std::string> passing_holds;
+  // Downstreams whose deletion must wait, each with a literal that says why it is due.
+  std::vector<std::pair<Downstream, std::string_view>> obsolete;
+  std::map<std::string, Reason> left;  // by UID, for Downstream::left_because
+  Subject trigger;
+  std::vector<Finding> findings;
+  // That it generates or mutates. Those that agree with the rule now have a fingerprint.
+  std::vector<Downstream> objects;
+  std::set<std::string> vanished;   // UIDs of the task's objects that are gone or unlabelled
+  std::set<std::string> uncertain;  // UIDs of unedited objects whose update may have been stored
+  std::set<std::string> maybe_created;  // for TriggerState
+  std::vector<ObjectRef> contested;     // that it would generate, but another trigger or rule has
+  std::map<std::string, Owner> stale_clones;  // for TriggerState
+  std::vector<Subject> written;
+  std::vector<SourceRef> sources;
+  std::int64_t checked_source = 0;  // as in RuleTask; 0: it has checked none
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_TASK_H_
