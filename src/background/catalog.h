@@ -157,7 +157,8 @@ std::vector<TriggerRule> ReadTriggerRules(const doc::Value& policy);
 bool RunsInBackground(const doc::Value& policy);
 
 // Completes "Kyverno keeps an edit of a generated object ..." for a rule under which
-// --kyverno-compat undoes it. Empty if the two agree. `has_doubts`: see SyncMarks::doubtful.
+// --kyverno-compat undoes it. Empty if the two agree. `has_doubts`: see
+// SyncMarks::unknown_to_kyverno.
 std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts = false);
 
 class Catalog {

@@ -89,12 +89,13 @@ class Planner {
 
     list(false, [&](const ResourcePtr& resource, const Value& object) {
       const Trigger trigger = TriggerOf(*resource, object);
-      RuleTask task{.rule = &rule,
-                    .causes = rule.synchronizes ? StandingCauses(trigger, rule, *since) : kExisting,
-                    .lost_triggers = lost,
-                    .needs_comparison =
-                        rule.synchronizes && KyvernoPrediction(view_).HoldsUnfollowedObjects(),
-                    .followed_since = NowSeconds()};
+      RuleTask task{
+          .rule = &rule,
+          .causes = rule.synchronizes ? StandingCauses(trigger, rule, *since) : kExisting,
+          .lost_triggers = lost,
+          .migration = {.needs_comparison =
+                            rule.synchronizes && KyvernoPrediction(view_).HoldsUnfollowedObjects(),
+                        .followed_since = NowSeconds()}};
       if (const auto found = downstreams_.find({rule.id, trigger.uid});
           found != downstreams_.end() && rule.synchronizes)
         task.state.objects = found->second;

@@ -58,14 +58,16 @@ base::Result<void> AddChanges(background::ClusterClient& client, background::Pol
   std::optional<base::Error> outage;
   background::PlanSink sink;
   sink.recall = [&](const background::Owner& owner, background::RuleTask& task) {
-    for (const auto part : {background::JournalPart::kBehind, background::JournalPart::kDoubtful}) {
+    for (const auto part :
+         {background::JournalPart::kBehind, background::JournalPart::kProtectedObjects}) {
       if (const auto marks = stored.origins.find(JournalKeyOf(owner, part));
           marks != stored.origins.end())
         DecodeJournalPart(marks->second, part, task.state);
     }
-    task.holds_due_deletions = view.stops_predicting;
+    task.migration.holds_due_deletions = view.stops_predicting;
     task.applied = std::make_shared<std::set<std::string>>(task.state.marks.applied);
-    task.needs_comparison = task.needs_comparison || task.state.marks.needs_comparison;
+    task.migration.needs_comparison =
+        task.migration.needs_comparison || task.state.marks.needs_comparison;
     if (stored.checkpoint.rules.contains(owner.rule))
       task.RecallTargets(stored.checkpoint.rules.at(owner.rule));
   };

@@ -41,7 +41,7 @@ Old Common(const Situation& s) {
           .result = static_cast<Old::Result>(result > 1 ? result + 1 : result),
           .source = static_cast<Old::Source>(s.source),
           .owner = static_cast<Old::Owner>(s.owner),
-          .is_detached = s.is_doubtful};
+          .is_detached = s.is_unknown_to_kyverno};
   // It kept random values unless something was requested or edited.
   if (s.result == Situation::Result::kGenerates && s.values == Situation::Values::kKept &&
       s.history != History::kEdited && s.history != History::kReleased)

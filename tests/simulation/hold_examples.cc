@@ -307,14 +307,15 @@ void ARollbackFindsTheMarksThatItWrote() {
       entries.emplace(key.as_string(), Unpacked(value.as_string()));
   }
   background::TriggerState state;
-  for (const auto part : {background::JournalPart::kBehind, background::JournalPart::kDoubtful}) {
+  for (const auto part :
+       {background::JournalPart::kBehind, background::JournalPart::kProtectedObjects}) {
     const std::string& text =
         entries.at(background::JournalKeyOf({"ClusterPolicy//moved/r", uids["a"]}, part));
     background::DecodeJournalPart(text, part, state);
     Expect(background::EncodeJournalPart(state, part) == text);
   }
   Expect(state.marks.needs_comparison);
-  Expect(state.marks.doubtful == Names{uids["moved-a"]});
+  Expect(state.marks.unknown_to_kyverno == Names{uids["moved-a"]});
 }
 
 void CheckUpgradeFrom(const std::string& release) {

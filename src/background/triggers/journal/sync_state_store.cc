@@ -14,11 +14,11 @@ namespace {
 
 using doc::Value;
 
-constexpr std::array kMarkParts = {JournalPart::kAwaitsSource, JournalPart::kBehind,
-                                   JournalPart::kDoubtful};
+constexpr std::array kMarkParts = {JournalPart::kMustRecreate, JournalPart::kBehind,
+                                   JournalPart::kProtectedObjects};
 constexpr std::array kAllParts = {JournalPart::kRequest, JournalPart::kOffer,
-                                  JournalPart::kAwaitsSource, JournalPart::kBehind,
-                                  JournalPart::kDoubtful};
+                                  JournalPart::kMustRecreate, JournalPart::kBehind,
+                                  JournalPart::kProtectedObjects};
 
 std::size_t ShardOfEntry(const std::string& key) {
   return ShardOf(kOriginShards, webhooks::ShortDigest(key, 1), key.starts_with('n'));
@@ -53,12 +53,12 @@ std::string JournalKeyOf(const Owner& owner, JournalPart part) {
 std::string EncodeJournalPart(const TriggerState& state, JournalPart part) {
   if (part == JournalPart::kRequest) return state.request;
   if (part == JournalPart::kOffer) return state.offered_request;
-  if (part == JournalPart::kAwaitsSource) return state.marks.awaits_source ? "{}" : "";
+  if (part == JournalPart::kMustRecreate) return state.marks.must_recreate ? "{}" : "";
   if (part == JournalPart::kBehind) return state.marks.is_behind ? EncodeBehind(state.marks) : "";
-  if (state.marks.doubtful.empty() && state.marks.applied.empty()) return {};
+  if (state.marks.unknown_to_kyverno.empty() && state.marks.applied.empty()) return {};
   base::Arena arena;
   return json::ToString(
-      MapWithoutUnset(arena, {{"uids", UidsValue(state.marks.doubtful, arena)},
+      MapWithoutUnset(arena, {{"uids", UidsValue(state.marks.unknown_to_kyverno, arena)},
                               {"applied", UidsValue(state.marks.applied, arena)}}));
 }
 
@@ -73,8 +73,8 @@ void DecodeJournalPart(const std::string& text, JournalPart part, TriggerState& 
     case JournalPart::kOffer:
       state.offered_request = text;
       break;
-    case JournalPart::kAwaitsSource:
-      marks.awaits_source = true;
+    case JournalPart::kMustRecreate:
+      marks.must_recreate = true;
       break;
     case JournalPart::kBehind:
       marks.is_behind = true;
@@ -86,8 +86,8 @@ void DecodeJournalPart(const std::string& text, JournalPart part, TriggerState& 
         marks.held_updates[std::string(uid.as_string())] = {
             false, static_cast<std::uint64_t>(source.is_int() ? source.as_int() : 0)};
       break;
-    case JournalPart::kDoubtful:
-      marks.doubtful.merge(ReadUids(entry, "uids"));
+    case JournalPart::kProtectedObjects:
+      marks.unknown_to_kyverno.merge(ReadUids(entry, "uids"));
       marks.applied.merge(ReadUids(entry, "applied"));
       break;
   }

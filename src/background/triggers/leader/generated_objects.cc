@@ -208,7 +208,7 @@ void GeneratedObjects::ForEach(
     const std::function<void(const Owner&, const Downstream&)>& visit) const {
   for (const auto& [owner, state] : states_.OfRule(rule)) {
     for (const Downstream& object : state.objects) {
-      if (!object.expected_for) visit(owner, Completed(owner, object));
+      if (!object.minutes_expected) visit(owner, Completed(owner, object));
     }
   }
 }
@@ -218,7 +218,7 @@ void GeneratedObjects::ForEachUnpaired(
     const std::function<void(const Owner&, const ObjectRef&)>& visit) const {
   for (const auto& [owner, state] : states_.OfRule(rule)) {
     for (const Downstream& object : state.objects) {
-      if (!object.expected_for && !object.is_paired) visit(owner, object.ref);
+      if (!object.minutes_expected && !object.is_paired) visit(owner, object.ref);
     }
   }
 }
@@ -253,14 +253,14 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   const bool is_repeated = outcome.error && IsTransient(*outcome.error);
   // The watch may have shown both the creation and the deletion before the rule's run had ended.
   std::erase_if(state.objects, [&](const Downstream& known) {
-    return !is_repeated && known.expected_for && outcome.vanished.contains(known.uid);
+    return !is_repeated && known.minutes_expected && outcome.vanished.contains(known.uid);
   });
   for (const Downstream& object : outcome.objects) {
     Watch(object.ref.resource);
     Downstream* known = state.Find(object.uid);
     if (known == nullptr) {
       known = &state.objects.emplace_back(object);
-      known->expected_for = 0;
+      known->minutes_expected = 0;
       // After a takeover, the next run may come before the watch has shown the new labels.
       const Seen* seen = Find(object.ref);
       const Downstream* former =
@@ -268,21 +268,22 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
       if (former != nullptr) known->synced = former->synced;
     }
     known->is_confirmed = true;
-    known->generated_in = object.generated_in;
+    known->confirmed_incarnation = object.confirmed_incarnation;
     known->left_because.reset();
     known->saw_source = object.saw_source;
-    known->is_doubtful = known->is_doubtful && object.is_doubtful;
+    known->is_unknown_to_kyverno = known->is_unknown_to_kyverno && object.is_unknown_to_kyverno;
     if (!object.synced.is_known()) continue;
     if (known->synced.layout != object.synced.layout) has_pairing_changed_ = true;
     known->synced = object.synced;
   }
   for (Downstream& known : state.objects) {
-    if (outcome.uncertain.contains(known.uid)) {
+    if (outcome.maybe_updated.contains(known.uid)) {
       known.synced.ForgetValues();
       Pair(owner, {known});  // the run has seen both, even if the answer to its write was lost
     }
-    if (outcome.is_conclusive) known.left_because.reset();
-    if (outcome.left.contains(known.uid)) known.left_because = outcome.left.at(known.uid);
+    if (outcome.has_decided_all) known.left_because.reset();
+    if (outcome.left_behind.contains(known.uid))
+      known.left_because = outcome.left_behind.at(known.uid);
   }
   state.drawn_version = std::max(state.drawn_version, outcome.drawn_version);
   Pair(owner, outcome.objects);
@@ -300,9 +301,9 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   }
 }
 
-void GeneratedObjects::Doubt(const std::string& rule) {
+void GeneratedObjects::MarkUnknownToKyverno(const std::string& rule) {
   for (auto& [owner, state] : states_.OfRule(rule)) {
-    for (Downstream& object : state.objects) object.is_doubtful = true;
+    for (Downstream& object : state.objects) object.is_unknown_to_kyverno = true;
   }
 }
 
@@ -317,7 +318,8 @@ void GeneratedObjects::PairCreated(TriggerState& state) {
   if (state.maybe_created.empty()) return;
   for (Downstream& known : state.objects) {
     const Seen* seen = Find(known.ref);
-    if (known.is_paired || known.is_spared || seen == nullptr || !seen->is_original) continue;
+    if (known.is_paired || known.outlives_trigger || seen == nullptr || !seen->is_original)
+      continue;
     if (state.maybe_created.erase(known.ref.Key()) != 0)
       known.is_paired = has_pairing_changed_ = true;
   }
@@ -325,7 +327,7 @@ void GeneratedObjects::PairCreated(TriggerState& state) {
 
 void GeneratedObjects::Unpair(const Owner& owner) {
   for (Downstream& known : states_.Edit(owner).objects) {
-    known.is_spared = true;
+    known.outlives_trigger = true;
     if (std::exchange(known.is_paired, false)) has_pairing_changed_ = true;
     if (!contenders_.contains(known.ref.Key())) continue;
     for (const Owner& other : contenders_[known.ref.Key()]) {
@@ -432,7 +434,7 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
                        (former == nullptr || before->owner.rule == after.owner.rule);
   Downstream* known = state.Find(after.uid);
   if (known == nullptr) known = &state.objects.emplace_back(Downstream{ref, after.uid});
-  known->expected_for.reset();
+  known->minutes_expected.reset();
   state.passing_holds.erase(after.uid);
   known->is_applied = after.is_applied;
   known->created = after.created.seconds;
@@ -446,7 +448,7 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
         is_heir || before->owner.trigger_uid == after.owner.trigger_uid ||
         env_.own_writes.Contains(ref.Key(), after.created.version).value_or(after.is_by_controller);
     known->is_paired = known->is_paired || (former->is_paired && stays_paired);
-    known->is_doubtful = former->is_doubtful;
+    known->is_unknown_to_kyverno = former->is_unknown_to_kyverno;
     if (!known->synced.is_known()) known->synced = former->synced;
     callbacks_.moved(before->owner, after.owner, after.uid);
   }
@@ -539,10 +541,11 @@ void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
   std::set<Owner> unseen;
   for (auto& [owner, state] : states_.all()) {
     for (Downstream& object : state.objects) {
-      if (object.expected_for && ++*object.expected_for <= kListedWithin) unseen.insert(owner);
+      if (object.minutes_expected && ++*object.minutes_expected <= kListedWithin)
+        unseen.insert(owner);
     }
     std::erase_if(state.objects, [](const Downstream& object) {
-      return object.expected_for.value_or(0) > kLongestExpected;
+      return object.minutes_expected.value_or(0) > kLongestExpected;
     });
     if (!state.contested.empty() && !keep(owner)) Withdraw(owner);
     if (!state.stale_clones.empty() && !keep(owner)) state.stale_clones.clear();

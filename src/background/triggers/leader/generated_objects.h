@@ -74,7 +74,7 @@ class GeneratedObjects {
   // notified when an object that it contests is deleted.
   void Learn(const Owner& owner, const RuleOutcome& outcome);
   // Marks the rule's objects as unknown to Kyverno, until a request runs the rule for them.
-  void Doubt(const std::string& rule);
+  void MarkUnknownToKyverno(const std::string& rule);
 
   // The trigger existed after these downstreams had been seen.
   void Pair(const Owner& owner, const std::vector<Downstream>& seen);

@@ -21,7 +21,7 @@ void HeldObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   if (owners_.empty() && outcome.held.empty()) return;
   std::set<std::string> settled;
   for (const auto& [key, hold] : states_.Of(owner).holds) {
-    if (outcome.is_conclusive || outcome.applied.contains(hold.object.uid)) settled.insert(key);
+    if (outcome.has_decided_all || outcome.applied.contains(hold.object.uid)) settled.insert(key);
   }
   // Another trigger of the rule may have held it.
   if (outcome.has_written) {
@@ -69,7 +69,7 @@ void HeldObjects::StoreTarget(const Downstream& target, RuleRecord& record) {
 
 void HeldObjects::LearnTargets(const std::string& rule, const RuleOutcome& outcome) {
   if (!records_.contains(rule)) return;
-  if (outcome.is_conclusive) swept_.insert(rule);
+  if (outcome.has_decided_all) swept_.insert(rule);
   if (outcome.error) failed_.insert(rule);
   std::set<std::string>& stored = records_.at(rule).held_targets;
   for (const Downstream& target : outcome.objects) {

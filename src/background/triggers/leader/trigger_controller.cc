@@ -137,7 +137,7 @@ void TriggerController::Update() {
     std::shared_ptr<RuleState>& state = rules_[rule.id];
     if (state == nullptr || state->policy_uid != rule.policy->uid) {
       state = std::make_shared<RuleState>();
-      state->life = ++lives_;
+      state->incarnation = ++last_incarnation_;
       const auto old = checkpoint_.rules.find(rule.id);
       if (has_had_rules_ && old != checkpoint_.rules.end() &&
           (old->second.is_removed || old->second.policy_uid != rule.policy->uid))
@@ -176,9 +176,9 @@ void TriggerController::Update() {
     if (!rules_.contains(id)) {
       // Only this leader knows of such a doubt, and the next one must hold the deletion too.
       generated_.ForEach(id, [this](const Owner& owner, const Downstream& object) {
-        if (!object.is_doubtful) return;
+        if (!object.is_unknown_to_kyverno) return;
         SyncMarks marks = states_.Of(owner).marks;
-        marks.doubtful.insert(object.uid);
+        marks.unknown_to_kyverno.insert(object.uid);
         store_->SetMarks(owner, std::move(marks));
       });
       if (record.deletes && env_.enabled.generate) generated_.WatchResourcesOf(record);
@@ -480,9 +480,10 @@ void TriggerController::Publish() {
   Backlog backlog;
   queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
     // The journal shows a recorded request itself.
-    if (item.rule->rule != nullptr && (!item.done || item.failures.has_failed))
-      backlog.Add(item.failures.has_failed ? BacklogState::kFailed : BacklogState::kPending,
-                  item.rule->id, trigger, item.problem);
+    if (item.rule->rule != nullptr && (!item.done || item.failures.quick_retries_exhausted))
+      backlog.Add(
+          item.failures.quick_retries_exhausted ? BacklogState::kFailed : BacklogState::kPending,
+          item.rule->id, trigger, item.problem);
   });
   grace_periods_.List(backlog);
   removed_.List(backlog);
@@ -501,7 +502,7 @@ void TriggerController::Publish() {
   std::vector<const TriggerRule*> followed;
   for (const auto& [id, state] : rules_) {
     if (state->followed.size() == state->resources.size()) followed.push_back(state->rule);
-    if (!state->has_sought_lost) FindLostTriggers(state);
+    if (!state->has_queued_lost_triggers) FindLostTriggers(state);
     if (!state->rule->synchronizes || !generated_.is_synced() || !checkpoint_.rules.contains(id))
       continue;
     for (const auto& [resource, problem] : generated_.ProblemsOf(checkpoint_.rules.at(id)))

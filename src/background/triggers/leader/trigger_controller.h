@@ -52,12 +52,12 @@ class TriggerController {
     std::int64_t digest = 0;          // of the version that `written` belongs to; 0: not known yet
     std::int64_t content_digest = 0;  // the same
     std::uint64_t exceptions_digest = 0;
-    bool is_new = false;             // existing triggers have not seen this version
-    bool is_redefined = false;       // but they have seen another
-    bool keeps_values = false;       // and that differs only in settings, so random values stay
-    bool has_sought_lost = false;    // FindLostTriggers has queued its work
-    std::set<std::string> swept;     // paths whose existing objects this version has seen
-    std::set<std::string> followed;  // paths whose changes reach the rule
+    bool is_new = false;        // existing triggers have not seen this version
+    bool is_redefined = false;  // but they have seen another
+    bool keeps_values = false;  // and that differs only in settings, so random values stay
+    bool has_queued_lost_triggers = false;  // FindLostTriggers has queued its work
+    std::set<std::string> swept;            // paths whose existing objects this version has seen
+    std::set<std::string> followed;         // paths whose changes reach the rule
   };
 
   static bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
@@ -106,7 +106,7 @@ class TriggerController {
   bool is_saving_ = false;
   bool has_searched_ = false;
   bool has_had_rules_ = false;                               // from now on, it sees each rule go
-  unsigned lives_ = 0;                                       // the last ActiveRule::life
+  unsigned last_incarnation_ = 0;                            // the last ActiveRule::incarnation
   std::map<std::string, std::shared_ptr<RuleState>> rules_;  // by RuleId
   // By KeptTrigger::Key. The last leader may have stopped before it took them out of the inbox.
   std::set<std::string> inherited_requests_;

@@ -54,7 +54,7 @@ RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string
   queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
     // What it is still generating would be left behind.
     if (item.rule->id == id) out.for_all = "the rule is still running";
-    const bool is_broken = item.failures.has_failed && item.failures.outages == 0;
+    const bool is_broken = item.failures.quick_retries_exhausted && item.failures.outages == 0;
     // A rule that is older than the removed one is not its new name.
     if ((item.causes & kInherits) == 0 || (is_broken && item.rule->since <= since)) return;
     for (auto [at, end] = objects.equal_range(trigger.Key()); at != end; ++at) {

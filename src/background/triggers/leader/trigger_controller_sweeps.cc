@@ -41,7 +41,7 @@ void TriggerController::SweepNew() {
       if (!triggers_.IsSynced(path) || !state->swept.insert(path).second) continue;
       if (state->followed.empty()) {
         WarnOfUndoneEdits(*state);
-        if (prediction().LosesAtStart(*state->rule)) generated_.Doubt(id);
+        if (prediction().LosesAtStart(*state->rule)) generated_.MarkUnknownToKyverno(id);
       }
       FindLostTriggers(state);
       Sweep(state, path, /*is_resync=*/false);
@@ -84,14 +84,16 @@ void TriggerController::NoteTarget(const TriggerRule& rule) {
   if (!are_lost) return;
   generated_.ForEach(rule.id, [this](const Owner& owner, const Downstream& object) {
     SyncMarks marks = states_.Of(owner).marks;
-    marks.doubtful.insert(object.uid);
+    marks.unknown_to_kyverno.insert(object.uid);
     store_->SetMarks(owner, std::move(marks));
   });
 }
 
 void TriggerController::WarnOfUndoneEdits(const RuleState& state) {
   const TriggerRule& rule = *state.rule;
-  const auto has_doubts = [](const auto& item) { return !item.second.marks.doubtful.empty(); };
+  const auto has_doubts = [](const auto& item) {
+    return !item.second.marks.unknown_to_kyverno.empty();
+  };
   const std::string_view when = prediction().WhenEditsWereKept(
       rule, std::ranges::any_of(states_.OfRule(rule.id), has_doubts));
   if (when.empty()) return;
@@ -108,7 +110,7 @@ void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state
   if (!state->rule->synchronizes || state->rule->MatchesEvents() || state->swept.empty() ||
       !std::ranges::all_of(state->resources, has_answered))
     return;
-  state->has_sought_lost = true;
+  state->has_queued_lost_triggers = true;
   auto lost = std::make_shared<std::set<std::string>>();
   for (const std::string& uid : generated_.TriggersOf(state->id)) {
     if (uid.empty() || triggers_.Find(uid) != nullptr) continue;

@@ -137,7 +137,7 @@ struct TriggerQueue::Run {
     // A target may have gone with the trigger, and later requests would wait for each attempt.
     const bool may_lack_target =
         !task.rule->generates && out.error->code == base::ErrorCode::kInvalid;
-    if (task.has_failed || task.is_last_quick_attempt ||
+    if (task.quick_retries_exhausted || task.is_last_quick_attempt ||
         (may_lack_target && presence == Presence::kGone))
       out.why_discarded = WhyRetriesEnd(presence, out.error->code, NowSeconds() - task.queued_at);
     return out;
@@ -326,7 +326,7 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     const bool awaits_run =
         active.rule->synchronizes && !run->tasks.empty() && run->tasks.back().rule == active.rule;
     // Such evidence counts once, so the objects that it is about must be known.
-    const bool awaits_objects = (!task.update.empty() || !task.last_state.empty()) &&
+    const bool awaits_objects = (!task.update.empty() || !task.migration.last_state.empty()) &&
                                 (!parts_.generated.is_synced() || active.followed_since == 0);
     if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
       run->has_postponed = run->has_postponed || !awaits_run;
@@ -370,7 +370,8 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
     if (!outcome.why_discarded.empty()) {
       NoteDiscarded(env_, item.rule->id, run.trigger, run.uid, outcome.why_discarded);
       Release(item);
-    } else if (!outcome.error || (outcome.is_settled && !run.tasks[number].request.empty())) {
+    } else if (!outcome.error ||
+               (outcome.only_refusals_remain && !run.tasks[number].request.empty())) {
       OnSuccess(run, number, item, work);
     } else if (OnFailure(run, number, item, work)) {
       retries = true;
@@ -420,7 +421,7 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
 void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Work& work) {
   const TriggerRule& rule = *run.tasks[number].rule;
   const RuleOutcome& outcome = run.outcomes[number];
-  if (item.failures.has_failed && item.request.empty() && !outcome.has_trigger &&
+  if (item.failures.quick_retries_exhausted && item.request.empty() && !outcome.has_trigger &&
       !outcome.has_written)
     NoteDiscarded(env_, rule.id, run.trigger, run.uid, "its object is gone");
   if (outcome.has_listed && !rule.reads_trigger && item.rule->rule != nullptr &&
@@ -473,8 +474,8 @@ bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Wor
       if (outcome.vanished.contains(former.uid)) former.uid.clear();
     }
   }
-  if (outcome.is_settled) item.settled_causes = item.causes;
-  if (is_transient && !task.has_failed && run.trigger.resource != nullptr &&
+  if (outcome.only_refusals_remain) item.settled_causes = item.causes;
+  if (is_transient && !task.quick_retries_exhausted && run.trigger.resource != nullptr &&
       task.lost_triggers != nullptr)
     last_failure_ = uv_now(env_.loop());
   const bool is_news = !is_transient && item.problem != outcome.error->message;

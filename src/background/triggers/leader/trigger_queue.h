@@ -40,7 +40,7 @@ struct ActiveRule {
   bool holds_due_deletions = false;              // as in RuleTask
   bool saw_edit = false;                         // this leader has had an earlier version
   std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
-  unsigned life = 0;                             // a rule that comes back gets a new number
+  unsigned incarnation = 0;                      // a rule that comes back gets a new number
   std::optional<RuleRecord> predecessor;         // of the same ID, if this leader has seen it go
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
   // One trigger of the current sweep has done what all others would do.

@@ -38,7 +38,7 @@ void TriggerQueue::ForgetDeleted(const std::string& uid) {
   for (std::vector<Item>* items : {&work.waiting, &work.failed}) {
     std::erase_if(*items, [&](Item& item) {
       if (OutlivesTrigger(uid, item)) return false;
-      if (item.failures.has_failed)
+      if (item.failures.quick_retries_exhausted)
         NoteDiscarded(env_, item.rule->id, work.trigger, uid, "its object is gone");
       Release(item);
       return true;

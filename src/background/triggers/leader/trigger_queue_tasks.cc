@@ -20,7 +20,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
                 .lost_triggers = active.lost_triggers,
                 .removed_rules = parts_.removed_rules,
                 .has_grace_period = env_.grace() != 0,
-                .has_failed = item.failures.has_failed,
+                .quick_retries_exhausted = item.failures.quick_retries_exhausted,
                 .is_last_quick_attempt = item.failures.attempts + 1 == Failures::kQuickAttempts};
   ((item.causes & kUpdateRecorded) != 0 ? task.update : task.request) = item.request;
   if (!active.rule->generates) task.mutated = item.objects;
@@ -32,7 +32,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.state = parts_.states.Of(owner);
   // Each new hold makes the store collect them again, so a cut-over must not ask in every run.
   if (!prediction.FindsHoldsAgain() || task.state.objects.empty())
-    task.all_held_updates = parts_.store.HeldUpdates();
+    task.migration.all_held_updates = parts_.store.HeldUpdates();
   for (Downstream former : item.objects) {
     former.ref.resource = env_.client.resources()->Served(*former.ref.resource);
     if (former.ref.resource != nullptr && task.state.Find(former.uid) == nullptr)
@@ -40,31 +40,31 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   }
   for (Downstream& object : task.state.objects) {
     object = parts_.generated.Completed(owner, object);
-    if (!active.predecessor || object.generated_in == active.life) continue;
+    if (!active.predecessor || object.confirmed_incarnation == active.incarnation) continue;
     const Remnant remnant = Remnant::Of(object, task.state, *active.predecessor);
     object.is_of_deleted_policy =
         FateOfRemnant(active.id, *active.predecessor, remnant, *env_.view).action ==
         Action::kDelete;
   }
-  task.holds_due_deletions = active.holds_due_deletions;
-  task.life = active.life;
+  task.migration.holds_due_deletions = active.holds_due_deletions;
+  task.migration.incarnation = active.incarnation;
   task.unlisted = parts_.generated.UnlistedOf(active.id);
   task.stores_marks = true;
   task.checked_source = active.checked_source;
-  task.needs_comparison = (prediction.HoldsUnfollowedObjects() && !active.is_compared) ||
-                          task.state.marks.needs_comparison;
-  task.followed_since = active.followed_since;
-  task.upgraded_at = active.upgraded_at;
+  task.migration.needs_comparison = (prediction.HoldsUnfollowedObjects() && !active.is_compared) ||
+                                    task.state.marks.needs_comparison;
+  task.migration.followed_since = active.followed_since;
+  task.migration.upgraded_at = active.upgraded_at;
   task.rule_version = active.written.version;
-  task.saw_rule_edit = active.saw_edit;
-  task.last_state = item.last_state;
+  task.migration.saw_rule_edit = active.saw_edit;
+  task.migration.last_state = item.last_state;
   // A retry comes after the work that is queued now.
-  task.knows_heirs = item.failures.outages != 0 || queue_.size() == 1;
+  task.other_triggers_evaluated = item.failures.outages != 0 || queue_.size() == 1;
   if (known != nullptr) {
     task.watched_version = known->created.version;
     task.causes |= StandingCauses(*known, *active.rule, active.since);
   }
-  if (task.state.marks.awaits_source) task.causes |= kOnceCreated | kOnceUpdated;
+  if (task.state.marks.must_recreate) task.causes |= kOnceCreated | kOnceUpdated;
   if (!task.state.request.empty() || (item.causes & kInherits) == 0 || active.rule->follows_watch())
     return task;
   for (const auto& [removed, record] : *parts_.removed_rules) {

@@ -30,7 +30,7 @@ void UnattendedObjects::OnDeparted(const TriggerRule& rule, const Owner& owner,
       env_.own_writes.HasDeleted(former.uid))
     return;
   SyncMarks marks = state.marks;
-  marks.awaits_source = true;
+  marks.must_recreate = true;
   parts_.store.SetMarks(owner, std::move(marks));
   env_.log.Write(
       telemetry::Level::kWarning,
@@ -74,7 +74,7 @@ void UnattendedObjects::ListStaleClones(const TriggerRule& rule, Backlog& out) c
 
 void UnattendedObjects::ListUnrestored(const TriggerRule& rule, Backlog& out) const {
   for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) {
-    if (!state.marks.awaits_source || !state.request.empty() || !state.objects.empty()) continue;
+    if (!state.marks.must_recreate || !state.request.empty() || !state.objects.empty()) continue;
     ObjectRef ref;
     const Trigger* trigger = parts_.triggers.Find(owner.trigger_uid, &ref);
     if (trigger == nullptr || trigger->is_terminating) continue;

@@ -64,27 +64,27 @@ struct Downstream {
   bool is_confirmed = false;
   // A leader has seen this UID while the trigger existed, so it may be deleted with the trigger.
   bool is_paired = false;
-  bool is_spared = false;  // it was unpaired on purpose
+  bool outlives_trigger = false;  // it was unpaired on purpose
   bool is_clone = false;
   bool was_clone = false;  // when the watch first showed it
   bool is_source = false;  // of the rule's other objects, whatever its labels say
   // This leader has seen its source, and Kyverno would notice a change of that source too.
   bool saw_source = false;
   // Kyverno would not know it as an object of this rule until a request runs the rule again.
-  // SyncMarks::doubtful has the doubts that a new leader could not find again.
-  bool is_doubtful = false;
+  // SyncMarks::unknown_to_kyverno has the doubts that a new leader could not find again.
+  bool is_unknown_to_kyverno = false;
   std::int64_t created = 0;
   // When it last agreed with its rule. Until this leader has compared them, it has only a layout.
   Fingerprint synced = {};
   // Set until the watch shows it: for how many minutes it has been expected.
-  std::optional<unsigned> expected_for = {};
+  std::optional<unsigned> minutes_expected = {};
   std::optional<GracePeriod> grace = {};
   std::string heir = {};          // the UID of another trigger for which the rule generates it too
   bool heir_lacks_hold = false;   // its update is held, but the journal does not say so for `heir`
   bool is_applied = false;        // IsAppliedByOthers, as far as the watch shows
   bool has_new_manifest = false;  // HasManifestOfOthers, and its layout has changed since `synced`
   bool is_copy = false;           // it is neither confirmed nor IsOriginal
-  unsigned generated_in = 0;      // the ActiveRule::life in which it was last confirmed
+  unsigned confirmed_incarnation = 0;  // the ActiveRule::incarnation in which it was last confirmed
   // This leader saw its policy go and come back, and the new rule has not generated it.
   bool is_of_deleted_policy = false;
   // Why it stays, although its trigger exists and its rule no longer generates it.

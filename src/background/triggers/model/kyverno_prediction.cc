@@ -27,7 +27,7 @@ class Predictor : private Situation {
     if (IsAnyOf(own.action, Action::kDelete, Action::kDeleteAfterGrace, Action::kHandOver))
       return SawCauseOfDeletion(own.reason) ? own : Decision{Action::kHoldDeletion, own.reason};
     if (IsAnyOf(own.reason, Reason::kOtherName, Reason::kOtherSource) &&
-        (is_doubtful || rule_change == RuleChange::kIntroduced))
+        (is_unknown_to_kyverno || rule_change == RuleChange::kIntroduced))
       return {Action::kHoldDeletion, Reason::kOtherName};
     return own.action == Action::kLeave ? WithStoredHold(*this, own) : own;
   }
@@ -70,7 +70,7 @@ class Predictor : private Situation {
 
   // A new password cannot be taken back, so it needs as much certainty as a deletion.
   bool KyvernoWouldDrawAgain() const {
-    if (is_doubtful || (IsCel() && !IsOwn())) return false;
+    if (is_unknown_to_kyverno || (IsCel() && !IsOwn())) return false;
     if (saw_trigger_change) return true;
     return reruns_in_kyverno && IsOwn() &&
            (rule_change == RuleChange::kEdited ||
@@ -80,9 +80,9 @@ class Predictor : private Situation {
   // For an object that would be deleted without the prediction, for this reason.
   bool SawCauseOfDeletion(Reason reason) const {
     // Kyverno deletes what a GeneratingPolicy has in its memory (background/gpol).
-    if (upkeep == Upkeep::kRemoved) return !is_doubtful && !(IsCel() && IsHeld());
+    if (upkeep == Upkeep::kRemoved) return !is_unknown_to_kyverno && !(IsCel() && IsHeld());
     if (HasPeriod()) return true;  // this was decided when the period began
-    if (is_doubtful) return false;
+    if (is_unknown_to_kyverno) return false;
     const bool is_older = IsHeld() || rule_change == RuleChange::kIntroduced;
     if (reason == Reason::kSourceMissing && (event != Event::kGone || IsCel()))
       return saw_source && !is_older;

@@ -72,7 +72,8 @@ class KyvernoPrediction {
   // a hold, that would draw new values for an old edit. A takeover makes the controllers the last
   // writer, which only the journal could tell.
   bool HoldsOldEditOf(const RuleTask& task, const doc::Value& live) const {
-    return is_on_ && (HasBodyOfOthers(live) || (task.needs_comparison && HasValueOfOthers(live)));
+    return is_on_ &&
+           (HasBodyOfOthers(live) || (task.migration.needs_comparison && HasValueOfOthers(live)));
   }
   // Whether an object that the rule no longer generates has an edit that would be held if it did.
   bool KeepsEditOfUnwanted(const TriggerRule& rule, const Downstream& known,
@@ -87,7 +88,7 @@ class KyvernoPrediction {
   // Version 0.2 takes no restored object over, and an upgrade must not change those that it has
   // left.
   bool HoldsRestored(const RuleTask& task, const doc::Value& live) const {
-    return is_on_ && CreationOf(live).seconds <= task.upgraded_at;
+    return is_on_ && CreationOf(live).seconds <= task.migration.upgraded_at;
   }
   // Whether a pass over existing triggers holds the rule's targets, or did until the switch.
   bool MayHaveHeldTargetsOf(const TriggerRule& rule) const {

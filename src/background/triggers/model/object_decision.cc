@@ -116,7 +116,7 @@ Decision WithStoredHold(const Situation& situation, const Decision& own) {
   if (situation.upkeep == Situation::Upkeep::kRemoved) {
     const bool was_due = removes || (own.reason == Reason::kKeptByRule &&
                                      situation.form == Situation::Form::kCloneList);
-    return was_due && (situation.is_doubtful || situation.IsHeld())
+    return was_due && (situation.is_unknown_to_kyverno || situation.IsHeld())
                ? Decision{Action::kHoldDeletion, Reason::kRuleRemoved}
                : own;
   }

@@ -127,7 +127,7 @@ struct Situation {
   bool saw_source = false;  // while it existed, so that its watch has shown every change since
   bool saw_rule_edit = false;
   // Kyverno may not know the object as one of this rule. That forbids its deletion.
-  bool is_doubtful = false;
+  bool is_unknown_to_kyverno = false;
 
   bool IsWanted() const { return event != Event::kGone && result == Result::kGenerates; }
   bool IsCel() const { return form == Form::kCel; }

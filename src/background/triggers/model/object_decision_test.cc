@@ -92,10 +92,10 @@ bool IsOwn(const Situation& s) { return s.owner <= Ownership::kCopy; }
 // Rule 4 of docs/holds.md.
 const char* BrokenByCompatDeletion(const Situation& s, Decision own, Decision d) {
   if (s.upkeep == Upkeep::kRemoved)
-    return s.is_doubtful ? "a doubtful object outlives its rule" : nullptr;
+    return s.is_unknown_to_kyverno ? "a doubtful object outlives its rule" : nullptr;
   if (d != own) return "the flag adds no deletion, except with a removed cloneList rule";
   if (HasPeriod(s)) return nullptr;
-  if (s.is_doubtful) return "a doubtful object is not deleted";
+  if (s.is_unknown_to_kyverno) return "a doubtful object is not deleted";
   if (s.event != Event::kGone && s.history == History::kDeletionHeld)
     return "only the deletion of its trigger ends the hold of a deletion";
   if (s.source == Source::kMissing && s.saw_source) return nullptr;
@@ -156,7 +156,7 @@ TEST(ObjectDecision, InvariantsHoldInEverySituation) {
     compat.kyverno_compat = true;
     // Where nothing would happen, the case with the least evidence must do for all.
     const bool may_act = Harms(own.action) || Harms(sure.action);
-    compat.keeps_edits = compat.is_doubtful = !may_act;
+    compat.keeps_edits = compat.is_unknown_to_kyverno = !may_act;
     do {
       const Decision d = note(Decide(compat));
       const char* broken = Broken(compat, d);
@@ -293,7 +293,7 @@ TEST(ObjectDecision, DocumentedCases) {
   });
   expect("a renamed rule has taken it over", kDelete, kHoldDeletion, [](Situation& s) {
     s.event = Event::kGone;
-    s.is_doubtful = true;
+    s.is_unknown_to_kyverno = true;
   });
   expect("an element leaves a loop", kLeave, kLeave, [](Situation& s) {
     s.form = Form::kLoop;

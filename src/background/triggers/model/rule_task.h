@@ -56,6 +56,30 @@ inline bool DependsOnRequest(const TriggerRule& rule) {
 // The rules that are in their grace period, by RuleId.
 using RemovedRuleSet = std::map<std::string, RuleRecord>;
 
+// The part of a task that matters only during and after a migration from Kyverno: the evidence for
+// predicting Kyverno, and the holds that the prediction has left (docs/holds.md).
+struct MigrationFacts {
+  // An object that this leader has not compared with the rule may have differed for a long time.
+  bool needs_comparison = false;
+  // When Portcullis first had the rule, in seconds. Kyverno has not handled later changes.
+  std::int64_t followed_since = 0;
+  // When the journal was upgraded from version 0.2 or earlier, in seconds; 0 if it never was.
+  std::int64_t upgraded_at = 0;
+  unsigned incarnation = 0;    // changes when the rule is deleted and created again
+  bool saw_rule_edit = false;  // this leader has had an earlier version of the rule
+  // The deleted trigger as the watch last showed it, as JSON. Empty if no watch has shown it.
+  std::string last_state = {};
+  // The held updates of all rules, by the UID of the object. While the prediction is on, it is set
+  // only for a trigger that has no objects yet.
+  std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};
+  // Once the prediction is off: the UIDs of the targets that it has held.
+  std::set<std::string> held_targets = {};
+  // Targets that were created up to this second count as held too. 0 if `held_targets` has all.
+  std::int64_t holds_targets_until = 0;
+  // The prediction has just ended, so only what this leader has seen generated may be deleted.
+  bool holds_due_deletions = false;
+};
+
 struct RuleTask {
   const TriggerRule* rule = nullptr;
   unsigned causes = 0;
@@ -75,9 +99,9 @@ struct RuleTask {
   // Others may take their downstreams over.
   std::shared_ptr<const RemovedRuleSet> removed_rules = {};
   bool has_grace_period = false;
-  bool has_failed = false;  // the quick attempts did not help
+  bool quick_retries_exhausted = false;  // the quick attempts did not help
   bool is_last_quick_attempt = false;
-  bool knows_heirs = true;  // false: other triggers have not been evaluated yet
+  bool other_triggers_evaluated = true;  // false: other triggers have not been evaluated yet
   // The resourceVersion in which the watch shows the trigger, if it does.
   std::optional<std::int64_t> watched_version = {};
   std::int64_t queued_at = 0;  // of a request, in seconds
@@ -89,30 +113,13 @@ struct RuleTask {
   bool stores_marks = false;  // false in a plan, which has no journal
   std::shared_ptr<const std::set<std::string>> applied = {};  // SyncMarks::applied of all rules
 
-  // The next three are what the prediction has left. While it is on, only the first is set,
-  // and only for a trigger that has no objects yet.
-  std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};  // of any rule
-  std::set<std::string> held_targets = {};
-  std::int64_t holds_targets_until = 0;  // as in RuleRecord
-  // The prediction has just ended, so only what this leader has seen generated may be deleted.
-  bool holds_due_deletions = false;
+  std::int64_t rule_version = 0;  // a resourceVersion of the policy since its last edit
+  MigrationFacts migration = {};
 
-  // The rest are evidence for the prediction.
-
-  // An object that this leader has not compared with the rule may have differed for a long time.
-  bool needs_comparison = false;
-  std::int64_t followed_since = 0;  // seconds; later changes are for Portcullis to carry out
-  std::int64_t upgraded_at = 0;     // as in Checkpoint
-  std::int64_t rule_version = 0;    // a resourceVersion of the policy since its last edit
-  unsigned life = 0;                // as in ActiveRule
-  bool saw_rule_edit = false;       // this leader has had an earlier version of the rule
-  std::string last_state = {};      // of a deleted trigger, as JSON; empty: no watch has shown it
-
-  // Null: it is not among `all_held_updates`.
+  // The hold that any rule has stored for the object with this UID, or null.
   const UpdateHold* StoredHoldOf(const std::string& uid) const {
-    return all_held_updates != nullptr && all_held_updates->contains(uid)
-               ? &all_held_updates->at(uid)
-               : nullptr;
+    const auto& all = migration.all_held_updates;
+    return all != nullptr && all->contains(uid) ? &all->at(uid) : nullptr;
   }
   // Whether the object shows that the rule has applied to the trigger. Anybody may put the rule's
   // labels on the kinds that it cannot generate, because the webhook does not guard those.
@@ -125,8 +132,8 @@ struct RuleTask {
                                [this](const Downstream& one) { return IsEvidence(one); });
   }
   void RecallTargets(const RuleRecord& record) {
-    held_targets = record.held_targets;
-    holds_targets_until = record.holds_targets_until;
+    migration.held_targets = record.held_targets;
+    migration.holds_targets_until = record.holds_targets_until;
   }
   bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
   bool HasUnsettled(unsigned any_of) const { return Has(any_of & ~settled_causes); }
@@ -146,28 +153,31 @@ struct RuleOutcome {
   bool wants_takeover = false;     // it has taken an object over, or waits for the journal to do so
   bool unpairs = false;            // the downstreams must outlive the trigger
   std::string_view why_discarded;  // a literal; if it is set, the request is not tried again
-  bool awaits_source = false;      // a clone goes, or will go, with its source
+  bool must_recreate = false;      // a clone goes, or will go, with its source
   bool is_cut_short = false;       // `obsolete` may be incomplete
-  bool is_settled = false;     // all that is left to do is to repeat the writes that were refused
-  bool is_conclusive = false;  // `held` is complete
-  bool falls_behind = false;   // the downstreams stay, but were not brought up to date
+  bool only_refusals_remain =
+      false;                     // all that is left to do is to repeat the writes that were refused
+  bool has_decided_all = false;  // `held` is complete
+  bool falls_behind = false;     // the downstreams stay, but were not brought up to date
   // The resourceVersion of the trigger for which all random values were drawn; 0: they were not.
   std::int64_t drawn_version = 0;
   std::vector<Hold> held;
   std::map<std::string, UpdateHold> held_updates;  // by UID, for SyncMarks
-  std::map<std::string, bool> doubtful;  // by UID, the objects that now are, or no longer are
-  std::set<std::string> applied;         // for SyncMarks
+  std::map<std::string, bool>
+      unknown_to_kyverno;         // by UID, the objects that now are, or no longer are
+  std::set<std::string> applied;  // for SyncMarks
   // By UID: the trigger that must get the object's hold before it can get the object.
   std::map<std::string, std::string> passing_holds;
   // Downstreams whose deletion must wait, each with a literal that says why it is due.
   std::vector<std::pair<Downstream, std::string_view>> obsolete;
-  std::map<std::string, Reason> left;  // by UID, for Downstream::left_because
+  std::map<std::string, Reason> left_behind;  // by UID, for Downstream::left_because
   Subject trigger;
   std::vector<Finding> findings;
   // That it generates or mutates. Those that agree with the rule now have a fingerprint.
   std::vector<Downstream> objects;
-  std::set<std::string> vanished;   // UIDs of the task's objects that are gone or unlabelled
-  std::set<std::string> uncertain;  // UIDs of unedited objects whose update may have been stored
+  std::set<std::string> vanished;  // UIDs of the task's objects that are gone or unlabelled
+  std::set<std::string>
+      maybe_updated;  // UIDs of unedited objects whose update may have been stored
   std::set<std::string> maybe_created;  // for TriggerState
   std::vector<ObjectRef> contested;     // that it would generate, but another trigger or rule has
   std::map<std::string, Owner> stale_clones;  // for TriggerState

@@ -36,14 +36,14 @@ inline bool Advance(Situation& s) {
 // Goes through those that matter only with the flag.
 inline bool AdvanceEvidence(Situation& s) {
   return Step(s.keeps_edits) || Step(s.reruns_in_kyverno) || Step(s.saw_trigger_change) ||
-         Step(s.saw_source) || Step(s.saw_rule_edit) || Step(s.is_doubtful);
+         Step(s.saw_source) || Step(s.saw_rule_edit) || Step(s.is_unknown_to_kyverno);
 }
 
 // The situation with the flag, and with all the evidence that lets the controllers act.
 inline Situation WithoutDoubt(Situation s) {
   s.kyverno_compat = s.reruns_in_kyverno = true;
   s.saw_trigger_change = s.saw_source = s.saw_rule_edit = true;
-  s.keeps_edits = s.is_doubtful = false;
+  s.keeps_edits = s.is_unknown_to_kyverno = false;
   return s;
 }
 
@@ -60,7 +60,7 @@ inline std::string Shown(const Situation& s) {
   };
   add(s.kyverno_compat, s.form, s.upkeep, s.rule_change, s.matches_every_request, s.event, s.result,
       s.values, s.source, s.owner, s.history, s.keeps_edits, s.reruns_in_kyverno,
-      s.saw_trigger_change, s.saw_source, s.saw_rule_edit, s.is_doubtful);
+      s.saw_trigger_change, s.saw_source, s.saw_rule_edit, s.is_unknown_to_kyverno);
   return out;
 }
 

@@ -61,9 +61,10 @@ Situation::History EditOf(const SyncHistory::Inputs& in, const Fingerprint& sync
 // during the pause of a cut-over.
 bool HasChangedSinceStart(const SyncHistory::Inputs& in) {
   const auto is_newer = [&](const Value& object) {
-    return !object.is_null() && LastWriteOf(object).by_anyone > in.task.followed_since;
+    return !object.is_null() && LastWriteOf(object).by_anyone > in.task.migration.followed_since;
   };
-  return in.task.Has(kSourceChanged) || (in.task.Has(kRuleChanged) && in.task.saw_rule_edit) ||
+  return in.task.Has(kSourceChanged) ||
+         (in.task.Has(kRuleChanged) && in.task.migration.saw_rule_edit) ||
          !in.task.request.empty() || is_newer(in.trigger) || is_newer(in.source);
 }
 
@@ -100,7 +101,8 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
     return {follows_source ? kSourceEdited : kUpdateHeld};
   }
   // New random values always differ, so there is nothing to compare.
-  if (!in.task.needs_comparison || synced.is_known() || (is_random && in.is_own)) return {edit};
+  if (!in.task.migration.needs_comparison || synced.is_known() || (is_random && in.is_own))
+    return {edit};
   if (IsWrittenByOthers(in.live) || !HasChangedSinceStart(in)) return {kUpdateHeld};
   // The checkpoint shows that a field was removed, whatever else has changed.
   if (edit == kEdited && synced.layout && synced.layout->body != FieldLayout::Of(in.live).body)

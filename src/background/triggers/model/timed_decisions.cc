@@ -46,12 +46,12 @@ std::optional<std::uint64_t> Failures::Add(base::ErrorCode error, bool is_crowde
     if (++outages < (is_crowded ? kRoutineOutages : kQuickOutages)) return std::nullopt;
   } else {
     // Permissions, namespaces and sources often arrive a moment after the trigger.
-    if (++attempts < kQuickAttempts && !has_failed && !is_crowded &&
+    if (++attempts < kQuickAttempts && !quick_retries_exhausted && !is_crowded &&
         error != base::ErrorCode::kDuplicate)
       return std::nullopt;
     outages = 0;
   }
-  has_failed = true;
+  quick_retries_exhausted = true;
   return std::clamp(now - *since, kShortestDelay,
                     is_transient ? kLongestOutageDelay : kLongestDelay);
 }

@@ -58,7 +58,7 @@ struct Failures {
   unsigned attempts = 0;
   unsigned outages = 0;  // transient errors, which do not count as attempts
   std::optional<std::uint64_t> since = {};
-  bool has_failed = false;  // the quick attempts did not help
+  bool quick_retries_exhausted = false;  // the quick attempts did not help
 
   // Counts an error. Returns how long the trigger waits aside as a failed one, or nullopt for a
   // quick attempt. `is_crowded`: its rule is failing for many triggers.

@@ -63,12 +63,12 @@ TEST(Decisions, AFailedTriggerWaitsAsLongAsItHasFailed) {
   Failures failures;
   for (unsigned i = 1; i < Failures::kQuickAttempts; ++i)
     EXPECT_EQ(failures.Add(ErrorCode::kForbidden, false, 1000), std::nullopt);
-  EXPECT_FALSE(failures.has_failed);
+  EXPECT_FALSE(failures.quick_retries_exhausted);
   EXPECT_EQ(failures.Add(ErrorCode::kForbidden, false, 21'000), 20'000U);
   // A conflict is still tried again at once.
   EXPECT_EQ(failures.Add(ErrorCode::kIo, false, 41'000), std::nullopt);
   EXPECT_EQ(failures.Add(ErrorCode::kForbidden, false, 86'400'000), 900'000U);
-  EXPECT_TRUE(failures.has_failed);
+  EXPECT_TRUE(failures.quick_retries_exhausted);
 }
 
 TEST(Decisions, FailuresDoNotCrowdOutOtherWork) {

@@ -32,7 +32,7 @@ struct SyncMarks {
   // A clone has gone with its source. It returns with the source, even if the trigger is older than
   // the rule. It is also set if an object is deleted that the rule cannot make without its request,
   // and before a binding is deleted in order to change its role.
-  bool awaits_source = false;
+  bool must_recreate = false;
   // UIDs of the objects over which somebody has applied a manifest while the rule did not generate
   // them. No rule updates or deletes them.
   std::set<std::string> applied;
@@ -45,7 +45,7 @@ struct SyncMarks {
   bool needs_comparison = false;
   std::map<std::string, UpdateHold> held_updates;  // by UID
   // UIDs of the objects that Kyverno would not know as this rule's. Their deletion is held.
-  std::set<std::string> doubtful;
+  std::set<std::string> unknown_to_kyverno;
 
   bool operator==(const SyncMarks&) const = default;
 };
@@ -60,7 +60,13 @@ struct Hold {
 };
 
 // The entries that the journal can have for one rule and trigger.
-enum class JournalPart : std::uint8_t { kRequest, kOffer, kAwaitsSource, kBehind, kDoubtful };
+enum class JournalPart : std::uint8_t {
+  kRequest,
+  kOffer,
+  kMustRecreate,
+  kBehind,
+  kProtectedObjects
+};
 
 struct TriggerState {
   // The request that triggered the rule last, as JSON, if the rule needs it to generate the same
@@ -97,7 +103,8 @@ struct TriggerState {
   // Whether this leader holds the object's deletion, or an earlier one may have.
   bool MayHoldDeletionOf(const Downstream& object) const {
     const auto hold = holds.find(object.ref.Key());
-    const bool has_outlived_trigger = !object.is_paired && marks.doubtful.contains(object.uid);
+    const bool has_outlived_trigger =
+        !object.is_paired && marks.unknown_to_kyverno.contains(object.uid);
     return (marks.is_behind && (!object.is_confirmed || has_outlived_trigger)) ||
            (hold != holds.end() && hold->second.object.uid == object.uid &&
             hold->second.decision.action == Action::kHoldDeletion);
@@ -107,7 +114,7 @@ struct TriggerState {
   }
   // Whether a synchronized rule has ever applied to the trigger, as far as is known.
   bool has_applied() const {
-    return !objects.empty() || !contested.empty() || !request.empty() || marks.awaits_source;
+    return !objects.empty() || !contested.empty() || !request.empty() || marks.must_recreate;
   }
 };
 

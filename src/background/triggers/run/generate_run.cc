@@ -36,7 +36,7 @@ Situation GenerateRun::Described(unsigned ignored_causes) const {
   out.event = is_fresh || (draws_values_ && update_.matches) ? Event::kRequested
               : has(kTriggerChanged | kUpdateRecorded)       ? Event::kChanged
                                                              : Event::kNone;
-  out.saw_rule_edit = task_.saw_rule_edit;
+  out.saw_rule_edit = task_.migration.saw_rule_edit;
   return out;
 }
 
@@ -71,9 +71,9 @@ base::Result<void> GenerateRun::OnEvaluated() {
   if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
     may_miss_trigger_ = true;
   PC_TRY(SettleUnwanted(situation));
-  out_.is_settled = rule_.synchronizes && !has_failed && !draws_values_ && !awaits_replacement_ &&
-                    situation.result != Result::kUnknown;
-  out_.is_conclusive = situation.result != Result::kUnknown && !out_.error;
+  out_.only_refusals_remain = rule_.synchronizes && !has_failed && !draws_values_ &&
+                              !awaits_replacement_ && situation.result != Result::kUnknown;
+  out_.has_decided_all = situation.result != Result::kUnknown && !out_.error;
   return {};
 }
 
@@ -102,10 +102,10 @@ const Downstream* GenerateRun::Known(const Value& live) const {
   return task_.state.Find(MetadataField(live, "uid"));
 }
 
-bool GenerateRun::IsDoubtful(const Value& live) const {
+bool GenerateRun::IsUnknownToKyverno(const Value& live) const {
   const Downstream* known = Known(live);
-  return (known != nullptr && known->is_doubtful) ||
-         task_.state.marks.doubtful.contains(std::string(MetadataField(live, "uid")));
+  return (known != nullptr && known->is_unknown_to_kyverno) ||
+         task_.state.marks.unknown_to_kyverno.contains(std::string(MetadataField(live, "uid")));
 }
 
 RunEvidence GenerateRun::Evidence() const {
@@ -173,7 +173,7 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
     situation.values = draws_values_ || is_first ? Values::kOutdated : Values::kKept;
   }
   prediction_.DescribeWanted(Evidence(), Known(live), situation);
-  situation.is_doubtful = IsDoubtful(live);
+  situation.is_unknown_to_kyverno = IsUnknownToKyverno(live);
   NoteIfRefused(SettleWanted(situation, ref, live, wanted, source));
   return {};
 }
@@ -234,8 +234,8 @@ base::Result<bool> GenerateRun::DeleteForNewRole(const ObjectRef& ref, const Val
   if (admitted.ok() && !ChangesRole(ref, live, *admitted)) return false;
   // After a crash, nothing else would tell the next leader that the rule applies to this trigger.
   if (!Has(kExisting | kOnceCreated) && task_.request.empty() && task_.state.request.empty())
-    out_.awaits_source = true;
-  PC_TRY(AwaitMarks(!out_.awaits_source || task_.state.marks.awaits_source));
+    out_.must_recreate = true;
+  PC_TRY(AwaitMarks(!out_.must_recreate || task_.state.marks.must_recreate));
   PC_TRY(CheckPolicyIsCurrent());
   const controllers::IntendedWrite write{controllers::WriteType::kGenerated, ref.Describe(),
                                          ContentHash(wanted),
@@ -253,7 +253,7 @@ Downstream GenerateRun::Remembered(const ObjectRef& ref, const Value& live,
   return {.ref = ref,
           .uid = std::string(MetadataField(live, "uid")),
           .saw_source = Evidence().FollowsSourceOfFound(source, known),
-          .is_doubtful = known != nullptr && known->is_doubtful && !IsFresh(),
+          .is_unknown_to_kyverno = known != nullptr && known->is_unknown_to_kyverno && !IsFresh(),
           .created = CreationOf(live).seconds};
 }
 
@@ -268,7 +268,7 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
                                    !Has(kSourceChanged | kRuleChanged | kObjectEdited),
                       .reason = Explain(decision.reason)};
   if (is_own && Names().IsRestored(live)) {
-    out_.doubtful[object.uid] = prediction_.LosesRestored(rule_);
+    out_.unknown_to_kyverno[object.uid] = prediction_.LosesRestored(rule_);
   } else if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
     if (decision.action == Action::kHoldUpdate) {  // after the next write, it looks unedited
       out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
@@ -304,12 +304,13 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
       const bool is_whole = decision.action == Action::kOverwrite;
       options.applies = options.applies && is_whole;
       // A later run must not take this write for somebody's edit if its answer is lost.
-      if (situation.history != History::kEdited) out_.uncertain.insert(object.uid);
+      if (situation.history != History::kEdited) out_.maybe_updated.insert(object.uid);
       PC_ASSIGN(result,
                 Overwrite(ref, live, is_whole ? wanted : WithMetadataRestored(live, wanted, arena_),
                           options));
-      out_.uncertain.erase(object.uid);
-      if (!is_own && prediction_.LosesTakenOver(Evidence())) out_.doubtful[object.uid] = true;
+      out_.maybe_updated.erase(object.uid);
+      if (!is_own && prediction_.LosesTakenOver(Evidence()))
+        out_.unknown_to_kyverno[object.uid] = true;
       break;
     }
     case Action::kHoldUpdate: {
@@ -334,7 +335,7 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
   }
   if (!result.stored.is_null()) {
     object.synced = Fingerprint::Of(result.stored);
-    if (Evidence().RelabelsInKyverno()) out_.doubtful[object.uid] = false;
+    if (Evidence().RelabelsInKyverno()) out_.unknown_to_kyverno[object.uid] = false;
   }
   out_.objects.push_back(std::move(object));
   if (result.has_differed) Written(live);
@@ -366,7 +367,7 @@ base::Result<doc::Value> GenerateRun::RestoreLabels(const Situation& situation,
                                                     const Value& live, const Value& wanted) {
   PC_ASSIGN(const bool may_be_missed, MayMissObject(ref, live));
   if (prediction_.LosesUnlabelled(situation, decision.action, may_be_missed))
-    out_.doubtful[std::string(MetadataField(live, "uid"))] = true;
+    out_.unknown_to_kyverno[std::string(MetadataField(live, "uid"))] = true;
   if (decision.action == Action::kOverwrite) return live;
   return writer_.Update(ref, live, Relabelled(live, wanted, arena_),
                         {.reason = "it has lost the labels of its rule"}, arena_);
@@ -391,10 +392,12 @@ base::Result<void> GenerateRun::MarkTakeover(const Value& live, bool keeps_edits
   if (hold == nullptr && keeps_edits && CanBeEdited(live, /*wanted=*/live, ObjectPart::kBody))
     out_.held_updates[uid] = {.is_edit = true};
   // Kyverno would have generated it anew, or would have run this rule for it.
-  const bool is_doubtful = !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
-  out_.doubtful[uid] = is_doubtful;
+  const bool is_unknown_to_kyverno =
+      !WouldGoWithItsRule(live) && prediction_.LosesTakenOver(Evidence());
+  out_.unknown_to_kyverno[uid] = is_unknown_to_kyverno;
   out_.wants_takeover = true;
-  return AwaitMarks(marks.needs_comparison && (!is_doubtful || marks.doubtful.contains(uid)) &&
+  return AwaitMarks(marks.needs_comparison &&
+                    (!is_unknown_to_kyverno || marks.unknown_to_kyverno.contains(uid)) &&
                     (!out_.held_updates.contains(uid) || marks.held_updates.contains(uid)));
 }
 

@@ -35,7 +35,7 @@ class GenerateRun final : public RuleEvaluation {
   bool IsCreation() const;
   bool CallsForNewValues() const;
   const Downstream* Known(const Value& live) const;
-  bool IsDoubtful(const Value& live) const;
+  bool IsUnknownToKyverno(const Value& live) const;
   RunEvidence Evidence() const;
   bool WouldGoWithItsRule(const Value& live) const;
   Owner OwnerOf(const Value& object) const;

@@ -27,11 +27,11 @@ base::Result<void> GenerateRun::OnTriggerDeleted(const ObjectRef& trigger, const
   PC_TRY(SettleUnwanted(situation));
   // No later run can find these holds again if the rule is removed or stops synchronizing.
   for (const Hold& hold : out_.held) {
-    if (stored.is_null()) out_.doubtful[hold.object.uid] = true;
+    if (stored.is_null()) out_.unknown_to_kyverno[hold.object.uid] = true;
   }
   out_.unpairs = out_.obsolete.empty() &&
                  (!situation.matches_every_request || !out_.held.empty() || is_kept_for_user_);
-  out_.is_conclusive = true;
+  out_.has_decided_all = true;
   return {};
 }
 
@@ -129,7 +129,7 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
   const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
   situation.history = HistoryOfUnwanted(task_, known, is_dropped);
   situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
-  situation.is_doubtful = IsDoubtful(live) && !Has(kDeletedUnderKyverno);
+  situation.is_unknown_to_kyverno = IsUnknownToKyverno(live) && !Has(kDeletedUnderKyverno);
   if (known.saw_source && situation.source == Source::kMissing) {
     PC_ASSIGN(const bool may_be_missed, MayMissObject(known.ref, live));
     situation.saw_source = !may_be_missed;
@@ -142,7 +142,7 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
     if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
   }
   Decision decision = Decide(situation);
-  if (task_.holds_due_deletions && !known.is_confirmed &&
+  if (task_.migration.holds_due_deletions && !known.is_confirmed &&
       IsAnyOf(decision.action, Action::kDelete, Action::kDeleteAfterGrace)) {
     situation.history = History::kDeletionHeld;
     decision = Decide(situation);
@@ -151,8 +151,8 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
     situation.history = History::kGraceOver;
     decision = Decide(situation);
   }
-  out_.awaits_source =
-      out_.awaits_source || (decision.reason == Reason::kSourceMissing && task_.IsEvidence(known) &&
+  out_.must_recreate =
+      out_.must_recreate || (decision.reason == Reason::kSourceMissing && task_.IsEvidence(known) &&
                              of_run.event != Situation::Event::kGone);
   NoteIfLeft(situation, decision, known);
   return CarryOut(decision, known, live);
@@ -171,9 +171,10 @@ void GenerateRun::NoteIfLeft(const Situation& situation, const Decision& decisio
   if (decision.action != Action::kLeave || (rule_.is_volatile && out_.matched) ||
       situation.result == Result::kNoMatchByOwnOutput)
     return;
-  if (decision.reason == Reason::kKeptByRule) out_.left[known.uid] = Reason::kNoLongerGenerated;
+  if (decision.reason == Reason::kKeptByRule)
+    out_.left_behind[known.uid] = Reason::kNoLongerGenerated;
   if (IsAnyOf(decision.reason, Reason::kOtherName, Reason::kOtherSource))
-    out_.left[known.uid] = decision.reason;
+    out_.left_behind[known.uid] = decision.reason;
 }
 
 // Whether the rule has read a Namespace that changed after the downstream was written.
@@ -203,8 +204,9 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
     is_kept_for_user_ = true;
     return {};
   }
-  if (!task_.knows_heirs) return Transient("other triggers may need " + known.ref.Describe());
-  if (out_.awaits_source) PC_TRY(AwaitMarks(task_.state.marks.awaits_source));
+  if (!task_.other_triggers_evaluated)
+    return Transient("other triggers may need " + known.ref.Describe());
+  if (out_.must_recreate) PC_TRY(AwaitMarks(task_.state.marks.must_recreate));
   PC_TRY(CheckPolicyIsCurrent());
   if (decision.reason == Reason::kTriggerUnmatched) PC_TRY(CheckTriggerIsCurrent());
   // A source can also return while the run deletes the other clones.

@@ -55,7 +55,7 @@ class MutateExistingRun final : public RuleEvaluation {
 
   base::Result<void> OnEvaluated() override {
     for (const Downstream& target : task_.mutated) mutated_.insert(target.uid);
-    out_.is_conclusive = Has(kExisting) && !out_.error;
+    out_.has_decided_all = Has(kExisting) && !out_.error;
     if (out_.error && answer_.produced.empty() && LacksTargetOfDeletion())
       out_.why_discarded = "its object is gone";
     if (rule_.mutates_trigger && answer_.mutated && !out_.error)
@@ -97,9 +97,10 @@ class MutateExistingRun final : public RuleEvaluation {
       situation.is_released = IsReleased(object);
       // Only a request that would have ended the hold before the switch ends it afterwards.
       const bool ends_hold = IsFresh() && !situation.is_unlisted && !may_be_exempt_;
-      const bool may_be_held =
-          task_.holds_targets_until != 0 && target.created <= task_.holds_targets_until;
-      situation.is_held = !ends_hold && (may_be_held || task_.held_targets.contains(target.uid));
+      const bool may_be_held = task_.migration.holds_targets_until != 0 &&
+                               target.created <= task_.migration.holds_targets_until;
+      situation.is_held =
+          !ends_hold && (may_be_held || task_.migration.held_targets.contains(target.uid));
       Decision decision = DecideTarget(situation);
       if (decision.reason == Reason::kDiffers && IsFresh())
         decision.reason = Reason::kTriggerChanged;

@@ -24,7 +24,7 @@ bool NameOwnership::IsRestored(const Value& live) const {
   const Owner owner = Owner::Of(live, *view.catalog);
   return task.rule->synchronizes && !task.rule->is_volatile && !task.rule->MatchesEvents() &&
          owner.rule == task.rule->id && owner != claimant && !IsOriginal(live) && !IsKnown(live) &&
-         (!only_adopts || HasLostTrigger(owner)) && !task.needs_comparison &&
+         (!only_adopts || HasLostTrigger(owner)) && !task.migration.needs_comparison &&
          !task.state.marks.is_behind && !KyvernoPrediction(view).HoldsRestored(task, live);
 }
 

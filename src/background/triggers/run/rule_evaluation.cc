@@ -17,7 +17,8 @@ using policy::Outcome;
 
 base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& object) {
   const auto leave_all = [this] {
-    for (const Downstream& one : downstreams()) out_.left[one.uid] = Reason::kNoLongerGenerated;
+    for (const Downstream& one : downstreams())
+      out_.left_behind[one.uid] = Reason::kNoLongerGenerated;
   };
   if (task_.request.empty()) {
     // The watch's event about the deletion has an item of its own.
@@ -78,8 +79,8 @@ base::Result<bool> RuleEvaluation::SawDeletion(const ObjectRef& trigger, const V
                                                const std::string& uid) {
   if (Has(kDeletedUnderKyverno)) return true;
   Value last = stored;
-  if (last.is_null() && !task_.last_state.empty()) {
-    PC_ASSIGN(last, json::Parse(task_.last_state, arena_));
+  if (last.is_null() && !task_.migration.last_state.empty()) {
+    PC_ASSIGN(last, json::Parse(task_.migration.last_state, arena_));
   }
   if (last.is_null() ||
       (rule_.skips_own_requests && writer_.own != nullptr && writer_.own->HasDeleted(uid)))

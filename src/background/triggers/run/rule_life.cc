@@ -79,7 +79,7 @@ Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Re
   out.owner = remnant.is_source ? Situation::Owner::kSource : Situation::Owner::kOwn;
   out.history = remnant.is_held && is_cel ? Situation::History::kDeletionHeld
                                           : Situation::History::kGraceOver;
-  out.is_doubtful = remnant.is_doubtful;
+  out.is_unknown_to_kyverno = remnant.is_unknown_to_kyverno;
   return out;
 }
 
@@ -165,8 +165,8 @@ Remnant Remnant::Of(const Downstream& object, const TriggerState& state, const R
   const bool can_go = !object.is_copy && !state.marks.applied.contains(object.uid);
   Remnant out{object, can_go && state.MayHoldDeletionOf(object)};
   out.is_applied = object.is_applied || state.marks.applied.contains(object.uid);
-  out.is_doubtful = can_go && (object.is_doubtful || record.lacks_marks ||
-                               state.marks.doubtful.contains(object.uid));
+  out.is_unknown_to_kyverno = can_go && (object.is_unknown_to_kyverno || record.lacks_marks ||
+                                         state.marks.unknown_to_kyverno.contains(object.uid));
   return out;
 }
 
@@ -206,7 +206,8 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       remnant.is_applied = had_grace_period
                                ? remnant.is_applied || IsAppliedByOthers(object)
                                : HasOwnContent(ObjectRef::Of(resource, object), object);
-      remnant.is_doubtful = remnant.is_doubtful || is_unnoticed || record.lacks_marks;
+      remnant.is_unknown_to_kyverno =
+          remnant.is_unknown_to_kyverno || is_unnoticed || record.lacks_marks;
       const base::Result<void> deleted =
           SettleRemnant(writer, id, ObjectRef::Of(resource, object), object, remnant,
                         AfterRemoval(id, record, remnant, view));

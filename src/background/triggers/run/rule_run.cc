@@ -22,7 +22,8 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
     out.error = ended.error();
     out.is_cut_short = true;
   }
-  for (Downstream& generated : out.objects) generated.generated_in = task.life;
+  for (Downstream& generated : out.objects)
+    generated.confirmed_incarnation = task.migration.incarnation;
   out.has_trigger = !object.is_null();
   if (!out.error) return out;
   out.is_cut_short = out.is_cut_short || IsTransient(*out.error);
@@ -41,17 +42,17 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
   const KyvernoPrediction prediction(view);
 
   SyncMarks out = state.marks;
-  out.awaits_source = out.awaits_source || outcome.awaits_source;
+  out.must_recreate = out.must_recreate || outcome.must_recreate;
   out.applied.insert(outcome.applied.begin(), outcome.applied.end());
-  for (const auto& [uid, is_doubtful] : outcome.doubtful) {
-    out.doubtful.erase(uid);
-    if (is_doubtful) out.doubtful.insert(uid);
+  for (const auto& [uid, is_unknown_to_kyverno] : outcome.unknown_to_kyverno) {
+    out.unknown_to_kyverno.erase(uid);
+    if (is_unknown_to_kyverno) out.unknown_to_kyverno.insert(uid);
   }
   for (const Downstream& object : outcome.objects) {
     if (object.synced.is_known()) out.held_updates.erase(object.uid);
-    if (!prediction.NeedsEvidence()) out.doubtful.erase(object.uid);
+    if (!prediction.NeedsEvidence()) out.unknown_to_kyverno.erase(object.uid);
   }
-  if (outcome.is_conclusive) {
+  if (outcome.has_decided_all) {
     std::erase_if(out.held_updates, [&](const auto& item) {
       const bool is_passing =
           state.passing_holds.contains(item.first) && !outcome.contested.empty();
@@ -66,11 +67,12 @@ SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const Rule
   const bool is_trigger_gone = outcome.takes_trigger_for_deleted ||
                                (!outcome.has_trigger && !outcome.error && task.request.empty());
   if (!is_trigger_gone) {
-    const bool has_compared_all = (outcome.is_conclusive && outcome.matched) ||
+    const bool has_compared_all = (outcome.has_decided_all && outcome.matched) ||
                                   std::ranges::none_of(state.objects, is_uncompared);
-    out.needs_comparison = outcome.wants_takeover || (task.needs_comparison && !has_compared_all);
+    out.needs_comparison =
+        outcome.wants_takeover || (task.migration.needs_comparison && !has_compared_all);
   }
-  out.is_behind = (out.is_behind && !outcome.is_conclusive) || out.needs_comparison ||
+  out.is_behind = (out.is_behind && !outcome.has_decided_all) || out.needs_comparison ||
                   !out.held_updates.empty() || !outcome.held.empty() ||
                   prediction.FallsBehind(outcome);
   return out;
