@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_BACKLOG_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_BACKLOG_H_
 
-// The unfinished work of the leader, as operators see it. It is only shown: no controller acts on
-// it.
+// The entries of `portcullis triggers list`: triggers that wait or have failed, and generated
+// objects that need a user's attention. They are only shown, and no controller acts on them.
 
 #include <cstddef>
 #include <map>
@@ -15,12 +15,12 @@
 
 namespace portcullis::background {
 
-// Of kCheckpointShard.
+// The key under which the Secret of the checkpoint also stores the backlog.
 inline constexpr const char* kBacklogKey = "backlog";
 
 class Backlog {
  public:
-  // Of each state. The others are only counted.
+  // How many entries of each state are listed. The others are only counted.
   static constexpr std::size_t kMaxListed = 200;
 
   struct Item {
@@ -31,15 +31,15 @@ class Backlog {
     std::string command = {};  // that ends the state; may be empty
   };
 
-  // `object` may lack a resource.
+  // `rule` is a RuleId. An `object` without a resource is shown as "a deleted object".
   void Add(BacklogState state, const std::string& rule, const ObjectRef& object,
            std::string_view detail, std::string_view command = {});
 
   const std::vector<Item>& items() const { return items_; }
   const BacklogCounts& totals() const { return totals_; }
-  // The next two are not stored.
+  // For the metrics. The journal does not store these counts, so a parsed backlog has none.
   std::map<PolicyKey, BacklogCounts> CountsByPolicy() const;
-  // A sentence for the status of each policy that has failed triggers.
+  // A sentence for the status of each policy that has failed triggers. A parsed backlog has none.
   std::map<PolicyKey, std::string> FailuresByPolicy() const;
 
   // Empty if there is no backlog.

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_JOURNAL_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_JOURNAL_H_
 
-// The little that the controllers cannot derive from the cluster, kept as keys of ten Secrets
-// (docs/controller-internals.md). Their size limit bounds it.
+// Reads and writes the journal: ten Secrets, called shards, whose keys hold what a new leader
+// cannot derive from the cluster (docs/controller-internals.md).
 
 #include <array>
 #include <cstddef>
@@ -19,7 +19,8 @@
 namespace portcullis::background {
 
 inline constexpr std::size_t kCheckpointShard = 0;
-// In each list the last is for namespaced policies, so that tenants cannot fill the others.
+// The shards for the state of synchronized rules, for new recorded requests, and for failed work.
+// The last of each list is for namespaced policies, so that tenants cannot fill the others.
 inline constexpr std::array<std::size_t, 4> kOriginShards = {1, 2, 3, 6};
 inline constexpr std::array<std::size_t, 3> kRequestShards = {4, 5, 7};
 inline constexpr std::array<std::size_t, 2> kKeptShards = {8, 9};
@@ -29,7 +30,7 @@ inline constexpr std::size_t kJournalShards = 10;
 // A little less than the 1 MiB of a Secret.
 inline constexpr std::size_t kJournalShardBytes = std::size_t{1000} << 10;
 
-// One of `shards`, by a hexadecimal digest.
+// Picks one of `shards` for a key with this hexadecimal digest. A tenant gets the last one.
 std::size_t ShardOf(std::span<const std::size_t> shards, std::string_view digest, bool is_tenant);
 std::string JournalName(const RuntimeOptions& options, std::size_t shard);
 // A value as the Secret holds it: gzip, then base64.
@@ -45,8 +46,9 @@ base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& clie
                                                              std::size_t shard,
                                                              std::string_view prefix = {});
 
-// Changes that arrive during a write share the next one, up to kMaxBatchBytes, so that an entry
-// that does not fit takes few others with it. Thread of the loop only.
+// Sets and removes keys with merge patches. Changes that arrive during one patch share the next. A
+// patch is limited to kMaxBatchBytes, so that an entry that does not fit makes few others fail.
+// Thread of the loop only.
 class JournalWriter {
  public:
   static constexpr std::size_t kMaxBatchBytes = std::size_t{128} << 10;

@@ -28,7 +28,8 @@ class JournalGuard {
 
   explicit JournalGuard(Environment& env);
 
-  // Shares the watches with one follower, which first gets what they have shown so far.
+  // Calls `follower` with the entries of each Secret that is known, and then at each change. That
+  // saves a second set of watches. There can be only one follower.
   void Follow(Follower follower);
 
  private:

@@ -23,10 +23,13 @@ struct KeptTrigger {
   std::string uid;
   ObjectRef trigger;
   unsigned causes = 0;
-  std::string request = {};                // as in RuleTask
-  std::int64_t order = 0;                  // among requests
+  // The recorded AdmissionRequest as JSON, or empty if a watch has caused the work.
+  std::string request = {};
+  // When it was queued, in microseconds. Requests for one object run in this order.
+  std::int64_t order = 0;
   std::vector<std::string> finished = {};  // UIDs of the targets that are mutated already
-  std::string last_state = {};             // as in RuleTask
+  // A deleted trigger as the watch last showed it, as JSON, or empty.
+  std::string last_state = {};
 
   static base::Result<KeptTrigger> Parse(std::string_view text);
   std::string ToJson() const;
@@ -38,13 +41,13 @@ class KeptTriggers {
   // `loaded` runs after each attempt to read the journal, with the entries that it has found.
   KeptTriggers(Environment& env, std::function<void(std::vector<KeptTrigger>)> loaded);
 
-  // Adds or replaces the entry. False: there is no room. Otherwise `stored` runs once the journal
-  // has it or it is no longer needed, but never from here.
+  // Adds or replaces the entry. Returns false if there is no room. Otherwise `stored` runs later,
+  // once the journal has the entry or it has been removed again.
   bool Keep(const KeptTrigger& trigger, std::function<void()> stored);
   void Remove(const std::string& key);
   // Whether the journal still lacks a change.
   bool IsSaving() const;
-  // Of the fuller Secret, from 0 to 1.
+  // How full the fuller of the two Secrets is, from 0 to 1.
   double usage() const;
 
  private:

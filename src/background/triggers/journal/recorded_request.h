@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_RECORDED_REQUEST_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_RECORDED_REQUEST_H_
 
-// Requests that trigger rules in a way that no watch shows. A webhook records one before it
-// answers, and so before anybody knows whether the API server will store it.
+// Encodes admission requests for the journal, and later finds out whether the API server has stored
+// them. A webhook records a request if a rule needs what no watch shows, such as the user. Another
+// webhook may still reject it.
 
 #include <cstddef>
 #include <cstdint>
@@ -21,24 +22,24 @@ struct JournalEntry {
   std::string description;  // "DELETE pods shop/web"; empty if it triggers nothing
 };
 
-// A dry run, an update that changes nothing, or the deletion of what is being deleted.
+// True for a dry run, an update that changes nothing, and a repeated deletion.
 bool HasNoEffect(const match::AdmissionRequest& request);
-// The entry for a request that matches `rules`, which are not empty. That of an excluded user
-// triggers nothing, but keeps a rejected request from being credited with its change. If an update
-// is too large for the journal, the old content is left out unless a rule reads it.
+// The entry for a request that matches `rules`, which are not empty. The request of an excluded
+// user triggers nothing. It is recorded so that its change is not credited to another user's
+// rejected request. If an update is too large, its old object is left out unless a rule reads it.
 JournalEntry EntryFor(const match::AdmissionRequest& request,
                       std::span<const TriggerRule* const> rules, bool is_excluded);
 // Reads an entry of any format version, with its `request` complete.
 base::Result<doc::Value> ParseEntry(const std::string& text, base::Arena& arena);
-// What a synchronized rule needs of a request to generate the same again; empty if it is not
-// repeatable.
+// The part of a request that a synchronized rule stores in order to generate the same again, as
+// JSON. Empty for a deletion or a request to a subresource, which are never repeated.
 std::string OriginOf(const std::string& request, const TriggerRule& rule);
 
 // Whether `after` has every change that leads from `from` to `to`.
 bool HasChanges(const doc::Value& after, const doc::Value& from, const doc::Value& to);
 
-// Whether `request` is an update, and the old object of `other` is a version between the one that
-// the update replaces and `later`. That is null if the object is gone.
+// Whether `other` shows the object sooner after the update `request` than `later` does: its old
+// object is a version between the two. `later` is null if the object is gone.
 bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionRequest& request,
                    const doc::Value& later);
 // Whether both update the same version, and `other` makes the changes of `request` and more.

@@ -24,7 +24,8 @@ class RequestRecorder {
   RequestRecorder(const RequestRecorder&) = delete;
   RequestRecorder& operator=(const RequestRecorder&) = delete;
 
-  // Calls `done` once, now or later, with whether the entry is stored or held.
+  // Calls `done` once, now or later, with whether the entry is safe. With `may_hold`, an entry that
+  // the journal refuses is held in memory and retried, which counts as safe.
   void Record(JournalEntry entry, bool may_hold, const std::function<void(bool is_kept)>& done);
   // For a request that no rule depends on. Such entries get only half of a Secret: while no leader
   // removes them, they must not cause the rejection of a request that has to be recorded.
@@ -37,13 +38,15 @@ class RequestRecorder {
   struct Backlog {
     std::deque<JournalEntry> entries;  // oldest first
     std::size_t bytes = 0;
-    std::size_t writing = 0;  // of the first entries
+    // How many entries at the front are being written.
+    std::size_t writing = 0;
   };
 
-  // Of a Secret, in bytes.
+  // How many bytes of one Secret are in use.
   struct Usage {
     std::optional<std::size_t> measured = {};
-    std::size_t added = 0;  // by optional entries since
+    // The bytes of the optional entries that were recorded after that measurement.
+    std::size_t added = 0;
     kube::ApiClient::CallId call = 0;
   };
 

@@ -18,6 +18,7 @@ inline constexpr const char* kCheckpointKey = "checkpoint";
 struct StoredState {
   Checkpoint checkpoint;
   std::string backlog;
+  // The stored requests and marks of synchronized rules, by their journal key.
   std::map<std::string, std::string> origins;
 };
 
@@ -27,7 +28,8 @@ base::Result<StoredState> ReadState(ClusterClient& client, const RuntimeOptions&
 // Says that earlier triggers of these policies do not run, for this reason.
 void WarnOfUnknownTriggers(Environment& env, std::string_view reason,
                            const std::set<std::string>& policies);
-// After a first installation, but also after uninstalling or `helm upgrade --force`.
+// Warns that rules without `synchronize` miss their earlier triggers. The journal is new after a
+// first installation, but also after uninstalling or `helm upgrade --force`.
 void WarnOfNewJournal(Environment& env);
 
 // Completes a checkpoint that is new, or that version 0.2 or earlier has written last.

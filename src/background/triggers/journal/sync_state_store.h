@@ -33,11 +33,12 @@ class SyncStateStore {
   // Fills the records of a rule with its stored entries. A key has only a digest of the rule's ID.
   void Load(const std::string& rule);
 
-  // `done` runs once the request is stored, or its Secret is full: to wait for room would fill the
-  // Secrets of new requests too.
+  // Stores the request for which the rule has generated its objects. `done` runs once it is stored,
+  // or once its Secret turns out to be full, because waiting for room would block new requests too.
   void SetRequest(const Owner& owner, const std::string& request, std::function<void()> done);
-  // Stores the request of a removed rule, whose downstreams the owner may take over. False: the
-  // takeover must wait, because afterwards nothing shows whose they were.
+  // Stores the request of another rule, whose objects `owner` may take over. Returns false until
+  // the journal has it. The takeover must wait, because it removes the labels that lead to that
+  // rule.
   bool Offer(const Owner& owner, const std::string& request);
   // The owner has downstreams, so an offered request is its own now.
   void AcceptOffer(const Owner& owner);
@@ -50,8 +51,9 @@ class SyncStateStore {
   // If `from` holds the update of the object with this UID, `to` does so too from now on.
   void CopyHold(const Owner& from, const Owner& to, const std::string& uid);
 
-  // Of all rules and triggers, by UID. After a change of them, it goes through all records.
+  // The held updates of all rules and triggers, by the object's UID. The result is cached.
   std::shared_ptr<const std::map<std::string, UpdateHold>> HeldUpdates();
+  // The UIDs in SyncMarks::applied of all rules and triggers. The result is cached.
   std::shared_ptr<const std::set<std::string>> AppliedObjects();
 
   bool HasUnsavedMarks(const std::string& rule) const;
@@ -82,7 +84,8 @@ class SyncStateStore {
   std::map<Entry, Pending> pending_;
   std::set<Entry> failed_;
   std::shared_ptr<const std::map<std::string, UpdateHold>> held_updates_;  // null: out of date
-  std::shared_ptr<const std::set<std::string>> applied_;                   // the same
+  // Null while it is out of date.
+  std::shared_ptr<const std::set<std::string>> applied_;
   // What the last Tidy found unneeded. It must be so twice in a row, since the watch may lag.
   std::set<Owner> unneeded_;
   unsigned drain_attempts_ = 0;

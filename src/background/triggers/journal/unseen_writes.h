@@ -17,7 +17,7 @@ namespace portcullis::background {
 
 class UnseenWrites {
  public:
-  // An empty `packed` is a removal.
+  // Notes that a key is being written. An empty `packed` removes the key.
   void Begin(std::size_t shard, const std::string& key, const std::string& packed);
   // `version` is the resourceVersion after the write, or empty if it has failed.
   void End(std::size_t shard, const std::map<std::string, std::string>& entries,

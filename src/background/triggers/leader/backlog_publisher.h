@@ -21,8 +21,8 @@ class BacklogPublisher {
   BacklogPublisher(const BacklogPublisher&) = delete;
   BacklogPublisher& operator=(const BacklogPublisher&) = delete;
 
-  // Writes what has changed. Unless `is_complete`, the failures of an earlier leader may not have
-  // been met again, so they stay in the status.
+  // Writes what has changed. `is_complete` is false while a new leader has not yet retried the work
+  // of the last one. The old failures then stay in the status of their policies.
   void Publish(const Backlog& backlog, bool is_complete);
 
  private:
@@ -44,7 +44,7 @@ class BacklogPublisher {
 };
 
 // The status of `policy` with the condition kTriggersCondition, or without it if `message` is
-// empty. Nullopt: it is like that already.
+// empty. Returns nullopt if the status needs no change.
 std::optional<doc::Value> StatusWithFailure(const doc::Value& policy, const std::string& message,
                                             std::int64_t now_seconds, base::Arena& arena);
 

@@ -33,33 +33,34 @@ class GeneratedObjects {
     std::function<void()> synced;
   };
 
-  // The references are borrowed. It keeps the objects and contested names of `states`. `records`
-  // are those of the checkpoint.
+  // The references are borrowed. This class maintains TriggerState::objects and
+  // TriggerState::contested in `states`. `records` are those of the checkpoint.
   GeneratedObjects(Environment& env, TriggerStates& states,
                    const std::map<std::string, RuleRecord>& records, Callbacks callbacks);
 
   // Searches the cluster for the resources that have generated objects.
   void Search();
-  // Also watches those in which a rule has had objects. A search misses them once the permission is
-  // gone.
+  // Watches the resources in which a rule has had objects. Search misses one if the controllers may
+  // no longer delete its objects.
   void WatchResourcesOf(const RuleRecord& record);
   // Moves the watches of versions that are no longer served.
   void FollowVersions();
-  // Whether each resource has been listed or has failed. With `is_complete`, none has failed.
+  // Whether the first list of each watched resource has succeeded or failed.
   bool is_synced() const;
+  // Whether all those lists have succeeded.
   bool is_complete() const;
-  // The same for the resources that the rule can generate, or has generated.
+  // Whether they have succeeded for the resources that the rule can generate, or has generated.
   bool IsCompleteFor(const TriggerRule& rule) const;
   // Whether a search has begun, and may still find objects.
   bool is_listing() const {
     return has_searched_ ? !is_synced() : is_searching_ || retry_.is_running();
   }
   std::vector<ResourcePtr> resources() const;
-  // By ApiResource::name: why the objects that the record speaks of have not been listed.
+  // The error for each resource that has objects of the rule but cannot be listed, by its name.
   std::map<std::string, std::string> ProblemsOf(const RuleRecord& record) const;
   // Whether the labels of the object name a trigger of this kind, or do not name the kind.
   bool MayHaveTriggerOf(const ObjectRef& object, const ApiResource& kind) const;
-  // Also those that a rule has just created, and the watch is about to show.
+  // The objects of one rule and trigger, with those that the watch has yet to show.
   std::vector<Downstream> Of(const Owner& owner) const;
   // The object with what the watches know about its sources, clones and other triggers.
   Downstream Completed(const Owner& owner, Downstream object) const;
@@ -70,20 +71,20 @@ class GeneratedObjects {
   // The UIDs of the triggers that have downstreams of the rule.
   std::vector<std::string> TriggersOf(const std::string& rule) const;
 
-  // Takes note of what a rule has just generated for a trigger, or would have. The trigger is
-  // notified when an object that it contests is deleted.
+  // Notes what a rule has just generated for a trigger. If another trigger or rule has one of those
+  // names, this trigger is notified when that object is deleted.
   void Learn(const Owner& owner, const RuleOutcome& outcome);
   // Marks the rule's objects as unknown to Kyverno, until a request runs the rule for them.
   void MarkUnknownToKyverno(const std::string& rule);
 
-  // The trigger existed after these downstreams had been seen.
+  // Allows deleting the objects in `seen` with their trigger, which was read after them.
   void Pair(const Owner& owner, const std::vector<Downstream>& seen);
   void Unpair(const Owner& owner);
   void ForEachUnpaired(const std::string& rule,
                        const std::function<void(const Owner&, const ObjectRef&)>& visit) const;
   // Updates RuleRecord::paired, for the resources whose objects are known.
   void NotePairing(const std::string& rule, RuleRecord& record) const;
-  // The entries of RuleRecord::paired for the other resources.
+  // The entries of RuleRecord::paired for the resources that have not been listed yet.
   std::map<std::string, Pairing> UnlistedOf(const std::string& rule) const;
   // Whether NotePairing may give another result than at the last call of TakePairingChange.
   bool has_pairing_changed() const { return has_pairing_changed_; }
@@ -91,7 +92,8 @@ class GeneratedObjects {
 
   // Counts the changes of sources.
   std::uint64_t clock() const { return clock_; }
-  // Notifies at each change of the source after `read_at` on that clock.
+  // Notifies `owner` of each change of the source. `read_at` is the value of clock() before the
+  // rule read it, so that a change during the run is not missed.
   void Depend(const Owner& owner, const SourceRef& source, std::uint64_t read_at);
   // Forgets the dependencies for which `keep` is false, and stops watching what is unused.
   void Retain(const std::function<bool(const Owner&)>& keep);
@@ -115,7 +117,7 @@ class GeneratedObjects {
     std::optional<kube::Informer<Seen>> informer;
   };
   using Key = kube::Informer<Seen>::Key;
-  // Of a possible source. They are kept only where a rule selects by them.
+  // The labels of a possible source. They are kept only where a rule selects sources by label.
   struct Labels {
     std::unique_ptr<const std::string> json;  // null: they are not known
 
@@ -145,7 +147,7 @@ class GeneratedObjects {
   void OnSource(Sources& sources, const ObjectRef& ref, const Labels* before, const Labels* after);
   void NotifyOfSource(const Owner& owner, const ObjectRef& source) const;
   const Seen* Find(const ObjectRef& ref) const;
-  // Returns the keys of the objects that it has contested.
+  // Empties the owner's TriggerState::contested, and returns what it held.
   std::set<std::string> Withdraw(const Owner& owner);
 
   Environment& env_;

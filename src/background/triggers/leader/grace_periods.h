@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_GRACE_PERIODS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_GRACE_PERIODS_H_
 
-// Times the downstreams that their rule no longer generates, for example because their source is
-// missing. Thread of the loop only.
+// Delays the deletion of objects that their loaded rule no longer generates, for example clones
+// whose source is missing. RemovedRules does that for deleted rules. Thread of the loop only.
 
 #include <functional>
 #include <string>

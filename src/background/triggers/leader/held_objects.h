@@ -31,13 +31,15 @@ class HeldObjects {
   // Ends the holds for which `keep` is false, and those of deletions whose object has passed to
   // another trigger or rule.
   void Retain(const std::function<bool(const Owner&, const Downstream&)>& keep);
-  // The next three keep RuleRecord::held_targets, so that those holds outlast the prediction.
+  // Stores in the checkpoint which targets a mutate-existing rule holds, so that they stay held
+  // once the prediction is off.
   void LearnTargets(const std::string& rule, const RuleOutcome& outcome);
+  // Tells the task about those stored holds.
   void RecallTargets(RuleTask& task) const;
   // Forgets the targets that the passes since the last call have not held again.
   void OnResync();
   std::vector<Owner> owners() const;
-  // Also logs those that it lists for the first time.
+  // Adds the holds to the backlog, and logs each one the first time.
   void List(Backlog& out);
 
  private:

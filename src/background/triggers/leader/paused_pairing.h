@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_PAUSED_PAIRING_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_PAUSED_PAIRING_H_
 
-// Pairs downstreams with their triggers (see Pairing) during a pause, when no rule runs that would
-// do so. A cut-over from Kyverno starts with a pause, and a trigger that is deleted in it must
-// still take its downstreams with it. Thread of the loop only.
+// During a pause, checks that the trigger of each generated object exists. Only after that check
+// may the object be deleted with its trigger, and normally a run of the rule makes it. This matters
+// because a cut-over from Kyverno starts with a pause. Thread of the loop only.
 
 #include <set>
 #include <string>

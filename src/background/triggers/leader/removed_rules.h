@@ -1,10 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_REMOVED_RULES_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_REMOVED_RULES_H_
 
-// Ends the rules that the checkpoint has and that are no longer loaded. The API server must confirm
-// that a rule is gone. Its downstreams then wait for the grace period, during which other rules can
-// take them over, and are deleted if its last version asked for that. Those that must stay all the
-// same are listed for as long as they exist. Thread of the loop only.
+// Deletes the objects of rules that have been removed. Once the API server confirms that a rule is
+// gone, its objects wait for the grace period, during which other rules can take them over. The
+// rest are deleted if the rule's last version asked for that. Any that cannot be deleted safely are
+// listed for as long as they exist. Thread of the loop only.
 
 #include <array>
 #include <cstddef>
@@ -60,14 +60,14 @@ class RemovedRules {
 
   // Whether the rule is not loaded, and has not ended yet.
   bool IsUnderWay(const std::string& id) const { return removals_.contains(id); }
-  // Never null.
+  // The removed rules that are in their grace period. Never null.
   const std::shared_ptr<const RemovedRuleSet>& confirmed() const { return confirmed_; }
-  // The number of rules that are not just waiting.
+  // How many removed rules have work to do now, as opposed to waiting for a timer.
   std::size_t busy() const;
   void List(Backlog& out) const;
 
  private:
-  // Reasons, by the UID of an object or the ApiResource::name of several.
+  // Why deletions wait, by the UID of one object or by the ApiResource::name of a whole resource.
   using Waits = std::map<std::string, std::string>;
   struct Removal {
     std::optional<std::uint64_t> since;  // of the grace period
@@ -75,7 +75,8 @@ class RemovedRules {
     std::string problem;
     unsigned attempts = 0;
     unsigned errors = 0;  // in a row, with the transient ones
-    Waits left_out;       // by the last deletion, which has dealt with all other objects
+    // What the last pass had to skip. It has dealt with all other objects.
+    Waits left_out;
     bool is_busy = true;
   };
   using Done = controllers::WorkQueue::Done;

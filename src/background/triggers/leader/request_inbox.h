@@ -40,11 +40,11 @@ class RequestInbox {
   RequestInbox(Environment& env, JournalGuard& guard,
                const std::shared_ptr<const RemovedRuleSet>& removed_rules, Handler handler);
   std::size_t size() const { return queue_.size(); }
-  // Hands no further requests over, apart from those of the objects that it has begun with.
+  // Starts on no further object. The requests that it has read already still go to the handler.
   void Stop() { is_stopped_ = true; }
   // Whether a request has been handed over, and is still in the journal.
   bool IsHandling() const { return !open_.empty(); }
-  // Of the fullest Secret, from 0 to 1.
+  // How full the fullest Secret for requests is, from 0 to 1.
   double usage() const;
 
  private:

@@ -42,18 +42,20 @@ class TriggerController {
   void RetryFailed();
   // Starts no more work. True once the checkpoint says what has been done.
   bool Drain();
-  // Whether the deletion of a trigger would leave its objects held, because the leader has just
-  // started. That ends after half a minute at the latest.
+  // Whether the leader has just started, and does not watch all triggers yet. While Kyverno is
+  // predicted, deleting a trigger now would leave its objects held. It ends within half a minute.
   bool WouldMissDeletions() const;
   std::size_t queued() const;
 
  private:
   struct RuleState : ActiveRule {
-    std::int64_t digest = 0;          // of the version that `written` belongs to; 0: not known yet
-    std::int64_t content_digest = 0;  // the same
+    std::int64_t digest = 0;  // of the version that `written` belongs to; 0: not known yet
+    // The TriggerRule::content_digest of that version.
+    std::int64_t content_digest = 0;
     std::uint64_t exceptions_digest = 0;
-    bool is_new = false;        // existing triggers have not seen this version
-    bool is_redefined = false;  // but they have seen another
+    bool is_new = false;  // existing triggers have not seen this version
+    // The triggers have seen an earlier version, so this one is an edit.
+    bool is_redefined = false;
     bool keeps_values = false;  // and that differs only in settings, so random values stay
     bool has_queued_lost_triggers = false;  // FindLostTriggers has queued its work
     std::set<std::string> swept;            // paths whose existing objects this version has seen
@@ -105,10 +107,12 @@ class TriggerController {
   Checkpoint saved_;
   bool is_saving_ = false;
   bool has_searched_ = false;
-  bool has_had_rules_ = false;                               // from now on, it sees each rule go
+  // Update has run, so a rule that disappears from now on was removed under this leader.
+  bool has_had_rules_ = false;
   unsigned last_incarnation_ = 0;                            // the last ActiveRule::incarnation
   std::map<std::string, std::shared_ptr<RuleState>> rules_;  // by RuleId
-  // By KeptTrigger::Key. The last leader may have stopped before it took them out of the inbox.
+  // The KeptTrigger::Key of each request that the last leader has left as unfinished work. The
+  // inbox may have them too, and they must not run twice.
   std::set<std::string> inherited_requests_;
   const std::uint64_t began_;
   const std::int64_t began_seconds_ = NowSeconds();

@@ -32,18 +32,26 @@ struct ActiveRule {
   std::string id;
   std::string policy_uid;
   const TriggerRule* rule = nullptr;  // of the environment's view; null: it is gone
+  // When the rule began to match its triggers.
   Moment since;
-  Moment written;                                // of the version that this leader has
-  std::int64_t followed_since = 0;               // as in RuleRecord
-  bool is_compared = false;                      // the same
-  std::int64_t upgraded_at = 0;                  // as in Checkpoint
-  bool holds_due_deletions = false;              // as in RuleTask
+  // When the version that this leader has loaded was written.
+  Moment written;
+  // When Portcullis first had the rule, in seconds.
+  std::int64_t followed_since = 0;
+  // All its objects have been compared with it since then.
+  bool is_compared = false;
+  // When the journal was upgraded from version 0.2 or earlier, in seconds, or 0.
+  std::int64_t upgraded_at = 0;
+  // The prediction has just ended, so deletions that were already due are held.
+  bool holds_due_deletions = false;
   bool saw_edit = false;                         // this leader has had an earlier version
   std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
   unsigned incarnation = 0;                      // a rule that comes back gets a new number
-  std::optional<RuleRecord> predecessor;         // of the same ID, if this leader has seen it go
+  // The record of the deleted rule with the same ID, if this leader has seen it go.
+  std::optional<RuleRecord> predecessor;
+  // The UIDs of triggers that the labels of its objects name, but that seem to be gone.
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
-  // One trigger of the current sweep has done what all others would do.
+  // The rule mutates the same targets for every trigger, and has done so in the current sweep.
   mutable bool is_sweep_done = false;
   mutable std::int64_t checked_source = 0;  // as in RuleTask
 };
@@ -54,6 +62,7 @@ void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& t
 
 class TriggerQueue {
  public:
+  // The work of one rule for one trigger.
   struct Item {
     std::shared_ptr<const ActiveRule> rule;
     unsigned causes = 0;
@@ -63,8 +72,10 @@ class TriggerQueue {
     std::int64_t order = 0;                // when it was queued, in microseconds; may be 0
     std::function<void()> done = {};       // lets the journal forget the recorded request
     bool is_sweep = false;                 // part of a rule's first pass over its triggers
-    std::string last_state = {};           // as in RuleTask
-    unsigned settled_causes = 0;           // the same
+    // A deleted trigger as the watch last showed it, as JSON, or empty.
+    std::string last_state = {};
+    // Those of `causes` that an earlier attempt has handled, apart from a refused write.
+    unsigned settled_causes = 0;
     Failures failures = {};
     std::string problem = {};
     std::string kept_key = {};  // of its entry in KeptTriggers, if it may have one
@@ -94,7 +105,7 @@ class TriggerQueue {
   // Tries the failed work again now: all of it, or that of one trigger.
   void RetryFailed();
   void RetryFailed(const std::string& uid);
-  // The same for the rules with this ID. The work of one that is gone is dropped.
+  // Retries the failed work of the rule with this RuleId, and drops that of all removed rules.
   void OnRuleChanged(const std::string& id);
   // If the watch shows that the trigger is gone, drops the work that would find nothing to do.
   void ForgetDeleted(const std::string& uid);
@@ -107,13 +118,13 @@ class TriggerQueue {
 
   // Whether the rule with this RuleId has unfinished work for the trigger.
   bool Has(const std::string& uid, const std::string& rule) const;
-  // Whether any rule has, without the work that has failed and waits aside.
+  // Whether any rule has waiting or running work for the trigger. Failed work does not count.
   bool IsWorkingOn(const std::string& uid) const {
     return work_.contains(uid) && !(work_.at(uid).waiting.empty() && work_.at(uid).running.empty());
   }
   // Visits all unfinished work.
   void ForEach(const std::function<void(const ObjectRef&, const Item&)>& visit) const;
-  // Without the triggers that have only failed work.
+  // The number of queued triggers, without those that have only failed work.
   std::size_t size() const { return queue_.size(); }
   std::size_t running() const { return running_; }
 
@@ -151,8 +162,9 @@ class TriggerQueue {
 
   Environment& env_;
   const Parts parts_;
-  std::map<std::string, Work> work_;        // by the UID of the trigger
-  std::map<std::string, unsigned> writes_;  // the same, since Tidy
+  std::map<std::string, Work> work_;  // by the UID of the trigger
+  // How many runs have written something since Tidy, by the UID of the trigger.
+  std::map<std::string, unsigned> writes_;
   std::map<std::string, unsigned> errors_;  // by RuleId, since Tidy
   std::uint64_t last_failure_ = 0;
   std::int64_t last_order_ = 0;

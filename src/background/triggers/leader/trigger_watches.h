@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_WATCHES_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_WATCHES_H_
 
-// Turns watch events into the creations, updates and deletions that trigger rules. A change through
-// the status subresource is none. Thread of the loop only.
+// Turns watch events into the creations, updates and deletions that trigger rules. A change of an
+// object's status does not count as an update. Thread of the loop only.
 
 #include <cstdint>
 #include <functional>
@@ -30,9 +30,11 @@ struct Trigger {
 };
 
 Trigger TriggerOf(const ApiResource& resource, const doc::Value& object);
-// kCreated and kUpdated (rule_task.h), as far as timestamps tell.
+// The causes kCreated and kUpdated, if the trigger's timestamps show such a change after `since`.
 unsigned ChangesSince(const Trigger& trigger, const TriggerRule& rule, const Moment& since);
-// The causes for which a synchronized rule, written at `since`, always applies to the trigger.
+// Why a synchronized rule that was written at `since` applies to the trigger in every run: it was
+// created or updated since, or the rule has `generateExisting`. 0 if the rule creates nothing for
+// it.
 unsigned StandingCauses(const Trigger& trigger, const TriggerRule& rule, const Moment& since);
 
 class TriggerWatches {
@@ -47,11 +49,11 @@ class TriggerWatches {
     doc::Value last_state = {};
   };
 
-  // `synced` runs when a resource has been listed; its objects are no changes.
+  // `synced` runs when a resource has been listed. `changed` is not called for that first list.
   TriggerWatches(Environment& env, std::function<void(const Change&)> changed,
                  std::function<void()> synced);
 
-  // By the path of the collection.
+  // Watches exactly these resources, which are keyed by their API path.
   void Want(const std::map<std::string, ResourcePtr>& resources);
   bool IsSynced(const std::string& path) const;
   bool CannotList(const std::string& path) const;
@@ -59,7 +61,7 @@ class TriggerWatches {
                const std::function<void(const ObjectRef&, const Trigger&)>& visit) const;
   // Null: no watched object has the UID. Sets `ref` otherwise.
   const Trigger* Find(const std::string& uid, ObjectRef* ref = nullptr) const;
-  // All changes of the resource up to here have been told. Nullopt: not known.
+  // The moment up to which `changed` has got all changes of the resource, if that is known.
   std::optional<Moment> Progress(const std::string& path) const;
 
  private:

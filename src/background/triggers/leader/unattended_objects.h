@@ -18,7 +18,8 @@ class UnattendedObjects {
   UnattendedObjects(Environment& env, const TriggerQueue::Parts& parts, const TriggerQueue& queue)
       : env_(env), parts_(parts), queue_(queue) {}
 
-  // Also logs those that the last call has not listed. All triggers of `rules` must be known.
+  // Adds those objects to the backlog, and logs the new ones. All triggers of `rules` must be
+  // known.
   void List(const std::vector<const TriggerRule*>& rules, Backlog& out);
   // The watch no longer shows `former` as an object of `owner`. If the rule cannot restore it, its
   // trigger is listed from now on.

@@ -35,7 +35,7 @@ class UpdateRequests {
   // Work is handed to `handler` only while `has_room` holds and the controllers are not paused.
   UpdateRequests(Environment& env, std::function<bool()> has_room, Handler handler);
 
-  // Looks again at those that were left, because the policies or permissions may have changed.
+  // Looks again at the UpdateRequests that could not run, after policies or permissions change.
   void Reconsider();
   std::size_t size() const { return waiting_.size() + deletions_.size(); }
 
@@ -53,9 +53,11 @@ class UpdateRequests {
   const std::function<bool()> has_room_;
   const Handler handler_;
   ResourcePtr resource_;
-  // By name. One that is waiting, running or left is `known_`.
+  // The names of the UpdateRequests that have not been read yet.
   std::deque<std::string> waiting_;
+  // The names of all that wait, run or were skipped.
   std::set<std::string> known_;
+  // The names of those that were skipped, for example because their rule is not loaded.
   std::set<std::string> left_;
   bool is_listing_ = false;
   bool is_reading_ = false;

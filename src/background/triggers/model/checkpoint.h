@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_CHECKPOINT_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_CHECKPOINT_H_
 
-// How far the leader has come, so that the next one neither misses nor repeats triggers.
+// The leader's record of which rules and which changes of triggers it has handled. The journal
+// stores it, so that the next leader neither misses nor repeats a trigger.
 
 #include <cstdint>
 #include <map>
@@ -21,46 +22,58 @@ namespace portcullis::background {
 std::set<std::string> ReadUids(const doc::Value& holder, std::string_view field);
 doc::Value UidsValue(const std::set<std::string>& all, base::Arena& arena);
 
+// What the checkpoint says about one rule. It stays for a while after the rule has been removed.
 struct RuleRecord {
-  std::string api_version;   // of the policy; empty: it is from a file
-  Moment since;              // older triggers are existing ones
+  std::string api_version;  // of the policy; empty: it is from a file
+  // When the rule began to match its triggers. Older ones run only with `generateExisting`.
+  Moment since;
   std::int64_t version = 0;  // a resourceVersion of the policy that had the rule
-  std::int64_t digest = 0;   // of the rule that all existing triggers have seen; 0: none
+  // The digest of the last version of the rule that has run for all its triggers, or 0.
+  std::int64_t digest = 0;
   std::int64_t match_digest = 0;
-  bool deletes = false;  // its downstreams go with it
+  // Whether its generated objects are deleted when the rule is removed.
+  bool deletes = false;
   bool clones_list = false;
   std::string policy_uid;
   // The API server has confirmed that the rule is gone, and the settings above are its last ones.
   bool is_removed = false;
-  std::map<std::string, Pairing> paired = {};  // by ApiResource::name
-  std::int64_t target_digest = 0;              // that its downstreams were made with; 0: not known
+  // By ApiResource::name: which of its objects may be deleted with their triggers.
+  std::map<std::string, Pairing> paired = {};
+  // A digest of the kind, name and source that a classic rule has generated; 0 if unknown.
+  std::int64_t target_digest = 0;
   // Its triggers come as recorded requests, and not from a watch. A synchronized rule has this only
   // if it `deletes`, and could not generate its objects again without those requests.
   bool is_recorded = false;
   bool lacks_marks = false;  // a leader could not store all SyncMarks of the rule
-  // When a leader of this release first had the rule, in seconds. Earlier releases drop the field.
+  // When Portcullis first had the rule, in seconds. Releases that do not know the field drop it.
   std::int64_t followed_since = 0;
-  // Since then, each of its objects has been compared with the rule or has got a mark.
+  // Since `followed_since`, each of its objects has been compared with the rule, or has been marked
+  // as needing that.
   bool is_compared = false;
   // It is removed, and its objects were meant to go with it. Those that stay are listed.
   bool lists_objects = false;
-  bool has_ended = false;           // its grace period is over, and only that list is left of it
-  std::int64_t content_digest = 0;  // of the version that `digest` names; 0: none, or not known
+  // The removed rule's grace period is over. The record stays only to list its remaining objects.
+  bool has_ended = false;
+  // TriggerRule::content_digest of a version whose random values the objects can keep, or 0.
+  std::int64_t content_digest = 0;
   std::set<std::string> held_targets = {};  // UIDs, for a mutate-existing rule
-  // Each target that was created up to this second may be held too. 0: that set is complete.
+  // If `held_targets` ran out of room, each target that was created up to this second counts as
+  // held. Otherwise 0.
   std::int64_t holds_targets_until = 0;
   bool has_deleted = false;  // `deletes` was set in an earlier version of this policy
-  // A leader has predicted Kyverno for it. The first that does not holds the deletions that are
-  // due, and then clears this.
+  // A leader has predicted Kyverno for this rule. The first leader without the prediction holds the
+  // deletions that are due, and then clears this.
   bool was_predicted = false;
 
   bool operator==(const RuleRecord&) const = default;
 };
 
 struct Checkpoint {
-  std::int64_t start = 0;  // of the first leader; earlier requests were not ours to handle
+  // When the first leader started, in seconds. Earlier changes of triggers start no rule.
+  std::int64_t start = 0;
   std::map<std::string, RuleRecord> rules;  // by RuleId
-  std::map<std::string, Moment> handled;    // by collection path: all changes up to here
+  // By the API path of a resource: all changes of its objects up to this moment are handled.
+  std::map<std::string, Moment> handled;
   // By collection path and UID: the triggers that are too recent for their timestamps to tell
   // whether they were handled. Rules without `synchronize` have run for their creation, and for
   // their updates up to this Trigger::content.
@@ -71,7 +84,7 @@ struct Checkpoint {
 
   static base::Result<Checkpoint> Parse(std::string_view text);
   std::string ToJson() const;
-  // Null: it has nothing on the resource, in any version.
+  // The entry of `handled` for any version of the resource, or null.
   const Moment* HandledUpTo(const ApiResource& resource) const;
   bool operator==(const Checkpoint&) const = default;
 };

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_DOWNSTREAM_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_DOWNSTREAM_H_
 
-// Generated objects. Kyverno's labels are their only link to policy, trigger and source.
+// What the leader knows about a generated object, or *downstream*, and what its labels and
+// managedFields show. Kyverno's labels are its only link to its policy, trigger and source. Pure.
 
 #include <cstdint>
 #include <map>
@@ -48,7 +49,7 @@ struct Fingerprint {
   void ForgetValues() { body = metadata = 0; }
 };
 
-// The time that a deletion waits, because its cause may end.
+// The wait before an object is deleted, during which its source or rule may return.
 struct GracePeriod {
   std::string_view reason;  // a literal
   std::uint64_t since = 0;  // milliseconds of the loop's clock
@@ -64,27 +65,33 @@ struct Downstream {
   bool is_confirmed = false;
   // A leader has seen this UID while the trigger existed, so it may be deleted with the trigger.
   bool is_paired = false;
-  bool outlives_trigger = false;  // it was unpaired on purpose
+  // It was unpaired on purpose, for example because an exception covers its trigger.
+  bool outlives_trigger = false;
   bool is_clone = false;
-  bool was_clone = false;  // when the watch first showed it
-  bool is_source = false;  // of the rule's other objects, whatever its labels say
+  // It had the labels of a clone when the watch first showed it. A user may have removed them.
+  bool was_clone = false;
+  // The rule clones its other objects from this one, whatever its labels say.
+  bool is_source = false;
   // This leader has seen its source, and Kyverno would notice a change of that source too.
   bool saw_source = false;
-  // Kyverno would not know it as an object of this rule until a request runs the rule again.
-  // SyncMarks::unknown_to_kyverno has the doubts that a new leader could not find again.
+  // Kyverno would not know it as an object of this rule until a request runs the rule again. If a
+  // new leader could not find that out, the UID is also in SyncMarks::unknown_to_kyverno.
   bool is_unknown_to_kyverno = false;
   std::int64_t created = 0;
-  // When it last agreed with its rule. Until this leader has compared them, it has only a layout.
+  // The object as it was when it last agreed with its rule. Until this leader has compared the two,
+  // only the layout is set.
   Fingerprint synced = {};
-  // Set until the watch shows it: for how many minutes it has been expected.
+  // Set from the rule's write until the watch shows the object: how many minutes that has taken.
   std::optional<unsigned> minutes_expected = {};
   std::optional<GracePeriod> grace = {};
   std::string heir = {};          // the UID of another trigger for which the rule generates it too
   bool heir_lacks_hold = false;   // its update is held, but the journal does not say so for `heir`
   bool is_applied = false;        // IsAppliedByOthers, as far as the watch shows
   bool has_new_manifest = false;  // HasManifestOfOthers, and its layout has changed since `synced`
-  bool is_copy = false;           // it is neither confirmed nor IsOriginal
-  unsigned confirmed_incarnation = 0;  // the ActiveRule::incarnation in which it was last confirmed
+  // It has the labels, but nothing shows that Portcullis or Kyverno has generated it.
+  bool is_copy = false;
+  // The ActiveRule::incarnation of the rule that has last generated it.
+  unsigned confirmed_incarnation = 0;
   // This leader saw its policy go and come back, and the new rule has not generated it.
   bool is_of_deleted_policy = false;
   // Why it stays, although its trigger exists and its rule no longer generates it.
@@ -125,15 +132,16 @@ bool HasController(const doc::Value& object);
 // Whether managedFields show that somebody has written the object since the controllers did. An
 // edit that only removes fields leaves no trace there.
 bool IsWrittenByOthers(const doc::Value& object);
-// The same for the fields outside `metadata` and `status`.
+// Whether somebody has written fields outside `metadata` and `status` since the controllers did.
 bool HasBodyOfOthers(const doc::Value& object);
-// Whether a value there is still one that somebody has edited in, even if the controllers have
-// written other fields since.
+// Whether a field outside `metadata` and `status` still has a value from somebody's edit, even if
+// the controllers have written other fields since.
 bool HasValueOfOthers(const doc::Value& object);
 // Whether somebody has applied a manifest over the object or edited it, and no rule has undone
 // that. It is then not deleted after a grace period. It needs only the metadata.
 bool IsAppliedByOthers(const doc::Value& object);
-// The same, but only for a server-side or client-side apply, or a Helm release.
+// Whether somebody has applied a manifest over the object, with `kubectl apply`, server-side apply
+// or Helm, and no rule has undone that.
 bool HasManifestOfOthers(const doc::Value& object);
 // Whether it is an RBAC object or a clone. Those who benefit from it must not be able to keep it.
 bool GrantsAccess(const ObjectRef& ref, const doc::Value& object);
@@ -173,7 +181,7 @@ std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,
 base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
                         const std::string& trigger_uid);
 
-// Whether the object has kOverwriteAnnotation, and the object without it.
+// Whether the object has kOverwriteAnnotation, with which a user allows a held update.
 bool IsReleased(const doc::Value& object);
 doc::Value WithoutRelease(const doc::Value& object, base::Arena& arena);
 
@@ -181,8 +189,8 @@ inline bool IsRbac(const ApiResource& resource) {
   return resource.group == "rbac.authorization.k8s.io";
 }
 
-// Whether `rule` reaches as far as the removed rule with that ID. A tenant's policy must not keep
-// what a cluster-wide one has granted.
+// Whether `rule` is cluster-wide, or in the same namespace as the rule with the RuleId `removed`. A
+// tenant's policy must not keep what a cluster-wide one has granted.
 inline bool HasScopeOf(const TriggerRule& rule, const std::string& removed) {
   const std::string& ns = rule.policy->info->ns;
   return ns.empty() || ns == PolicyKey::OfRule(removed).ns;

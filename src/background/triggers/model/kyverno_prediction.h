@@ -14,9 +14,10 @@
 
 namespace portcullis::background {
 
-// What takes the place of DecideWithoutHolds. Nullopt: the prediction is off.
+// The decision about a generated object, with a hold where Kyverno would leave it alone. Nullopt if
+// the prediction is off.
 std::optional<Decision> PredictedDecision(const Situation& situation);
-// Nullopt: the prediction is off, or Kyverno would change the target too.
+// The hold of a target. Nullopt if the prediction is off, or Kyverno would change the target too.
 std::optional<Decision> PredictedHold(const TargetSituation& target);
 
 // What is known about the request behind one run of a generate rule.
@@ -37,7 +38,7 @@ struct RunEvidence {
   bool RelabelsInKyverno() const { return !task.rule->is_cel() && RunsInKyverno(); }
 };
 
-// While the prediction is off, each question about the present has the answer false.
+// Answers whether Kyverno would have acted. While the prediction is off, the answers cause no hold.
 class KyvernoPrediction {
  public:
   // `view` is borrowed.
@@ -47,8 +48,9 @@ class KyvernoPrediction {
   Situation NewSituation() const { return {.kyverno_compat = is_on_}; }
   // Adds the evidence about an object that the rule generates.
   void DescribeWanted(const RunEvidence& run, const Downstream* known, Situation& out) const;
-  // The same for one that it no longer generates. If Kyverno has deleted the object with an earlier
-  // policy, nothing is left to predict, and no update of the trigger cuts the grace period short.
+  // Adjusts `out` for an object that the rule no longer generates. If its policy was deleted and
+  // created again, Kyverno would have deleted the object already. It then gets a whole grace
+  // period, and no hold.
   void DescribeUnwanted(const Downstream& known, Situation& out) const {
     if (!is_on_ || !known.is_of_deleted_policy) return;
     out.kyverno_compat = false;
@@ -68,9 +70,8 @@ class KyvernoPrediction {
                          bool is_exempt) const;
   // For a GeneratingPolicy, Kyverno learns of edits from a watch, which no exemption limits.
   bool MayIgnoreEditsUnder(const TriggerRule& rule) const { return is_on_ && !rule.is_cel(); }
-  // Whether an object with random values that no leader has seen in sync counts as edited. Without
-  // a hold, that would draw new values for an old edit. A takeover makes the controllers the last
-  // writer, which only the journal could tell.
+  // Whether an object with random values counts as edited, although no leader has seen it in sync.
+  // That is safe only while edits are held, because undoing the edit would replace a password.
   bool HoldsOldEditOf(const RuleTask& task, const doc::Value& live) const {
     return is_on_ &&
            (HasBodyOfOthers(live) || (task.migration.needs_comparison && HasValueOfOthers(live)));
@@ -79,11 +80,11 @@ class KyvernoPrediction {
   bool KeepsEditOfUnwanted(const TriggerRule& rule, const Downstream& known,
                            const doc::Value& live) const;
 
-  // Whether what differs from a rule is held if no leader has followed the object so far: at a
-  // cut-over, after a takeover, or when marks are lost.
+  // Whether an object that differs from its rule is held when Portcullis first compares the two: at
+  // a cut-over, after a takeover, or when marks are lost.
   bool HoldsUnfollowedObjects() const { return is_on_; }
-  // Whether it decides in each run about the holds of objects that belong to another trigger or
-  // rule, and of targets. Otherwise only the journal can show them.
+  // Whether each run works out again which targets, and which objects of other triggers and rules,
+  // are held. Otherwise those holds must be read from the journal.
   bool FindsHoldsAgain() const { return is_on_; }
   // Version 0.2 takes no restored object over, and an upgrade must not change those that it has
   // left.
@@ -111,17 +112,21 @@ class KyvernoPrediction {
   // The next ones say whether Kyverno would not know an object as one of the rule, and so would not
   // delete it.
 
+  // Each Loses function says whether Kyverno would lose track of an object, and so would never
+  // delete it. This one is for an object that the run takes from another rule or trigger.
   bool LosesTakenOver(const RunEvidence& run) const { return is_on_ && !run.RelabelsInKyverno(); }
-  // A GeneratingPolicy writes only what has the labels of its trigger.
+  // For an object from a backup. A GeneratingPolicy writes only what has the labels of its trigger.
   bool LosesRestored(const TriggerRule& rule) const { return is_on_ && rule.is_cel(); }
-  // Somebody has removed the rule's labels.
+  // For an object from which somebody has removed the rule's labels.
   bool LosesUnlabelled(const Situation& situation, Action action, bool may_be_ignored) const;
+  // For all objects of the rule, when Kyverno restarts.
   bool LosesAtStart(const TriggerRule& rule) const;
+  // For all objects of a rule that now generates another name or clones another source.
   bool LosesAtEdit(const TriggerRule& rule, const RuleRecord& before) const;
-  // `policy` is what is left of the policy without the rule, or null.
+  // For all objects of a removed rule. `policy` is what is left of its policy, or null.
   bool LosesAtRemoval(const doc::Value& policy) const;
 
-  // As WhenKyvernoKeepsEdits, or empty.
+  // For a warning: when Kyverno keeps an edit that Portcullis undoes. Empty if it never does.
   std::string_view WhenEditsWereKept(const TriggerRule& rule, bool has_doubts) const;
 
  private:

@@ -15,7 +15,8 @@ bool IsAnyOf(T value, Rest... rest) {
   return ((value == rest) || ...);
 }
 
-// Each enum ends with kCount, so that the test can go through all values.
+// All that Decide knows about one generated object, its rule and its trigger. Each enum ends with
+// kCount, so that the test can go through all values.
 struct Situation {
   enum class Form : std::uint8_t {
     kOneObject,  // a classic rule with `data` or `clone`
@@ -24,6 +25,7 @@ struct Situation {
     kCel,  // a GeneratingPolicy
     kCount
   };
+  // When the rule updates or deletes the objects that it has generated.
   enum class Upkeep : std::uint8_t {
     kNone,
     kOnRequest,  // a GeneratingPolicy with server-side apply, but without `synchronize`
@@ -33,6 +35,7 @@ struct Situation {
   };
   enum class RuleChange : std::uint8_t { kNone, kIntroduced, kEdited, kCount };
 
+  // What has just happened to the trigger.
   enum class Event : std::uint8_t {
     kNone,
     kChanged,    // the trigger was changed, perhaps by a request that the rule does not match
@@ -45,6 +48,7 @@ struct Situation {
     kUnknown,    // an error or an exception, or the request that it needs is not known
     kGenerates,  // this object
     kOthers,     // only other objects
+    // Only other objects, but the result depends on a lookup, the time or random values.
     kOthersByLookup,
     kNoMatch,
     kNoMatchByTime,       // it reads the clock or random values
@@ -64,16 +68,21 @@ struct Situation {
   };
 
   enum class Owner : std::uint8_t {
-    kOwn,       // its labels name this rule and trigger
-    kShared,    // the same, and another trigger generates it too
-    kUnpaired,  // the same, but nothing shows that this trigger has existed
-    kCopy,      // the same, but somebody else has made it
-    kSource,    // of the rule's clones, whatever its labels say
+    kOwn,  // its labels name this rule and trigger
+    // It has those labels, and another trigger generates it too.
+    kShared,
+    // It has those labels, but nothing shows that this trigger has ever existed.
+    kUnpaired,
+    // It has those labels, but somebody else has made it.
+    kCopy,
+    kSource,  // of the rule's clones, whatever its labels say
     kOtherTrigger,
     kLostTrigger,  // another trigger of this rule, which is gone
-    kAdoptable,    // of a rule that was just removed, or restored with its random values
-    kAbandoned,    // of a rule that is gone
-    kForeign,      // a target is foreign to a namespaced rule if a cluster-wide policy generates it
+    // Another rule has just given it up, or it was restored with its random values.
+    kAdoptable,
+    kAbandoned,  // of a rule that is gone
+    // It belongs to a user, or to another rule that keeps it.
+    kForeign,
     kCount
   };
   // What has happened to the object since it last agreed with its rule.
@@ -116,15 +125,17 @@ struct Situation {
   // The rest are evidence for the prediction. Without it, the first and the last stand for holds
   // that it has left.
 
-  // The rule is classic and names `operations`, or an edit of the object is held already.
+  // An edit of the object is held instead of undone. That is so if it is held already, or if
+  // Kyverno is predicted and the rule is a classic one that names `operations`.
   bool keeps_edits = false;
   // Kyverno runs the rule again, without a request, when the rule or its source changes.
   bool reruns_in_kyverno = false;
-  // The next three are the causes that this leader has seen. A change that may have been exempt
-  // from admission does not count. The first is the deletion of the trigger, or the request that
-  // has changed what the rule makes of it.
+  // This leader has seen the trigger's deletion, or the request that has changed what the rule
+  // generates. A change that may have been exempt from admission does not count.
   bool saw_trigger_change = false;
-  bool saw_source = false;  // while it existed, so that its watch has shown every change since
+  // This leader has seen the source exist, so its watch has shown every change since.
+  bool saw_source = false;
+  // This leader has had an earlier version of the rule.
   bool saw_rule_edit = false;
   // Kyverno may not know the object as one of this rule. That forbids its deletion.
   bool is_unknown_to_kyverno = false;
@@ -205,15 +216,16 @@ enum class Reason : std::uint8_t {
 struct Decision {
   Action action = Action::kLeave;
   Reason reason = Reason::kNoEvidence;
-  // Of a held deletion or target: Kyverno may or may not have acted.
+  // For a held deletion or target: it is not certain that Kyverno would have left it alone.
   bool is_in_doubt = false;
 
   bool operator==(const Decision&) const = default;
 };
 
-// What the controllers want by their own rules.
+// What the controllers do in a cluster that has never run Kyverno.
 Decision DecideWithoutHolds(const Situation& situation);
-// `own`, unless the object is held already. Such a hold lasts until its user ends it.
+// Returns a hold if the object is held already, because only its user ends that. Otherwise returns
+// `own`, the result of DecideWithoutHolds.
 Decision WithStoredHold(const Situation& situation, const Decision& own);
 // The decision, with those holds and with what kyverno_prediction.h changes about it.
 Decision Decide(const Situation& situation);

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_LOOKUPS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_LOOKUPS_H_
 
-// What an evaluation of a generate rule has looked up, as objects.
+// The Kubernetes objects that a generate rule has read during one evaluation, such as the source of
+// a clone. The leader watches them, and runs the rule again when one changes.
 
 #include <cstdint>
 #include <string>
@@ -37,8 +38,10 @@ struct RuleLookups {
   // The highest resourceVersion among `objects`, or 0.
   std::int64_t NewestVersion() const;
 
+  // The rule has looked something up.
   bool has_any = false;
-  // The rest is only filled in for a rule that may clone.
+  // An object that it has asked for does not exist. This, `sources` and `objects` are set only for
+  // a rule that may clone.
   bool misses_object = false;
   std::vector<SourceRef> sources;
   std::vector<Read> objects;

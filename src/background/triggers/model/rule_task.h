@@ -83,11 +83,12 @@ struct MigrationFacts {
 struct RuleTask {
   const TriggerRule* rule = nullptr;
   unsigned causes = 0;
-  // Some of `causes`, which only a refused write keeps in the queue. An earlier attempt has made
-  // their deletions, so they do not explain why an object is obsolete now.
+  // Those of `causes` that an earlier attempt has handled, apart from a refused write. They do not
+  // explain why an object is obsolete now.
   unsigned settled_causes = 0;
   std::string request = {};  // a recorded AdmissionRequest that triggers the rule now, as JSON
-  std::string update = {};   // the same for kUpdateRecorded
+  // With kUpdateRecorded: the recorded update of the trigger, as JSON.
+  std::string update = {};
   // For a synchronized rule. Its objects include those that were just deleted or lost their labels.
   TriggerState state = {};
   // By ApiResource::name: what the checkpoint says about objects that no watch could list yet.
@@ -96,19 +97,21 @@ struct RuleTask {
   std::vector<Downstream> mutated = {};  // targets that an earlier attempt has finished
   // UIDs of triggers that seem to be gone. Others may take their downstreams over.
   std::shared_ptr<const std::set<std::string>> lost_triggers = {};
-  // Others may take their downstreams over.
+  // The removed rules whose objects this rule may take over.
   std::shared_ptr<const RemovedRuleSet> removed_rules = {};
   bool has_grace_period = false;
   bool quick_retries_exhausted = false;  // the quick attempts did not help
   bool is_last_quick_attempt = false;
-  bool other_triggers_evaluated = true;  // false: other triggers have not been evaluated yet
+  // False while the queue may have another trigger that generates the same object. A deletion then
+  // waits for the next attempt.
+  bool other_triggers_evaluated = true;
   // The resourceVersion in which the watch shows the trigger, if it does.
   std::optional<std::int64_t> watched_version = {};
   std::int64_t queued_at = 0;  // of a request, in seconds
   // When work that has failed or was kept should have run, in seconds. Otherwise 0.
   std::int64_t overdue_since = 0;
-  // The resourceVersion of a source that a job has read, and after which it has found the policy
-  // unchanged. The other clones of that version need not ask again.
+  // The resourceVersion of a source after whose change some job has confirmed that the policy is
+  // still current. The jobs for its other clones need not read the policy again.
   std::int64_t checked_source = 0;
   bool stores_marks = false;  // false in a plan, which has no journal
   std::shared_ptr<const std::set<std::string>> applied = {};  // SyncMarks::applied of all rules
@@ -153,37 +156,44 @@ struct RuleOutcome {
   bool wants_takeover = false;     // it has taken an object over, or waits for the journal to do so
   bool unpairs = false;            // the downstreams must outlive the trigger
   std::string_view why_discarded;  // a literal; if it is set, the request is not tried again
-  bool must_recreate = false;      // a clone goes, or will go, with its source
-  bool is_cut_short = false;       // `obsolete` may be incomplete
+  // An object goes that must come back: a clone with its source, or a binding with its new role.
+  bool must_recreate = false;
+  // The run has stopped early, so `obsolete` may be incomplete.
+  bool is_cut_short = false;
   bool only_refusals_remain =
-      false;                     // all that is left to do is to repeat the writes that were refused
-  bool has_decided_all = false;  // `held` is complete
-  bool falls_behind = false;     // the downstreams stay, but were not brought up to date
+      false;  // all that is left to do is to repeat the writes that were refused
+  // The run has decided about every object, so a hold that is not in `held` has ended.
+  bool has_decided_all = false;
+  bool falls_behind = false;  // the downstreams stay, but were not brought up to date
   // The resourceVersion of the trigger for which all random values were drawn; 0: they were not.
   std::int64_t drawn_version = 0;
   std::vector<Hold> held;
   std::map<std::string, UpdateHold> held_updates;  // by UID, for SyncMarks
-  std::map<std::string, bool>
-      unknown_to_kyverno;         // by UID, the objects that now are, or no longer are
-  std::set<std::string> applied;  // for SyncMarks
+  // By UID: whether to add the object to SyncMarks::unknown_to_kyverno, or to remove it.
+  std::map<std::string, bool> unknown_to_kyverno;
+  // The UIDs of the objects over which a user has applied a manifest.
+  std::set<std::string> applied;
   // By UID: the trigger that must get the object's hold before it can get the object.
   std::map<std::string, std::string> passing_holds;
   // Downstreams whose deletion must wait, each with a literal that says why it is due.
   std::vector<std::pair<Downstream, std::string_view>> obsolete;
-  std::map<std::string, Reason> left_behind;  // by UID, for Downstream::left_because
+  // By UID: why an object stays although the rule no longer generates it.
+  std::map<std::string, Reason> left_behind;
   Subject trigger;
   std::vector<Finding> findings;
-  // That it generates or mutates. Those that agree with the rule now have a fingerprint.
+  // The objects that the rule generates or mutates. Those that agree with it have a fingerprint.
   std::vector<Downstream> objects;
   std::set<std::string> vanished;  // UIDs of the task's objects that are gone or unlabelled
   std::set<std::string>
       maybe_updated;  // UIDs of unedited objects whose update may have been stored
-  std::set<std::string> maybe_created;  // for TriggerState
-  std::vector<ObjectRef> contested;     // that it would generate, but another trigger or rule has
-  std::map<std::string, Owner> stale_clones;  // for TriggerState
+  // The ObjectRef::Key of each creation that got no answer.
+  std::set<std::string> maybe_created;
+  std::vector<ObjectRef> contested;  // that it would generate, but another trigger or rule has
+  // By UID: the owners of other objects that have the names of this rule's clones.
+  std::map<std::string, Owner> stale_clones;
   std::vector<Subject> written;
   std::vector<SourceRef> sources;
-  std::int64_t checked_source = 0;  // as in RuleTask; 0: it has checked none
+  std::int64_t checked_source = 0;  // the next RuleTask::checked_source, or 0
 };
 
 }  // namespace portcullis::background

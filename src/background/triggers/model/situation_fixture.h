@@ -12,6 +12,7 @@ namespace portcullis::background {
 
 // Moves a field to its next value. False: it has started again.
 template <typename T>
+// Moves a field to its next value. Returns false if it has wrapped around to the first.
 bool Step(T& field) {
   if constexpr (std::is_same_v<T, bool>) {
     return field = !field;
@@ -24,7 +25,7 @@ bool Step(T& field) {
 
 inline Situation FirstSituation() { return {.owner = Situation::Owner()}; }
 
-// Goes through the fields that matter in both modes.
+// Moves to the next combination of the fields that matter with and without the prediction.
 inline bool Advance(Situation& s) {
   // A new field of Situation fails to compile here.
   auto& [compat, form, upkeep, change, every, event, result, values, source, owner, history, keeps,
@@ -33,13 +34,13 @@ inline bool Advance(Situation& s) {
          Step(values) || Step(source) || Step(owner) || Step(history);
 }
 
-// Goes through those that matter only with the flag.
+// Moves to the next combination of the fields that are evidence for the prediction.
 inline bool AdvanceEvidence(Situation& s) {
   return Step(s.keeps_edits) || Step(s.reruns_in_kyverno) || Step(s.saw_trigger_change) ||
          Step(s.saw_source) || Step(s.saw_rule_edit) || Step(s.is_unknown_to_kyverno);
 }
 
-// The situation with the flag, and with all the evidence that lets the controllers act.
+// The situation with the prediction on, and with all the evidence that lets the controllers act.
 inline Situation WithoutDoubt(Situation s) {
   s.kyverno_compat = s.reruns_in_kyverno = true;
   s.saw_trigger_change = s.saw_source = s.saw_rule_edit = true;

@@ -9,7 +9,7 @@
 
 namespace portcullis::background {
 
-// Of an object that has the name of one that the rule generates.
+// The history of a stored object whose name the rule generates.
 struct SyncHistory {
   // All are borrowed.
   struct Inputs {
@@ -28,7 +28,8 @@ struct SyncHistory {
   bool is_edit_held = false;  // by an earlier run
 };
 
-// Whether the object belongs in SyncMarks::applied. `source` is what the rule clones now, or null.
+// Whether a user has applied a manifest over the object while no rule generated it, which makes it
+// theirs. `source` is what the rule clones now, or null.
 bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const doc::Value& live,
                    const doc::Value& source);
 
@@ -36,8 +37,8 @@ bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const doc::Value&
 UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const doc::Value& live,
                      const doc::Value& source);
 
-// Of an object that the rule no longer generates. `is_dropped`: a recorded update shows that the
-// rule generated it until then, which ends the hold that the watch's event has caused.
+// The history of an object that the rule no longer generates. `is_dropped`: a recorded update of
+// the trigger proves the cause, so a deletion that was held for lack of that proof may go ahead.
 Situation::History HistoryOfUnwanted(const RuleTask& task, const Downstream& object,
                                      bool is_dropped);
 

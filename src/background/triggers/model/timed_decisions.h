@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_TIMED_DECISIONS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_TIMED_DECISIONS_H_
 
-// When to delete, keep, drop and retry. Pure functions: the caller passes the time. Unless a name
-// says otherwise, times are milliseconds of a clock that never jumps.
+// The decisions that depend on time: when a grace period ends, when failed work is retried, and
+// when a recorded request is dropped. They are pure, because the caller passes the time. Unless a
+// name says otherwise, times are milliseconds of a monotonic clock.
 
 #include <array>
 #include <cstddef>
@@ -37,11 +38,14 @@ struct Pairing {
     std::array<std::uint64_t, 2> layout = {};  // the parts of its FieldLayout; 0: not known
   };
 
-  std::int64_t before = 0;         // all that were created before this second,
-  std::set<std::string> unpaired;  // except these,
-  std::set<std::string> newest;    // and these of that second
-  // The layouts in which they last agreed with their rule. Nullopt: there are too many, or an
-  // earlier release has written the checkpoint.
+  // Objects that were created before this second are paired, unless they are in `unpaired`.
+  std::int64_t before = 0;
+  // The UIDs of the older objects that are not paired.
+  std::set<std::string> unpaired;
+  // The UIDs of the paired objects that were created in the second `before` itself.
+  std::set<std::string> newest;
+  // The FieldLayout hashes that the paired objects had when they last agreed with their rule.
+  // Nullopt if there are too many, or if an earlier release has written the checkpoint.
   std::optional<std::set<std::uint64_t>> layouts = {};
 
   bool Covers(const std::string& uid, std::int64_t created) const;
@@ -60,8 +64,8 @@ struct Failures {
   std::optional<std::uint64_t> since = {};
   bool quick_retries_exhausted = false;  // the quick attempts did not help
 
-  // Counts an error. Returns how long the trigger waits aside as a failed one, or nullopt for a
-  // quick attempt. `is_crowded`: its rule is failing for many triggers.
+  // Counts an error. Returns nullopt if the trigger gets another quick attempt, or else the delay
+  // until it is retried as a failed trigger. `is_crowded`: its rule fails for many triggers.
   std::optional<std::uint64_t> Add(base::ErrorCode error, bool is_crowded, std::uint64_t now);
 };
 
@@ -84,7 +88,8 @@ enum class Disposal : std::uint8_t {
   kHandle,
   kWait,
   kDiscard,  // the API server has not stored it
-  kLose,     // nobody can tell, and it must not fill the journal
+  // It is dropped, because its object has been unreadable for ten minutes.
+  kLose,
 };
 // `fate` is nullopt if the object of the request may not be read.
 Disposal DisposalOf(std::optional<Fate> fate, std::int64_t recorded_seconds,

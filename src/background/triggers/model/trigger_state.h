@@ -29,9 +29,8 @@ struct UpdateHold {
 
 // The sync state that a new leader could not derive from the cluster. The journal stores it.
 struct SyncMarks {
-  // A clone has gone with its source. It returns with the source, even if the trigger is older than
-  // the rule. It is also set if an object is deleted that the rule cannot make without its request,
-  // and before a binding is deleted in order to change its role.
+  // An object is gone that the rule must create again, even if the trigger is older than the rule.
+  // For example, a clone has gone with its source, or a binding was deleted to change its role.
   bool must_recreate = false;
   // UIDs of the objects over which somebody has applied a manifest while the rule did not generate
   // them. No rule updates or deletes them.
@@ -39,7 +38,8 @@ struct SyncMarks {
 
   // The rest are set only with --kyverno-compat.
 
-  // Some object was held or left out of date. The next two are stored only while this is set.
+  // Some object was held or left out of date. This and the fields below are set only with
+  // --kyverno-compat. `needs_comparison` and `held_updates` are stored only while this is set.
   bool is_behind = false;
   // Some object has never been compared with the rule. If it differs, its update is held.
   bool needs_comparison = false;
@@ -83,7 +83,7 @@ struct TriggerState {
   // The clones that a removed rule has left under names that this rule would use: their UIDs, and
   // what their labels say.
   std::map<std::string, Owner> stale_clones;
-  // UIDs of those that are about to pass to this trigger. Their holds are in `marks` already.
+  // The UIDs of held objects that are about to pass to this trigger. `marks` has their holds.
   std::set<std::string> passing_holds;
   // By ObjectRef::Key: the creations that got no answer, and that the watch has not shown yet.
   std::set<std::string> maybe_created;

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_CLONE_SOURCES_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_CLONE_SOURCES_H_
 
-// Questions about the sources of clones. They go to the policies and the cluster, so the answers
-// depend neither on `synchronize` nor on what this leader has run. Blocks.
+// Finds the source of a clone, and tells whether an object is a source, which no rule may
+// overwrite. The answers come from the policies and the cluster, not from the leader's memory.
+// Functions that take a client or writer block.
 
 #include <string_view>
 
@@ -23,14 +24,15 @@ bool IsOwnSource(const Catalog& catalog, const TriggerRule& rule, const RuleLook
 
 // The clone without the kTrackingAnnotation of its source.
 doc::Value WithoutTracking(const doc::Value& clone, const doc::Value& source, base::Arena& arena);
-// Kyverno and earlier releases copy that annotation. This puts it back into `wanted` where its
-// absence alone would update `live`, or would begin or end a hold.
+// Kyverno and earlier releases copied kTrackingAnnotation to clones. This returns `wanted` with
+// that annotation if leaving it out would by itself update `live`, or begin or end a hold.
 doc::Value WithEarlierTracking(const RuleTask& task, const Decision& decision,
                                const doc::Value& live, const doc::Value& wanted,
                                const doc::Value& source, base::Arena& arena);
 
-// True if the `clone` or `cloneList` of a rule other than `asking` can name the object, or if a
-// clone was made from it or from its predecessor, which had the UID `former_uid`.
+// Whether the `clone` or `cloneList` of a rule other than `asking` can select the object, or a
+// clone was made from it. `former_uid` is that of the deleted object whose name it has taken;
+// clones of that one count too.
 base::Result<bool> IsCloneSource(ClusterClient& client, const Catalog& catalog,
                                  const TriggerRule& asking, const ObjectRef& ref,
                                  const doc::Value& live, std::string_view former_uid);

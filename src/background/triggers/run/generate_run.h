@@ -80,13 +80,18 @@ class GenerateRun final : public RuleEvaluation {
   std::set<std::string> wanted_;  // ObjectRef::Key
   // The writes that have failed. Unlike a failed read, they leave `wanted_` complete.
   std::vector<base::Error> refusals_;
-  bool awaits_replacement_ = false;  // an obsolete object stays because of those
+  // An obsolete object stays, because the write of its replacement was refused.
+  bool awaits_replacement_ = false;
+  // This run has checked that the stored policy is the one that it evaluates.
   bool is_current_ = false;
-  bool is_kept_for_user_ = false;  // some object is, because they have applied it
+  // Some object stays, because a user has applied a manifest over it.
+  bool is_kept_for_user_ = false;
   RecordedUpdate update_;
-  bool draws_values_ = false;   // the objects get new random values, where Decide allows it
-  bool keeps_values_ = false;   // they have some, and keep them
-  bool needs_pairing_ = false;  // nothing else shows that the trigger has ever existed
+  bool draws_values_ = false;  // the objects get new random values, where Decide allows it
+  // The objects have random values, and this run must not replace them.
+  bool keeps_values_ = false;
+  // The trigger is gone, so only the objects that were paired with it may be deleted.
+  bool needs_pairing_ = false;
 };
 
 }  // namespace portcullis::background

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_NAME_OWNERSHIP_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_NAME_OWNERSHIP_H_
 
-// Finds out whose object has the name that a rule generates in one run. Blocks.
+// When a rule generates a name that exists already, this finds out who owns that object: this rule
+// and trigger, another one, or a user. Blocks.
 
 #include "background/triggers/model/rule_task.h"
 
@@ -17,10 +18,11 @@ struct NameOwnership {
   bool only_adopts;       // the trigger is older than the rule
   bool is_creation;       // of the trigger
 
+  // `live` is the stored object, and `produced` is what the rule has generated for its name.
   base::Result<Situation::Owner> Of(const ObjectRef& ref, const doc::Value& live,
                                     const doc::Value& produced) const;
-  // Whether it comes from a backup, and follows this trigger from now on. IsAdoptable covers those
-  // with random values. One that may be held is not taken over.
+  // Whether the object comes from a backup, and follows this trigger from now on. It is false for
+  // an object that may be held, and for one with random values, which is only relabelled.
   bool IsRestored(const doc::Value& live) const;
 
  private:

@@ -89,7 +89,9 @@ class RuleEvaluation {
   // The trigger has changed since the watch reported it, so the causes may lack that change.
   bool is_ahead_of_watch_ = false;
   engine::Answer answer_;
-  bool only_adopts_ = false;  // the trigger is older than the rule
+  // The rule has never applied to the trigger, for example because the trigger is older. The run
+  // may then take existing objects over, but creates none.
+  bool only_adopts_ = false;
   bool is_excepted_ = false;
   bool is_exempt_ = false;  // Kyverno's webhooks get no request about the trigger
   // The trigger's change may have come from a request that Kyverno ignores.
@@ -99,7 +101,7 @@ class RuleEvaluation {
   base::Result<void> OnTerminating(const ObjectRef& trigger, const doc::Value& object);
   // Whether an exception covers the trigger.
   base::Result<bool> IsExcepted(const match::AdmissionRequest& request);
-  // False: the request that the rule depends on is not known.
+  // Evaluates the rule into `answer_`. Returns false if it needs a request that is not known.
   base::Result<bool> Evaluate(const ObjectRef& trigger, const doc::Value& object);
   // Whether `match` holds, whatever the conditions say.
   base::Result<bool> Selects(const match::AdmissionRequest& request);

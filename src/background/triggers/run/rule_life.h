@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_RULE_LIFE_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_RULE_LIFE_H_
 
-// The beginning and the end of a generate or mutate-existing rule. Blocks.
+// Asks the API server when a rule was written and whether it is really gone, and deletes the
+// objects of a removed rule. Functions that take a client or writer block.
 
 #include <cstdint>
 #include <map>
@@ -20,7 +21,7 @@ namespace portcullis::background {
 base::Result<Moment> WrittenAt(ClusterClient& client, const std::string& id,
                                const RuleRecord& record);
 
-// A current resourceVersion of the policies of that kind.
+// The resourceVersion of a list of all policies of the rule's kind. A later watch can start there.
 base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::string& id,
                                           const RuleRecord& record);
 
@@ -42,7 +43,7 @@ struct Remnant : Downstream {
   static Remnant Of(const Downstream& object, const TriggerState& state, const RuleRecord& record);
 };
 
-// What becomes of it after the grace period, as far as the watch can tell.
+// Whether the object is deleted, held or left after the grace period, as far as the watch shows.
 Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Remnant& remnant,
                        const PolicyView& view);
 

@@ -16,7 +16,8 @@ namespace portcullis::background {
 SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const RuleOutcome& outcome,
                      const PolicyView& view);
 
-// `object` is the trigger as it is stored now; null if the API server says that `uid` is gone.
+// `object` is the trigger as it is stored now. It is null if the trigger with this `uid` is gone,
+// or if the task has a recorded request.
 RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
                     const ObjectRef& trigger, const std::string& uid, const doc::Value& object);
 

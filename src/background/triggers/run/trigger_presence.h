@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_TRIGGER_PRESENCE_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_TRIGGER_PRESENCE_H_
 
-// What has become of the object that a recorded request is about. Waiting work belongs to that one
-// object: it never runs for a later one of the same name, and it does not fail for ever. Blocks.
+// Checks whether the object of a recorded request still exists. A request that has waited must not
+// run for a new object of the same name, or be retried for ever for a deleted one. Blocks.
 
 #include <cstdint>
 #include <string>
