@@ -8,6 +8,7 @@
 
 #include "background/triggers/journal/recorded_request.h"
 #include "background/triggers/model/rule_task.h"
+#include "background/triggers/run/downstream_calls.h"
 #include "background/triggers/run/recorded_update.h"
 #include "engine/review.h"
 
