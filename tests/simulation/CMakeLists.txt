@@ -6,7 +6,7 @@ set(simulated time uv_now uv_run uv_close uv_is_active uv_loop_init uv_loop_clos
 list(TRANSFORM simulated PREPEND "LINKER:--wrap=")
 
 set(sources api_server.cc causes.cc cluster.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc shrink.cc
-            team_history.cc team_invariants.cc verdict.cc)
+            change_history.cc change_invariants.cc team_history.cc team_invariants.cc verdict.cc)
 list(TRANSFORM sources PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 pc_join(sources simulation ${PORTCULLIS_UNITY_BATCH} ${sources})
 add_library(simulation STATIC ${sources})

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 
+#include "change_history.h"
 #include "history.h"
 #include "team_history.h"
 #include "verdict.h"
@@ -15,10 +16,12 @@ namespace portcullis::simulation {
 // `seed` chooses the order of threads, and which calls are late or fail. `log` is borrowed.
 Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log);
 Verdict Simulate(const TeamHistory& history, std::uint64_t seed, telemetry::Log& log);
+Verdict Simulate(const ChangeHistory& history, std::uint64_t seed, telemetry::Log& log);
 
 // A history with fewer steps and rules that breaks the same invariant with this seed.
 History Shrink(History history, std::uint64_t seed, int invariant, telemetry::Log& log);
 TeamHistory Shrink(TeamHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
+ChangeHistory Shrink(ChangeHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 
 }  // namespace portcullis::simulation
 

@@ -22,7 +22,7 @@ namespace portcullis::simulation {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: controller_simulator [--teams] [--verbose] [--no-shrink] [--traces] COUNT "
+    "usage: controller_simulator [--teams | --changes] [--verbose] [--no-shrink] [--traces] COUNT "
     "[FIRST_SEED]\n"
     "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
@@ -100,6 +100,13 @@ void PrintSteps(const TeamHistory& history) {
   for (const TeamStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
 }
 
+void PrintSteps(const ChangeHistory& history) {
+  std::printf("  setup: %s%s%s\n", history.begins_with_cel ? "cel" : "classic",
+              history.has_rival ? " rival" : "",
+              history.settings.kyverno_compat ? " --kyverno-compat" : "");
+  for (const ChangeStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
+}
+
 void PrintHistory(const auto& history, const Verdict& verdict) {
   PrintSteps(history);
   std::printf("  result: %s\n  writes, by milliseconds since the start:\n%s",
@@ -112,6 +119,7 @@ int Main(std::vector<std::string> words) {
   bool shrinks = std::erase(words, "--no-shrink") == 0;
   const bool shows_traces = std::erase(words, "--traces") != 0;
   const bool has_teams = std::erase(words, "--teams") != 0;
+  const bool has_changes = std::erase(words, "--changes") != 0;
   const bool is_transcript = std::erase(words, "--transcript") != 0;
   std::vector<std::uint64_t> numbers;
   for (const std::string& word : words) {
@@ -155,8 +163,15 @@ int Main(std::vector<std::string> words) {
     }
     std::fflush(stdout);
   };
-  for (std::uint64_t seed = first; seed != first + numbers[0]; ++seed)
-    has_teams ? play(TeamHistory::Draw(seed), seed) : play(History::Draw(seed), seed);
+  for (std::uint64_t seed = first; seed != first + numbers[0]; ++seed) {
+    if (has_changes) {
+      play(ChangeHistory::Draw(seed), seed);
+    } else if (has_teams) {
+      play(TeamHistory::Draw(seed), seed);
+    } else {
+      play(History::Draw(seed), seed);
+    }
+  }
   for (const auto& [name, count] : allowances) std::printf("%6u %s\n", count, name.c_str());
   std::printf("%s passed, %s failed\n", std::to_string(numbers[0] - failed).c_str(),
               std::to_string(failed).c_str());

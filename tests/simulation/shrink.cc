@@ -58,4 +58,10 @@ TeamHistory Shrink(TeamHistory history, std::uint64_t seed, int invariant, telem
   return history;
 }
 
+ChangeHistory Shrink(ChangeHistory history, std::uint64_t seed, int invariant,
+                     telemetry::Log& log) {
+  DropSteps(history, &ChangeHistory::steps, AttemptOn(history, seed, invariant, log));
+  return history;
+}
+
 }  // namespace portcullis::simulation

@@ -30,8 +30,8 @@ void Summarize(Cluster& cluster, std::uint64_t start, Verdict& verdict) {
     if (IsInternal(write)) continue;
     const std::string data = json::ToString(MapAt(write.after, "data"));
     verdict.trace = verdict.trace * 31 + std::hash<std::string>()(data);
-    verdict.writes +=
-        line + " " + UidOf(write.object()) + " " + TriggerUidOf(write.after) + " " + data + "\n";
+    verdict.writes += line + " " + UidOf(write.object()) + " " + PolicyOf(write.after) + " " +
+                      TriggerUidOf(write.after) + " " + data + "\n";
   }
   for (const background::Backlog::Item& item : cluster.Listed())
     verdict.listed +=
