@@ -17,6 +17,7 @@ add_executable(controller_simulator main.cc)
 target_link_libraries(controller_simulator PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME controller_simulation COMMAND controller_simulator $<IF:$<CONFIG:Release>,200,10>)
 add_test(NAME team_simulation COMMAND controller_simulator --teams $<IF:$<CONFIG:Release>,50,3>)
+add_test(NAME change_simulation COMMAND controller_simulator --changes $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(hold_examples day_two_examples.cc deletion_examples.cc leader_change_examples.cc waiting_examples.cc

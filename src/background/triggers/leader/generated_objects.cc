@@ -269,6 +269,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
     }
     known->is_confirmed = true;
     known->confirmed_incarnation = object.confirmed_incarnation;
+    known->confirmed_digest = object.confirmed_digest;
     known->left_because.reset();
     known->saw_source = object.saw_source;
     known->is_unknown_to_kyverno = known->is_unknown_to_kyverno && object.is_unknown_to_kyverno;
@@ -289,7 +290,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   Pair(owner, outcome.objects);
   state.maybe_created.insert(outcome.maybe_created.begin(), outcome.maybe_created.end());
   PairCreated(state);
-  if (is_repeated) return;
+  if (is_repeated && !outcome.awaits_heirs) return;
   state.stale_clones = outcome.stale_clones;
   const std::set<std::string> before = Withdraw(owner);
   for (const ObjectRef& object : outcome.contested) {
@@ -395,7 +396,11 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
     std::erase_if(state.objects, [&](const Downstream& one) { return one.uid == before->uid; });
     const bool is_edit =
         is_same && env_.own_writes.Contains(ref.Key(), after->created.version) == false;
-    callbacks_.notify(before->owner, is_edit ? kObjectEdited : kResync, &former);
+    // A rule that has lost the object to another must not take it back as one without its labels.
+    const bool is_taken_over =
+        is_same && !is_edit && after->is_by_controller && before->owner.rule != after->owner.rule;
+    callbacks_.notify(before->owner, is_edit ? kObjectEdited : kResync,
+                      is_taken_over ? nullptr : &former);
   }
   if (after != nullptr) return OnAppeared(ref, *after, before, is_same ? &former : nullptr);
   if (!contenders_.contains(ref.Key())) return;

@@ -16,9 +16,11 @@ std::string EndOfGracePeriod(const Environment& env) {
   return go::FormatRfc3339({NowSeconds() + static_cast<std::int64_t>(env.grace() / 1000), 0, 0});
 }
 
-GracePeriods::GracePeriods(Environment& env, TriggerStates& states,
-                           std::function<void(const Owner&)> due)
-    : env_(env), states_(states), due_(std::move(due)), timer_(env.loop(), [this] { Check(); }) {}
+GracePeriods::GracePeriods(Environment& env, TriggerStates& states, Callbacks callbacks)
+    : env_(env),
+      states_(states),
+      callbacks_(std::move(callbacks)),
+      timer_(env.loop(), [this] { Check(); }) {}
 
 void GracePeriods::ForEach(const std::function<void(const Owner&, Downstream&)>& visit) const {
   for (auto& [owner, state] : states_.all()) {
@@ -51,7 +53,7 @@ void GracePeriods::Learn(const PolicyEntry& policy, const Owner& owner, const Ru
     env_.log.Write(telemetry::Level::kWarning, "an object will be deleted",
                    {{"object", object.ref.Describe()},
                     {"policy", policy.Describe()},
-                    {"reason", period.reason},
+                    {"reason", Explain(period.reason)},
                     {"after", period.end}});
     env_.events->Record({"kyverno-generate",
                          "PolicyError",
@@ -59,7 +61,7 @@ void GracePeriods::Learn(const PolicyEntry& policy, const Owner& owner, const Ru
                          Subject::Of(policy),
                          {},
                          object.ref.Describe() + " will be deleted after " + period.end +
-                             ", because " + std::string(period.reason)});
+                             ", because " + std::string(Explain(period.reason))});
   }
 }
 
@@ -73,23 +75,32 @@ void GracePeriods::Restart() {
   ForEach([this](const Owner&, Downstream& object) { Begin(*object.grace); });
 }
 
+std::string GracePeriods::ObstacleTo(const Owner& owner, const Downstream& object) const {
+  const std::uint64_t since = object.grace->since;
+  const std::uint64_t now = uv_now(env_.loop());
+  if (object.grace->is_over || GraceLeft(since, env_.grace(), now) != 0) return {};
+  return callbacks_.obstacle(owner, object, IsOverdue(since, env_.grace(), now));
+}
+
 void GracePeriods::Check() {
   constexpr std::uint64_t kResolution = 250;  // bounds the number of passes
   std::vector<Owner> owners;
   ForEach([&](const Owner& owner, Downstream& object) {
     if (object.grace->is_over) return;
     const std::uint64_t left = GraceLeft(object.grace->since, env_.grace(), uv_now(env_.loop()));
-    object.grace->is_over = left == 0;
-    left == 0 ? owners.push_back(owner) : timer_.StartWithin(left + kResolution);
+    object.grace->is_over = left == 0 && ObstacleTo(owner, object).empty();
+    object.grace->is_over ? owners.push_back(owner) : timer_.StartWithin(left + kResolution);
   });
-  for (const Owner& owner : owners) due_(owner);
+  for (const Owner& owner : owners) callbacks_.due(owner);
 }
 
 void GracePeriods::List(Backlog& out) const {
   ForEach([&](const Owner& owner, const Downstream& object) {
     if (object.is_applied) return ListApplied(owner.rule, object.ref, out);
+    const std::string obstacle = ObstacleTo(owner, object);
     out.Add(BacklogState::kDeleting, owner.rule, object.ref,
-            std::string(object.grace->reason) + "; it is deleted after " + object.grace->end);
+            std::string(Explain(object.grace->reason)) + "; " +
+                (obstacle.empty() ? "it is deleted after " + object.grace->end : obstacle));
   });
 }
 

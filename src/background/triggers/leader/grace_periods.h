@@ -15,9 +15,14 @@ namespace portcullis::background {
 
 class GracePeriods {
  public:
-  // `states` is borrowed. `due` runs when the rule should look at the trigger again, to delete a
-  // downstream.
-  GracePeriods(Environment& env, TriggerStates& states, std::function<void(const Owner&)> due);
+  struct Callbacks {
+    // The rule should look at the trigger again, to delete an object.
+    std::function<void(const Owner&)> due;
+    // Why the object's period cannot end yet, or empty. `is_overdue`: it ran out a while ago.
+    std::function<std::string(const Owner&, const Downstream&, bool is_overdue)> obstacle;
+  };
+  // `states` is borrowed.
+  GracePeriods(Environment& env, TriggerStates& states, Callbacks callbacks);
 
   // Starts and announces the periods that the outcome asks for. If it `is_complete`, it also ends
   // the owner's other periods.
@@ -32,11 +37,13 @@ class GracePeriods {
  private:
   void Begin(GracePeriod& period);
   void ForEach(const std::function<void(const Owner&, Downstream&)>& visit) const;
+  // Why a period that has run out goes on; empty if it does not.
+  std::string ObstacleTo(const Owner& owner, const Downstream& object) const;
   void Check();
 
   Environment& env_;
   TriggerStates& states_;
-  const std::function<void(const Owner&)> due_;
+  const Callbacks callbacks_;
   net::Timer timer_;
 };
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "background/triggers/leader/grace_periods.h"
+#include "background/triggers/model/inherited_request.h"
 #include "background/triggers/run/object_advice.h"
 
 namespace portcullis::background {
@@ -12,17 +13,10 @@ namespace {
 
 constexpr std::uint64_t kSlowRemovalRetry = 60'000;
 
-// The same rule under the name of another policy, or null. If it has random values, settings such
-// as `synchronize` may differ, because the record may not have the last edit of those.
+// The same rule under the name of another policy, or null.
 const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const RuleRecord& record) {
-  const PolicyKey removed = PolicyKey::OfRule(id);
-  const auto twin = std::ranges::find_if(catalog.rules(), [&](const TriggerRule& rule) {
-    const bool is_same =
-        rule.WorksAs(record.digest) ||
-        (record.content_digest != 0 && rule.content_digest == record.content_digest);
-    return is_same && rule.policy->info->kind == removed.kind &&
-           rule.policy->info->ns == removed.ns;
-  });
+  const auto twin = std::ranges::find_if(
+      catalog.rules(), [&](const TriggerRule& rule) { return IsTwin(rule, id, record); });
   return twin == catalog.rules().end() ? nullptr : &*twin;
 }
 
@@ -51,7 +45,9 @@ RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& 
 
 void RemovedRules::OnUnloaded(const std::string& id) {
   if (records_.at(id).has_ended) return;
-  if (removals_.try_emplace(id, std::make_shared<Removal>()).second) queue_.Hurry(id);
+  if (!removals_.try_emplace(id, std::make_shared<Removal>()).second) return;
+  if (PolicyKey::OfRule(id).ns.empty() && env_.grace() != 0) reserved_.insert(id);
+  queue_.Hurry(id);
 }
 
 void RemovedRules::OnLoaded(const std::string& id) {
@@ -84,6 +80,7 @@ void RemovedRules::MarkApplied(SyncStateStore& store) const {
 
 void RemovedRules::End(const std::string& id, bool is_gone) {
   removals_.erase(id);
+  reserved_.erase(id);
   const auto record = records_.find(id);
   if (record != records_.end() && is_gone && record->second.lists_objects) {
     record->second.has_ended = true;
@@ -114,7 +111,6 @@ void RemovedRules::RetryFailed() {
 }
 
 void RemovedRules::Reconcile(const std::string& id, const Done& done) {
-  constexpr std::uint64_t kOverdue = 60'000;
   const auto found = removals_.find(id);
   if (found == removals_.end()) return done({});
   Removal& removal = *found->second;
@@ -141,11 +137,13 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   const std::uint64_t left = GraceLeft(*removal.since, env_.grace(), now);
   removal.is_busy = left == 0 && !env_.paused && removal.attempts < Failures::kQuickAttempts;
   if (env_.paused) return done({});  // until Restart
+  const std::uint64_t last_tenth = env_.grace() / 10;
+  if (left <= last_tenth && reserved_.erase(id) != 0) callbacks_.unreserved();
   if (left != 0) {
     done({});
-    return queue_.Add(id, left);
+    return queue_.Add(id, reserved_.contains(id) ? left - last_tenth : left);
   }
-  const bool is_overdue = GraceLeft(*removal.since, env_.grace() + kOverdue, now) == 0;
+  const bool is_overdue = IsOverdue(*removal.since, env_.grace(), now);
   Obstacles obstacles = callbacks_.obstacles(id, is_overdue);
   Waits& waits = obstacles.by_object;
   if (record.deletes) waits.merge(generated_.ProblemsOf(record));

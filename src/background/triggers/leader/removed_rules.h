@@ -39,6 +39,8 @@ class RemovedRules {
     std::function<Obstacles(const std::string& id, bool is_overdue)> obstacles;
     // A record or confirmed() has changed.
     std::function<void()> changed;
+    // A rule has left reserved(), so namespaced policies may take its objects over.
+    std::function<void()> unreserved;
   };
 
   // The references are borrowed. `records` are those of the checkpoint.
@@ -62,6 +64,9 @@ class RemovedRules {
   bool IsUnderWay(const std::string& id) const { return removals_.contains(id); }
   // The removed rules that are in their grace period. Never null.
   const std::shared_ptr<const RemovedRuleSet>& confirmed() const { return confirmed_; }
+  // The RuleIds of the cluster-wide rules whose objects no namespaced policy may take over yet. For
+  // nine tenths of the grace period, those objects wait for a cluster-wide successor.
+  const std::set<std::string>& reserved() const { return reserved_; }
   // How many removed rules have work to do now, as opposed to waiting for a timer.
   std::size_t busy() const;
   void List(Backlog& out) const;
@@ -107,6 +112,7 @@ class RemovedRules {
   // A job may end after its rule has come back, so it holds its entry weakly.
   std::map<std::string, std::shared_ptr<Removal>> removals_;
   std::shared_ptr<const RemovedRuleSet> confirmed_;
+  std::set<std::string> reserved_;
   // By policy kind: resourceVersions from the last two calls of NoteVersions, the older first.
   std::map<std::string, std::array<std::int64_t, 2>> policy_versions_;
   Jobs jobs_;

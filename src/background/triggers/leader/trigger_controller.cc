@@ -44,9 +44,12 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
                 [this] {
                   save_.StartWithin(0);
                   for (const auto& [id, state] : rules_) OfferInheritance(state);
-                }}),
+                  offer_.StartWithin(0);
+                },
+                [this] { OfferToTenants(); }}),
       grace_periods_(env, states_,
-                     [this](const Owner& owner) { OnGenerated(owner, kResync, nullptr); }),
+                     {[this](const Owner& owner) { OnGenerated(owner, kResync, nullptr); },
+                      std::bind_front(&TriggerController::ObstacleToDeletion, this)}),
       load_(env.loop(), [this] { Load(); }),
       save_(env.loop(), [this] { Save(); }),
       publish_(env.loop(), [this] { Publish(); }),
@@ -78,9 +81,17 @@ void TriggerController::Load() {
     }
     kept_.emplace(env_, std::bind_front(&TriggerController::OnKeptLoaded, this));
     publisher_.emplace(env_, std::move(state->backlog));
-    const TriggerQueue::Parts parts{triggers_,      generated_, reports_,
-                                    states_,        *store_,    *kept_,
-                                    grace_periods_, held_,      removed_.confirmed()};
+    const TriggerQueue::Parts parts{triggers_,
+                                    generated_,
+                                    reports_,
+                                    states_,
+                                    *store_,
+                                    *kept_,
+                                    grace_periods_,
+                                    held_,
+                                    removed_.confirmed(),
+                                    removed_.reserved(),
+                                    offered_};
     queue_.emplace(env_, parts);
     unattended_.emplace(env_, parts, *queue_);
     Update();
@@ -477,6 +488,7 @@ void TriggerController::Publish() {
   if (generated_.has_pairing_changed() || std::ranges::any_of(rules_, is_comparing))
     save_.StartWithin(0);
   removed_.MarkApplied(*store_);
+  OfferObjects();
   Backlog backlog;
   queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
     // The journal shows a recorded request itself.

@@ -12,6 +12,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "background/triggers/leader/backlog_publisher.h"
@@ -48,6 +49,15 @@ class TriggerController {
   std::size_t queued() const;
 
  private:
+  // How far a rule has come with an object that another rule has given up.
+  enum class OfferStage : std::uint8_t {
+    kOffered,    // it runs for the trigger that the object's labels name
+    kSearching,  // it runs for its other triggers
+    kDeclined,
+  };
+  // By the RuleId of their rule, the objects that it has given up, each with its trigger's UID.
+  using GivenUp = std::map<std::string, std::vector<std::pair<std::string, const Downstream*>>>;
+
   struct RuleState : ActiveRule {
     std::int64_t digest = 0;  // of the version that `written` belongs to; 0: not known yet
     // The TriggerRule::content_digest of that version.
@@ -57,9 +67,13 @@ class TriggerController {
     // The triggers have seen an earlier version, so this one is an edit.
     bool is_redefined = false;
     bool keeps_values = false;  // and that differs only in settings, so random values stay
-    bool has_queued_lost_triggers = false;  // FindLostTriggers has queued its work
-    std::set<std::string> swept;            // paths whose existing objects this version has seen
-    std::set<std::string> followed;         // paths whose changes reach the rule
+    bool has_queued_lost_triggers = false;     // FindLostTriggers has queued its work
+    std::set<std::string> swept;               // paths whose existing objects this version has seen
+    std::set<std::string> followed;            // paths whose changes reach the rule
+    std::map<std::string, OfferStage> offers;  // by the UID of the object
+
+    // Whether the loaded version of the rule has been queued for all its triggers.
+    bool IsSwept() const { return digest == rule->digest && swept.size() == resources.size(); }
   };
 
   static bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
@@ -73,6 +87,18 @@ class TriggerController {
   void OnKeptLoaded(const std::vector<KeptTrigger>& all);
   // Lets the rule look at the triggers that have downstreams of removed rules.
   void OfferInheritance(const std::shared_ptr<RuleState>& state);
+  void OfferTrigger(const std::shared_ptr<RuleState>& state, const std::string& uid);
+  void OfferToTenants();
+  // Lets each synchronized rule find out whether it wants the objects that others have given up.
+  void OfferObjects();
+  // Returns whether the rule has declined them all.
+  bool AdvanceOffers(const std::shared_ptr<RuleState>& state, const GivenUp& given_up);
+  // Why an object that its loaded rule no longer generates cannot be deleted yet, or empty.
+  std::string ObstacleToDeletion(const Owner& owner, const Downstream& object,
+                                 bool is_overdue) const;
+  // Whether `state` may still take over an object that the rule `id` has given up.
+  static bool IsUndecided(const RuleState& state, const std::string& id, const Downstream& object,
+                          bool is_overdue);
   RemovedRules::Obstacles ObstaclesToDeletion(const std::string& id, bool is_overdue) const;
   // The UIDs of the triggers for which rules that have ended have left clones of its kinds.
   std::set<std::string> TriggersWithOldClones(const TriggerRule& rule);
@@ -123,6 +149,7 @@ class TriggerController {
   HeldObjects held_{env_, states_, checkpoint_.rules};
   RemovedRules removed_;
   GracePeriods grace_periods_;
+  std::shared_ptr<const OfferedObjects> offered_ = std::make_shared<OfferedObjects>();
   // These exist once the journal is loaded.
   std::optional<SyncStateStore> store_;
   std::optional<KeptTriggers> kept_;
@@ -132,6 +159,7 @@ class TriggerController {
   std::optional<RequestInbox> inbox_;  // after `kept_`, which has the older requests
   std::optional<UpdateRequests> update_requests_;
   net::Timer load_, save_, publish_, tidy_;
+  net::Timer offer_{env_.loop(), [this] { OfferObjects(); }};
   Jobs jobs_;
   controllers::WorkQueue lifecycle_;  // rules that have come or changed
 };

@@ -1,35 +1,155 @@
-// The part of TriggerController that connects the objects of removed rules with the loaded rules.
+// The part of TriggerController that finds a new rule for the objects that their own rule has given
+// up, because it was removed or no longer generates them.
 
 #include <algorithm>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "background/triggers/leader/trigger_controller.h"
 
 namespace portcullis::background {
 
+namespace {
+
+// For an object of a loaded rule. One whose trigger has an exception has no grace period.
+bool IsOnOffer(const TriggerState& state, const Downstream& object) {
+  return object.grace && object.grace->reason == Reason::kNoLongerGenerated && !object.is_applied &&
+         !state.marks.applied.contains(object.uid) &&
+         !state.marks.held_updates.contains(object.uid);
+}
+
+// Whether `rule` is offered the objects that the rule `id` gives up.
+bool MaySucceed(const TriggerRule& rule, const std::string& id) {
+  return rule.synchronizes && rule.id != id && HasScopeOf(rule, id);
+}
+
+bool CanGenerateKindOf(const TriggerRule& rule, const Downstream& object) {
+  return rule.CanGenerate(object.ref.resource->group, object.ref.resource->kind);
+}
+
+std::string WaitsFor(const std::string& rule) {
+  return "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";
+}
+
+}  // namespace
+
+void TriggerController::OfferTrigger(const std::shared_ptr<RuleState>& state,
+                                     const std::string& uid) {
+  ObjectRef trigger;
+  const auto is_its_resource = [&](const std::string& path) {
+    return state->resources.at(path)->name() == trigger.resource->name();
+  };
+  if (triggers_.Find(uid, &trigger) != nullptr && IsInScope(*state->rule, trigger) &&
+      std::ranges::any_of(state->swept, is_its_resource))
+    queue_->Add(uid, trigger, {state, kInherits});
+}
+
 void TriggerController::OfferInheritance(const std::shared_ptr<RuleState>& state) {
   if (!state->rule->generates) return;
   for (const auto& [removed, record] : *removed_.confirmed()) {
-    for (const std::string& uid : generated_.TriggersOf(removed)) {
-      ObjectRef trigger;
-      const auto is_its_resource = [&](const std::string& path) {
-        return state->resources.at(path)->name() == trigger.resource->name();
-      };
-      if (triggers_.Find(uid, &trigger) != nullptr && IsInScope(*state->rule, trigger) &&
-          std::ranges::any_of(state->swept, is_its_resource))
-        queue_->Add(uid, trigger, {state, kInherits});
+    for (const std::string& uid : generated_.TriggersOf(removed)) OfferTrigger(state, uid);
+  }
+}
+
+void TriggerController::OfferToTenants() {
+  for (const auto& [id, state] : rules_) {
+    if (!state->rule->generates || state->rule->policy->info->ns.empty()) continue;
+    OfferInheritance(state);
+    for (const auto& [owner, known] : states_.OfRule(id)) {
+      if (!known.contested.empty()) queue_->RetryFailed(owner.trigger_uid);
     }
   }
+}
+
+void TriggerController::OfferObjects() {
+  constexpr std::uint64_t kWhileUndecided = 250;
+  auto offered = std::make_shared<OfferedObjects>();
+  GivenUp given_up;
+  for (const auto& [owner, state] : states_.all()) {
+    for (const Downstream& object : state.objects) {
+      const bool is_on_offer = IsOnOffer(state, object);
+      if (is_on_offer) (*offered)[owner.rule].insert(object.uid);
+      if (is_on_offer || removed_.confirmed()->contains(owner.rule))
+        given_up[owner.rule].emplace_back(owner.trigger_uid, &object);
+    }
+  }
+  offered_ = std::move(offered);
+  for (const auto& [id, state] : rules_) {
+    if (state->IsSwept() && !AdvanceOffers(state, given_up) && !env_.paused)
+      offer_.StartWithin(kWhileUndecided);
+  }
+}
+
+bool TriggerController::AdvanceOffers(const std::shared_ptr<RuleState>& state,
+                                      const GivenUp& given_up) {
+  const std::map<std::string, OfferStage> before = std::exchange(state->offers, {});
+  std::vector<OfferStage*> unsearched;
+  bool has_older_object = false;
+  for (const auto& [id, objects] : given_up) {
+    if (!MaySucceed(*state->rule, id)) continue;
+    for (const auto& [trigger_uid, object] : objects) {
+      if (!CanGenerateKindOf(*state->rule, *object)) continue;
+      const bool is_new = !before.contains(object->uid);
+      OfferStage& stage = state->offers[object->uid] =
+          is_new ? OfferStage::kOffered : before.at(object->uid);
+      if (is_new) {
+        // OfferInheritance does this for the objects of removed rules.
+        if (offered_->contains(id)) OfferTrigger(state, trigger_uid);
+      } else if (stage == OfferStage::kOffered) {
+        unsearched.push_back(&stage);
+        has_older_object = has_older_object || state->IsNewerThan(*object);
+      } else if (!state->takeover_search.Delays(*object)) {
+        stage = OfferStage::kDeclined;
+      }
+    }
+  }
+  if (!unsearched.empty() && queue_->Search(state, state->takeover_search, has_older_object)) {
+    for (OfferStage* stage : unsearched) *stage = OfferStage::kSearching;
+  }
+  return std::ranges::all_of(state->offers,
+                             [](const auto& item) { return item.second == OfferStage::kDeclined; });
+}
+
+bool TriggerController::IsUndecided(const RuleState& state, const std::string& id,
+                                    const Downstream& object, bool is_overdue) {
+  if (!CanGenerateKindOf(*state.rule, object) || !MaySucceed(*state.rule, id)) return false;
+  if (!state.IsSwept()) return !is_overdue;
+  const auto stage = state.offers.find(object.uid);
+  return stage == state.offers.end() || stage->second != OfferStage::kDeclined;
+}
+
+std::string TriggerController::ObstacleToDeletion(const Owner& owner, const Downstream& object,
+                                                  bool is_overdue) const {
+  const auto own = rules_.find(owner.rule);
+  if (own == rules_.end() || !IsOnOffer(states_.Of(owner), object)) return {};
+  for (const auto& [id, state] : rules_) {
+    if (IsUndecided(*state, owner.rule, object, is_overdue)) return WaitsFor(id);
+    // A newer rule that keeps failing for the trigger may want the object once it is repaired.
+    if (!GrantsAccess(object) && state->offers.contains(object.uid) &&
+        state->since > own->second->since && queue_->Has(owner.trigger_uid, id))
+      return WaitsFor(id);
+  }
+  return {};
 }
 
 RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string& id,
                                                                bool is_overdue) const {
   std::map<std::string, ResourcePtr> kinds;        // by ApiResource::name
   std::multimap<std::string, Downstream> objects;  // by the ObjectRef::Key of their trigger
+  RemovedRules::Obstacles out;
+  std::vector<const RuleState*> successors;
+  for (const auto& [other, state] : rules_) {
+    if (env_.grace() != 0 && MaySucceed(*state->rule, id)) successors.push_back(state.get());
+  }
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& object) {
+    for (const RuleState* state : successors) {
+      if (IsUndecided(*state, id, object, is_overdue))
+        out.by_object[object.uid] = WaitsFor(state->id);
+    }
     kinds.emplace(object.ref.resource->name(), object.ref.resource);
     if (ObjectRef ref; triggers_.Find(owner.trigger_uid, &ref) != nullptr)
       objects.emplace(ref.Key(), object);
@@ -38,16 +158,10 @@ RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string
     return other.rule != nullptr && other.rule->CanGenerate(resource.group, resource.kind) &&
            (!IsRbac(resource) || HasScopeOf(*other.rule, id));
   };
-  const auto waits_for = [](const std::string& rule) {
-    return "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";
-  };
-  RemovedRules::Obstacles out;
   for (const auto& [other, state] : rules_) {
-    if (is_overdue ||
-        (state->digest == state->rule->digest && state->swept.size() == state->resources.size()))
-      continue;
+    if (is_overdue || state->IsSwept()) continue;
     for (const auto& [name, resource] : kinds) {
-      if (can_take(*state, *resource)) out.for_all = waits_for(other);
+      if (can_take(*state, *resource)) out.for_all = WaitsFor(other);
     }
   }
   const Moment since = checkpoint_.rules.at(id).since;
@@ -60,7 +174,7 @@ RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string
     for (auto [at, end] = objects.equal_range(trigger.Key()); at != end; ++at) {
       if (can_take(*item.rule, *at->second.ref.resource))
         (item.failures.since ? out.by_object[at->second.uid] : out.for_all) =
-            waits_for(item.rule->id);
+            WaitsFor(item.rule->id);
     }
   });
   return out;

@@ -26,6 +26,7 @@ unsigned HandledChanges(const Checkpoint& checkpoint, const std::string& path,
 }  // namespace
 
 void TriggerController::SweepNew() {
+  constexpr std::uint64_t kUntilSwept = 200;  // for few triggers; Publish offers the rest
   removed_.MarkApplied(*store_);
   for (const auto& [id, state] : rules_) {
     if (state->digest != state->rule->digest ||
@@ -46,7 +47,10 @@ void TriggerController::SweepNew() {
       FindLostTriggers(state);
       Sweep(state, path, /*is_resync=*/false);
       state->followed.insert(path);
+      state->searched_objects.clear();
+      state->offers.clear();
       OfferInheritance(state);
+      offer_.StartWithin(kUntilSwept);
     }
   }
 }

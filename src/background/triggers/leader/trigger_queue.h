@@ -5,6 +5,7 @@
 // own. Work that keeps failing waits aside, and only a little of it is tried at a time. Thread of
 // the loop only.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -26,6 +27,21 @@
 #include "background/triggers/model/timed_decisions.h"
 
 namespace portcullis::background {
+
+// One pass that runs a rule for every trigger that may want an existing object without the leader
+// knowing it: those that are older than the rule, and those with unfinished work. The deletion of
+// that object waits for the pass.
+struct TriggerSearch {
+  // UIDs of triggers. Only a few are queued at a time, because a rule for Pods can have very many.
+  std::vector<std::string> unqueued;
+  std::set<std::string> queued;
+  bool is_running = false;  // some trigger has not had its first few attempts
+
+  // A failing trigger must not keep access alive, but other objects wait out transient errors.
+  bool Delays(const Downstream& object) const {
+    return is_running || (!queued.empty() && !GrantsAccess(object));
+  }
+};
 
 // A rule that is loaded and whose age is known.
 struct ActiveRule {
@@ -53,7 +69,16 @@ struct ActiveRule {
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
   // The rule mutates the same targets for every trigger, and has done so in the current sweep.
   mutable bool is_sweep_done = false;
-  mutable std::int64_t checked_source = 0;  // as in RuleTask
+  mutable std::int64_t checked_source = 0;  // what the next job gets as RuleTask::checked_source
+  mutable TriggerSearch heir_search;        // for triggers that can inherit the rule's own objects
+  mutable std::set<std::string> searched_objects;  // the UIDs of the objects that it covers
+  mutable TriggerSearch takeover_search;  // for triggers that want the objects of other rules
+
+  // When its policy was last written, in seconds. For a file, that is when the rule first appeared.
+  std::int64_t WrittenAt() const {
+    return policy_uid.empty() ? since.seconds : std::max(since.seconds, written.seconds);
+  }
+  bool IsNewerThan(const Downstream& object) const { return object.created <= WrittenAt(); }
 };
 
 // Logs that a trigger which has failed, or was recorded, will never run. `rule` is a RuleId.
@@ -76,6 +101,10 @@ class TriggerQueue {
     std::string last_state = {};
     // Those of `causes` that an earlier attempt has handled, apart from a refused write.
     unsigned settled_causes = 0;
+    bool is_searched = false;       // a TriggerSearch waits for it
+    unsigned errors_in_search = 0;  // its failed attempts since that search has queued it
+    bool awaits_heirs = false;      // it waits for ActiveRule::heir_search
+    std::string predecessor = {};   // the RuleId whose request an earlier attempt has chosen
     Failures failures = {};
     std::string problem = {};
     std::string kept_key = {};  // of its entry in KeptTriggers, if it may have one
@@ -96,12 +125,18 @@ class TriggerQueue {
     HeldObjects& held;
     // RemovedRules::confirmed
     const std::shared_ptr<const RemovedRuleSet>& removed_rules;
+    const std::set<std::string>& reserved_rules;           // RemovedRules::reserved
+    const std::shared_ptr<const OfferedObjects>& offered;  // never null
   };
 
   TriggerQueue(Environment& env, const Parts& parts);
 
   // Without a resource in `trigger`, it is looked up by its UID.
   void Add(const std::string& uid, const ObjectRef& trigger, Item item);
+  // Starts one of the rule's searches. Unless `includes_older`, it covers only the triggers with
+  // unfinished work. False: it is still running, or the triggers have not been listed yet.
+  bool Search(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search,
+              bool includes_older);
   // Tries the failed work again now: all of it, or that of one trigger.
   void RetryFailed();
   void RetryFailed(const std::string& uid);
@@ -148,6 +183,12 @@ class TriggerQueue {
   void Retry(const std::string& uid, const controllers::WorkQueue::Done& done);
   void Reconcile(const std::string& uid, const controllers::WorkQueue::Done& done);
   RuleTask TaskFor(const std::string& uid, const Item& item, const Trigger* known) const;
+  std::vector<Predecessor> PredecessorsOf(const RuleTask& task, const std::string& uid) const;
+  void AwaitHeirs(const RuleTask& task, Item& item);
+  // The rule's item for this trigger that a search waits for, or null.
+  const Item* SearchedItem(const ActiveRule& rule, const std::string& uid) const;
+  void Advance(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search);
+  void AdvanceSearches();
   void OnRunEnded(const Run& run, const controllers::WorkQueue::Done& done);
   void Learn(const Run& run, const RuleTask& task, const RuleOutcome& outcome);
   // Returns whether to try again soon. Otherwise the item has been moved to the failed ones.
@@ -171,6 +212,8 @@ class TriggerQueue {
   std::size_t unkept_bytes_ = 0;
   std::size_t running_ = 0;
   bool is_stopped_ = false;
+  std::map<std::string, std::shared_ptr<const ActiveRule>> searching_;  // by RuleId
+  net::Timer searches_{env_.loop(), [this] { AdvanceSearches(); }};
   Jobs jobs_;
   controllers::WorkQueue queue_;
   controllers::WorkQueue retries_;  // feeds failed work into `queue_`

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "background/triggers/leader/trigger_queue.h"
+#include "background/triggers/model/inherited_request.h"
 #include "background/triggers/model/kyverno_prediction.h"
 #include "background/triggers/run/rule_life.h"
 
@@ -28,7 +29,10 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   if (item.failures.attempts != 0 || !item.kept_key.empty()) task.overdue_since = task.queued_at;
   if (!prediction.FindsHoldsAgain()) parts_.held.RecallTargets(task);
   task.applied = parts_.store.AppliedObjects();
+  if (!active.rule->policy->info->ns.empty()) task.barred_rules = parts_.reserved_rules;
   if (!active.rule->synchronizes) return task;
+  task.offered = parts_.offered;
+  task.rule_written = active.WrittenAt();
   task.state = parts_.states.Of(owner);
   // Each new hold makes the store collect them again, so a cut-over must not ask in every run.
   if (!prediction.FindsHoldsAgain() || task.state.objects.empty())
@@ -40,6 +44,9 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   }
   for (Downstream& object : task.state.objects) {
     object = parts_.generated.Completed(owner, object);
+    object.may_have_unknown_heir =
+        active.IsNewerThan(object) &&
+        (!active.searched_objects.contains(object.uid) || active.heir_search.Delays(object));
     if (!active.predecessor || object.confirmed_incarnation == active.incarnation) continue;
     const Remnant remnant = Remnant::Of(object, task.state, *active.predecessor);
     object.is_of_deleted_policy =
@@ -65,15 +72,32 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
     task.causes |= StandingCauses(*known, *active.rule, active.since);
   }
   if (task.state.marks.must_recreate) task.causes |= kOnceCreated | kOnceUpdated;
-  if (!task.state.request.empty() || (item.causes & kInherits) == 0 || active.rule->follows_watch())
-    return task;
-  for (const auto& [removed, record] : *parts_.removed_rules) {
-    const TriggerState& inherited = parts_.states.Of({removed, uid});
-    if (inherited.request.empty() || inherited.objects.empty()) continue;
-    task.state.request = inherited.request;
-    task.is_request_inherited = true;
-  }
+  if (active.rule->follows_watch()) return task;
+  const std::vector<Predecessor> predecessors = PredecessorsOf(task, uid);
+  if (task.state.request.empty() && task.Has(kInherits))
+    InheritRequest(predecessors, item.predecessor, task);
+  BarOtherRequests(predecessors, task);
   return task;
+}
+
+std::vector<Predecessor> TriggerQueue::PredecessorsOf(const RuleTask& task,
+                                                      const std::string& uid) const {
+  std::vector<Predecessor> out;
+  // `removed` is null for a rule that is still loaded.
+  const auto add = [&](const std::string& id, const RuleRecord* removed) {
+    const TriggerState& state = parts_.states.Of({id, uid});
+    Predecessor one{id, state.request};
+    for (const Downstream& object : state.objects) {
+      if (removed != nullptr || task.IsOffered(id, object.uid)) one.objects.push_back(object.ref);
+    }
+    if (one.objects.empty()) return;
+    one.is_identical = removed != nullptr && IsTwin(*task.rule, id, *removed);
+    one.needs_request = removed != nullptr && removed->is_recorded;
+    out.push_back(std::move(one));
+  };
+  for (const auto& [id, record] : *parts_.removed_rules) add(id, &record);
+  for (const auto& [id, objects] : *parts_.offered) add(id, nullptr);
+  return out;
 }
 
 }  // namespace portcullis::background

@@ -51,7 +51,7 @@ struct Fingerprint {
 
 // The wait before an object is deleted, during which its source or rule may return.
 struct GracePeriod {
-  std::string_view reason;  // a literal
+  Reason reason = Reason::kNoLongerGenerated;
   std::uint64_t since = 0;  // milliseconds of the loop's clock
   std::string end = {};     // as a timestamp, for people
   bool is_over = false;
@@ -84,7 +84,9 @@ struct Downstream {
   // Set from the rule's write until the watch shows the object: how many minutes that has taken.
   std::optional<unsigned> minutes_expected = {};
   std::optional<GracePeriod> grace = {};
-  std::string heir = {};          // the UID of another trigger for which the rule generates it too
+  std::string heir = {};  // the UID of another trigger for which the rule generates it too
+  // Triggers that are older than the rule may generate it too, and have not been evaluated yet.
+  bool may_have_unknown_heir = false;
   bool heir_lacks_hold = false;   // its update is held, but the journal does not say so for `heir`
   bool is_applied = false;        // IsAppliedByOthers, as far as the watch shows
   bool has_new_manifest = false;  // HasManifestOfOthers, and its layout has changed since `synced`
@@ -92,6 +94,7 @@ struct Downstream {
   bool is_copy = false;
   // The ActiveRule::incarnation of the rule that has last generated it.
   unsigned confirmed_incarnation = 0;
+  std::int64_t confirmed_digest = 0;  // of the version of the rule that has last generated it
   // This leader saw its policy go and come back, and the new rule has not generated it.
   bool is_of_deleted_policy = false;
   // Why it stays, although its trigger exists and its rule no longer generates it.
@@ -187,6 +190,11 @@ doc::Value WithoutRelease(const doc::Value& object, base::Arena& arena);
 
 inline bool IsRbac(const ApiResource& resource) {
   return resource.group == "rbac.authorization.k8s.io";
+}
+
+// Whether the watch has shown it as an RBAC object or a clone.
+inline bool GrantsAccess(const Downstream& object) {
+  return IsRbac(*object.ref.resource) || object.was_clone;
 }
 
 // Whether `rule` is cluster-wide, or in the same namespace as the rule with the RuleId `removed`. A

@@ -38,7 +38,7 @@ enum Cause : unsigned {
   kOnceCreated = 64,
   kOnceUpdated = 128,
   kTriggerChanged = 256,  // a watch shows it, and the rule needs the request
-  // For any generate rule: a removed rule has downstreams of this trigger.
+  // For any generate rule: another rule has objects of this trigger, and no longer generates them.
   kInherits = 512,
   kIntroduced = 1024,           // a synchronized rule sees the trigger for the first time
   kDeletedUnderKyverno = 2048,  // an UpdateRequest says so
@@ -55,6 +55,19 @@ inline bool DependsOnRequest(const TriggerRule& rule) {
 
 // The rules that are in their grace period, by RuleId.
 using RemovedRuleSet = std::map<std::string, RuleRecord>;
+
+// The objects in their grace period that other synchronized rules may take over, because their own
+// rule is still loaded but no longer generates them: their UIDs, by that rule's RuleId.
+using OfferedObjects = std::map<std::string, std::set<std::string>>;
+
+// A rule that has given up objects of a trigger, which another rule may now take over.
+struct Predecessor {
+  std::string rule;     // RuleId
+  std::string request;  // for which it generated them, as JSON; empty if none is stored
+  std::vector<ObjectRef> objects = {};
+  bool is_identical = false;   // to the rule that may take them over, apart from the policy's name
+  bool needs_request = false;  // it could not generate them again without that request
+};
 
 // The part of a task that matters only during and after a migration from Kyverno: the evidence for
 // predicting Kyverno, and the holds that the prediction has left (docs/holds.md).
@@ -99,6 +112,12 @@ struct RuleTask {
   std::shared_ptr<const std::set<std::string>> lost_triggers = {};
   // The removed rules whose objects this rule may take over.
   std::shared_ptr<const RemovedRuleSet> removed_rules = {};
+  std::shared_ptr<const OfferedObjects> offered = {};
+  // The RuleIds of rules whose objects this run must not take over, even if they are removed.
+  std::set<std::string> barred_rules = {};
+  // Set if the rule could inherit the request of several others. The run then only chooses one.
+  std::vector<Predecessor> predecessors = {};
+  std::int64_t rule_written = 0;  // in seconds; objects up to this time are older than the rule
   bool has_grace_period = false;
   bool quick_retries_exhausted = false;  // the quick attempts did not help
   bool is_last_quick_attempt = false;
@@ -119,6 +138,11 @@ struct RuleTask {
   std::int64_t rule_version = 0;  // a resourceVersion of the policy since its last edit
   MigrationFacts migration = {};
 
+  // Whether the loaded rule with the RuleId `owner` offers the object with this UID to this rule.
+  bool IsOffered(const std::string& owner, std::string_view uid) const {
+    return offered != nullptr && owner != rule->id && offered->contains(owner) &&
+           offered->at(owner).contains(std::string(uid)) && HasScopeOf(*rule, owner);
+  }
   // The hold that any rule has stored for the object with this UID, or null.
   const UpdateHold* StoredHoldOf(const std::string& uid) const {
     const auto& all = migration.all_held_updates;
@@ -152,6 +176,8 @@ struct RuleOutcome {
   bool has_trigger = false;                // it was read, and exists
   bool takes_trigger_for_deleted = false;  // even if the run has failed afterwards
   bool is_update = false;                  // the task's request updates the whole trigger
+  bool awaits_heirs = false;  // a deletion waits until older triggers have been evaluated
+  std::string predecessor;    // the RuleId that the run has chosen among RuleTask::predecessors
   bool has_taken_over = false;
   bool wants_takeover = false;     // it has taken an object over, or waits for the journal to do so
   bool unpairs = false;            // the downstreams must outlive the trigger
@@ -175,8 +201,8 @@ struct RuleOutcome {
   std::set<std::string> applied;
   // By UID: the trigger that must get the object's hold before it can get the object.
   std::map<std::string, std::string> passing_holds;
-  // Downstreams whose deletion must wait, each with a literal that says why it is due.
-  std::vector<std::pair<Downstream, std::string_view>> obsolete;
+  // Downstreams whose deletion must wait, each with the reason why it is due.
+  std::vector<std::pair<Downstream, Reason>> obsolete;
   // By UID: why an object stays although the rule no longer generates it.
   std::map<std::string, Reason> left_behind;
   Subject trigger;

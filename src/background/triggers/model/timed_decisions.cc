@@ -9,6 +9,11 @@ std::uint64_t GraceLeft(std::uint64_t since, std::uint64_t grace, std::uint64_t 
   return grace - std::min(grace, now - std::min(since, now));
 }
 
+bool IsOverdue(std::uint64_t since, std::uint64_t grace, std::uint64_t now) {
+  constexpr std::uint64_t kLongestWait = 60'000;
+  return GraceLeft(since, grace + kLongestWait, now) == 0;
+}
+
 bool Pairing::Covers(const std::string& uid, std::int64_t created) const {
   return created < before ? !unpaired.contains(uid) : newest.contains(uid);
 }

@@ -22,6 +22,10 @@ namespace portcullis::background {
 // cause. It is never stored, so a new leader waits for the whole period again.
 std::uint64_t GraceLeft(std::uint64_t since, std::uint64_t grace, std::uint64_t now);
 
+// Whether the grace period ran out so long ago that a deletion no longer waits for a rule that has
+// not listed its triggers yet.
+bool IsOverdue(std::uint64_t since, std::uint64_t grace, std::uint64_t now);
+
 // A downstream is *paired* once a leader has seen this very object while its trigger existed. Only
 // a paired downstream is deleted with its trigger. One that is restored from a backup has a new UID
 // and creation time, so it is not paired.

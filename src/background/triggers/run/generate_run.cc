@@ -108,13 +108,24 @@ bool GenerateRun::IsUnknownToKyverno(const Value& live) const {
          task_.state.marks.unknown_to_kyverno.contains(std::string(MetadataField(live, "uid")));
 }
 
+// The request of another rule says nothing about the objects that this one has already.
+bool GenerateRun::HasBorrowedRequest() const {
+  return task_.is_request_inherited && DependsOnRequest(rule_) && !downstreams().empty();
+}
+
+// Whether a trigger that is older than the rule may get this object from another trigger.
+bool GenerateRun::MayInherit(const Value& live) const {
+  return OwnerOf(live).rule == rule_.id && CreationOf(live).seconds <= task_.rule_written;
+}
+
 RunEvidence GenerateRun::Evidence() const {
   return {task_, IsCreation(), update_.matches, may_miss_trigger_, is_exempt_};
 }
 
-// Whether the removed rule that has generated the object would delete it.
+// Whether the rule that has given the object up would delete it.
 bool GenerateRun::WouldGoWithItsRule(const Value& live) const {
   const std::string id = OwnerOf(live).rule;
+  if (task_.IsOffered(id, MetadataField(live, "uid"))) return true;
   if (task_.removed_rules == nullptr || !task_.removed_rules->contains(id)) return false;
   Remnant remnant;
   remnant.is_clone = !GenerateLabel(live, "source-uid").empty();
@@ -151,6 +162,7 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
     NoteIfRefused(Create(ref, wanted, source));
     return {};
   }
+  if (HasBorrowedRequest() && Known(live) != nullptr) return {};
   if (LeaveToUser(ref, live, source)) {
     if (Known(live) == nullptr && !only_adopts_) out_.contested.push_back(ref);
     return {};
@@ -326,7 +338,7 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
     }
     case Action::kYield:
     case Action::kRefuse:
-      if (only_adopts_) return {};
+      if (only_adopts_ && !(decision.action == Action::kYield && MayInherit(live))) return {};
       out_.contested.push_back(ref);
       return decision.action == Action::kRefuse ? NameIsTaken(ref, rule_, owner_.trigger_uid)
                                                 : base::Result<void>();

@@ -36,6 +36,8 @@ class GenerateRun final : public RuleEvaluation {
   bool CallsForNewValues() const;
   const Downstream* Known(const Value& live) const;
   bool IsUnknownToKyverno(const Value& live) const;
+  bool HasBorrowedRequest() const;
+  bool MayInherit(const Value& live) const;
   RunEvidence Evidence() const;
   bool WouldGoWithItsRule(const Value& live) const;
   Owner OwnerOf(const Value& object) const;

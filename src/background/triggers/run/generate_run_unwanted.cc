@@ -37,7 +37,7 @@ base::Result<void> GenerateRun::OnTriggerDeleted(const ObjectRef& trigger, const
 
 // What this run says about the downstreams that it has not generated.
 Situation::Result GenerateRun::ResultOfRun(bool has_evaluation_failed) const {
-  if (is_excepted_ || is_exempt_) return Result::kUnknown;
+  if (is_excepted_ || is_exempt_ || HasBorrowedRequest()) return Result::kUnknown;
   if (has_evaluation_failed && lookups_.misses_object) return Result::kMissesObject;
   // A stored object can show that a downstream is obsolete; one request of many cannot.
   if (out_.error || (!out_.matched && !task_.request.empty()) ||
@@ -142,6 +142,13 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
     if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
   }
   Decision decision = Decide(situation);
+  // An update of the trigger can overtake the pass that follows an edit of the rule.
+  const bool is_of_earlier_version = has_newer_rule || (known.is_confirmed && !is_dropped &&
+                                                        !rule_.WorksAs(known.confirmed_digest));
+  if (is_of_earlier_version && decision == Decision{Action::kDelete, Reason::kTriggerUnmatched}) {
+    situation.rule_change = Situation::RuleChange::kEdited;
+    decision = Decide(situation);
+  }
   if (task_.migration.holds_due_deletions && !known.is_confirmed &&
       IsAnyOf(decision.action, Action::kDelete, Action::kDeleteAfterGrace)) {
     situation.history = History::kDeletionHeld;
@@ -193,7 +200,7 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
     NoteIfEdited(known, live);
   if (decision.action == Action::kHoldDeletion) out_.held.push_back({known, decision});
   if (decision.action == Action::kDeleteAfterGrace)
-    out_.obsolete.emplace_back(known, Explain(decision.reason));
+    out_.obsolete.emplace_back(known, decision.reason);
   if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};
   // A manifest can also remove the label that shows a clone.
   const bool is_clone =
@@ -203,6 +210,12 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
     out_.applied.insert(known.uid);
     is_kept_for_user_ = true;
     return {};
+  }
+  // Without its source, no trigger generates a clone.
+  if (known.may_have_unknown_heir && decision.action == Action::kDelete &&
+      decision.reason != Reason::kSourceMissing) {
+    out_.awaits_heirs = true;
+    return Transient("older triggers may need " + known.ref.Describe());
   }
   if (!task_.other_triggers_evaluated)
     return Transient("other triggers may need " + known.ref.Describe());

@@ -32,6 +32,7 @@ base::Result<bool> NameOwnership::IsAdoptable(const ObjectRef& ref, const Value&
   const Owner owner = Owner::Of(live, *view.catalog);
   if (IsTerminating(live)) return false;
   if (task.removed_rules != nullptr && task.removed_rules->contains(owner.rule)) return true;
+  if (task.IsOffered(owner.rule, MetadataField(live, "uid"))) return !IsAppliedByOthers(live);
   // The random values of a restored object, such as a password, must survive.
   if (!task.rule->synchronizes || !task.rule->is_volatile || task.rule->MatchesEvents() ||
       owner.rule != task.rule->id || owner == claimant)
@@ -60,6 +61,7 @@ base::Result<Situation::Owner> NameOwnership::Of(const ObjectRef& ref, const Val
                                                  const Value& produced) const {
   using Ownership = Situation::Owner;
   const Owner owner = Owner::Of(live, *view.catalog);
+  if (task.barred_rules.contains(owner.rule) && !IsKnown(live)) return Ownership::kForeign;
   PC_ASSIGN(const bool is_adoptable, IsAdoptable(ref, live));
   // Without `synchronize`, the rule would never correct what such an object grants.
   if (is_adoptable && !task.rule->synchronizes && IsRbac(*ref.resource) &&

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "background/excluded_users.h"
+#include "background/triggers/model/inherited_request.h"
 #include "background/triggers/run/recorded_update.h"
 #include "engine/review.h"
 #include "go/url.h"
@@ -128,7 +129,45 @@ void RuleEvaluation::WriteProduced() {
   }
 }
 
+base::Result<bool> RuleEvaluation::GeneratesObjectOf(const Predecessor& predecessor,
+                                                     const Value& object) {
+  PC_ASSIGN(const Value parsed, json::Parse(predecessor.request, arena_));
+  PC_ASSIGN(request_, engine::ReadRequest(parsed));
+  if (request_.object.is_null()) request_.object = object;
+  PC_TRY(EvaluateRequest());
+  return std::ranges::any_of(answer_.produced, [&](const policy::ProducedObject& produced) {
+    const auto is_it = [&](const ObjectRef& ref) {
+      return produced.object.StringAt("kind") == ref.resource->kind &&
+             ObjectRef::Of(ref.resource, produced.object).Key() == ref.Key();
+    };
+    return rule_.Owns(produced.rule) && std::ranges::any_of(predecessor.objects, is_it);
+  });
+}
+
+base::Result<void> RuleEvaluation::ChoosePredecessor(const Value& object) {
+  const Predecessor* chosen = nullptr;
+  for (const Predecessor& one : task_.predecessors) {
+    PC_ASSIGN(const bool is_candidate, GeneratesObjectOf(one, object));
+    if (!is_candidate) continue;
+    if (chosen != nullptr && !RequestsAgree(rule_, chosen->request, one.request))
+      return base::Error(base::ErrorCode::kDuplicate,
+                         "the rule cannot take over the objects of both " +
+                             PolicyKey::OfRule(chosen->rule).Describe() + " and " +
+                             PolicyKey::OfRule(one.rule).Describe() +
+                             ", because they were generated for different requests; generate them "
+                             "in separate rules or policies");
+    chosen = &one;
+  }
+  if (chosen == nullptr) return {};
+  out_.predecessor = chosen->rule;
+  return Transient("it waits for the request of " + PolicyKey::OfRule(chosen->rule).Describe());
+}
+
 base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Value& object) {
+  if (!task_.predecessors.empty()) {
+    PC_TRY(ChoosePredecessor(object));
+    return false;
+  }
   if (const std::string& recorded = task_.request.empty() ? task_.state.request : task_.request;
       !recorded.empty()) {
     only_adopts_ = only_adopts_ || (task_.request.empty() && task_.is_request_inherited);

@@ -103,6 +103,10 @@ class RuleEvaluation {
   base::Result<bool> IsExcepted(const match::AdmissionRequest& request);
   // Evaluates the rule into `answer_`. Returns false if it needs a request that is not known.
   base::Result<bool> Evaluate(const ObjectRef& trigger, const doc::Value& object);
+  // Picks the predecessor whose objects the rule generates, and fails so that the next attempt has
+  // its request. It succeeds if there is none. `object` is the stored trigger.
+  base::Result<void> ChoosePredecessor(const doc::Value& object);
+  base::Result<bool> GeneratesObjectOf(const Predecessor& predecessor, const doc::Value& object);
   // Whether `match` holds, whatever the conditions say.
   base::Result<bool> Selects(const match::AdmissionRequest& request);
 };

@@ -22,8 +22,10 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
     out.error = ended.error();
     out.is_cut_short = true;
   }
-  for (Downstream& generated : out.objects)
+  for (Downstream& generated : out.objects) {
     generated.confirmed_incarnation = task.migration.incarnation;
+    generated.confirmed_digest = task.rule->digest;
+  }
   out.has_trigger = !object.is_null();
   if (!out.error) return out;
   out.is_cut_short = out.is_cut_short || IsTransient(*out.error);

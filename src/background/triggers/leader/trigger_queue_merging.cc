@@ -1,0 +1,73 @@
+// How TriggerQueue combines the work of one rule for one trigger into a single item.
+
+#include <algorithm>
+#include <utility>
+
+#include "background/triggers/leader/trigger_queue.h"
+
+namespace portcullis::background {
+
+void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
+  const auto same = std::ranges::find_if(items, [&](const Item& other) {
+    return other.rule == item.rule && other.request == item.request;
+  });
+  if (same == items.end()) return items.push_back(std::move(item));
+  if (item.failures.since && !same->failures.since) {
+    same->failures = item.failures;
+    same->problem = std::move(item.problem);
+  }
+  if (same->kept_key.empty()) same->kept_key = std::move(item.kept_key);
+  if (item.done) {
+    same->done = [first = std::move(same->done), second = std::move(item.done)] {
+      if (first) first();
+      second();
+    };
+  }
+  if (!item.request.empty()) return;  // a crash has left it in both parts of the journal
+  const unsigned unsettled =
+      (same->causes & ~same->settled_causes) | (item.causes & ~item.settled_causes);
+  same->causes |= item.causes;
+  same->settled_causes = same->causes & ~unsettled;
+  same->order = std::max(same->order, item.order);
+  if (!item.last_state.empty()) same->last_state = std::move(item.last_state);
+  // What is kept no longer holds the checkpoint back.
+  for (Item* one : {&*same, &item}) {
+    if (const auto is_kept = std::exchange(one->is_kept, nullptr); is_kept != nullptr && *is_kept) {
+      one->event = {};
+      one->is_sweep = false;
+    }
+  }
+  same->is_sweep = same->is_sweep || item.is_sweep;
+  if (item.is_searched) {
+    same->errors_in_search = same->is_searched
+                                 ? std::min(same->errors_in_search, item.errors_in_search)
+                                 : item.errors_in_search;
+    same->is_searched = true;
+  }
+  same->awaits_heirs = same->awaits_heirs || item.awaits_heirs;
+  if (same->predecessor.empty()) same->predecessor = std::move(item.predecessor);
+  if (same->event == Moment() ||
+      (item.event != Moment() && item.event.version < same->event.version))
+    same->event = item.event;
+  // A new cause mutates all targets again.
+  if (item.rule->rule != nullptr && !item.rule->rule->generates) return same->objects.clear();
+  for (const Downstream& former : item.objects) {
+    if (std::ranges::count(same->objects, former.uid, &Downstream::uid) == 0)
+      same->objects.push_back(former);
+  }
+}
+
+bool TriggerQueue::Revive(Work& work, const std::function<bool(const Item&)>& which) {
+  const std::size_t before = work.failed.size();
+  for (Item& item : std::exchange(work.failed, {})) {
+    if (!which(item)) {
+      work.failed.push_back(std::move(item));
+      continue;
+    }
+    unkept_bytes_ -= std::exchange(item.unkept_bytes, 0);
+    Merge(work.waiting, std::move(item));
+  }
+  return work.failed.size() != before;
+}
+
+}  // namespace portcullis::background

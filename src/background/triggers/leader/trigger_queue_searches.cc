@@ -1,0 +1,111 @@
+// The part of TriggerQueue that runs each TriggerSearch.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+
+#include "background/triggers/leader/trigger_queue.h"
+
+namespace portcullis::background {
+
+bool TriggerQueue::Search(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search,
+                          bool includes_older) {
+  const auto has_answered = [this](const auto& item) {
+    return parts_.triggers.IsSynced(item.first) || parts_.triggers.CannotList(item.first);
+  };
+  if (search.is_running || !std::ranges::all_of(rule->resources, has_answered)) return false;
+  const std::string& tenant = rule->rule->policy->info->ns;
+  for (const auto& [path, resource] : rule->resources) {
+    parts_.triggers.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
+      if (!tenant.empty() && tenant != ref.ns) return;
+      const bool is_older = StandingCauses(trigger, *rule->rule, rule->since) == 0 &&
+                            parts_.states.Of({rule->id, trigger.uid}).objects.empty();
+      if ((includes_older && is_older) || Has(trigger.uid, rule->id))
+        search.unqueued.push_back(trigger.uid);
+    });
+  }
+  search.is_running = true;
+  searching_[rule->id] = rule;
+  searches_.StartWithin(0);
+  return true;
+}
+
+void TriggerQueue::AwaitHeirs(const RuleTask& task, Item& item) {
+  item.awaits_heirs = true;
+  item.is_searched = false;  // it has been evaluated, and must not wait for itself
+  const ActiveRule& rule = *item.rule;
+  const auto is_covered = [&](const Downstream& object) {
+    return !object.may_have_unknown_heir || rule.searched_objects.contains(object.uid);
+  };
+  if (std::ranges::all_of(task.state.objects, is_covered) ||
+      !Search(item.rule, rule.heir_search, /*includes_older=*/true))
+    return;
+  const auto cover = [&rule](const TriggerState& state) {
+    for (const Downstream& object : state.objects) {
+      if (rule.IsNewerThan(object)) rule.searched_objects.insert(object.uid);
+    }
+  };
+  cover(task.state);
+  for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) cover(state);
+}
+
+const TriggerQueue::Item* TriggerQueue::SearchedItem(const ActiveRule& rule,
+                                                     const std::string& uid) const {
+  const auto found = work_.find(uid);
+  if (found == work_.end()) return nullptr;
+  const Work& work = found->second;
+  for (const std::vector<Item>* items : {&work.waiting, &work.running, &work.failed}) {
+    for (const Item& item : *items) {
+      if (item.rule.get() == &rule && item.is_searched) return &item;
+    }
+  }
+  return nullptr;
+}
+
+void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search) {
+  constexpr std::size_t kMostAtOnce = 200;
+  constexpr unsigned kAwaitedAttempts = 6;  // without the usual backoff
+  std::size_t awaited = 0;
+  std::erase_if(search.queued, [&](const std::string& uid) {
+    const Item* item = SearchedItem(*rule, uid);
+    if (item == nullptr) return true;
+    const unsigned errors = item->errors_in_search;
+    if (errors < kAwaitedAttempts && (errors == 0 || !item->failures.quick_retries_exhausted)) {
+      ++awaited;
+      if (errors != 0 && !work_.at(uid).is_running) queue_.Hurry(uid);
+      return false;
+    }
+    return item->failures.outages == 0;
+  });
+  for (; awaited < kMostAtOnce && !search.unqueued.empty(); search.unqueued.pop_back()) {
+    const std::string& uid = search.unqueued.back();
+    if (parts_.triggers.Find(uid) == nullptr) continue;
+    Add(uid, {}, {.rule = rule, .causes = kResync, .is_searched = true});
+    search.queued.insert(uid);
+    ++awaited;
+  }
+  search.is_running = awaited != 0;
+  if (!search.is_running) search.unqueued.shrink_to_fit();
+}
+
+void TriggerQueue::AdvanceSearches() {
+  constexpr std::uint64_t kPeriod = 50;
+  bool has_ended = false;
+  std::erase_if(searching_, [&](const auto& entry) {
+    const std::shared_ptr<const ActiveRule>& rule = entry.second;
+    if (rule->rule == nullptr) return true;
+    const bool was_running = rule->heir_search.is_running;
+    Advance(rule, rule->heir_search);
+    Advance(rule, rule->takeover_search);
+    has_ended = has_ended || (was_running && !rule->heir_search.is_running);
+    return rule->heir_search.queued.empty() && rule->takeover_search.queued.empty();
+  });
+  if (!searching_.empty()) searches_.StartWithin(kPeriod);
+  if (!has_ended) return;
+  for (const auto& [uid, work] : work_) {
+    if (std::ranges::any_of(work.waiting, &Item::awaits_heirs)) Schedule(uid, work);
+  }
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,61 @@
+#include "background/triggers/model/inherited_request.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "json/json.h"
+
+namespace portcullis::background {
+
+bool IsTwin(const TriggerRule& rule, const std::string& id, const RuleRecord& record) {
+  if (!rule.WorksAs(record.digest) &&
+      (record.content_digest == 0 || rule.content_digest != record.content_digest))
+    return false;
+  const PolicyKey removed = PolicyKey::OfRule(id);
+  return rule.policy->info->kind == removed.kind && rule.policy->info->ns == removed.ns;
+}
+
+bool RequestsAgree(const TriggerRule& rule, const std::string& a, const std::string& b) {
+  base::Arena arena;
+  const base::Result<doc::Value> first = json::Parse(a, arena);
+  const base::Result<doc::Value> second = json::Parse(b, arena);
+  if (!first.ok() || !second.ok()) return false;
+  const auto same_user = [&](std::string_view field) {
+    return doc::DataEqual(FieldAt(*first, {"userInfo", field}),
+                          FieldAt(*second, {"userInfo", field}));
+  };
+  return (!rule.reads_requester || (same_user("username") && same_user("groups"))) &&
+         (!rule.reads_old_object ||
+          doc::DataEqual(FieldAt(*first, {"oldObject"}), FieldAt(*second, {"oldObject"})));
+}
+
+void InheritRequest(std::vector<Predecessor> predecessors, const std::string& chosen,
+                    RuleTask& task) {
+  const auto prefer = [&predecessors](const auto& is_better) {
+    if (std::ranges::any_of(predecessors, is_better))
+      std::erase_if(predecessors, std::not_fn(is_better));
+  };
+  prefer([](const Predecessor& one) { return one.is_identical; });
+  prefer([&chosen](const Predecessor& one) { return one.rule == chosen; });
+  std::erase_if(predecessors, [](const Predecessor& one) { return one.request.empty(); });
+  if (predecessors.size() == 1) {
+    task.state.request = predecessors.front().request;
+    task.is_request_inherited = true;
+  } else {
+    task.predecessors = std::move(predecessors);
+  }
+}
+
+void BarOtherRequests(const std::vector<Predecessor>& predecessors, RuleTask& task) {
+  // A new request replaces those of all predecessors.
+  if (!DependsOnRequest(*task.rule) || !task.request.empty() || task.state.request.empty()) return;
+  for (const Predecessor& one : predecessors) {
+    if (RequestsAgree(*task.rule, one.request, task.state.request)) continue;
+    const bool had_request = one.needs_request || !one.request.empty();
+    if (task.is_request_inherited || (had_request && !one.is_identical))
+      task.barred_rules.insert(one.rule);
+  }
+}
+
+}  // namespace portcullis::background
