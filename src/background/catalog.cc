@@ -5,6 +5,7 @@
 #include <span>
 
 #include "analysis/analysis.h"
+#include "analysis/random_values.h"
 #include "background/cluster/objects.h"
 #include "json/json.h"
 #include "model/field_names.h"
@@ -47,16 +48,12 @@ std::vector<std::int64_t> EqualDigests(const policy::FollowUp& follow_up, bool i
   return out;
 }
 
-std::int64_t ContentDigest(const policy::FollowUp& follow_up, bool is_classic) {
+void SetValueDigests(const policy::FollowUp& follow_up, bool is_classic, TriggerRule& out) {
   base::Arena arena;
-  const Value holder = is_classic ? follow_up.written : follow_up.definition;
-  const std::string_view section = is_classic ? "generate" : "evaluation";
-  doc::MapBuilder settings(MapAt(holder, section));
-  for (const std::string_view name :
-       {"synchronize", "generateExisting", "orphanDownstreamOnPolicyDelete"})
-    settings.Remove(name);
-  return static_cast<std::int64_t>(
-      HashOf(doc::WithEntry(arena, holder, section, settings.Build(arena))));
+  const Value rule = is_classic ? follow_up.written : follow_up.definition;
+  out.content_digest =
+      static_cast<std::int64_t>(HashOf(analysis::WithoutSyncSettings(rule, is_classic, arena)));
+  out.values_digest = HashOf(analysis::PartsBehindValues(rule, is_classic, arena));
 }
 
 std::int64_t TargetDigest(const Value& generate) {
@@ -178,8 +175,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
   if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
   if (out.generates) out.generated_kinds = ReadGeneratedKinds(document, follow_up.written);
-  if (out.generates && out.is_volatile)
-    out.content_digest = ContentDigest(follow_up, kind.has_rules);
+  if (out.generates && out.is_volatile) SetValueDigests(follow_up, kind.has_rules, out);
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
   out.could_follow_watch = out.follows_watch();
   if (kind.has_rules) ReadFilters(follow_up.written, out);

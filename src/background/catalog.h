@@ -82,6 +82,8 @@ struct TriggerRule : policy::FollowUpRule {
   // Of a generate rule with random values, without the settings that only say when it runs or
   // deletes, such as `synchronize`. Otherwise 0.
   std::int64_t content_digest = 0;
+  // Of the parts whose change replaces those random values. The journal does not store it.
+  std::uint64_t values_digest = 0;
   std::int64_t match_digest = 0;
   std::int64_t target_digest = 0;       // of the kind, name and source in a classic `generate`
   std::uint64_t exceptions_digest = 0;  // of the classic exceptions that name its policy

@@ -24,6 +24,7 @@
 #include "background/cluster/writer.h"
 #include "background/evaluator.h"
 #include "background/policy_metrics.h"
+#include "background/triggers/model/rule_versions.h"
 #include "background/violation_counts.h"
 #include "controllers/work_queue.h"
 #include "kube/watch_limit.h"
@@ -125,6 +126,7 @@ struct Environment : RuntimeOptions {
 
   // Thread of the loop only.
   ViewPtr view;
+  RuleVersions rule_versions;
   EventRecorder* events = nullptr;
   std::weak_ptr<UnseenWrites> unseen_writes;  // while this replica leads
   // For every informer of which there is one for each resource.

@@ -174,7 +174,10 @@ void Runtime::Refresh() {
   const bool has_new_policies = old == nullptr || old->catalog != view->catalog;
   const bool has_new_grants = view->cache != nullptr && parts_->grants.HaveChanged(*view->cache);
   wants_successes_ = env_.enabled.events && view->success_events;
-  if (has_new_policies) env_.policy_metrics.Follow(*view->catalog);
+  if (has_new_policies) {
+    env_.policy_metrics.Follow(*view->catalog);
+    env_.rule_versions.Follow(*view->catalog);
+  }
   if (parts_->manager && (has_new_policies || has_new_resources))
     env_.complaints.Tell("API versions", VersionProblems(env_, *resources));
   parts_->reports.Resume();

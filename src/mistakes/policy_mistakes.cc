@@ -22,6 +22,7 @@
 #include "mistakes/debug_containers.h"
 #include "mistakes/look_up_arguments.h"
 #include "mistakes/matched_objects.h"
+#include "mistakes/replaced_values.h"
 #include "model/field_names.h"
 #include "pattern/anchor.h"
 #include "policy/common/kinds.h"
@@ -560,7 +561,12 @@ std::vector<base::Error> FindMistakes(const input::Document& policy,
   } else {
     finder.CelPolicy(*spec, *kind);
   }
-  return finder.Take();
+  std::vector<base::Error> out = finder.Take();
+  for (base::Error& warning : FindValuesReplacedByUpdates(policy.root)) {
+    warning.span = world::LocateError(policy, warning);
+    out.push_back(std::move(warning));
+  }
+  return out;
 }
 
 }  // namespace portcullis::mistakes

@@ -5,6 +5,7 @@
 
 #include "doc/accessors.h"
 #include "mistakes/debug_containers.h"
+#include "mistakes/replaced_values.h"
 #include "mistakes/subresource_selectors.h"
 #include "webhooks/reach.h"
 #include "world/policy_notes.h"
@@ -12,9 +13,13 @@
 namespace portcullis::server {
 namespace {
 
+std::string WarningOfMistake(const base::Error& mistake) {
+  return mistake.path + ": " + mistake.message + " (" + mistake.hint + ")";
+}
+
 void AddSelectorWarnings(const doc::Value& document, std::vector<std::string>& out) {
   for (const base::Error& one : mistakes::FindSelectorsOnSubresources(document))
-    out.push_back(one.path + ": " + one.message + " (" + one.hint + ")");
+    out.push_back(WarningOfMistake(one));
 }
 
 // Whether an exception of either API group names the policy.
@@ -116,12 +121,23 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
     }
   }
   if (const auto gap = mistakes::FindUnseenDebugContainers(policy))
-    out.push_back(gap->path + ": " + gap->message + " (" + gap->hint + ")");
+    out.push_back(WarningOfMistake(*gap));
+  for (const base::Error& one : mistakes::FindValuesReplacedByUpdates(policy))
+    out.push_back(WarningOfMistake(one));
   if (const webhooks::WebhookTarget* target = generation.routing->target()) {
     const webhooks::Installation installation{types, *target, generation.settings->filter(), true};
     for (const base::Error& one : webhooks::ReachOf(policy, installation).unreachable)
       out.push_back(one.message);
   }
+  return out;
+}
+
+std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after,
+                                      bool runs_controllers) {
+  std::vector<std::string> out;
+  for (const base::Error& one :
+       mistakes::FindValuesReplacedByEdit(before, after, /*may_be_unseen=*/!runs_controllers))
+    out.push_back(WarningOfMistake(one));
   return out;
 }
 

@@ -17,6 +17,11 @@ namespace portcullis::server {
 std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
                                         const world::ExceptionSettings& exceptions);
 
+// The random values that an update of a policy can replace. `before` is null for a new policy.
+// `runs_controllers`: this replica can become their leader.
+std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after,
+                                      bool runs_controllers);
+
 }  // namespace portcullis::server
 
 #endif  // PORTCULLIS_SERVER_POLICY_WARNINGS_H_

@@ -16,8 +16,10 @@
 #include "base/count_text.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_side.h"
+#include "doc/accessors.h"
 #include "go/time.h"
 #include "input/oci_inputs.h"
+#include "mistakes/replaced_values.h"
 #include "project/git/revisions.h"
 #include "report/findings.h"
 #include "report/output.h"
@@ -108,6 +110,21 @@ class ProblemWriter final : public report::Writer {
   std::set<std::string> told_;
 };
 
+// Both sides draw the same random values, so comparing their objects does not show this.
+void WarnOfReplacedValues(DiffSide& before, DiffSide& after) {
+  const std::vector<doc::Value> old_policies = before.Documents();
+  for (const doc::Value& policy : after.Documents()) {
+    for (const doc::Value& old_policy : old_policies) {
+      for (base::Error& warning : mistakes::FindValuesReplacedByEdit(old_policy, policy)) {
+        warning.message.insert(0, "in " + std::string(policy.StringAt("kind")) + " " +
+                                      std::string(doc::MapAt(policy, "metadata").StringAt("name")) +
+                                      ", ");
+        after.sink().Advice(warning);
+      }
+    }
+  }
+}
+
 class DiffRun {
  public:
   explicit DiffRun(const Args& args)
@@ -152,6 +169,7 @@ class DiffRun {
       new_side.sink().Advice(
           {base::ErrorCode::kUnsupported,
            "the sides differ in " + name + ", whose later effects are not compared"});
+    WarnOfReplacedValues(old_side, new_side);
     RunOutcome outcome = args_.diff.search ? SearchDifferences(args_, old_side, new_side)
                                            : Compare(old_side, new_side);
     outcome.input_errors += old_side.sink().errors() + new_side.sink().errors();

@@ -288,11 +288,11 @@ void TriggerController::ReconcileRule(const std::string& id,
               // `record.digest` is the version that all triggers have seen, `before` the one that
               // this leader had, and `digest` the new one.
               const std::int64_t before = std::exchange(state->digest, digest);
-              const std::int64_t content = state->rule->content_digest;
-              const std::int64_t content_before = std::exchange(state->content_digest, content);
+              const std::int64_t content_before =
+                  std::exchange(state->content_digest, state->rule->content_digest);
               if (!state->rule->WorksAs(before)) {
-                state->keeps_values = content != 0 && (before == 0 || content_before == content) &&
-                                      (record.digest == 0 || record.content_digest == content);
+                NoteEditOfValues(*state, before == 0 ? state->content_digest : content_before,
+                                 record);
                 state->is_new = !state->rule->WorksAs(record.digest) || before != 0;
                 state->is_redefined = state->is_new && (record.digest != 0 || before != 0);
                 state->since = record.since;
@@ -305,6 +305,21 @@ void TriggerController::ReconcileRule(const std::string& id,
               SweepNew();
               done({});
             });
+}
+
+void TriggerController::NoteEditOfValues(RuleState& state, std::int64_t loaded,
+                                         RuleRecord& record) const {
+  const std::int64_t stored = record.digest == 0 ? state.content_digest : record.content_digest;
+  const RuleVersions& versions = env_.rule_versions;
+  if (!versions.KeepsValuesOf(*state.rule, loaded) ||
+      !versions.KeepsValuesOf(*state.rule, stored)) {
+    state.cause_of_edit = kRuleChanged;
+    return;
+  }
+  const bool is_only_settings = loaded == state.content_digest && stored == state.content_digest;
+  state.cause_of_edit = is_only_settings ? kResync : kMatchChanged;
+  // The next leader may never have loaded the old version, and must keep the values too.
+  if (record.digest != 0) record.content_digest = state.content_digest;
 }
 
 void TriggerController::OnPauseToggled() {

@@ -66,7 +66,7 @@ class TriggerController {
     bool is_new = false;  // existing triggers have not seen this version
     // The triggers have seen an earlier version, so this one is an edit.
     bool is_redefined = false;
-    bool keeps_values = false;  // and that differs only in settings, so random values stay
+    Cause cause_of_edit = kRuleChanged;        // with which the triggers that have seen another run
     bool has_queued_lost_triggers = false;     // FindLostTriggers has queued its work
     std::set<std::string> swept;               // paths whose existing objects this version has seen
     std::set<std::string> followed;            // paths whose changes reach the rule
@@ -84,6 +84,9 @@ class TriggerController {
 
   void Load();
   void ReconcileRule(const std::string& id, const controllers::WorkQueue::Done& done);
+  // Decides whether a new version of a rule replaces its random values. `loaded` is the
+  // TriggerRule::content_digest of the version that this leader had before.
+  void NoteEditOfValues(RuleState& state, std::int64_t loaded, RuleRecord& record) const;
   void OnKeptLoaded(const std::vector<KeptTrigger>& all);
   // Lets the rule look at the triggers that have downstreams of removed rules.
   void OfferInheritance(const std::shared_ptr<RuleState>& state);

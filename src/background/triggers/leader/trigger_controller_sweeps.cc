@@ -157,8 +157,7 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
       if (has_applied) item.causes &= ~kCreated;  // an earlier leader has seen it
       if (has_applied || state->lost_triggers != nullptr || with_old_clones.contains(trigger.uid) ||
           StandingCauses(trigger, rule, state->since) != 0)
-        item.causes |=
-            state->is_redefined && !state->keeps_values && !is_resync ? kRuleChanged : kResync;
+        item.causes |= state->is_redefined && !is_resync ? state->cause_of_edit : kResync;
       if (item.causes != 0 && state->is_new && !state->is_redefined && !is_resync)
         item.causes |= kIntroduced;
     }

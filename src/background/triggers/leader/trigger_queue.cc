@@ -481,8 +481,13 @@ void TriggerQueue::SetAside(const std::string& uid, Work& work, Item item, std::
 }
 
 bool TriggerQueue::Keep(const std::string& uid, const ObjectRef& trigger, Item& item) {
-  KeptTrigger entry{item.rule->id, item.rule->policy_uid, uid,       trigger,
-                    item.causes,   item.request,          item.order};
+  KeptTrigger entry{item.rule->id,
+                    item.rule->policy_uid,
+                    uid,
+                    trigger,
+                    item.causes & ~unsigned{kMatchChanged},
+                    item.request,
+                    item.order};
   for (const Downstream& target : item.objects) entry.finished.push_back(target.uid);
   entry.last_state = item.last_state;
   const auto is_kept = std::make_shared<bool>(false);

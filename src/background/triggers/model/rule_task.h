@@ -46,6 +46,9 @@ enum Cause : unsigned {
   // The item's request is not evaluated. It proves that a change of the trigger was an update of
   // the whole object, which a watch cannot tell from a write to a subresource.
   kUpdateRecorded = 8192,
+  // A rule with random values was edited, but not in what it generates. Its values stay, and the
+  // objects of triggers that no longer match go. This bit is never stored.
+  kMatchChanged = 16384,
 };
 
 // Whether a synchronized rule needs a trigger's original request to generate the same again.

@@ -28,7 +28,7 @@ Situation GenerateRun::Described(unsigned ignored_causes) const {
   // A rule that does not synchronize looks at existing triggers only when it is new or edited.
   if (rule_.synchronizes ? has(kIntroduced) : has(kExisting) && !rule_.is_unlisted) {
     out.rule_change = Situation::RuleChange::kIntroduced;
-  } else if (has(kRuleChanged)) {
+  } else if (has(kRuleChanged) || (has(kMatchChanged) && !out_.matched)) {
     out.rule_change = Situation::RuleChange::kEdited;
   }
   out.matches_every_request = rule_.after_update == Deletes::kAlways;

@@ -1,0 +1,26 @@
+#ifndef PORTCULLIS_MISTAKES_REPLACED_VALUES_H_
+#define PORTCULLIS_MISTAKES_REPLACED_VALUES_H_
+
+// Finds out when a synchronized generate rule would replace a password, or the user in a binding,
+// although its author may not expect that (docs/controllers.md, "Passwords and other random
+// values"). The warnings have a path and a hint, but no place. Pure.
+
+#include <vector>
+
+#include "base/error.h"
+#include "doc/value.h"
+
+namespace portcullis::mistakes {
+
+// A warning for each rule that generates a random value or the requester and also matches UPDATE.
+std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy);
+
+// A warning for each rule whose random values can be replaced when `before` is edited into `after`.
+// There is none if they are different policies. `may_be_unseen`: the controllers may be down during
+// the edit, and then cannot tell which part of a CEL policy has changed.
+std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before, const doc::Value& after,
+                                                  bool may_be_unseen = false);
+
+}  // namespace portcullis::mistakes
+
+#endif  // PORTCULLIS_MISTAKES_REPLACED_VALUES_H_
