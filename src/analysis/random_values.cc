@@ -1,5 +1,6 @@
 #include "analysis/random_values.h"
 
+#include <algorithm>
 #include <array>
 #include <string_view>
 
@@ -22,6 +23,22 @@ doc::Value WithoutSyncSettings(const doc::Value& rule, bool is_classic, base::Ar
        {"synchronize", "generateExisting", "orphanDownstreamOnPolicyDelete"})
     settings.Remove(name);
   return doc::WithEntry(arena, rule, section, settings.Build(arena));
+}
+
+bool IsReadIn(const Rule& rule, std::string_view path,
+              std::initializer_list<std::string_view> fields) {
+  const auto read = rule.reads.find(path);
+  return read != rule.reads.end() &&
+         std::ranges::any_of(read->second.places, [&](std::string_view place) {
+           return std::ranges::count(fields, place.substr(0, place.find('/'))) != 0;
+         });
+}
+
+bool GeneratesRequester(const Rule& rule) {
+  constexpr std::string_view kRequester[] = {"request/userInfo", "serviceAccountName",
+                                             "serviceAccountNamespace"};
+  return std::ranges::any_of(
+      kRequester, [&](std::string_view path) { return IsReadIn(rule, path, {"generate"}); });
 }
 
 }  // namespace portcullis::analysis

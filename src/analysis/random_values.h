@@ -1,9 +1,13 @@
 #ifndef PORTCULLIS_ANALYSIS_RANDOM_VALUES_H_
 #define PORTCULLIS_ANALYSIS_RANDOM_VALUES_H_
 
-// Which edits of a generate rule make the controllers generate its random values again. The
+// What makes a generate rule replace the random values or the user in its objects. The
 // controllers and the warnings both ask here. Pure.
 
+#include <initializer_list>
+#include <string_view>
+
+#include "analysis/analysis.h"
 #include "base/arena.h"
 #include "doc/value.h"
 
@@ -17,6 +21,13 @@ doc::Value PartsBehindValues(const doc::Value& rule, bool is_classic, base::Aren
 // `rule` without `synchronize`, `generateExisting` and `orphanDownstreamOnPolicyDelete`.
 // Checkpoints store a digest of the result, so its form must not change.
 doc::Value WithoutSyncSettings(const doc::Value& rule, bool is_classic, base::Arena& arena);
+
+// Whether one of these top-level fields of the rule reads `path`.
+bool IsReadIn(const Rule& rule, std::string_view path,
+              std::initializer_list<std::string_view> fields);
+
+// Whether what the rule generates depends on who has sent the request.
+bool GeneratesRequester(const Rule& rule);
 
 }  // namespace portcullis::analysis
 

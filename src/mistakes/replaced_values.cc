@@ -1,7 +1,6 @@
 #include "mistakes/replaced_values.h"
 
 #include <algorithm>
-#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,23 +22,6 @@ bool IsSynchronizedRule(const analysis::Rule& rule) {
   if (rule.type != analysis::Type::kGenerate) return false;
   return IsClassicRule(rule) ? doc::BoolAt(rule.spec, {"generate", "synchronize"})
                              : doc::BoolAt(rule.spec, {"evaluation", "synchronize", "enabled"});
-}
-
-// Whether one of these top-level fields of the rule reads `path`.
-bool IsReadIn(const analysis::Rule& rule, std::string_view path,
-              std::initializer_list<std::string_view> fields) {
-  const auto read = rule.reads.find(path);
-  return read != rule.reads.end() &&
-         std::ranges::any_of(read->second.places, [&](std::string_view place) {
-           return std::ranges::count(fields, place.substr(0, place.find('/'))) != 0;
-         });
-}
-
-bool GeneratesRequester(const analysis::Rule& rule) {
-  constexpr std::string_view kRequester[] = {"request/userInfo", "serviceAccountName",
-                                             "serviceAccountNamespace"};
-  return std::ranges::any_of(
-      kRequester, [&](std::string_view path) { return IsReadIn(rule, path, {"generate"}); });
 }
 
 bool RunsForUpdates(const analysis::Rule& rule) {

@@ -6,6 +6,7 @@
 
 #include "analysis/analysis.h"
 #include "analysis/deletions.h"
+#include "analysis/random_values.h"
 #include "base/join.h"
 #include "base/shell_word.h"
 #include "convert/language/patterns.h"
@@ -249,18 +250,25 @@ void RequireSameDeletions(const Rule& rule, const Value& spec, const Source& sou
   const auto deletes_on = [&](match::Operation operation) {
     return analysis::DeletesOn(operation, source.document, rule.body) == analysis::Deletes::kAlways;
   };
+  const analysis::Rule analysed = analysis::ClassicRule(source.document, rule.body);
+  const auto advice = [&](const std::string& cause) -> std::string {
+    if (analysed.IsRandom() || analysis::GeneratesRequester(analysed))
+      return "keep the classic rule, because each further request that it matched would replace "
+             "the random values or the user in its objects";
+    return "keep the classic rule, or make it independent of " + cause;
+  };
   if (!selection.Has("UPDATE") || !deletes_on(match::Operation::kUpdate) ||
       HasConditionOnRequest(spec)) {
     scope.job().Decline(
         "the rule is synchronized and matches only some writes of its trigger, and Kyverno deletes "
         "the objects of a GeneratingPolicy at each update that it does not match",
-        "keep the classic rule, or make it independent of the operation and the requester");
+        advice("the operation and the requester"));
   } else if (!selection.Has("DELETE") && !deletes_on(match::Operation::kDelete) &&
              !GeneratesInsideTrigger(rule, scope)) {
     scope.job().Decline(
         "the rule keeps its objects when their trigger is deleted, and a synchronized "
         "GeneratingPolicy would delete them",
-        "keep the classic rule, or make it independent of the operation");
+        advice("the operation"));
   }
 }
 
@@ -381,8 +389,25 @@ std::vector<std::string> HandOverSteps(const Drafts& drafts, std::span<const Val
   if (!exceptions.empty())
     step("Install only the new exceptions " + base::Join(exceptions, ", ", name_of) +
          ", so that no new policy ever runs without them.");
+  step(
+      "Update the other exceptions that name the classic policy, and everything that selects "
+      "objects by the label generate.kyverno.io/policy-name=" +
+      WordOr(source.name, "POLICY") +
+      " or generate.kyverno.io/rule-name, such as a cleanup policy.");
   if (!others.empty())
     step("Install only " + base::Join(others) + " now, so that the other rules stay in force.");
+  const int shared_steps = number;
+  out.emplace_back("If Portcullis runs the policies:");
+  step("Apply " + names +
+       ". Until the next step, a new policy may report that its objects already exist.");
+  step(
+      "Delete the classic policy. The new policies take its objects over, with their random values "
+      "and holds.");
+  out.push_back("   kubectl delete " + classic);
+  number = shared_steps;
+  out.emplace_back(
+      "If Kyverno runs the policies (in Portcullis, these steps end holds, so held edits are "
+      "lost):");
   step(
       "Set generate.orphanDownstreamOnPolicyDelete: true in every synchronized rule, or the next "
       "step deletes their objects. Wait until the engine has loaded the change.");

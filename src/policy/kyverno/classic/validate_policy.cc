@@ -183,8 +183,11 @@ bool CheckUpdate(const model::Policy& policy, const Value& replaced, base::Arena
     return true;
   }
   if (keeps_all(&KeptParts::rule)) return false;
-  errors.Refused("spec.rules",
-                 "changes of immutable fields of a rule spec in a generate rule is disallowed");
+  errors.Refused(
+      "spec.rules",
+      "changes of immutable fields of a rule spec in a generate rule is disallowed; to make this "
+      "change, first add a new policy name to the exceptions and label selectors that name this "
+      "policy, then apply the changed policy under that name, and then delete this one");
   return true;
 }
 

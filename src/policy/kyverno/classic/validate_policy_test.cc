@@ -377,8 +377,11 @@ TEST(ValidatePolicy, UpdatesKeepWhatWasGenerated) {
   };
   const auto old = yaml::Parse(rule("Namespace", "a"), arena);
   EXPECT_EQ(Validate(rule("Namespace", "a"), *old).text, "");
-  EXPECT_EQ(Validate(rule("Secret", "a"), *old).text,
-            "changes of immutable fields of a rule spec in a generate rule is disallowed");
+  EXPECT_EQ(
+      Validate(rule("Secret", "a"), *old).text,
+      "changes of immutable fields of a rule spec in a generate rule is disallowed; to make this "
+      "change, first add a new policy name to the exceptions and label selectors that name this "
+      "policy, then apply the changed policy under that name, and then delete this one");
   const Found other = Validate(rule("Namespace", "b"), *old);
   EXPECT_EQ(other.text, "");
   EXPECT_EQ(other.warnings.size(), 1U);
