@@ -41,17 +41,19 @@ base::Result<Value> Store(const Writer& writer, const Change& change, const Writ
   if (options.is_dry_run) target += "&dryRun=All";
   OwnWrites* own = options.is_dry_run ? nullptr : writer.own;
   if (own != nullptr) own->Begin(ref.Key());
-  const kube::ApiAnswer answer = writer.client.Call(
-      {.target = target,
-       .method = options.applies ? "PATCH"
-                 : creates       ? "POST"
-                                 : "PUT",
-       .accept = options.is_bulk ? kube::kMetadataOnly : "application/json",
-       .content_type = options.applies ? "application/apply-patch+yaml" : "application/json",
-       .body = json::ToString(change.after),
-       .silence = kWriteTimeout,
-       .is_bulk = options.is_bulk},
-      arena, writer.may_write);
+  const kube::ApiAnswer answer =
+      writer.client.Call({.target = target,
+                          .method = options.applies || options.is_merge_patch ? "PATCH"
+                                    : creates                                 ? "POST"
+                                                                              : "PUT",
+                          .accept = options.is_bulk ? kube::kMetadataOnly : "application/json",
+                          .content_type = options.applies          ? "application/apply-patch+yaml"
+                                          : options.is_merge_patch ? "application/merge-patch+json"
+                                                                   : "application/json",
+                          .body = json::ToString(change.after),
+                          .silence = kWriteTimeout,
+                          .is_bulk = options.is_bulk},
+                         arena, writer.may_write);
   const std::int64_t version = CreationOf(answer.object).version;
   if (own != nullptr)
     own->End(ref.Key(), version == CreationOf(change.before).version ? 0 : version);

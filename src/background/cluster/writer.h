@@ -54,7 +54,8 @@ class OwnWrites {
 
 struct WriteOptions {
   std::string_view subresource = {};
-  bool applies = false;  // server-side apply
+  bool applies = false;         // server-side apply
+  bool is_merge_patch = false;  // an update sends only the fields that change
   bool is_dry_run = false;
   bool is_bulk = false;          // there is no hurry, and only the metadata is returned
   std::string_view reason = {};  // if set, the update is logged

@@ -1,6 +1,10 @@
 #include "background/triggers/run/downstream_calls.h"
 
+#include <algorithm>
+#include <vector>
+
 #include "background/cluster/objects.h"
+#include "doc/literals.h"
 #include "patch/json_patch.h"
 
 namespace portcullis::background {
@@ -14,6 +18,30 @@ base::Error WithRemedy(base::Error error, bool changes_role) {
       (changes_role || error.message.find("immutable") != std::string::npos))
     error.message += "; delete the object to have it generated again";
   return error;
+}
+
+// The managedFields of `live` with Kyverno's Apply entry merged into ours. Null if it has none.
+Value WithKyvernoFieldsAsOurs(const Value& live, base::Arena& arena) {
+  const auto stored = doc::Items(MapAt(live, "metadata"), "managedFields");
+  std::vector<Value> entries(stored.begin(), stored.end());
+  const auto applied_by = [&entries](std::string_view manager) {
+    return std::ranges::find_if(entries, [manager](const Value& entry) {
+      return entry.StringAt("manager") == manager && entry.StringAt("operation") == "Apply" &&
+             entry.StringAt("subresource").empty();
+    });
+  };
+  const auto theirs = applied_by("kyverno-generate");
+  const auto ours = applied_by(kFieldManager);
+  if (theirs == entries.end()) return {};
+  if (ours == entries.end()) {
+    *theirs = doc::WithEntry(arena, *theirs, "manager", Value::String(kFieldManager));
+  } else {
+    // A field can have another path in another version.
+    if (ours->StringAt("apiVersion") != theirs->StringAt("apiVersion")) return {};
+    *ours = patch::ApplyMergePatch(arena, *theirs, *ours);
+    entries.erase(theirs);
+  }
+  return doc::MakeList(arena, entries);
 }
 
 }  // namespace
@@ -31,6 +59,17 @@ base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& re
   };
   const Value replacement = Replacement(live, wanted, arena);
   if (!differs(replacement)) return Synchronized{false, live};
+  const bool takes_fields = options.takes_kyverno_fields && applies && !writer.plan;
+  if (const Value entries = takes_fields ? WithKyvernoFieldsAsOurs(live, arena) : Value();
+      !entries.is_null()) {
+    const Value patch = MapWithoutUnset(
+        arena, {{"metadata", MapWithoutUnset(arena, {{"managedFields", entries}})}});
+    PC_ASSIGN(const Value patched,
+              writer.Update(ref, live, patch, {.is_merge_patch = true}, arena));
+    SyncOptions rest = options;
+    rest.takes_kyverno_fields = false;
+    return Synchronize(writer, ref, patched, wanted, rest, arena);
+  }
   const Value merged = patch::ApplyMergePatch(arena, live, replacement);
   const Value object = !applies ? replacement : writer.plan ? merged : wanted;
   // Only the API server knows whether the other fields are defaults or were added. A plan cannot

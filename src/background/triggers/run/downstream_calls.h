@@ -16,6 +16,9 @@ struct SyncOptions {
   // Nothing is known to have changed. A difference is then probably the work of the API server,
   // which normalizes values and calls mutating webhooks, so a dry run comes first.
   bool is_resync = false;
+  // Fields that Kyverno has applied become ours first, so that they go if the rule has dropped
+  // them.
+  bool takes_kyverno_fields = false;
   bool only_compares = false;  // nothing is written
   // Why the object is updated, for the log.
   std::string_view reason = {};

@@ -315,6 +315,8 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
     case Action::kOverwrite: {
       const bool is_whole = decision.action == Action::kOverwrite;
       options.applies = options.applies && is_whole;
+      options.takes_kyverno_fields =
+          !Has(kIntroduced) && (situation.IsByTrigger() || Has(kRuleChanged | kSourceChanged));
       // A later run must not take this write for somebody's edit if its answer is lost.
       if (situation.history != History::kEdited) out_.maybe_updated.insert(object.uid);
       PC_ASSIGN(result,
