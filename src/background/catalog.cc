@@ -180,6 +180,8 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.could_follow_watch = out.follows_watch();
   if (kind.has_rules) ReadFilters(follow_up.written, out);
   out.is_unlisted = IsUnlistedInKyverno(kind, MapAt(document, "spec"));
+  out.has_target_expression =
+      !MapAt(MapAt(document, "spec"), "targetMatchConstraints").StringAt("expression").empty();
   // Kyverno looks for the downstreams of a NamespacedGeneratingPolicy under a name that their
   // labels do not have, so it deletes none.
   const bool finds_none = kind.namespaced && kind.verb == policy::Verb::kGenerate;

@@ -103,6 +103,7 @@ struct TriggerRule : policy::FollowUpRule {
   bool could_follow_watch = false;
   // Kyverno fails to list the targets of this MutatingPolicy, or a GeneratingPolicy's triggers.
   bool is_unlisted = false;
+  bool has_target_expression = false;  // a MutatingPolicy computes its targets from the trigger
   // Of a classic rule whose `match` or `exclude` reads labels or annotations: whether it can tell
   // two versions of a trigger apart. Otherwise null.
   std::function<bool(const doc::Value& before, const doc::Value& after)> tells_apart;

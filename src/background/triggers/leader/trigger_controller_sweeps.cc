@@ -250,6 +250,8 @@ void TriggerController::Resync() {
   if (has_searched_) generated_.Search();
   if (queued() == 0) held_.OnResync();
   for (const auto& [id, state] : rules_) {
+    // Old triggers would undo what the newest has done to their common target.
+    if (state->rule->has_target_expression) continue;
     FindLostTriggers(state);
     for (const std::string& path : state->swept) Sweep(state, path, /*is_resync=*/true);
   }
