@@ -21,6 +21,16 @@ std::string RuleNamedByLabels(const doc::Value& object, const background::Catalo
   return background::Owner::Of(unowned, catalog).rule;
 }
 
+// Labels start no other rule, and a denial would lose the object in `kubectl replace --force`.
+bool HasProtectedLabels(const background::TriggerRule& rule) {
+  const auto is_rbac = [&rule](std::string_view kind) {
+    return rule.CanGenerate("rbac.authorization.k8s.io", kind);
+  };
+  constexpr std::string_view kRbacKinds[] = {"Role", "RoleBinding", "ClusterRole",
+                                             "ClusterRoleBinding"};
+  return rule.synchronizes || std::ranges::any_of(kRbacKinds, is_rbac);
+}
+
 bool SetsGenerationLabel(const match::AdmissionRequest& request) {
   const doc::Value before = background::LabelsOf(request.old_object);
   const doc::Value after = background::LabelsOf(request.object);
@@ -38,7 +48,7 @@ std::vector<webhooks::LabelledRule> LabelledRulesOf(const background::Catalog& c
                                                 BitOf(match::Operation::kUpdate));
   std::vector<webhooks::LabelledRule> out;
   for (const background::TriggerRule& rule : catalog.rules()) {
-    if (rule.generated_kinds.empty()) continue;
+    if (rule.generated_kinds.empty() || !HasProtectedLabels(rule)) continue;
     const policy::PolicyInfo& info = *rule.policy->info;
     const match::Scope scope = info.ns.empty() ? match::Scope::kAny : match::Scope::kNamespaced;
     webhooks::LabelledRule labelled{info.ns, info.name, rule.name, !rule.is_cel()};
@@ -60,7 +70,8 @@ std::string DenialOfLabels(const background::Catalog& catalog,
   if (id == RuleNamedByLabels(request.old_object, catalog) && !SetsGenerationLabel(request))
     return {};
   const auto rule = std::ranges::find_if(catalog.rules(), [&](const background::TriggerRule& one) {
-    return one.id == id && one.CanGenerate(request.kind.group, request.kind.kind);
+    return one.id == id && HasProtectedLabels(one) &&
+           one.CanGenerate(request.kind.group, request.kind.kind);
   });
   if (rule == catalog.rules().end() || rule->policy->info->ns.empty() == namespaced) return {};
   return "the generate.kyverno.io labels say that " + rule->policy->Describe() +
