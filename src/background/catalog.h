@@ -191,6 +191,8 @@ class Catalog {
   // "" is what the results of any object depend on. `namespaced`: whether the objects are.
   std::map<std::string, std::uint64_t> DigestsByNamespace(const PolicyEntry& policy,
                                                           bool namespaced, std::int64_t now) const;
+  // Changes when the exceptions of the rule do, and when one of a CEL policy expires.
+  std::uint64_t ExceptionsDigest(const TriggerRule& rule, std::int64_t now) const;
   // The UID of a PolicyException, by "namespace/name".
   std::string_view ExceptionUid(std::string_view key) const;
 

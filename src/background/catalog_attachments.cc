@@ -54,6 +54,16 @@ std::map<std::string, std::uint64_t> Catalog::DigestsByNamespace(const PolicyEnt
   return out;
 }
 
+std::uint64_t Catalog::ExceptionsDigest(const TriggerRule& rule, std::int64_t now) const {
+  if (!rule.is_cel()) return rule.exceptions_digest;
+  std::uint64_t out = 0;
+  for (const std::string& key : rule.policy->info->exceptions) {
+    for (auto [one, end] = exceptions_.equal_range(key); one != end; ++one)
+      out += one->second->DigestAt(now);
+  }
+  return out;
+}
+
 std::string_view Catalog::ExceptionUid(std::string_view key) const {
   const auto found = exception_uids_.find(key);
   return found == exception_uids_.end() ? std::string_view() : found->second;

@@ -204,14 +204,7 @@ void TriggerController::Update() {
   generated_.FollowVersions();
   triggers_.Want(wanted);
   if (update_requests_) update_requests_->Reconsider();
-  // Once a trigger is deleted, it is too late to ask whether an exception covered it.
-  for (const auto& [id, state] : rules_) {
-    const std::uint64_t exceptions = state->rule->exceptions_digest;
-    if (std::exchange(state->exceptions_digest, exceptions) == exceptions ||
-        !state->rule->synchronizes)
-      continue;
-    for (const std::string& path : state->swept) Sweep(state, path, /*is_resync=*/true);
-  }
+  SweepAfterExceptions();
   SweepNew();
 }
 
@@ -503,6 +496,7 @@ void TriggerController::Publish() {
   if (generated_.has_pairing_changed() || std::ranges::any_of(rules_, is_comparing))
     save_.StartWithin(0);
   removed_.MarkApplied(*store_);
+  SweepAfterExceptions();  // one may have expired
   OfferObjects();
   Backlog backlog;
   queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {

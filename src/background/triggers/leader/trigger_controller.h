@@ -106,6 +106,7 @@ class TriggerController {
   // The UIDs of the triggers for which rules that have ended have left clones of its kinds.
   std::set<std::string> TriggersWithOldClones(const TriggerRule& rule);
   void SweepNew();
+  void SweepAfterExceptions();
   void NoteRecording(RuleState& state);
   void ReplaceLostMarks(RuleState& state);
   void MarkAppliedInAbsence(const std::string& id);

@@ -55,6 +55,18 @@ void TriggerController::SweepNew() {
   }
 }
 
+// The end of an exception generates what is missing. Its beginning matters too: once a trigger is
+// deleted, it is too late to ask whether an exception covered it.
+void TriggerController::SweepAfterExceptions() {
+  for (const auto& [id, state] : rules_) {
+    const std::uint64_t digest = env_.view->catalog->ExceptionsDigest(*state->rule, NowSeconds());
+    if (std::exchange(state->exceptions_digest, digest) == digest || !state->rule->synchronizes)
+      continue;
+    state->searched_objects.clear();
+    for (const std::string& path : state->swept) Sweep(state, path, /*is_resync=*/true);
+  }
+}
+
 // Any of the rule's triggers may be behind. A run that finds no difference removes the mark.
 void TriggerController::ReplaceLostMarks(RuleState& state) {
   const std::string& id = state.id;
