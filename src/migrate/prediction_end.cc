@@ -23,18 +23,24 @@ std::string RuleTitle(const std::string& id) {
   return rule.empty() ? policy : policy + ", rule " + rule;
 }
 
-void AddHeld(const std::string& subject, const std::string& reason, const std::string& command,
-             std::vector<Effect>& out) {
+void AddHeld(const std::string& subject, const std::string& reason,
+             const background::Remedy& remedy, std::vector<Effect>& out) {
   if (std::ranges::count(out, subject, &Effect::subject) != 0) return;
-  out.push_back({"held", subject, reason,
-                 "It stays held." + (command.empty() ? "" : " To end that, run: " + command)});
+  std::string advice = "It stays held.";
+  if (!remedy.keep_command.empty()) {
+    advice += " To keep it as your own, run `" + remedy.keep_command +
+              "`. To delete it, run: " + remedy.command;
+  } else if (!remedy.command.empty()) {
+    advice += " To end that, run: " + remedy.command;
+  }
+  out.push_back({"held", subject, reason, advice});
 }
 
 void AddBacklog(const background::Backlog& backlog, std::vector<Effect>& out) {
   using background::BacklogState;
   for (const background::Backlog::Item& item : backlog.items()) {
     const std::string subject = item.object + " (" + RuleTitle(item.rule) + ")";
-    if (item.state == BacklogState::kHeld) AddHeld(subject, item.detail, item.command, out);
+    if (item.state == BacklogState::kHeld) AddHeld(subject, item.detail, item.remedy, out);
     if (item.state == BacklogState::kDeleting)
       out.push_back(
           {"held", subject, item.detail,
@@ -84,7 +90,7 @@ base::Result<void> AddChanges(background::ClusterClient& client, background::Pol
                    "The rule fails, so its changes cannot be listed. Repair it first."});
   };
   sink.hold = [&](const std::string& cause, const background::Hold& hold) {
-    AddHeld(hold.object.ref.Describe() + " (" + cause + ")", DetailOf(hold), CommandFor(hold), out);
+    AddHeld(hold.object.ref.Describe() + " (" + cause + ")", DetailOf(hold), RemedyFor(hold), out);
   };
   sink.change = [&](const std::string& cause, const background::Change& change) {
     constexpr std::string_view kVerbs[] = {"created", "updated", "deleted"};

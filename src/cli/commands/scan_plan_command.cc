@@ -47,14 +47,15 @@ Value ResourceOfChange(const background::ObjectRef& ref, base::Arena& arena) {
 void PrintHold(const std::string& cause, const background::Hold& hold, ItemOutput& output) {
   base::Arena arena;
   const std::string reason = DetailOf(hold);
-  const std::string command = CommandFor(hold);
-  output.Add("hold " + hold.object.ref.Describe() + " (" + cause + "): " + reason + "\n    " +
-                 command + "\n",
-             doc::MapWithoutUnset(arena, {{"action", "hold"},
-                                          {"resource", ResourceOfChange(hold.object.ref, arena)},
-                                          {"cause", cause},
-                                          {"reason", reason},
-                                          {"command", command}}));
+  const background::Remedy remedy = RemedyFor(hold);
+  output.Add(
+      "hold " + hold.object.ref.Describe() + " (" + cause + "): " + reason + "\n" + remedy.Lines(),
+      doc::MapWithoutUnset(arena, {{"action", "hold"},
+                                   {"resource", ResourceOfChange(hold.object.ref, arena)},
+                                   {"cause", cause},
+                                   {"reason", reason},
+                                   {"keepCommand", remedy.keep_command},
+                                   {"command", remedy.command}}));
 }
 
 void PrintChange(const Args& args, const std::string& cause, const background::Change& change,

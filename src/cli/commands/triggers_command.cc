@@ -35,13 +35,14 @@ bool PrintBacklog(const Args& args, const background::Backlog& backlog) {
     const std::string state(background::kBacklogStates[static_cast<std::size_t>(item.state)]);
     output.Add(state + " " + item.object + " (" + policy + (rule.empty() ? "" : ", rule " + rule) +
                    ")" + (item.detail.empty() ? "" : ": " + item.detail) + "\n" +
-                   (item.command.empty() ? "" : "    " + item.command + "\n"),
+                   item.remedy.Lines(),
                MapWithoutUnset(arena, {{"state", state},
                                        {"object", item.object},
                                        {"policy", policy},
                                        {"rule", rule},
                                        {"detail", item.detail},
-                                       {"command", item.command}}));
+                                       {"keepCommand", item.remedy.keep_command},
+                                       {"command", item.remedy.command}}));
   }
   const auto total = [&](background::BacklogState state) {
     const auto index = static_cast<std::size_t>(state);

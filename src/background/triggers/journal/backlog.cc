@@ -14,13 +14,19 @@ namespace portcullis::background {
 
 using doc::Value;
 
+std::string Remedy::Lines() const {
+  if (keep_command.empty()) return command.empty() ? "" : "    " + command + "\n";
+  return "    # To keep it as an object of your own:\n    " + keep_command +
+         "\n    # Or, to remove it:\n    " + command + "\n";
+}
+
 void Backlog::Add(BacklogState state, const std::string& rule, const ObjectRef& object,
-                  std::string_view detail, std::string_view command) {
+                  std::string_view detail, const Remedy& remedy) {
   constexpr std::size_t kMaxDetail = 600;
   const auto index = static_cast<std::size_t>(state);
   const auto described = [&] {
     return Item{state, rule, object.resource == nullptr ? "a deleted object" : object.Describe(),
-                base::Shortened(std::string(detail), kMaxDetail), std::string(command)};
+                base::Shortened(std::string(detail), kMaxDetail), remedy};
   };
   OfRule& of_rule = rules_[rule];
   if (of_rule.counts[index]++ == 0 && state == BacklogState::kFailed)
@@ -64,7 +70,8 @@ std::string Backlog::ToJson() const {
                                 {"rule", item.rule},
                                 {"object", item.object},
                                 {"detail", item.detail},
-                                {"command", item.command}}));
+                                {"keepCommand", item.remedy.keep_command},
+                                {"command", item.remedy.command}}));
   }
   return json::ToString(MapWithoutUnset(arena, {{"version", Value::Int(1)},
                                                 {"totals", counts.Build(arena)},
@@ -83,10 +90,12 @@ base::Result<Backlog> Backlog::Parse(std::string_view text) {
     if (!item.is_map()) continue;
     const auto state = std::ranges::find(kBacklogStates, item.StringAt("state"));
     if (state == kBacklogStates.end()) continue;
-    out.items_.push_back({static_cast<BacklogState>(state - kBacklogStates.begin()),
-                          std::string(item.StringAt("rule")), std::string(item.StringAt("object")),
-                          std::string(item.StringAt("detail")),
-                          std::string(item.StringAt("command"))});
+    out.items_.push_back(
+        {static_cast<BacklogState>(state - kBacklogStates.begin()),
+         std::string(item.StringAt("rule")),
+         std::string(item.StringAt("object")),
+         std::string(item.StringAt("detail")),
+         {std::string(item.StringAt("command")), std::string(item.StringAt("keepCommand"))}});
   }
   return out;
 }

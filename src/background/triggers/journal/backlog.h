@@ -18,6 +18,15 @@ namespace portcullis::background {
 // The key under which the Secret of the checkpoint also stores the backlog.
 inline constexpr const char* kBacklogKey = "backlog";
 
+// The shell commands with which a user can settle an entry. Each may be empty.
+struct Remedy {
+  std::string command = {};
+  std::string keep_command = {};  // if `command` deletes the object, the one that keeps it instead
+
+  // An indented line for each, with the one that keeps the object first.
+  std::string Lines() const;
+};
+
 class Backlog {
  public:
   // How many entries of each state are listed. The others are only counted.
@@ -28,12 +37,12 @@ class Backlog {
     std::string rule;    // RuleId
     std::string object;  // the trigger or the downstream: "Namespace shop"
     std::string detail;
-    std::string command = {};  // that ends the state; may be empty
+    Remedy remedy = {};
   };
 
   // `rule` is a RuleId. An `object` without a resource is shown as "a deleted object".
   void Add(BacklogState state, const std::string& rule, const ObjectRef& object,
-           std::string_view detail, std::string_view command = {});
+           std::string_view detail, const Remedy& remedy = {});
 
   const std::vector<Item>& items() const { return items_; }
   const BacklogCounts& totals() const { return totals_; }

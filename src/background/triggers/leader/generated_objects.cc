@@ -292,6 +292,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   PairCreated(state);
   if (is_repeated && !outcome.awaits_heirs) return;
   state.stale_clones = outcome.stale_clones;
+  state.exception = outcome.exception;
   const std::set<std::string> before = Withdraw(owner);
   for (const ObjectRef& object : outcome.contested) {
     contenders_[object.Key()].insert(owner);

@@ -107,7 +107,7 @@ void HeldObjects::List(Backlog& out) {
     if (hold.announce_at > uv_now(env_.loop())) continue;
     if (std::exchange(hold.announce_at, 0) != 0)
       Announce(env_.log, PolicyKey::OfRule(owner.rule).Describe(), hold);
-    out.Add(BacklogState::kHeld, key.first, hold.object.ref, DetailOf(hold), CommandFor(hold));
+    out.Add(BacklogState::kHeld, key.first, hold.object.ref, DetailOf(hold), RemedyFor(hold));
   }
 }
 

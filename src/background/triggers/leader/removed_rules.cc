@@ -25,7 +25,7 @@ void ListLeftover(const std::string& id, const RuleRecord& record, const ObjectR
   std::string detail = "its rule was removed, and no rule has taken it over";
   if (record.is_recorded)
     detail += "; it was made for a request, so if you delete it, it does not come back";
-  out.Add(BacklogState::kUnclaimed, id, object, detail, DeleteCommand(object));
+  out.Add(BacklogState::kUnclaimed, id, object, detail, KeepOrDelete(object));
 }
 
 }  // namespace
@@ -362,7 +362,7 @@ void RemovedRules::List(Backlog& out) const {
     for (const Hold& kept : LeftoversOf(id, record)) {
       if (held_.Has(id, kept.object.ref)) continue;
       if (kept.decision.action == Action::kHoldDeletion) {
-        out.Add(BacklogState::kHeld, id, kept.object.ref, DetailOf(kept), CommandFor(kept));
+        out.Add(BacklogState::kHeld, id, kept.object.ref, DetailOf(kept), RemedyFor(kept));
       } else if (kept.object.is_applied) {
         ListApplied(id, kept.object.ref, out);
       } else {
@@ -389,7 +389,7 @@ void RemovedRules::List(Backlog& out) const {
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
       }
       if (fate.decision.action == Action::kHoldDeletion && !held_.Has(item.first, one.ref))
-        out.Add(BacklogState::kHeld, item.first, one.ref, DetailOf(fate), CommandFor(fate));
+        out.Add(BacklogState::kHeld, item.first, one.ref, DetailOf(fate), RemedyFor(fate));
     }
   }
 }

@@ -50,8 +50,11 @@ void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) co
         ListApplied(rule.id, object.ref, out);
       } else {
         out.Add(BacklogState::kUnclaimed, rule.id, object.ref,
-                "it is kept, but not updated: " + std::string(Explain(*object.left_because)),
-                DeleteCommand(object.ref));
+                "it is kept, but not updated: " +
+                    (state.exception.empty()
+                         ? std::string(Explain(*object.left_because))
+                         : "the PolicyException " + state.exception + " covers its trigger"),
+                KeepOrDelete(object.ref));
       }
     }
   }
@@ -67,7 +70,7 @@ void UnattendedObjects::ListStaleClones(const TriggerRule& rule, Backlog& out) c
       out.Add(BacklogState::kUnclaimed, rule.id, clone->ref,
               "a removed rule has cloned it, so it no longer follows its source; if you hand it "
               "over, this rule overwrites it, and deletes it with its trigger or source",
-              HandOverCommand(clone->ref, rule, owner.trigger_uid));
+              {HandOverCommand(clone->ref, rule, owner.trigger_uid)});
     }
   }
 }
@@ -94,7 +97,7 @@ void UnattendedObjects::ListWithoutTrigger(const TriggerRule& rule, const Keys& 
         (!is_logged && !env_.paused && queue_.IsWorkingOn(owner.trigger_uid)))
       return;
     out.Add(BacklogState::kUnclaimed, rule.id, object, "its trigger is unknown, so it is kept",
-            DeleteCommand(object));
+            KeepOrDelete(object));
     without_trigger_.insert(object.Key());
     if (!is_logged)
       env_.log.Write(

@@ -208,6 +208,7 @@ struct RuleOutcome {
   std::vector<std::pair<Downstream, Reason>> obsolete;
   // By UID: why an object stays although the rule no longer generates it.
   std::map<std::string, Reason> left_behind;
+  std::string exception;  // "namespace/name" of a PolicyException that covers the trigger
   Subject trigger;
   std::vector<Finding> findings;
   // The objects that the rule generates or mutates. Those that agree with it have a fingerprint.

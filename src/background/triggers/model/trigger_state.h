@@ -87,6 +87,7 @@ struct TriggerState {
   std::set<std::string> passing_holds;
   // By ObjectRef::Key: the creations that got no answer, and that the watch has not shown yet.
   std::set<std::string> maybe_created;
+  std::string exception;  // "namespace/name" of the PolicyException that the last run has met
   std::map<std::string, Hold> holds;  // by ObjectRef::Key; also of targets and contested objects
   // The resourceVersion of the trigger for which this leader last drew random values.
   std::int64_t drawn_version = 0;

@@ -14,6 +14,10 @@ std::string KubectlFor(std::string_view verb, const ObjectRef& object) {
          std::string(verb) + " " + base::ShellWord(object.resource->name() + "/" + object.name);
 }
 
+std::string KeepCommand(const ObjectRef& object) {
+  return KubectlFor("label", object) + " " + std::string(kPolicyNameLabel) + "-";
+}
+
 }  // namespace
 
 std::string DetailOf(const Hold& hold) {
@@ -27,7 +31,9 @@ std::string DetailOf(const Hold& hold) {
          (hold.decision.action == Action::kHoldDeletion ? "delete it" : "update it");
 }
 
-std::string DeleteCommand(const ObjectRef& object) { return KubectlFor("delete", object); }
+Remedy KeepOrDelete(const ObjectRef& object) {
+  return {KubectlFor("delete", object), KeepCommand(object)};
+}
 
 std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
                             const std::string& trigger_uid) {
@@ -37,10 +43,10 @@ std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
   return out;
 }
 
-std::string CommandFor(const Hold& hold) {
-  if (hold.decision.action == Action::kHoldDeletion) return DeleteCommand(hold.object.ref);
-  return KubectlFor("annotate", hold.object.ref) + " " + std::string(kOverwriteAnnotation) +
-         "=true" + (hold.is_watched ? "" : " && portcullis triggers retry");
+Remedy RemedyFor(const Hold& hold) {
+  if (hold.decision.action == Action::kHoldDeletion) return KeepOrDelete(hold.object.ref);
+  return {KubectlFor("annotate", hold.object.ref) + " " + std::string(kOverwriteAnnotation) +
+          "=true" + (hold.is_watched ? "" : " && portcullis triggers retry")};
 }
 
 void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out) {
@@ -49,7 +55,7 @@ void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out)
           "it is kept as it is, because somebody else has applied or edited it while no rule "
           "generated it; to make it yours, remove its label " +
               label,
-          KubectlFor("label", object) + " " + label + "-");
+          {KeepCommand(object)});
 }
 
 void ListFailureOfRule(const std::string& rule, const std::string& problem, Backlog& out) {
@@ -60,11 +66,13 @@ void ListFailureOfRule(const std::string& rule, const std::string& problem, Back
 }
 
 void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold) {
+  const Remedy remedy = RemedyFor(hold);
   log.Write(telemetry::Level::kWarning, "an object is held",
             {{"object", hold.object.ref.Describe()},
              {"policy", policy},
              {"reason", DetailOf(hold)},
-             {"command", CommandFor(hold)}});
+             {"keepCommand", remedy.keep_command},
+             {"command", remedy.command}});
 }
 
 }  // namespace portcullis::background

@@ -13,9 +13,9 @@ namespace portcullis::background {
 
 // "its source is missing; Kyverno would not delete it".
 std::string DetailOf(const Hold& hold);
-// The command that deletes the object, or lets the controllers update it.
-std::string CommandFor(const Hold& hold);
-std::string DeleteCommand(const ObjectRef& object);
+// How to keep or delete the object, or to let the controllers update it.
+Remedy RemedyFor(const Hold& hold);
+Remedy KeepOrDelete(const ObjectRef& object);
 // The command that makes an object of another rule one of this rule and trigger.
 std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
                             const std::string& trigger_uid);

@@ -239,6 +239,7 @@ base::Result<void> RuleEvaluation::EvaluateRequest() {
     if (!rule_.Owns(row.rule)) continue;
     if (is_reported) out_.findings.push_back(Finding::Of(*rule_.policy, row, evaluator_.secrets()));
     is_excepted_ = is_excepted_ || !row.exceptions.empty();
+    if (!row.exceptions.empty()) out_.exception = row.exceptions.front();
     out_.matched = out_.matched || row.outcome != Outcome::kSkip;
     if (row.outcome == Outcome::kError || row.outcome == Outcome::kFail || row.ignored_error)
       NoteFailure({base::ErrorCode::kInvalid, Masked(std::string(row.message))});
