@@ -254,7 +254,12 @@ std::vector<ReportedResource> ReportedResources(const doc::Value& policy) {
       !IsEnabled(EvaluationOf(policy), "background") || !EvaluatesKubernetesObjects(policy)) {
     return {};
   }
-  return ResourcesOfRules(doc::MapAt(SpecOf(policy), "matchConstraints"));
+  std::vector<ReportedResource> out =
+      ResourcesOfRules(doc::MapAt(SpecOf(policy), "matchConstraints"));
+  // No scan reads a subresource, and `get` on pods/exec would allow running commands.
+  std::erase_if(
+      out, [](const ReportedResource& one) { return one.resource.find('/') != std::string::npos; });
+  return out;
 }
 
 std::vector<ReportedResource> ResourcesOfRules(const Value& constraints) {
