@@ -393,6 +393,13 @@ bool CheckContext(const CheckedRule& rule, FieldErrors& errors) {
       problem = "globalReference is not allowed in namespaced policies";
     if (problem.empty()) problem = ContextEntries::ProblemOf(entry);
   });
+  // Such a default is never used. Kyverno refuses it here, but not in the context of a loop.
+  for (const Value& entry : doc::Items(rule.rule(), "context")) {
+    const Value variable = doc::MapAt(entry, "variable");
+    if (problem.empty() && doc::Member(variable, "default") != nullptr &&
+        variable.StringAt("jmesPath").empty())
+      problem = "a variable must define a default value only when a jmesPath expression is defined";
+  }
   if (problem.empty() && rule.decoded().validate.cel &&
       !doc::Items(rule.rule(), "context").empty()) {
     problem = "context variables are not supported for CEL expressions in validate rules";

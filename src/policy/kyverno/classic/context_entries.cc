@@ -418,9 +418,6 @@ std::string VariableProblem(const Value& variable) {
   if (doc::Member(variable, "value") == nullptr && !has_query) {
     return "a variable must define a value or a jmesPath expression";
   }
-  if (doc::Member(variable, "default") != nullptr && !has_query) {
-    return "a variable must define a default value only when a jmesPath expression is defined";
-  }
   return QueryProblem(variable);
 }
 
