@@ -191,7 +191,9 @@ void FindTemplates(const Value& config_map, const std::vector<std::string>& read
 
 void FindBlindPatches(const Value& policy, Findings& findings) {
   for (const analysis::Rule& rule : analysis::RulesOf(policy)) {
-    if (analysis::RepetitionOf(rule) == analysis::Repetition::kAlways)
+    // Only one engine at a time runs the rules that have targets.
+    if (rule.type != analysis::Type::kMutateExisting &&
+        analysis::RepetitionOf(rule) == analysis::Repetition::kAlways)
       findings.Attention(
           "not-idempotent", SubjectOf(policy),
           "it changes a list, and no condition reads that list. " + std::string(kRepeatedChange));
