@@ -19,8 +19,9 @@ bool TriggerQueue::Search(const std::shared_ptr<const ActiveRule>& rule, Trigger
   for (const auto& [path, resource] : rule->resources) {
     parts_.triggers.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
       if (!tenant.empty() && tenant != ref.ns) return;
-      const bool is_older = StandingCauses(trigger, *rule->rule, rule->since) == 0 &&
-                            parts_.states.Of({rule->id, trigger.uid}).objects.empty();
+      const bool is_older =
+          (StandingCauses(trigger, *rule->rule, rule->since) & (kOnceCreated | kExisting)) == 0 &&
+          parts_.states.Of({rule->id, trigger.uid}).objects.empty();
       if ((includes_older && is_older) || Has(trigger.uid, rule->id))
         search.unqueued.push_back(trigger.uid);
     });

@@ -31,6 +31,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.applied = parts_.store.AppliedObjects();
   if (!active.rule->policy->info->ns.empty()) task.barred_rules = parts_.reserved_rules;
   if (!active.rule->synchronizes) return task;
+  if (item.is_searched) task.causes |= kInherits;
   task.offered = parts_.offered;
   task.rule_written = active.WrittenAt();
   task.state = parts_.states.Of(owner);

@@ -38,7 +38,7 @@ enum Cause : unsigned {
   kOnceCreated = 64,
   kOnceUpdated = 128,
   kTriggerChanged = 256,  // a watch shows it, and the rule needs the request
-  // For any generate rule: another rule has objects of this trigger, and no longer generates them.
+  // For any generate rule: the trigger may get an object that another rule or trigger gives up.
   kInherits = 512,
   kIntroduced = 1024,           // a synchronized rule sees the trigger for the first time
   kDeletedUnderKyverno = 2048,  // an UpdateRequest says so

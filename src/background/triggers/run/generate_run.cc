@@ -171,6 +171,9 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
   Situation situation = Described();
   situation.result = Result::kGenerates;
   PC_ASSIGN(situation.owner, Names().Of(ref, live, produced.object));
+  // A request that the rule does not match takes nothing from another trigger.
+  if (only_adopts_ && situation.owner == Ownership::kOtherTrigger)
+    situation.event = Situation::Event::kNone;
   const bool is_own = situation.owner == Ownership::kOwn;
   if (only_adopts_ && situation.owner == Ownership::kForeign && !source.is_null())
     out_.stale_clones.emplace(MetadataField(live, "uid"), OwnerOf(live));

@@ -200,7 +200,8 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
   };
   PC_TRY(evaluate(as_created, as_updated));
   // A request that is not known to have happened creates nothing, but it explains what exists.
-  if (!out_.matched && (has_downstreams || (!as_created && !as_updated))) {
+  const bool may_inherit = !as_created && (Has(kInherits) || !task_.state.contested.empty());
+  if (!out_.matched && (has_downstreams || may_inherit || (!as_created && !as_updated))) {
     only_adopts_ = true;
     PC_TRY(evaluate(!as_created, !as_updated));
   }
