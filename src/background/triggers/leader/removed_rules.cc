@@ -239,10 +239,16 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
   std::map<std::string, Remnant> out;
   const RuleRecord& record = records_.at(id);
   std::vector<std::pair<const TriggerRule*, ResourcePtr>> successors;
-  if (record.is_recorded && record.deletes) successors = SuccessorsOf(id);
+  if (record.deletes) successors = SuccessorsOf(id);
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
     const auto may_want_it = [&](const auto& successor) {
-      return successor.first->CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
+      // A merge can also put the object into a rule that needs a request which nobody has recorded.
+      const bool cannot_tell =
+          record.is_recorded ||
+          (DependsOnRequest(*successor.first) && !GrantsAccess(one) &&
+           states_.Of({successor.first->id, owner.trigger_uid}).request.empty());
+      return cannot_tell &&
+             successor.first->CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
              generated_.MayHaveTriggerOf(one.ref, *successor.second);
     };
     Remnant& remnant = out[one.uid] = Remnant::Of(one, states_.Of(owner), record);

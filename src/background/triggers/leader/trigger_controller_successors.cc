@@ -128,10 +128,18 @@ std::string TriggerController::ObstacleToDeletion(const Owner& owner, const Down
   if (own == rules_.end() || !IsOnOffer(states_.Of(owner), object)) return {};
   for (const auto& [id, state] : rules_) {
     if (IsUndecided(*state, owner.rule, object, is_overdue)) return WaitsFor(id);
-    // A newer rule that keeps failing for the trigger may want the object once it is repaired.
-    if (!GrantsAccess(object) && state->offers.contains(object.uid) &&
-        state->since > own->second->since && queue_->Has(owner.trigger_uid, id))
-      return WaitsFor(id);
+    if (GrantsAccess(object) || !state->offers.contains(object.uid) ||
+        state->since <= own->second->since)
+      continue;
+    // A newer rule cannot tell whether it wants the object while it fails or lacks its request.
+    const auto has_its_trigger = [&](const auto& item) {
+      return generated_.MayHaveTriggerOf(object.ref, *item.second);
+    };
+    const bool lacks_request = DependsOnRequest(*state->rule) &&
+                               states_.Of(owner).request.empty() &&
+                               states_.Of({id, owner.trigger_uid}).request.empty() &&
+                               std::ranges::any_of(state->resources, has_its_trigger);
+    if (lacks_request || queue_->Has(owner.trigger_uid, id)) return WaitsFor(id);
   }
   return {};
 }
