@@ -13,13 +13,6 @@ namespace {
 
 constexpr std::uint64_t kSlowRemovalRetry = 60'000;
 
-// The same rule under the name of another policy, or null.
-const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const RuleRecord& record) {
-  const auto twin = std::ranges::find_if(
-      catalog.rules(), [&](const TriggerRule& rule) { return IsTwin(rule, id, record); });
-  return twin == catalog.rules().end() ? nullptr : &*twin;
-}
-
 void ListLeftover(const std::string& id, const RuleRecord& record, const ObjectRef& object,
                   Backlog& out) {
   std::string detail = "its rule was removed, and no rule has taken it over";
@@ -154,9 +147,14 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
     removal.is_busy = !is_overdue;
     return done({true});
   }
-  // It could not take over what it cannot evaluate again, such as the downstreams of DELETE
+  // A binding whose trigger was deleted during a renaming must still go.
+  const auto is_rbac = [](const auto& item) { return IsRbac(*item.second.ref.resource); };
+  const bool may_revoke = twin != nullptr && twin->synchronizes && !twin->MatchesEvents() &&
+                          twin->with_trigger == Deletes::kAlways &&
+                          std::ranges::any_of(RemnantsOf(id), is_rbac);
+  // The twin could not take over what it cannot evaluate again, such as the downstreams of DELETE
   // requests.
-  if (twin != nullptr && record.deletes) {
+  if (twin != nullptr && record.deletes && !may_revoke) {
     record.deletes = false;
     record.lists_objects = !twin->MatchesEvents();  // those are meant to outlive their triggers
   }

@@ -16,10 +16,13 @@ namespace portcullis::background {
 namespace {
 
 // For an object of a loaded rule. One whose trigger has an exception has no grace period.
-bool IsOnOffer(const TriggerState& state, const Downstream& object) {
+bool IsGivenUp(const TriggerState& state, const Downstream& object) {
   return object.grace && object.grace->reason == Reason::kNoLongerGenerated && !object.is_applied &&
-         !state.marks.applied.contains(object.uid) &&
-         !state.marks.held_updates.contains(object.uid);
+         !state.marks.applied.contains(object.uid);
+}
+
+bool IsOnOffer(const TriggerState& state, const Downstream& object) {
+  return IsGivenUp(state, object) && !state.marks.held_updates.contains(object.uid);
 }
 
 // Whether `rule` is offered the objects that the rule `id` gives up.
@@ -73,7 +76,8 @@ void TriggerController::OfferObjects() {
     for (const Downstream& object : state.objects) {
       const bool is_on_offer = IsOnOffer(state, object);
       if (is_on_offer) (*offered)[owner.rule].insert(object.uid);
-      if (is_on_offer || removed_.confirmed()->contains(owner.rule))
+      // An object that the watch does not show under a removed rule may belong to another by now.
+      if (is_on_offer || (!object.minutes_expected && removed_.confirmed()->contains(owner.rule)))
         given_up[owner.rule].emplace_back(owner.trigger_uid, &object);
     }
   }
@@ -125,12 +129,17 @@ bool TriggerController::IsUndecided(const RuleState& state, const std::string& i
 std::string TriggerController::ObstacleToDeletion(const Owner& owner, const Downstream& object,
                                                   bool is_overdue) const {
   const auto own = rules_.find(owner.rule);
-  if (own == rules_.end() || !IsOnOffer(states_.Of(owner), object)) return {};
+  if (own == rules_.end() || !IsGivenUp(states_.Of(owner), object)) return {};
+  const bool is_held = !IsOnOffer(states_.Of(owner), object);
   for (const auto& [id, state] : rules_) {
-    if (IsUndecided(*state, owner.rule, object, is_overdue)) return WaitsFor(id);
-    if (GrantsAccess(object) || !state->offers.contains(object.uid) ||
-        state->since <= own->second->since)
+    if (!is_held && IsUndecided(*state, owner.rule, object, is_overdue)) return WaitsFor(id);
+    if (GrantsAccess(object) || state->since <= own->second->since ||
+        !CanGenerateKindOf(*state->rule, object) || !MaySucceed(*state->rule, owner.rule))
       continue;
+    if (is_held)
+      return "its update is held, so " + PolicyKey::OfRule(id).Describe() +
+             " cannot take it over; it stays until you give it the labels of another rule or "
+             "delete it";
     // A newer rule cannot tell whether it wants the object while it fails or lacks its request.
     const auto has_its_trigger = [&](const auto& item) {
       return generated_.MayHaveTriggerOf(object.ref, *item.second);

@@ -77,7 +77,11 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   const std::vector<Predecessor> predecessors = PredecessorsOf(task, uid);
   if (task.state.request.empty() && task.Has(kInherits))
     InheritRequest(predecessors, item.predecessor, task);
-  BarOtherRequests(predecessors, task);
+  // A request that the rule has recorded itself is no guess, whatever its predecessors have.
+  const bool has_own_request =
+      !task.is_request_inherited && known != nullptr &&
+      Moment{known->written.by_anyone, known->created.version} > active.since;
+  if (!has_own_request) BarOtherRequests(predecessors, task);
   return task;
 }
 

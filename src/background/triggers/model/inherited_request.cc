@@ -16,6 +16,12 @@ bool IsTwin(const TriggerRule& rule, const std::string& id, const RuleRecord& re
   return rule.policy->info->kind == removed.kind && rule.policy->info->ns == removed.ns;
 }
 
+const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const RuleRecord& record) {
+  const auto twin = std::ranges::find_if(
+      catalog.rules(), [&](const TriggerRule& rule) { return IsTwin(rule, id, record); });
+  return twin == catalog.rules().end() ? nullptr : &*twin;
+}
+
 bool RequestsAgree(const TriggerRule& rule, const std::string& a, const std::string& b) {
   base::Arena arena;
   const base::Result<doc::Value> first = json::Parse(a, arena);

@@ -14,6 +14,8 @@ namespace portcullis::background {
 // Whether `rule` is the removed rule `id` under the name of another policy. If it has random
 // values, settings such as `synchronize` may differ, because `record` may lack their last edit.
 bool IsTwin(const TriggerRule& rule, const std::string& id, const RuleRecord& record);
+// The first such rule of the catalog, or null.
+const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const RuleRecord& record);
 
 // Whether two requests, as JSON, have the same user and old object, as far as the rule reads those.
 bool RequestsAgree(const TriggerRule& rule, const std::string& a, const std::string& b);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "background/policy_key.h"
+#include "background/triggers/model/inherited_request.h"
 #include "background/triggers/model/kyverno_prediction.h"
 #include "background/triggers/run/downstream_calls.h"
 #include "background/triggers/run/object_advice.h"
@@ -81,6 +82,14 @@ Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Re
                                           : Situation::History::kGraceOver;
   out.is_unknown_to_kyverno = remnant.is_unknown_to_kyverno;
   return out;
+}
+
+// Whether it is an RBAC object, and the API server says that its trigger is gone.
+base::Result<bool> IsRevoked(ClusterClient& client, const ObjectRef& ref, const Value& object) {
+  if (!IsRbac(*ref.resource)) return false;
+  PC_ASSIGN(const std::optional<ObjectRef> trigger,
+            LocateTrigger(client, {ref, {}}, std::string(GenerateLabel(object, "trigger-uid"))));
+  return trigger && trigger->name.empty();
 }
 
 // Adds what only the object and its trigger can tell, and deletes it if that is the decision.
@@ -190,6 +199,7 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
   const std::string selector = std::string(kPolicyNameLabel) + "=" + ref.name;
   const ListOptions options{.ns = ref.ns, .label_selector = selector, .metadata_only = true};
   const bool is_unnoticed = KyvernoPrediction(view).LosesAtRemoval(policy);
+  const bool is_renamed = had_grace_period && TwinOf(*view.catalog, id, record) != nullptr;
   std::optional<base::Error> failure;
   for (const ResourcePtr& watched : generated) {
     const ResourcePtr resource = client.resources()->Served(*watched);
@@ -200,6 +210,12 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
     }
     const base::Result<void> listed = client.List(*resource, options, [&](const Value& object) {
       if (Owner::Of(object, *view.catalog).rule != id) return true;
+      if (is_renamed) {
+        const base::Result<bool> is_revoked =
+            IsRevoked(client, ObjectRef::Of(resource, object), object);
+        if (!is_revoked.ok()) failure = is_revoked.error();
+        if (!is_revoked.value_or(false)) return true;
+      }
       const auto seen = known.find(std::string(MetadataField(object, "uid")));
       Remnant remnant = seen == known.end() ? Remnant() : seen->second;
       remnant.is_clone = !GenerateLabel(object, "source-uid").empty();
