@@ -37,8 +37,9 @@ bool IsReadIn(const Rule& rule, std::string_view path,
 bool GeneratesRequester(const Rule& rule) {
   constexpr std::string_view kRequester[] = {"request/userInfo", "serviceAccountName",
                                              "serviceAccountNamespace"};
-  return std::ranges::any_of(
-      kRequester, [&](std::string_view path) { return IsReadIn(rule, path, {"generate"}); });
+  return std::ranges::any_of(kRequester, [&](std::string_view path) {
+    return IsReadIn(rule, path, {"generate", "variables", "context"});
+  });
 }
 
 }  // namespace portcullis::analysis
