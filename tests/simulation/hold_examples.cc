@@ -338,7 +338,8 @@ void CheckUpgradeFrom(const std::string& release) {
 }
 
 void AnUpgradeChangesNoObjectAndEndsNoHold() {
-  for (const char* release : {"44ec7724", "51595222", "8c449c8c"}) CheckUpgradeFrom(release);
+  for (const char* release : {"44ec7724", "51595222", "8c449c8c", "dab00a1f"})
+    CheckUpgradeFrom(release);
 }
 
 int RunExamples() {
