@@ -372,7 +372,7 @@ void ExpectTheAppliedBudgetToStay(Example& e) {
   Expect(std::ranges::count(
              e.cluster().Listed(),
              "kubectl -n shop label configmaps/budget-web-0 generate.kyverno.io/policy-name-",
-             &background::Backlog::Item::command) == 1);
+             [](const auto& item) { return item.remedy.command; }) == 1);
   e.Do(kDeleteObject, 0, "budget");
   Expect(e.ValueOf("budget", 0) == "budget");
 }

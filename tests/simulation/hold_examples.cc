@@ -288,6 +288,13 @@ void WhatALeaderSawInAPauseDeletesAfterIt(Example& e) {
   Expect(e.ValueOf("budget", 1) == "gone");
 }
 
+void ARecordedUpdateDoesNotWaitForItsOwnTriggerAsHeir(Example& e) {
+  e.Begin({.data = Form::kClassic});
+  e.Do(kEditPolicy);  // the objects are now older than their rule
+  e.Do(kToggleSelection, 0);
+  Expect(e.ValueOf("data", 0) == "gone");
+}
+
 // The objects and the journal that this release wrote in a real cluster.
 doc::Value Recording(const std::string& release, base::Arena& arena) {
   const std::string path = "tests/data/compatibility/holds-" + release + ".json";
@@ -359,6 +366,7 @@ int RunExamples() {
                          AWriteInAnOutageDoesNotRepeatACreation,
                          WhatARenamedPolicyCannotTakeOverIsListed,
                          ASettingOfTheRuleDrawsNoPassword,
+                         ARecordedUpdateDoesNotWaitForItsOwnTriggerAsHeir,
                          WhatARuleCannotRestoreStaysListed,
                          AnUpdateThatIsRecordedWithoutALeaderDeletes,
                          ARenamingThatChangesASettingDeletesNoPassword,

@@ -240,10 +240,10 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
   if (record.deletes) successors = SuccessorsOf(id);
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
     const auto may_want_it = [&](const auto& successor) {
-      // A merge can also put the object into a rule that needs a request which nobody has recorded.
+      // A merge can also put the object into a CEL policy whose other objects need a request.
       const bool cannot_tell =
           record.is_recorded ||
-          (DependsOnRequest(*successor.first) && !GrantsAccess(one) &&
+          (successor.first->is_cel() && DependsOnRequest(*successor.first) && !GrantsAccess(one) &&
            states_.Of({successor.first->id, owner.trigger_uid}).request.empty());
       return cannot_tell &&
              successor.first->CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&

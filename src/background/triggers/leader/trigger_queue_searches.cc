@@ -34,7 +34,6 @@ bool TriggerQueue::Search(const std::shared_ptr<const ActiveRule>& rule, Trigger
 
 void TriggerQueue::AwaitHeirs(const RuleTask& task, Item& item) {
   item.awaits_heirs = true;
-  item.is_searched = false;  // it has been evaluated, and must not wait for itself
   const ActiveRule& rule = *item.rule;
   const auto is_covered = [&](const Downstream& object) {
     return !object.may_have_unknown_heir || rule.searched_objects.contains(object.uid);
@@ -56,12 +55,18 @@ const TriggerQueue::Item* TriggerQueue::SearchedItem(const ActiveRule& rule,
   const auto found = work_.find(uid);
   if (found == work_.end()) return nullptr;
   const Work& work = found->second;
+  const Item* searched = nullptr;
+  // A job runs only the rule's first item, so a recorded request that is retried blocks the rest.
+  const Item* blocking = nullptr;
   for (const std::vector<Item>* items : {&work.waiting, &work.running, &work.failed}) {
     for (const Item& item : *items) {
-      if (item.rule.get() == &rule && item.is_searched) return &item;
+      if (item.rule.get() != &rule) continue;
+      if (item.awaits_heirs) return nullptr;  // it has been evaluated, and must not wait for itself
+      if (item.is_searched) searched = &item;
+      if (items != &work.failed && !item.request.empty() && item.failures.since) blocking = &item;
     }
   }
-  return nullptr;
+  return searched != nullptr && blocking != nullptr ? blocking : searched;
 }
 
 void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search) {
