@@ -26,7 +26,7 @@ jobs:
           - {name: the chain and recorded requests, cache: cluster, command: ./dev test other/ctest && tests/chain/run build/release/bin/chain_simulator 2000 && tests/chain/run build/release/bin/chain_simulator library}
           - {name: long failures of neighbours, cache: cluster, command: "./dev e2e neighbours:--seconds=90"}
           - {name: a tenth of the largest cluster, cache: cluster, command: ./dev build && export PORTCULLIS_KUBERNETES=1.34 && bench/large_cluster.py --check rbac tenants cel_tenants lookups && bench/large_cluster.py --check --mock clones together pause}
-          - {name: fixed seeds of the controllers' simulation, cache: cluster, command: ./dev test other/ctest && build/release/bin/controller_simulator 2500 3000001 && build/release/bin/controller_simulator --teams 2500 3010001}
+          - {name: fixed seeds of the controllers' simulation, cache: cluster, command: ./dev test other/ctest && build/release/bin/controller_simulator 2500 3000001 && build/release/bin/controller_simulator --teams 2500 3010001 && build/release/bin/controller_simulator --changes 2000 3020001}
           - {name: a migration from Kyverno 1.20, cache: cluster, command: "./dev e2e migration:--from-1.20"}
           - {name: a real node, cache: cluster, command: ./dev e2e node && ./dev e2e installers:--from-release}
           - {name: Kubernetes 1.30, cache: cluster, command: PORTCULLIS_KUBERNETES=1.30 ./dev e2e}

@@ -36,12 +36,20 @@ class ChangeJudge {
       if (Allow("held: Kyverno is predicted",
                 settings_.kyverno_compat && is_listed(BacklogState::kHeld)))
         continue;
+      const auto stays_held = [&, name = NameInList(object)](const auto& item) {
+        return item.object == name && item.detail.find("its update is held") != std::string::npos;
+      };
+      if (Allow("left: a held object does not move in a split",
+                settings_.kyverno_compat && std::ranges::any_of(listing, stays_held)))
+        continue;
+      if (Allow("left: it was merged into a rule that has no request for its trigger",
+                RuleOf(object) == "password" && is_listed(BacklogState::kUnclaimed) &&
+                    !apps_.at(TriggerUidOf(object)).has_owner))
+        continue;
       if (apps_.at(TriggerUidOf(object)).deleted == 0) {
         CheckFollows(key, object);
       } else if (!is_listed(BacklogState::kUnclaimed) || !MayOutliveTrigger(object)) {
-        // Rules that name operations keep their objects.
-        if (IsShared(object) || RuleOf(object) == "claim")
-          verdict.Break(14, key + " outlives its trigger");
+        verdict.Break(14, key + " outlives its trigger");
       }
     }
   }
@@ -52,6 +60,7 @@ class ChangeJudge {
   struct App {
     std::string ns;
     std::vector<std::string> writers;  // the first has created it
+    bool has_owner = false;            // a rule has run for the request that created it
     std::uint64_t created = 0;
     std::uint64_t deleted = 0;
   };
@@ -79,8 +88,9 @@ class ChangeJudge {
   void See(const Write& write) {
     if (write.resource->plural.ends_with("policies") && write.subresource.empty()) {
       const std::string name(MetadataField(write.object(), "name"));
-      write.after.is_null() ? void(deleted_policies_.insert(name))
-                            : void(deleted_policies_.erase(name));
+      deleted_policies_.erase(name);
+      if (write.after.is_null()) deleted_policies_.insert(name);
+      if (write.request.method == "PATCH") edits_[name] = write.time;
     }
     if (write.resource->plural == "deployments") return SeeApp(write);
     if (!IsByControllers(write) || PolicyOf(write.object()).empty()) return;
@@ -90,12 +100,27 @@ class ChangeJudge {
     if (PolicyOf(write.before) != PolicyOf(write.after) ||
         TriggerUidOf(write.before) != TriggerUidOf(write.after))
       object.labelled = write.time;
+    App& app = apps_.at(TriggerUidOf(write.after));
+    app.has_owner = app.has_owner || RuleOf(write.after) == "owner";
     CheckUser(write);
     if (write.before.is_null()) return;
     if (PolicyOf(write.after) == kRivalPolicy && PolicyOf(write.before) != kRivalPolicy)
       verdict.Break(12, write.Key() + " passes to a tenant's policy");
-    if (RuleOf(write.after) == "password" && ChangesData(write))
+    if (RuleOf(write.after) == "password" && ChangesData(write) && !MayDrawAgain(write, app))
       verdict.Break(3, write.Key() + " has got a new password");
+  }
+
+  bool MayDrawAgain(const Write& write, const App& app) {
+    const ChangeActor::Period change = actor_.LastChangeOf("password");
+    const std::uint64_t created = objects_.at(UidOf(write.after)).created;
+    const auto edit = edits_.find(PolicyOf(write.after));
+    return Allow("new password: both the old and the new rule have run for the creation",
+                 app.created >= change.from && app.created <= change.to) ||
+           verdict.Excuse("a creation runs again", write.time < created + 2 * kGracePeriod &&
+                                                       excuses_.MayMiss(created, created)) ||
+           verdict.Excuse("a replica starts after an edit that no leader has stored",
+                          edit != edits_.end() && excuses_.MayMiss(edit->second, edit->second) &&
+                              excuses_.HasNewLeaderSince(edit->second));
   }
 
   void SeeApp(const Write& write) {
@@ -146,9 +171,11 @@ class ChangeJudge {
   }
 
   bool MayOutliveTrigger(const Value& object) {
+    // The classic rules of the other parts name operations, and so keep their objects.
     if (!IsShared(object) && RuleOf(object) != "claim") return true;
-    return Allow("unclaimed: its trigger went before a new policy could take it over",
-                 deleted_policies_.contains(PolicyOf(object))) ||
+    return Allow("unclaimed: Kyverno is predicted", settings_.kyverno_compat) ||
+           Allow("unclaimed: its trigger went before a new policy could take it over",
+                 RuleOf(object) != "access" && deleted_policies_.contains(PolicyOf(object))) ||
            verdict.Excuse(
                "the next leader does not know an object",
                excuses_.MayBeUnrecorded(objects_.at(UidOf(object)).labelled, cluster_.now()));
@@ -162,6 +189,7 @@ class ChangeJudge {
   std::map<std::string, App> apps_;           // by UID
   std::map<std::string, Generated> objects_;  // by UID
   std::set<std::string> deleted_policies_;
+  std::map<std::string, std::uint64_t> edits_;  // when each policy was last edited
 };
 
 }  // namespace
