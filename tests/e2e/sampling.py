@@ -44,6 +44,8 @@ ROTATING = {
     "test_a_version_that_is_no_longer_served",
     # Which objects start a rule, and its retries
     "test_targets_with_kind_patterns",
+    "test_an_exception_of_a_cel_policy",
+    "test_the_timer_skips_a_target_expression",
     "test_subresource_triggers",
     "test_a_request_waits_for_its_resource",
     "test_failed_triggers_are_kept",

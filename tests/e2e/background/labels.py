@@ -104,7 +104,7 @@ def making(name, ns, *kinds):
         }
         for version, _, kind in (one.rpartition("/") for one in kinds)
     ]
-    return rule_policy(name, ns, {"names": ["never"]}, generate={"foreach": loops})
+    return rule_policy(name, ns, {"names": ["never"]}, generate={"foreach": loops, "synchronize": True})
 
 
 def guards(site):
