@@ -238,7 +238,7 @@ void ObjectChecks::TellCoverage(const ReportComparison& comparison) {
     return;
   findings_.Attention(
       "little-compared", "Reports",
-      "the comparison covers only " + coverage_.Describe() +
+      "the comparison covers " + coverage_.Describe() +
           ", so it can miss other verdicts. Plan again after Kyverno's next background scan. If "
           "its policies or settings allow none, observe for longer before the cut-over");
 }
