@@ -53,14 +53,28 @@ void AddUntriedExemptions(const Side& side, const Side& other, std::set<std::str
   }
 }
 
-// A template may read any field, and may have changed although its policy has not.
-void AddTemplateGaps(const Side& side, std::set<std::string>& gaps) {
+// What a policy reads that the search does not vary; empty if there is nothing.
+std::string UntriedReads(const Value& document, const Side& other) {
+  const std::string title = std::string(document.StringAt("kind")) + " " +
+                            std::string(analysis::FieldOf(document, "metadata").StringAt("name"));
+  // A template may have changed although its policy has not.
+  if (!model::TemplateEntryNames(document).empty())
+    return "what the templates of " + title + " read";
+  const auto is_same = [&](const Value& one) { return doc::DataEqual(one, document); };
+  const auto reads_status = [](const analysis::Rule& rule) {
+    return rule.reads.contains("object/status") || rule.reads.contains("target/status");
+  };
+  if (std::ranges::any_of(other.documents, is_same) ||
+      std::ranges::none_of(analysis::RulesOf(document), reads_status))
+    return {};
+  return "the status that " + title + " reads";
+}
+
+void AddUntriedReads(const Side& side, const Side& other, std::set<std::string>& gaps) {
   for (const Value& document : side.documents) {
-    if (model::TemplateEntryNames(document).empty()) continue;
-    gaps.insert("the search does not aim at what the templates of " +
-                std::string(document.StringAt("kind")) + " " +
-                std::string(analysis::FieldOf(document, "metadata").StringAt("name")) +
-                " read; compare your manifests with -r");
+    if (const std::string what = UntriedReads(document, other); !what.empty())
+      gaps.insert("the search does not aim at " + what +
+                  "; compare your objects with -r or --cluster");
   }
 }
 
@@ -80,8 +94,8 @@ class Search {
     targets_ = TargetsOf(before, after, reads_.root(), options, arena);
     AddUntriedExemptions(before, after, targets_.gaps);
     AddUntriedExemptions(after, before, targets_.gaps);
-    AddTemplateGaps(before, targets_.gaps);
-    AddTemplateGaps(after, targets_.gaps);
+    AddUntriedReads(before, after, targets_.gaps);
+    AddUntriedReads(after, before, targets_.gaps);
     cluster_.emplace(reads_, random_, arena);
     for (const schema::Kind& kind : targets_.kinds)
       pools_.push_back({Generator(kind, reads_.root(), random_, arena), {}, 0});
