@@ -2,7 +2,7 @@
 #define PORTCULLIS_EDITOR_TEST_FIELDS_H_
 
 // The fields of Test, Values and UserInfo files. src/testfile decodes them without a table, and
-// tests/cli/schema_test keeps the two in step.
+// tests/cli/editor_schemas_test.py keeps the two in step.
 
 #include <span>
 

@@ -1,4 +1,4 @@
-"""Fixtures for command-line tests: a temporary repository, object builders and a unittest runner.
+"""Fixtures for command-line tests: a temporary repository and object builders.
 
 PORTCULLIS names the binary. PORTCULLIS_SEED and PORTCULLIS_ROUNDS control the property tests.
 """
@@ -20,7 +20,6 @@ from checks import skip as skip
 from tally import BINARY, use_installed_programs
 from tally import ROOT as ROOT
 from unit import Case
-from unit import main as main
 
 use_installed_programs()
 SEED = int(os.environ.get("PORTCULLIS_SEED", "1"))

@@ -1,4 +1,4 @@
-# Valid policies with an expression in every field that takes one. tests/cli/broken_expressions_test breaks each in turn.
+# Valid policies with an expression in every field that takes one. tests/cli/broken_expressions_test.py breaks each in turn.
 apiVersion: kyverno.io/v1
 kind: ClusterPolicy
 metadata: {name: classic}

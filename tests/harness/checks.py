@@ -9,6 +9,7 @@ import closing
 
 LONGEST_DETAIL = 4000  # characters
 counts = {"passed": 0, "failed": 0, "skipped": 0}
+skip_reasons = []
 
 
 def check(what, good, detail=""):
@@ -29,6 +30,7 @@ def check_equal(what, actual, expected):
 def skip(reason):
     """Counts a part that this machine cannot run."""
     counts["skipped"] += 1
+    skip_reasons.append(reason)
     print(f"---- {reason}", flush=True)
 
 

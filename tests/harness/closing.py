@@ -19,8 +19,12 @@ def leave():
         os._exit(statuses[-1])
 
 
-def finish(passed, failed, skipped=0):
-    """A program that has neither run nor skipped anything fails."""
+def announce(passed, failed, skipped=0, status=0):
+    """Prints the line, and returns the exit status. A program that has neither run nor skipped anything fails."""
     print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
-    statuses.append(int(failed > 0 or passed + skipped == 0))
-    sys.exit(statuses[-1])
+    statuses.append(status or int(failed > 0 or passed + skipped == 0))
+    return statuses[-1]
+
+
+def finish(passed, failed, skipped=0):
+    sys.exit(announce(passed, failed, skipped))

@@ -1,12 +1,9 @@
-"""Support for test scripts that use unittest."""
+"""The base class of tests that run programs in a directory of their own."""
 
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
-
-import checks
 
 
 class Case(unittest.TestCase):
@@ -44,22 +41,3 @@ class Case(unittest.TestCase):
             "-qm",
             "test",
         )
-
-
-class Counter(unittest.TextTestResult):
-    """A test passes only if it ran to its end, and none of its subtests failed or was skipped."""
-
-    def addSuccess(self, test):
-        super().addSuccess(test)
-        checks.counts["passed"] += 1
-
-
-def main():
-    result = unittest.main(
-        exit=False, testRunner=unittest.TextTestRunner(stream=sys.stdout, verbosity=0, resultclass=Counter)
-    ).result
-    failed = [test for test, _ in result.failures + result.errors] + result.unexpectedSuccesses
-    checks.counts["failed"] += len({getattr(test, "test_case", test).id() for test in failed})
-    for _, reason in result.skipped:
-        checks.skip(reason)
-    checks.finish()

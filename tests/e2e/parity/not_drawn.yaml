@@ -1,5 +1,5 @@
 # The inputs that the generator does not draw, each with the test that covers it, or the reason why it cannot change an answer.
-# coverage.py explains the names, and tests/cli/differential_coverage_test keeps the list complete.
+# coverage.py explains the names, and tests/cli/differential_coverage_test.py keeps the list complete.
 # A `data` directory covers the fields that its policies set. `row` names a difference, and `untested` admits a gap.
 - data: tests/data/images
 - data: tests/data/kyverno-chainsaw
@@ -34,7 +34,7 @@
   fields:
     GeneratingPolicy: [webhookConfiguration]
     ImageValidatingPolicy: [webhookConfiguration]
-- test: tests/cli/signed_manifests_test
+- test: tests/cli/signed_manifests_test.py
   fields:
     Attestors.entries.keys: [secret]
     Attestors.entries.keys.secret: [name, namespace]
@@ -42,17 +42,17 @@
     ClusterPolicy.rules.validate.manifests: [annotationDomain, attestors, ignoreFields]
     ClusterPolicy.rules.validate.manifests.ignoreFields: [fields, objects]
     ClusterPolicy.rules.validate.manifests.ignoreFields.objects: [group, kind, name, namespace, version]
-- test: tests/cli/registry_protocol_test
+- test: tests/cli/registry_protocol_test.py
   fields:
     Credentials: [allowInsecureRegistry]
-- test: tests/cli/cloud_logins_test
+- test: tests/cli/cloud_logins_test.py
   fields:
     Credentials: [providers]
 - test: src/signature/notary_test.cc  # passes the certificates to the verifier, and not through a policy
   fields:
     ImageValidatingPolicy.attestors.notary: [tsaCerts]
     ImageValidatingPolicy.attestors.notary.tsaCerts: [expression, value]
-- test: tests/cli/server_images_test
+- test: tests/cli/server_images_test.py
   fields:
     ClusterPolicy.rules.verifyImages: [useCache, validate]
     ClusterPolicy.rules.verifyImages.attestations: [name]
@@ -65,7 +65,7 @@
     ImageValidatingPolicy.autogen: [podControllers]
     ImageValidatingPolicy.autogen.podControllers: [controllers]
     ImageValidatingPolicy.images: [expression, name]
-- test: tests/cli/images_test
+- test: tests/cli/images_test.py
   fields:
     Attestors.entries: [attestor]
     Attestors.entries.keyless: [issuerRegExp]
@@ -82,18 +82,18 @@
     ImageValidatingPolicy.attestors.cosign.tuf: [mirror, root]
     ImageValidatingPolicy.attestors.cosign.tuf.root: [data, path]
     ImageValidatingPolicy: [credentials]
-- test: tests/cli/convert_images_test
+- test: tests/cli/convert_images_test.py
   fields:
     Attestors.entries.keyless: [subjectRegExp]
     ImageValidatingPolicy.attestors.cosign.keyless.identities: [subjectRegExp]
-- test: tests/cli/image_rules_test
+- test: tests/cli/image_rules_test.py
   fields:
     ImageValidatingPolicy.attestors.cosign.ctlog: [rekorPubKey, url]
     ImageValidatingPolicy: [failurePolicy]
 - test: src/policy/kyverno/cel/image_validating_test.cc
   fields:
     ImageValidatingPolicy.evaluation: [mode]
-- test: tests/cli/image_fields_test
+- test: tests/cli/image_fields_test.py
   fields:
     Attestors.entries: [repository, signatureAlgorithm]
     ClusterPolicy.rules.verifyImages: [image, verifyDigest]
@@ -142,7 +142,7 @@
   fields:
     GlobalContextEntry: [kubernetesResource]
     GlobalContextEntry.kubernetesResource: [group, namespace, resource, version]
-- test: tests/cli/expected_results_test
+- test: tests/cli/expected_results_test.py
   fields:
     ClusterPolicy.rules.generate.foreach: [cloneList, context, preconditions]
     ClusterPolicy.rules.generate.foreach.cloneList: [kinds, namespace, selector]
@@ -177,7 +177,7 @@
   fields:
     MatchConstraints: [expression]
     MutatingPolicy: [targetMatchConditions]
-- test: tests/cli/exception_api_test
+- test: tests/cli/exception_api_test.py
   fields:
     PolicyException: [validations]
 - test: tests/e2e/live

@@ -1,0 +1,241 @@
+"""Every line of tests/data/compatibility/interface*.txt, which earlier releases printed, holds for the binary named by PORTCULLIS.
+
+Additions and reworded messages are allowed. Run as a script, it prints the lines of this binary that no file has yet.
+"""
+
+import contextlib
+import json
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+from script import BINARY, ROOT, check, work
+from serving import Server, free_port
+
+import yaml
+
+DATA = ROOT / "tests/data/compatibility"
+EXPECTED = [line for path in sorted(DATA.glob("interface*.txt")) for line in path.read_text().splitlines()]
+INPUTS = "--no-config policies -r manifests"
+COMMANDS = {
+    "configured": "apply --show-ignored",
+    "baseline-v2": "apply --no-config policies -r manifests --baseline baseline-e01b004.yaml -o json",
+    "baseline-values": "apply --no-config policies -r manifests --baseline baseline-9917581.yaml -o json",
+    **{
+        f"baseline-{release}": f"apply {INPUTS} -r invalid-pod.yaml --pss restricted --validate strict --baseline baseline-{release}.yaml -o json"
+        for release in ("36bc84c", "0c468b4", "44ec7724", "db249e9d")
+    },
+    "cluster-version": "apply --config portcullis-0c468b4.yaml -o json",
+    "validate": "validate --no-config invalid-pod.yaml -o json",
+    "values": "apply --config with-values.yaml -o json",
+    "rendering": "apply --config portcullis-9917581.yaml -o json",
+    "environments": "apply --config portcullis-44ec7724.yaml -o json",
+    "inputs": f"apply {INPUTS} -v -o json",
+    "cel": "cel eval 1+1 -o json",
+    "jp": "jp query --input user.yaml userInfo.username -o json",
+    "migrate": "migrate check policies -o json",
+    "autogen": "autogen policies -o json",
+    "apply": f"apply {INPUTS} -o json",
+    "sarif": f"apply {INPUTS} --pss restricted -o sarif",
+    "explain": f"explain {INPUTS} -o json",
+    "diff": f"diff lenient.yaml {INPUTS} -o json",
+    "check": "check invalid.yaml -o json",
+    "test": "test . -o json",
+    "route": "webhooks route webhooks.yaml --requests manifests -o json",
+    "webhooks": "webhooks check webhooks.yaml -o json",
+    "coverage": "test . --coverage -o json",
+    "version": "version -o json",
+    "search": "diff lenient.yaml policies --no-config --search -o json",
+}
+# Which objects the search finds may change, so only the names of the other fields are held.
+FOUND = re.compile(r"\.(object|oldObject|namespace|userInfo|cluster|objections|effects)\b.*| \S+$")
+# Fields whose values programs compare. Of all others only the type is held.
+EXACT = re.compile(
+    r"\.(apiVersion|kind|name|policy|rule|ruleId|result|level|allowed|patch|uid|summary\.(fail|error|skip)|\w*[fF]ingerprints\..*)$"
+)
+POST = [
+    "/admit",
+    "/admit/validate",
+    "/admit/validate/fail",
+    "/admit/validate/ignore",
+    "/admit/validate/fail/tag",
+    "/admit/mutate",
+    "/admit/mutate/fail",
+    "/admit/mutate/ignore",
+    "/validate",
+    "/validate/fail",
+    "/validate/ignore",
+    "/mutate",
+    "/mutate/fail",
+    "/mutate/ignore",
+    "/vpol/tag",
+    "/admit/validate/fail/route.a.any.full/tag",
+    "/admit/routed/validate/fail/route.a.any.full",
+    "/admit/routed/mutate/fail/route.a.any.full",
+    "/verifyttl",
+    "/protect-generation-labels",
+    "/protect-generation-labels-namespaced",
+]
+POST_POLICY = ["/policyvalidate", "/policyvalidate/detailed"]
+GET = ["/livez", "/readyz", "/readyz?verbose", "/health/liveness", "/health/readiness", "/metrics"]
+# These are only exported in a cluster, so here we can only check that the executable has their names.
+CLUSTER_METRICS = [
+    "portcullis_access_reviews_total",
+    "portcullis_registration_leader",
+    "portcullis_registration_problems",
+    "portcullis_webhooks_off",
+    *(
+        f"portcullis_controller_{name}"
+        for name in ("leader", "queued", "problems", "writes_total", "errors_total", "dropped_total")
+    ),
+    *(
+        f"portcullis_controller_{name}"
+        for name in (
+            "backlog",
+            "journal_usage_ratio",
+            "paused",
+            "policy_errors_total",
+            "policy_writes_total",
+            "violations",
+        )
+    ),
+    "portcullis_contested_objects",
+    "portcullis_observed_requests_total",
+    *(f"portcullis_controller_{name}" for name in ("polled_resources", "scan_problems", "heartbeats_total")),
+    *(
+        f"portcullis_{name}"
+        for name in (
+            "exception_uses_total",
+            "exempt_requests_total",
+            "kyverno_config_missing",
+            "kyverno_running",
+            "policy_excepted_total",
+            "unreachable_policies",
+            "weakened_webhooks",
+            "webhook_ready",
+            "webhook_unreachable",
+        )
+    ),
+]
+
+
+def run(*arguments):
+    return subprocess.run([BINARY, *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120)
+
+
+def flags(*command):
+    text = run(*command, "--help").stdout
+    for names, value in re.findall(
+        r"^ {2,12}(-[\w-]+(?:\{\w+\})?(?:, *-[\w-]+)*)( (?!Needs:|Excludes:)\S)?", text, re.M
+    ):
+        for name in re.findall(r"-[\w-]+", names):
+            yield " ".join(["flag", *command, name + ("=VALUE" if value else "")])
+    listed = re.findall(r"^  ([a-z][a-z-]*) ", text, re.M) if re.search(r"^Usage: .*COMMAND\]?$", text, re.M) else []
+    released = re.findall(rf"^{' '.join(['flag', *command])} ([a-z][a-z-]*) ", "\n".join(EXPECTED), re.M)
+    for name in {*listed, *released} - {"help"}:
+        yield from flags(*command, name)
+
+
+def fields(path, value):
+    if isinstance(value, dict):
+        for key, item in value.items():
+            yield from fields(f"{path}.{key}", item)
+    elif isinstance(value, list):
+        for item in value:
+            yield from fields(f"{path}[]", item)
+    else:
+        yield f"{path} {json.dumps(value) if EXACT.search(path) else type(value).__name__}"
+
+
+def outputs():
+    for name, command in COMMANDS.items():
+        done = run(*command.split())
+        if not done.stdout and __name__ == "__main__":
+            continue  # that release does not have this input yet
+        if not done.stdout:
+            sys.exit(f"no output from {command}: {done.stderr}")
+        yield f"exit {name} {done.returncode}"
+        lines = fields(f"json {name} ", json.loads(done.stdout))
+        yield from (FOUND.sub(r".\1", line).rstrip(".") for line in lines) if name == "search" else lines
+
+
+def ask(server, path, file=None):
+    body = None
+    if file:
+        item = list(yaml.safe_load_all(pathlib.Path(file).read_text()))[-1]
+        group, _, version = item["apiVersion"].rpartition("/")
+        api = {"group": group, "version": version}
+        request = {
+            "uid": "1",
+            "operation": "CREATE",
+            "object": item,
+            "userInfo": {"username": "ci"},
+            "kind": {**api, "kind": item["kind"]},
+            "resource": {**api, "resource": item["kind"].lower().replace("policy", "policie") + "s"},
+            "name": item["metadata"]["name"],
+            "namespace": item["metadata"].get("namespace", ""),
+        }
+        body = json.dumps({"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "request": request})
+    with server.connection() as connection:
+        connection.request("POST" if body else "GET", path, body, {"Content-Type": "application/json"})
+        response = connection.getresponse()
+        return response.status, response.read().decode()
+
+
+class Webhook(Server):
+    def __init__(self):
+        self.folder, self.port = work, free_port()
+        self.command = [
+            BINARY,
+            "serve",
+            "--policies",
+            "policies",
+            "--listen",
+            f"127.0.0.1:{self.port}",
+            "--threads",
+            "1",
+        ]
+        self.start()
+
+
+def served():
+    with Webhook() as server:
+        for path, file in [
+            *((path, "manifests/pods.yaml") for path in POST),
+            *((path, "policies/policies.yaml") for path in POST_POLICY),
+        ]:
+            status, body = ask(server, path, file)
+            yield from fields(f"route POST {path} {status} ", json.loads(body)["response"] if status == 200 else body)
+        for path in GET:
+            yield f"route GET {path} {ask(server, path)[0]}"
+        for _ in range(32):  # policy durations are sampled
+            ask(server, "/admit", "manifests/pods.yaml")
+        metrics = ask(server, "/metrics")[1]
+        yield from (f"metric {line}" for line in re.findall(r"^# TYPE (.*)", metrics, re.M))
+        for name, labels in re.findall(r"^(\w+)\{(.*)\}", metrics, re.M):
+            for label, value in re.findall(r'(\w+)="([^"]*)"', labels):
+                yield f"metric {name} {label}={'*' if label == 'version' else value}"
+
+
+def interface():
+    with (
+        tempfile.TemporaryDirectory() as directory,
+        contextlib.chdir(shutil.copytree(DATA, directory, dirs_exist_ok=True)),
+    ):
+        found = {*flags(), *outputs(), *served()}
+    program = pathlib.Path(BINARY).read_bytes()
+    return found | {f"metric {name}" for name in CLUSTER_METRICS if name.encode() in program}
+
+
+def test_released_interfaces_hold():
+    found = interface()
+    for kind in sorted({line.split()[0] for line in EXPECTED}):
+        lost = [line for line in EXPECTED if line.split()[0] == kind and line not in found]
+        check(f"{len(lost)} lines no longer hold", not lost, "\n" + "\n".join(lost))
+
+
+if __name__ == "__main__":
+    print(*sorted(interface().difference(EXPECTED)), sep="\n")

@@ -1,0 +1,383 @@
+"""Rules that are generated for Pod controllers never get in the way of Kubernetes' controllers (docs/autogen.md)."""
+
+import copy
+import json
+
+from scenario import Scenario, classic, deployment, obj, pod
+
+CEL = "policies.kyverno.io/v1"
+PODS = {
+    "resourceRules": [
+        {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE", "UPDATE"], "resources": ["pods"]}
+    ]
+}
+ACCOUNT = "system:serviceaccount:kube-system:"
+OWNER = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web", "uid": "1", "controller": True}
+NOT_THE_CONTROLLER = [
+    {"name": "who", "expression": f"request.?userInfo.?username.orValue('') != '{ACCOUNT}replicaset-controller'"}
+]
+
+
+def cel_check(**spec):
+    return obj(
+        CEL,
+        "ValidatingPolicy",
+        "p",
+        spec={
+            "matchConstraints": PODS,
+            "validations": [{"expression": "object.spec.containers.all(c, c.image.startsWith('good'))"}],
+            **spec,
+        },
+    )
+
+
+def cel_mutation(**spec):
+    patch = "[JSONPatch{op: 'add', path: '/spec/priorityClassName', value: 'low'}]"
+    return obj(
+        CEL,
+        "MutatingPolicy",
+        "p",
+        spec={
+            "matchConstraints": PODS,
+            "mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": patch}}],
+            **spec,
+        },
+    )
+
+
+def cel_merge(**spec):
+    """A mutation that Kyverno applies to controllers too."""
+    merge = {"expression": "Object{spec: Object.spec{priorityClassName: 'low'}}"}
+    return cel_mutation(mutations=[{"patchType": "ApplyConfiguration", "applyConfiguration": merge}], **spec)
+
+
+def classic_check(**rule):
+    return classic(
+        "p",
+        validate={"allowExistingViolations": False, "pattern": {"spec": {"containers": [{"image": "good*"}]}}},
+        **rule,
+    )
+
+
+def classic_mutation(**rule):
+    return classic("p", mutate={"patchStrategicMerge": {"spec": {"priorityClassName": "low"}}}, **rule)
+
+
+def workload(kind, **metadata):
+    made = deployment(image="bad", replicas=2) | {"kind": kind}
+    made["metadata"] |= {"namespace": "shop"} | metadata
+    template = made["spec"]["template"]
+    if kind == "Job":
+        return made | {"apiVersion": "batch/v1", "spec": {"parallelism": 2, "template": template}}
+    if kind == "CronJob":
+        return made | {
+            "apiVersion": "batch/v1",
+            "spec": {"schedule": "* * * * *", "jobTemplate": {"spec": {"template": template}}},
+        }
+    return made
+
+
+def pod_spec(o):
+    spec = o["spec"].get("jobTemplate", o)["spec"]
+    return spec["template"]["spec"] if "template" in spec else spec
+
+
+EDITS = {
+    "label": lambda o: o["metadata"].update(labels={"a": "b"}),
+    "finalizer": lambda o: o["metadata"].update(
+        finalizers=[] if o["metadata"].get("finalizers") else ["example.com/keep"]
+    ),
+    "orphan": lambda o: o["metadata"].pop("ownerReferences", None),
+    "down": lambda o: o["spec"].update({"parallelism" if o["kind"] == "Job" else "replicas": 0}),
+    "up": lambda o: o["spec"].update({"parallelism" if o["kind"] == "Job" else "replicas": 5}),
+    "suspend": lambda o: o["spec"].update(suspend=not o["spec"].get("suspend")),
+    "image": lambda o: pod_spec(o)["containers"][0].update(image="bad:2"),
+    "node": lambda o: pod_spec(o).update(nodeSelector={"pool": "a"}),
+    "other": lambda o: o["spec"].update(
+        {{"Job": "backoffLimit", "CronJob": "failedJobsHistoryLimit"}.get(o["kind"], "minReadySeconds"): 3}
+    ),
+}
+
+
+def request(o, *edits, user="ann"):
+    """A CREATE without edits, and else the UPDATE that makes them."""
+    new = copy.deepcopy(o)
+    for name in edits:
+        EDITS[name](new)
+    group, _, version = o["apiVersion"].rpartition("/")
+    return {
+        "apiVersion": "admission.k8s.io/v1",
+        "kind": "AdmissionReview",
+        "request": {
+            "uid": "1",
+            "kind": {"group": group, "version": version, "kind": o["kind"]},
+            "name": "web",
+            "namespace": "shop",
+            "resource": {"group": group, "version": version, "resource": o["kind"].lower() + "s"},
+            "userInfo": {"username": user},
+            "operation": "UPDATE" if edits else "CREATE",
+            "object": new,
+            "oldObject": o if edits else None,
+        },
+    }
+
+
+class GeneratedRules(Scenario):
+    def acts(self, requests, *policies):
+        """For each request, whether it is denied or its Pod spec is mutated."""
+        self.write("policy.yaml", obj("v1", "Namespace", "shop"), *policies)
+        for i, one in enumerate(requests):
+            self.write(f"{i}.json", json.dumps(one))
+        files = " ".join(f"--request {i}.json" for i in range(len(requests)))
+        text, answers = self.cli(f"review policy.yaml --allow-empty --defaulting off -o json {files}", None).strip(), []
+        while text:
+            answer, end = json.JSONDecoder().raw_decode(text)
+            answers.append(answer["response"])
+            text = text[end:].strip()
+        self.assertEqual(len(answers), len(requests))
+        self.assertEqual(
+            [a for a in answers if "error" in a.get("status", {}).get("message", "").replace("validation error", "")],
+            [],
+        )
+        return [not answer["allowed"] or "patch" in answer for answer in answers]
+
+    def expect(self, policies, acted_on, skipped):
+        for policy in policies:
+            with self.subTest(policy=policy["spec"]):
+                self.assertEqual(self.acts(acted_on + skipped, policy), [True] * len(acted_on) + [False] * len(skipped))
+
+    def test_an_owned_replicaset_is_left_to_the_rule_for_pods(self):
+        owned = workload("ReplicaSet", ownerReferences=[OWNER])
+        owned_pod = pod(image="bad") | {"metadata": owned["metadata"]}
+        self.expect(
+            [cel_check(), cel_mutation(), classic_check(), classic_mutation()],
+            [
+                request(workload("ReplicaSet")),
+                request(workload("ReplicaSet", ownerReferences=[OWNER | {"controller": False}])),
+                request(workload("Deployment", ownerReferences=[OWNER])),
+                request(owned_pod, user=ACCOUNT + "replicaset-controller"),
+            ],
+            [request(owned), request(owned, "up"), request(owned, "image"), request(owned, "orphan")],
+        )
+
+    def test_a_rule_that_names_replicasets_keeps_working(self):
+        named = classic("p", "ReplicaSet", validate={"pattern": {"metadata": {"labels": {"team": "?*"}}}})
+        self.expect([named], [request(workload("ReplicaSet", ownerReferences=[OWNER]))], [])
+
+    def test_an_owner_is_not_believed_if_the_pods_may_be_exempt(self):
+        owned = workload("ReplicaSet", ownerReferences=[OWNER])
+        exclude = {
+            "any": [
+                {"subjects": [{"kind": "ServiceAccount", "namespace": "kube-system", "name": "replicaset-controller"}]}
+            ]
+        }
+        forged = [request(owned), request(owned, "image")]
+        genuine = [request(owned, user=ACCOUNT + "deployment-controller"), request(owned, "up")]
+        self.expect(
+            [
+                cel_check(matchConditions=NOT_THE_CONTROLLER),
+                cel_mutation(matchConditions=NOT_THE_CONTROLLER),
+                classic_check(exclude=exclude),
+                classic_mutation(exclude=exclude),
+            ],
+            forged,
+            genuine,
+        )
+        exception = obj(
+            CEL,
+            "PolicyException",
+            "e",
+            spec={
+                "policyRefs": [{"kind": "ValidatingPolicy", "name": "p"}],
+                "matchConditions": [
+                    {"name": "who", "expression": f"request.userInfo.username == '{ACCOUNT}replicaset-controller'"}
+                ],
+            },
+        )
+        self.assertEqual(self.acts(forged + genuine, cel_check(), exception), [True, True, False, False])
+        not_pods = [{"name": "kind", "expression": "request.resource.resource != 'pods'"}]
+        on_kind = {"all": [{"key": "{{ request.object.kind }}", "operator": "NotEquals", "value": "Pod"}]}
+        self.expect([cel_check(matchConditions=not_pods), classic_check(preconditions=on_kind)], forged, genuine)
+        self.write("source.yaml", cel_check(matchConditions=not_pods))
+        self.assertEqual(
+            self.acts(forged + genuine, self.cli("autogen --target native source.yaml", 0)), [True, True, False, False]
+        )
+        # No rule has seen the Deployment.
+        alone = cel_check(
+            matchConditions=NOT_THE_CONTROLLER, autogen={"podControllers": {"controllers": ["replicasets"]}}
+        )
+        self.expect([alone], genuine[:1], genuine[1:])
+
+    def test_a_pod_is_not_patched_twice(self):
+        def patching(operation, **spec):
+            return cel_mutation(
+                mutations=[{"patchType": "JSONPatch", "jsonPatch": {"expression": f"[JSONPatch{{{operation}}}]"}}],
+                **spec,
+            )
+
+        append = "op: 'add', path: '/spec/containers/-', value: {'name': 'side', 'image': 'side'}"
+        prefix = "op: 'replace', path: '/spec/containers/0/image', value: 'mirror/' + object.spec.containers[0].image"
+        controllers, pods = [request(workload(kind)) for kind in ("Deployment", "Job", "CronJob")], [request(pod())]
+        self.expect(
+            [
+                patching(append),
+                patching(prefix),
+                patching("op: 'remove', path: '/spec/containers/0/image'"),
+                patching("op: 'add', path: '/spec/activeDeadlineSeconds', value: 60"),
+            ],
+            pods,
+            controllers,
+        )
+        bare = [{"name": "bare", "expression": "object.metadata.?ownerReferences.orValue([]).size() == 0"}]
+        self.expect(
+            [
+                cel_mutation(matchConditions=bare),
+                patching("op: 'add', path: '/spec/hostname', value: object.metadata.name"),
+                patching("op: 'add', path: '/metadata/finalizers', value: ['example.com/pod']"),
+            ],
+            pods,
+            controllers,
+        )
+        once = [{"name": "once", "expression": "!object.spec.containers.exists(c, c.name == 'side')"}]
+        self.expect([patching(append, matchConditions=once)], pods + controllers, [])
+        self.write("source.yaml", patching(append))
+        self.cli(
+            "autogen --target native source.yaml",
+            0,
+            "only the Pods are mutated",
+            "name: mpol-p\n",
+            absent="mpol-p-defaults",
+        )
+        self.write("source.yaml", cel_mutation())
+        self.cli("autogen --target native source.yaml", 0, "again to the Pod", "mpol-p-defaults")
+
+    def test_a_label_of_pods_keeps_a_patch_off_the_template(self):
+        def unless(label):
+            return cel_mutation(
+                matchConditions=[{"name": "c", "expression": f"!('{label}' in object.metadata.?labels.orValue({{}}))"}]
+            )
+
+        deployments, jobs = [request(workload("Deployment"))], [request(workload(kind)) for kind in ("Job", "CronJob")]
+        self.expect([unless("job-name"), unless("batch.kubernetes.io/job-name")], deployments, jobs)
+        self.expect([unless("pod-template-hash")], jobs, deployments)
+        self.expect([unless("team")], jobs + deployments, [])
+
+    def test_a_repeated_tag_is_no_change_of_the_template(self):
+        def repeated(kind):
+            update = request(workload(kind), "label")
+            pod_spec(update["request"]["oldObject"])["containers"][0]["image"] += "@sha256:" + "a" * 64
+            return update
+
+        self.expect(
+            [cel_mutation()],
+            [request(workload("Deployment"), "image")],
+            [repeated(kind) for kind in ("Deployment", "Job", "CronJob")],
+        )
+        self.expect([classic_mutation()], [repeated("Deployment")], [repeated("Job")])
+
+    def test_a_failing_mutation_does_not_keep_a_pod(self):
+        failing = {
+            "patchType": "JSONPatch",
+            "jsonPatch": {"expression": "[JSONPatch{op: 'add', path: '/spec/x', value: object.spec.missing}]"},
+        }
+        held = pod() | {"metadata": {"name": "web", "namespace": "shop", "finalizers": ["example.com/keep"]}}
+        for policy in (
+            cel_mutation(mutations=[failing]),
+            classic("p", mutate={"patchStrategicMerge": {"spec": {"x": "{{request.object.spec.missing}}"}}}),
+        ):
+            self.write("policy.yaml", obj("v1", "Namespace", "shop"), policy)
+            for edits, status in ((["finalizer"], 0), (["finalizer", "label"], 1), (["label"], 1)):
+                self.write("request.json", json.dumps(request(held, *edits)))
+                self.cli("review policy.yaml --allow-empty --request request.json", status)
+
+    def test_apply_agrees(self):
+        self.write("owned.yaml", workload("ReplicaSet", ownerReferences=[OWNER]), pod(image="good"))
+        self.write("bare.yaml", workload("ReplicaSet"))
+        for policy in cel_check(), classic_check():
+            self.write("policy.yaml", policy)
+            self.cli("apply policy.yaml -r owned.yaml", 0)
+            self.cli("apply policy.yaml -r bare.yaml", 1)
+
+    def test_a_violating_workload_can_be_wound_down(self):
+        web, job = workload("Deployment", finalizers=["foregroundDeletion"]), workload("Job")
+        self.expect(
+            [cel_check(), cel_mutation(), classic_check(), classic_mutation()],
+            [
+                request(web, "down", "image"),
+                request(web, "finalizer", "image"),
+                request(workload("CronJob"), "suspend", "image"),
+            ],
+            [
+                request(web, "down"),
+                request(web, "down", "label"),
+                request(web, "finalizer"),
+                request(job, "finalizer"),
+                request(job, "down"),
+                request(job, "suspend"),
+                request(workload("CronJob"), "suspend"),
+                request(workload("StatefulSet", deletionTimestamp="2026-01-01T00:00:00Z"), "label"),
+            ],
+        )
+        self.expect(
+            [cel_check(), classic_check()],
+            [request(web, "label"), request(web, "up"), request(web, "up", "finalizer")],
+            [],
+        )
+
+    def test_mutations_leave_immutable_and_unchanged_templates(self):
+        job = workload("Job")
+        suspended = job | {"spec": job["spec"] | {"suspend": True}}
+        self.expect(
+            [cel_mutation(), cel_merge(), classic_mutation()],
+            [request(job), request(job, "image")],
+            [request(job, "label"), request(job, "up"), request(suspended, "suspend", "node")],
+        )
+        unchanged = [request(workload(kind), "label") for kind in ("Deployment", "CronJob")] + [
+            request(workload("Deployment"), "up")
+        ]
+        self.expect([cel_mutation()], [], unchanged)
+        self.expect([classic_mutation(), cel_merge()], unchanged, [])  # as in Kyverno
+
+    def test_an_older_pod_can_lose_its_finalizer(self):
+        old = pod(image="bad") | {
+            "metadata": {"name": "web", "namespace": "shop", "finalizers": ["batch.kubernetes.io/job-tracking"]}
+        }
+        self.expect(
+            [cel_mutation(), classic_mutation()],
+            [request(old), request(old, "finalizer", "image")],
+            [request(old, "finalizer")],
+        )
+
+    def random_request(self):
+        pick = self.random
+        metadata = {
+            "ownerReferences": [OWNER | {"controller": pick.random() < 0.8}],
+            "finalizers": ["a/b"],
+            "deletionTimestamp": "2026-01-01T00:00:00Z",
+        }
+        made = workload(
+            pick.choice(["Deployment", "ReplicaSet", "ReplicaSet", "Job", "CronJob"]),
+            **{key: value for key, value in metadata.items() if pick.random() < 0.4},
+        )
+        if made["apiVersion"] == "batch/v1" and pick.random() < 0.5:
+            made["spec"]["suspend"] = True
+        user = pick.choice(["ann", "ann", ACCOUNT + "deployment-controller", "system:kube-controller-manager"])
+        absent = {"Job": set(), "CronJob": {"down", "up"}}.get(made["kind"], {"suspend"})
+        return request(made, *pick.sample(sorted(EDITS.keys() - absent), pick.choice([0, 1, 1, 1, 2, 3])), user=user)
+
+    def test_native_policies_skip_the_same_requests(self):
+        requests = [self.random_request() for _ in range(120)]
+        replicasets = {"podControllers": {"controllers": ["replicasets"]}}
+        for make in cel_check, cel_mutation, cel_merge:
+            for source in (
+                make(),
+                make(matchConditions=NOT_THE_CONTROLLER),
+                make(matchConditions=NOT_THE_CONTROLLER, autogen=replicasets),
+            ):
+                self.write("source.yaml", source)
+                native = self.cli("autogen --target native source.yaml", 0)
+                ours, theirs = self.acts(requests, source), self.acts(requests, native)
+                self.assertEqual(set(ours), {False, True})
+                self.assertEqual(
+                    [one for one, a, b in zip(requests, ours, theirs, strict=True) if a != b][:1], [], source
+                )

@@ -1,0 +1,123 @@
+"""--kubernetes-version decides the APIs, fields, rules, CEL libraries and Pod Security version."""
+
+import sys
+
+from scenario import BINARY, ROOT, Scenario, deployment, native, obj, pod
+
+sys.path.insert(0, str(ROOT / "tests/record"))
+import version_cases
+
+SERVICE = obj("v1", "Service", "1web", spec={"ports": [{"port": 80}]})
+
+
+class Versions(Scenario):
+    def statuses(self, command: str, expected: dict[int, int], *documents: object) -> None:
+        self.write("a.yaml", *documents)
+        for minor, status in expected.items():
+            self.cli(f"{command} a.yaml --kubernetes-version 1.{minor}", status)
+
+    def test_flag_and_key(self) -> None:
+        self.write("a.yaml", SERVICE)
+        self.cli("validate a.yaml --kubernetes-version 1.29", 2, "1.30, 1.31", "1.37")
+        self.cli("validate a.yaml --kubernetes-version v1.34.2-eks-1", 1)
+        self.write("portcullis.yaml", {"kubernetesVersion": "1.34"})
+        self.cli("validate a.yaml", 1)
+        self.cli("validate a.yaml --kubernetes-version 1.37", 0)
+        self.write("policy.yaml", *native("a", "[2, 1].sort() == [1, 2]"))
+        self.cli("check policy.yaml", 2, "sort")
+        self.cli("convert policy.yaml --kubernetes-version 1.3", 2, "the known ones are")
+        self.cli("cel eval '[2, 1].sort()'", 1, "sort")
+        self.cli("cel eval '[2, 1].sort()' --kubernetes-version 1.37", 0)
+        self.write("portcullis.yaml", {"kubernetesVersion": "1.3"})
+        for command in "validate a.yaml", "check policy.yaml", "test .", "pss baseline":
+            self.cli(command, 2, "portcullis.yaml:1:1", "the known ones are")
+
+    def test_apply_warns_of_a_removed_api(self) -> None:
+        self.write(
+            "a.yaml",
+            pod(),
+            obj(
+                "flowcontrol.apiserver.k8s.io/v1beta3",
+                "FlowSchema",
+                "a",
+                spec={"priorityLevelConfiguration": {"name": "a"}},
+            ),
+        )
+        self.cli("apply -r a.yaml --kubernetes-version 1.30", 0, "use flowcontrol.apiserver.k8s.io/v1 FlowSchema")
+
+    def test_validate_is_strict_by_configuration(self) -> None:
+        self.write("a.yaml", pod(), obj("example.com/v1", "Widget", "a"))
+        self.cli("validate a.yaml", 0)
+        self.write("portcullis.yaml", {"strict": True})
+        self.cli("validate a.yaml", 3, "missing-schemas")
+
+    def test_recorded_verdicts(self) -> None:
+        objects, recorded = version_cases.load(), version_cases.recorded()
+        self.assertEqual(len(recorded), 7)
+        for version, letters in recorded.items():
+            ours = version_cases.verdicts(BINARY, int(version.partition(".")[2]), objects)
+            wrong = [
+                (one, errors)
+                for one, errors, letter in zip(objects, ours, letters, strict=True)
+                if bool(errors) == (letter == "y")
+            ]
+            self.assertEqual(wrong, [], version)
+
+    def test_rules(self) -> None:
+        peers = [{"from": [{"ipBlock": {"cidr": "192.168.1.10/24"}}]}]
+        self.statuses(
+            "validate", {34: 0, 37: 1}, obj("networking.k8s.io/v1", "NetworkPolicy", "a", spec={"ingress": peers})
+        )
+        self.statuses(
+            "validate", {30: 1, 32: 0}, pod(containers=[{"name": "a", "image": "a", "env": [{"name": "Log:Level"}]}])
+        )
+        self.statuses("validate", {30: 1, 33: 0}, pod(dnsConfig={"searches": ["_a.local"]}))
+        self.statuses(
+            "validate", {33: 1, 34: 0}, pod(containers=[{"name": "a", "image": "a", "restartPolicy": "Never"}])
+        )
+        self.statuses(
+            "validate",
+            {33: 1, 34: 0},
+            obj("v1", "Service", "a", spec={**SERVICE["spec"], "trafficDistribution": "PreferSameNode"}),
+        )
+        self.statuses("validate", {36: 1, 37: 0}, pod(securityContext={"seLinuxChangePolicy": "MountOption"}))
+        self.statuses("validate", {33: 0, 34: 1}, {**deployment(image=""), "kind": "StatefulSet"})
+        rule = {"action": "RestartAllContainers", "exitCodes": {"operator": "In", "values": [1]}}
+        self.statuses(
+            "validate",
+            {35: 1, 36: 0},
+            pod(containers=[{"name": "a", "image": "a", "restartPolicy": "Never", "restartPolicyRules": [rule]}]),
+        )
+        scaler = {"maxReplicas": 2, "scaleTargetRef": {"kind": "Deployment", "name": "a"}}
+        self.statuses("validate", {33: 0, 34: 1}, obj("autoscaling/v2", "HorizontalPodAutoscaler", "a", spec=scaler))
+
+    def test_fields(self) -> None:
+        self.statuses("validate", {30: 1, 34: 0, 37: 0}, pod(volumes=[{"name": "a", "image": {"reference": "a"}}]))
+        self.cli("validate a.yaml --kubernetes-version 1.30", 1, "added in Kubernetes 1.31")
+        self.statuses("validate --strict", {32: 3, 33: 0}, pod(hostUsers=False))
+
+    def test_apis(self) -> None:
+        spec = {"priorityLevelConfiguration": {"name": "a"}}
+        self.statuses(
+            "validate", {30: 0, 32: 1}, obj("flowcontrol.apiserver.k8s.io/v1beta3", "FlowSchema", "a", spec=spec)
+        )
+        self.cli("validate a.yaml --kubernetes-version 1.30", 0, "use flowcontrol.apiserver.k8s.io/v1 FlowSchema")
+        self.write("a.yaml", obj("resource.k8s.io/v1beta1", "DeviceClass", "a", spec={}))
+        self.cli("validate a.yaml", 1, "does not serve it by default; use resource.k8s.io/v1")
+        binding = obj(
+            "admissionregistration.k8s.io/v1", "MutatingAdmissionPolicyBinding", "a", spec={"policyName": "a"}
+        )
+        self.statuses("validate", {34: 1, 36: 0}, binding)
+        self.cli("check a.yaml --kubernetes-version 1.34", 2, "Kubernetes 1.34 does not have it")
+        self.write("a.yaml", obj("v1", "Endpoints", "a"))
+        self.cli("validate a.yaml --kubernetes-version 1.32", 0, absent="deprecated")
+        self.cli("validate a.yaml --kubernetes-version 1.33", 0, "use discovery.k8s.io/v1 EndpointSlice")
+
+    def test_cel_libraries(self) -> None:
+        policy = native("a", "[2, 1].sort() == [1, 2]")
+        self.statuses("validate", {34: 1, 35: 0}, *policy)
+        self.statuses("check", {34: 2, 35: 0}, *policy)
+
+    def test_pod_security(self) -> None:
+        probe = {"tcpSocket": {"host": "a", "port": 80}}
+        self.statuses("apply -r", {33: 0, 34: 1}, pod(containers=[{"name": "a", "image": "a", "livenessProbe": probe}]))

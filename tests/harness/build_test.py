@@ -1,0 +1,49 @@
+"""An edit compiles only its own file, and the number of jobs fits the memory."""
+
+import os
+import re
+
+import unit
+from tally import ROOT
+
+PROJECT = f"""cmake_minimum_required(VERSION 3.25)
+project(a CXX)
+set(PORTCULLIS_UNITY ON)
+include("{ROOT}/cmake/PortcullisUnity.cmake")
+file(GLOB sources CONFIGURE_DEPENDS src/*.cc)
+pc_join(units group 2 ${{sources}})
+add_library(a ${{units}})
+target_include_directories(a PRIVATE src)
+"""
+
+
+class Build(unit.Case):
+    def compiled(self):
+        self.call(ROOT / "tools/note_edits", "build/edits")
+        if not (self.directory / "build/build.ninja").exists():
+            self.call("cmake", "-GNinja", "-Bbuild", f"-DPORTCULLIS_EDITS={self.directory}/build/edits")
+        return sorted(re.findall(r"Building CXX object \S*/(\w+)\.cc\.o", self.call("ninja", "-Cbuild")))
+
+    def test_edited_files_stay_alone_and_move_no_other(self):
+        self.write("CMakeLists.txt", PROJECT)
+        self.write(".gitignore", "build\n")
+        for name in "bcde":
+            self.write(f"src/{name}.cc", f"int {name};\n")
+        self.assertEqual(self.compiled(), ["group_0", "group_1"])
+        self.call("git", "init", "-q")
+        self.commit()
+        self.write("src/b.cc", "int b = 1;\n")
+        self.assertEqual(self.compiled(), ["b", "group_0"])
+        self.write("src/a.cc", "int a;\n")
+        self.assertEqual(self.compiled(), ["a"])
+        self.commit()
+        self.assertEqual(self.compiled(), [])
+        self.write("src/b.cc", "int b = 2;\n")
+        self.assertEqual(self.compiled(), ["b"])
+
+    def test_jobs(self):
+        eight_cores = os.environ | {"OMP_NUM_THREADS": "8"}
+        for gibibytes, container, jobs in ((64, "max", 8), (4, "max", 2), (64, 4 << 30, 2), (1, "max", 1)):
+            self.write("proc/meminfo", f"MemTotal: {gibibytes << 20} kB\n")
+            self.write("sys/fs/cgroup/memory.max", f"{container}\n")
+            self.assertEqual(self.call(ROOT / "tools/count_jobs", ".", env=eight_cores), f"{jobs}\n")

@@ -1,0 +1,81 @@
+"""Reads build/site in Chromium, and builds small sites with broken links: ./dev docs --test"""
+
+import functools
+import http.server
+import os
+import pathlib
+import re
+import shutil
+import sys
+import threading
+
+from playwright.sync_api import sync_playwright
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+import unit
+
+
+class QuietFiles(http.server.SimpleHTTPRequestHandler):
+    def log_message(self, *_):
+        pass
+
+
+class Browser(unit.Case):
+    def setUp(self):
+        # GitHub Pages also serves the site below a path.
+        files = functools.partial(QuietFiles, directory=ROOT / "build")
+        server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), files))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        self.site = f"http://127.0.0.1:{server.server_port}/site/"
+        browser = self.enterContext(sync_playwright()).chromium.launch(
+            executable_path=shutil.which(os.environ.get("CHROMIUM", "chromium")),
+            args=["--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
+        )
+        self.page = browser.new_page()
+        self.page.set_default_timeout(120_000)
+        self.requests = []
+        self.page.on("request", lambda request: self.requests.append(request.url))
+
+    def tearDown(self):
+        self.assertEqual([url for url in self.requests if not url.startswith(self.site)], [])
+
+    def test_the_search_leads_to_a_page(self):
+        self.page.goto(self.site)
+        self.page.get_by_role("textbox", name="Search").press_sequentially("inline ignores")
+        self.page.locator(".md-search-result__link").first.click()
+        self.page.wait_for_url("**/docs/baselines/*")
+
+    def test_an_operator_finds_a_heading_among_the_first_three_pages(self):
+        for words in ("OOMKilled", "x509 unknown authority", "high availability", "air gapped", "proxy"):
+            self.page.goto(self.site)
+            box = self.page.get_by_role("textbox", name="Search")
+            box.fill(words)
+            box.press("End")
+            heading = re.compile(words.replace(" ", ".*"), re.I)
+            pages = self.page.locator(".md-search-result__item:nth-child(-n+3)")
+            pages.get_by_role("heading", name=heading).first.wait_for()
+
+    def test_every_diagram_is_drawn(self):
+        # The theme draws into closed shadow roots, which a test could not read.
+        self.page.add_init_script("""
+            const attach = Element.prototype.attachShadow;
+            Element.prototype.attachShadow = function () { return attach.call(this, {mode: "open"}); };""")
+        pages = {"": ROOT / "README.md"} | {f"docs/{path.stem}/": path for path in ROOT.glob("docs/*.md")}
+        counts = {url: path.read_text().count("```mermaid") for url, path in pages.items()}
+        self.assertTrue(any(counts.values()))
+        for url in filter(counts.get, counts):
+            self.page.goto(self.site + url)
+            diagrams = self.page.locator(".mermaid svg[aria-roledescription]:not([aria-roledescription=error])")
+            diagrams.nth(counts[url] - 1).wait_for()
+
+
+class Links(unit.Case):
+    def test_a_broken_link_fails_the_build(self):
+        for name in ("mkdocs.yml", "tools/site/hooks.py"):
+            self.write(name, (ROOT / name).read_text())
+        self.write("README.md", "# Home\n")
+        for link, status in {"../README.md#home": 0, "../README.md#away": 1, "absent.md": 1, "../absent": 1}.items():
+            self.write("docs/README.md", f"# Index\n\n[A link]({link})\n")
+            output = self.call(sys.executable, "-m", "mkdocs", "build", status=status)
+            self.assertEqual(link in output, status == 1, output)
