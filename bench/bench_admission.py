@@ -25,7 +25,9 @@ import yaml
 
 BENCH = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(BENCH.parent / "tests/e2e"))
-parity, isolation = (importlib.import_module(name) for name in ("parity.cluster", "whole_cluster.isolation"))
+parity, isolation = (
+    importlib.import_module(name) for name in ("admission.parity.cluster", "framework.whole_cluster.isolation")
+)
 
 Object = dict[str, Any]
 REQUESTS = 200

@@ -18,7 +18,7 @@ from typing import Any
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/e2e"))
 # Test code, which has no type annotations.
 installation, objects, bounded = (
-    importlib.import_module(f"safety.{name}") for name in ("installation", "objects", "bounded")
+    importlib.import_module(name) for name in ("framework.installation", "framework.objects", "admission.cases.bounded")
 )
 waiting: Any = importlib.import_module("waiting")
 

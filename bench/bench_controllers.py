@@ -20,7 +20,7 @@ from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/e2e"))
 # Test code, which has no type annotations.
-common, objects = (importlib.import_module(name) for name in ("background.common", "safety.objects"))
+common, objects = (importlib.import_module(name) for name in ("controllers.cases.common", "framework.objects"))
 
 
 def cpu_seconds(pid: int) -> float:

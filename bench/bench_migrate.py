@@ -14,7 +14,9 @@ from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/e2e"))
 # Test code, which has no type annotations.
-stage, kyverno, objects = (importlib.import_module(name) for name in ("stage", "plans.kyverno", "safety.objects"))
+stage, kyverno, objects = (
+    importlib.import_module(name) for name in ("stage", "framework.plans.kyverno", "framework.objects")
+)
 NAMESPACES = 20
 Document = dict[str, Any]
 

@@ -17,12 +17,12 @@ import yaml
 
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / "tests" / part) for part in ("e2e", "cli")]
-import programs
+from framework import programs
 from drawn_predicates import draw_conditions, draw_document
-from parity.cluster import PORTCULLIS, Cluster, kyverno_in, new_cluster, thing
-from parity.dice import Json
+from admission.parity.cluster import PORTCULLIS, Cluster, kyverno_in, new_cluster, thing
+from admission.parity.dice import Json
 from registries import Cosign, Front, classic_images, running_registry
-from whole_cluster import isolation
+from framework.whole_cluster import isolation
 
 SCAN = "https://example.com/scan/v1"
 CLEAN = {"key": "{{ critical }}", "operator": "Equals", "value": 0}

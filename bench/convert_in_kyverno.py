@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Lets Kyverno judge the conversions of generated policies (README.md, "Quality of conversions").
 
-RECORDINGS is a directory of tests/e2e/differential, which has Kyverno's answers for the classic policies.
+RECORDINGS is a directory of tests/e2e/admission/differential.py, which has Kyverno's answers for the classic policies.
 The exit status is 1 if Kyverno rejects a conversion, or answers otherwise although no note of the summary covers that.
 """
 
@@ -17,11 +17,11 @@ import yaml
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests/e2e"))
-import programs
-from parity import commands, compare, judge, kinds, records
-from parity.cluster import PORTCULLIS, kyverno_in
-from parity.dice import Json
-from whole_cluster import isolation
+from framework import programs
+from admission.parity import commands, compare, judge, kinds, records
+from admission.parity.cluster import PORTCULLIS, kyverno_in
+from admission.parity.dice import Json
+from framework.whole_cluster import isolation
 
 ROWS = {
     row["id"]: row | {"what": row["what"].replace("`", "")}

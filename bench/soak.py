@@ -19,7 +19,7 @@ from churn import samples
 from churn.load import Load, registries
 from large.objects import Json
 
-installation = importlib.import_module("whole_cluster.installation")
+installation = importlib.import_module("framework.whole_cluster.installation")
 
 EVERYTHING = {
     "apiGroups": ["*"],

@@ -18,8 +18,8 @@ jobs:
         include:
           - {name: all live suites, cache: cluster, command: ./dev e2e live}
           - {name: all scenarios, cache: cluster, command: ./dev e2e}
-          - {name: cases that play alone, cache: cluster, command: ./dev e2e differential && tests/e2e/differential tests/data/differential/long}
-          - {name: lifecycle of the library, cache: cluster, command: ./dev e2e lifecycle && tests/e2e/lifecycle --policies 0}
+          - {name: cases that play alone, cache: cluster, command: ./dev e2e differential && tests/e2e/admission/differential.py tests/data/differential/long}
+          - {name: lifecycle of the library, cache: cluster, command: ./dev e2e lifecycle && tests/e2e/admission/lifecycle.py --policies 0}
           - {name: chart values for the library, cache: cluster, command: ./dev e2e "requirements:--library=1"}
           - {name: tests of the whole library, cache: cluster, command: tools/fetch_suites --whole-library build && ./dev build && build/release/bin/portcullis test build/whole-library}
           - {name: extreme values of a megabyte, cache: test, command: PORTCULLIS_EXTREME_BYTES=1048576 ./dev test unit/pc_extremes_test}

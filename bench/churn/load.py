@@ -19,7 +19,7 @@ from .objects import RBAC, thing
 
 sys.path.append(str(PROJECT / "tests/cli"))
 registries = importlib.import_module("registries")
-stored = importlib.import_module("whole_cluster.policies")
+stored = importlib.import_module("framework.whole_cluster.policies")
 LIVE_PIPELINES = 4
 
 

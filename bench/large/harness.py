@@ -13,8 +13,8 @@ sys.path.insert(0, str(PROJECT / "tests/e2e"))
 stage = importlib.import_module("stage")
 server = importlib.import_module("server")
 operators = importlib.import_module("operators")
-isolation = importlib.import_module("whole_cluster.isolation")
-parity = importlib.import_module("parity.cluster")
+isolation = importlib.import_module("framework.whole_cluster.isolation")
+parity = importlib.import_module("admission.parity.cluster")
 
 
 class SceneError(Exception):

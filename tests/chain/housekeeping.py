@@ -330,8 +330,8 @@ class Draw(sets.Draw):
 def library():
     """For each policy of Kyverno's library that acts at admission: its name, an enforcing copy, and all CASES."""
     sys.path.insert(0, str(TESTS / "e2e"))
-    import programs
-    from workloads import policies
+    from framework import programs
+    from admission.workloads import policies
 
     for policy in policies.library(
         pathlib.Path(os.environ.get("PORTCULLIS_CORPUS") or programs.CACHE / "corpus") / "kyverno-policies"

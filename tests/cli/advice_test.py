@@ -1,6 +1,6 @@
 """Provokes the messages that tell the user to delete or to grant something, and does what they say.
 
-Then the complaint is gone, and what was forbidden elsewhere still is. Advice that needs a cluster is in tests/e2e/advice.
+Then the complaint is gone, and what was forbidden elsewhere still is. Advice that needs a cluster is in tests/e2e/commands/advice.py.
 """
 
 import json

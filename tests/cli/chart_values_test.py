@@ -1,4 +1,4 @@
-"""`create chart-values` grants what policies need, and nothing that hands out wider trust. tests/e2e/requirements installs its values."""
+"""`create chart-values` grants what policies need, and nothing that hands out wider trust. tests/e2e/install/requirements.py installs its values."""
 
 import json
 import random

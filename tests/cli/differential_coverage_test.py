@@ -1,16 +1,16 @@
-"""The differential test knows what it leaves out: each input is drawn, or is listed in tests/e2e/parity/not_drawn.yaml."""
+"""The differential test knows what it leaves out: each input is drawn, or is listed in tests/e2e/admission/parity/not_drawn.yaml."""
 
 import json
 import os
 import pathlib
 
-from parity import coverage
+from admission.parity import coverage
 from policy_samples import TABLE
 from scenario import ROOT, Scenario, obj
 
 import yaml
 
-ENTRIES = yaml.safe_load((ROOT / "tests/e2e/parity/not_drawn.yaml").read_text())
+ENTRIES = yaml.safe_load((ROOT / "tests/e2e/admission/parity/not_drawn.yaml").read_text())
 CRDS = pathlib.Path(os.environ.get("PORTCULLIS_KYVERNO_CRDS", ROOT / "deploy/chart/policy-crds"))
 
 

@@ -1,6 +1,6 @@
 """A policy and an exception mean the same to every command: each gives the server's verdict, or refuses.
 
-The commands that need a cluster are compared with the server in tests/e2e/exceptions and tests/e2e/safety.
+The commands that need a cluster are compared with the server in tests/e2e/admission/exceptions.py and tests/e2e/admission/cases.
 """
 
 import json

@@ -1,4 +1,4 @@
-"""Where policies keep their keys, and what the commands say about them. tests/e2e/kms fetches keys from a KMS."""
+"""Where policies keep their keys, and what the commands say about them. tests/e2e/admission/kms.py fetches keys from a KMS."""
 
 import csv
 import json

@@ -1,4 +1,4 @@
-"""What Portcullis takes over from Kyverno 1.20, apart from images. tests/e2e/both_generations.py repeats the new fields in a cluster."""
+"""What Portcullis takes over from Kyverno 1.20, apart from images. tests/e2e/admission/both_generations.py repeats the new fields in a cluster."""
 
 import itertools
 import json

@@ -8,7 +8,7 @@ import contextlib
 import json
 import selectors
 
-from safety.objects import classic, mutating, validating
+from framework.objects import classic, mutating, validating
 from scenario import Scenario, dump
 from serving import free_port
 from standalone import PATIENCE, Server, post, review, wait_for

@@ -1,4 +1,4 @@
-"""Which roles a requester has, by the bindings among the inputs. tests/e2e/safety/roles.py does the same in a cluster."""
+"""Which roles a requester has, by the bindings among the inputs. tests/e2e/admission/cases/roles.py does the same in a cluster."""
 
 from scenario import Object, Scenario, classic, obj
 

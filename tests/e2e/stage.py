@@ -22,8 +22,9 @@ import time
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(ROOT / "tests/record"))
 sys.path.append(str(ROOT / "tests/harness"))
+sys.path.append(str(ROOT / "tests/e2e/framework"))  # scripts outside the checkout import `whole_cluster` and `plans`
 sys.dont_write_bytecode = True
-import programs  # noqa: E402
+from framework import programs  # noqa: E402
 import server  # noqa: E402
 from audit_log import AuditReader  # noqa: E402, F401
 from checks import check, counts, finish, skip  # noqa: E402, F401

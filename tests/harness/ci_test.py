@@ -18,7 +18,7 @@ import yaml
 
 sys.path += [str(ROOT / "tests/e2e"), str(ROOT / "tests/e2e/live")]
 import chainsaw
-import sampling
+from framework import sampling
 
 WORKFLOWS = ROOT / ".github/workflows"
 

@@ -16,7 +16,7 @@ def find_tests(*scopes, parts=None):
     """
     parts = sys.argv[1:] if parts is None else parts
     known = {
-        f"{scope['__name__']}.{name}": (name, test)
+        f"{scope['__name__'].rpartition('.')[2]}.{name}": (name, test)
         for scope in scopes
         for name, test in scope.items()
         if name.startswith("test_")

@@ -10,7 +10,7 @@ import sys
 from unittest import mock
 
 import finding
-import programs
+from framework import programs
 import serving
 import stage
 import suites

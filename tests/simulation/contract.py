@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What the simulation relies on in an API server and its controller manager: contract.py SIMULATOR
 
-This runs the checks against the API server in memory. tests/e2e/api_contract runs the same ones against a real server.
+This runs the checks against the API server in memory. tests/e2e/controllers/api_contract.py runs the same ones against a real server.
 """
 
 import base64

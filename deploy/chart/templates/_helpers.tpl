@@ -1,6 +1,6 @@
 {{- /*
 `helm upgrade --reuse-values` ignores the new chart's values.yaml. Templates therefore repeat the defaults of values that older
-releases lack; tests/e2e/chart_values holds the two equal.
+releases lack; tests/e2e/install/chart_values.py holds the two equal.
 */}}
 
 {{- /* Labels from (list ROOT EXTRA). Selectors and the server rely on the first two, so nothing overrides them. */}}

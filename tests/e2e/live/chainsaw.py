@@ -6,8 +6,8 @@ import re
 import subprocess
 from collections.abc import Iterator
 
-import programs
-from whole_cluster.control_plane import ControlPlane, Object, eventually, flags, path_of
+from framework import programs
+from framework.whole_cluster.control_plane import ControlPlane, Object, eventually, flags, path_of
 
 SUITE_SECONDS = 400
 CONFIG = "/api/v1/namespaces/kyverno/configmaps/kyverno"

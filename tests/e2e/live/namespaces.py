@@ -6,7 +6,8 @@ import http.client
 import json
 import time
 
-from whole_cluster.control_plane import ControlPlane, Object, path_of  # adds tests/record to the module path
+from framework.whole_cluster.control_plane import ControlPlane, Object, path_of  # adds tests/record to the module path
+
 from server import PORTS
 
 NAMESPACES = "/api/v1/namespaces"

@@ -3,7 +3,7 @@
 import pathlib
 
 import stage
-from whole_cluster.installation import DEPLOYMENTS, WholeCluster
+from framework.whole_cluster.installation import DEPLOYMENTS, WholeCluster
 
 HERE = pathlib.Path(__file__).resolve().parent
 DEPLOYMENT = f"{DEPLOYMENTS}/portcullis"

@@ -23,6 +23,6 @@ controllers:
   mutateExisting: {enabled: true}
   cleanup:
     enabled: true
-    rules: [{apiGroups: [""], resources: [pods], verbs: [list, delete]}]
+    rules: [{apiGroups: [""], resources: [pods], verbs: [list, watch, delete]}]
   ttl: {enabled: true}
   nativePolicies: {enabled: true}

@@ -3,9 +3,9 @@
 import contextlib
 import socket
 
+from framework.whole_cluster.control_plane import RBAC, Object, eventually, path_of
+from framework.whole_cluster.local_pods import NAMESPACE as RELEASE_NAMESPACE
 from stage import check
-from whole_cluster.control_plane import RBAC, Object, eventually, path_of
-from whole_cluster.local_pods import NAMESPACE as RELEASE_NAMESPACE
 
 from node import pods, steps
 from node.real_cluster import API_PORT, HOST, RealCluster

@@ -1,6 +1,6 @@
 """Workloads for the real node. Their only image is a shell that sleeps."""
 
-from whole_cluster.control_plane import ControlPlane, Object
+from framework.whole_cluster.control_plane import ControlPlane, Object
 
 IMAGE = "localhost/idle:1"
 

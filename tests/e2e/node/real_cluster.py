@@ -14,10 +14,11 @@ import tempfile
 from collections.abc import Iterator
 
 import stage  # adds tests/record to the module path
-import programs
+from framework import programs
+from framework.whole_cluster import isolation
+from framework.whole_cluster.control_plane import ControlPlane, Object
+
 import server
-from whole_cluster import isolation
-from whole_cluster.control_plane import ControlPlane, Object
 
 HERE = pathlib.Path(__file__).resolve().parent
 NAME = "guest"

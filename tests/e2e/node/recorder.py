@@ -10,8 +10,9 @@ from collections.abc import Iterator
 from typing import Any
 
 import stage  # adds tests/record to the module path
+from framework.whole_cluster.control_plane import USERS, ControlPlane, Object
+
 import server
-from whole_cluster.control_plane import USERS, ControlPlane, Object
 
 BOOKKEEPING = ("resourceVersion", "generation", "managedFields")
 # These hold credentials, or are questions and not writes.

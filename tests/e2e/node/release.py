@@ -8,12 +8,12 @@ import sys
 import tarfile
 
 import stage
-import yaml
+from framework.whole_cluster.control_plane import Object
+from framework.whole_cluster.installation import DEPLOYMENTS, has_rolled_out
+from framework.whole_cluster.local_pods import NAMESPACE
 from operators import find_helm
-from whole_cluster.control_plane import Object
-from whole_cluster.installation import DEPLOYMENTS, has_rolled_out
-from whole_cluster.local_pods import NAMESPACE
 
+import yaml
 from node import pods
 from node.real_cluster import RealCluster
 

@@ -4,8 +4,8 @@ import time
 from collections.abc import Callable
 
 import stage
+from framework.whole_cluster.control_plane import USERS, Object, eventually, kubelet_of
 from stage import check
-from whole_cluster.control_plane import USERS, Object, eventually, kubelet_of
 
 from node import pods
 from node.real_cluster import NAME, NODE, UNREACHABLE, RealCluster

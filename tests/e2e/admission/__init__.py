@@ -1,0 +1,1 @@
+"""Scenarios about the webhook and its verdicts."""

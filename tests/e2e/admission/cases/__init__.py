@@ -1,0 +1,1 @@
+"""The tests of the scenario `guarantees` (docs/server-guarantees.md)."""

@@ -1,0 +1,1 @@
+"""Scenarios that compare a command with a real API server."""

@@ -1,0 +1,1 @@
+"""Scenarios about generate rules, reports and cleanup."""

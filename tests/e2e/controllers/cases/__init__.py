@@ -1,0 +1,1 @@
+"""The tests of the scenarios about the controllers, by subject."""

@@ -1,0 +1,323 @@
+"""A team changes its generate policies. What is still wanted stays, and no password changes unannounced."""
+
+import json
+import shlex
+import time
+
+from framework.objects import CEL, RBAC, rules, thing
+from stage import check
+
+from controllers.cases.common import (
+    GRACE,
+    LABEL,
+    account,
+    backlog,
+    becomes,
+    data_of,
+    generates,
+    generating,
+    listed_items,
+    pause,
+    settle,
+    start,
+    stop,
+    stored,
+    triggers_command,
+    uid_of,
+    writes,
+)
+from controllers.cases.labels import DENIED, DEVELOPER, labels, namespaced, permit_writers
+from controllers.cases.revoked_access import BINDINGS, access
+
+CLAIM = thing(
+    "PersistentVolumeClaim",
+    "files",
+    spec={"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}},
+)
+PASSWORD = thing("Secret", "db", stringData={"password": "{{random('[a-z]{16}')}}"})
+BINDING = thing("RoleBinding", "team", version=RBAC + "/v1", **access("view", "ann"))
+NOTES = thing("ConfigMap", "notes", data={"v": "1"})
+PARTS = (CLAIM, PASSWORD, BINDING)
+
+
+def literal(value):
+    if isinstance(value, dict):
+        return "dyn({" + ", ".join(f"'{key}': {literal(one)}" for key, one in value.items()) + "})"
+    if isinstance(value, list):
+        return "dyn([" + ", ".join(map(literal, value)) + "])"
+    return f"dyn({value[2:-2] if value.startswith('{{') else json.dumps(value)})"
+
+
+def cel(name, ns, *parts):
+    """All ServiceAccounts of the namespace share these objects."""
+    policy = generating(name, ns, "{}")
+    policy["spec"]["generate"] = [{"expression": f"generator.Apply('{ns}', [{literal(part)}])"} for part in parts]
+    return policy
+
+
+def classic(name, ns, *parts):
+    def rule(part):
+        target = {"apiVersion": part["apiVersion"], "kind": part["kind"], "name": part["metadata"]["name"]}
+        data = {key: value for key, value in part.items() if key not in ("apiVersion", "kind", "metadata")}
+        return generates(name, ns, data=data, **target)["spec"]["rules"][0] | {"name": target["name"]}
+
+    policy = generates(name, ns)
+    policy["spec"]["rules"] = [rule(part) for part in parts]
+    return policy
+
+
+def found(site, ns, part):
+    return stored(site, part | {"metadata": part["metadata"] | {"namespace": ns}})
+
+
+def label_of(site, ns, part, name="policy-name"):
+    return (o := found(site, ns, part)) and o["metadata"]["labels"].get(LABEL + name)
+
+
+def identities(site, ns, parts=PARTS):
+    objects = [found(site, ns, part) for part in parts]
+    return [o and (o["metadata"]["uid"], o.get("data"), o.get("subjects")) for o in objects]
+
+
+def edit(site, policy):
+    answer = site.patch(policy, {"spec": policy["spec"]})
+    assert answer.allowed, answer
+    site.wait_ready(policy)
+    return answer
+
+
+def remove_triggers_in_turn(site, ns, parts):
+    """The ServiceAccounts a and b share the objects. The one that the binding names goes first."""
+    before = identities(site, ns, parts)
+    first, last = account("a", ns), account("b", ns)
+    if uid_of(site, last) == label_of(site, ns, BINDING, "trigger-uid"):
+        first, last = last, first
+    site.remove(first)
+    becomes(
+        "the other trigger inherits",
+        lambda: {label_of(site, ns, part, "trigger-uid") for part in parts},
+        {uid_of(site, last)},
+    )
+    check("the same objects", identities(site, ns, parts) == before)
+    site.remove(last)
+    becomes("the last trigger takes the binding with it", lambda: found(site, ns, BINDING), None)
+
+
+def test_each_kind_of_change(site, ns):
+    site.put(*BINDINGS)
+    replica = start(site, GRACE + "60s")
+    site.enact(classic("first", ns, *PARTS, NOTES))
+    site.put(account("a", ns), account("b", ns))
+    becomes("the policy generates", lambda: all(identities(site, ns)), True)
+    settle(replica, timers=1)
+    before = identities(site, ns)
+
+    def change(what, owner, *steps):
+        for step, policy in steps:
+            step(policy)
+            settle(replica)
+        becomes(f"{what} passes the objects on", lambda: {label_of(site, ns, part) for part in PARTS}, {owner})
+        settle(replica)
+        check(f"{what} keeps their UIDs and data", identities(site, ns) == before, replica.log()[-2000:])
+
+    add, remove, update = site.enact, site.remove, lambda policy: edit(site, policy)
+    renamed = classic("renamed", ns, *PARTS, NOTES)
+    change("renaming", "renamed", (add, renamed), (remove, classic("first", ns)))
+    change("recreating", "renamed", (remove, renamed), (add, renamed))
+    change("converting", "all", (remove, renamed), (add, cel("all", ns, *PARTS, NOTES)))
+    change("splitting", "split", (add, cel("split", ns, *PARTS)), (update, cel("all", ns, NOTES)))
+    change(
+        "merging",
+        "merged",
+        (add, cel("merged", ns, *PARTS, NOTES)),
+        (remove, cel("all", ns)),
+        (remove, cel("split", ns)),
+    )
+    change("splitting with the edit first", "last", (update, cel("merged", ns, NOTES)), (add, cel("last", ns, *PARTS)))
+    stop(replica)
+    start(site)
+    remove_triggers_in_turn(site, ns, PARTS)
+
+
+def test_heirs_after_a_hand_over_by_label(site, ns):
+    """An older trigger for which the rule fails neither inherits the binding nor keeps it alive."""
+    site.put(*BINDINGS, account("a", ns, team="x"), account("b", ns, team="x"), account("broken", ns))
+    link = labels("by-hand", None, trigger=uid_of(site, account("a", ns)))
+    site.put(BINDING | {"metadata": {"name": "team", "namespace": ns, "labels": link}})
+    replica = start(site)
+    settle(replica, timers=1)
+    site.enact(cel("by-hand", ns, BINDING | access("view", "{{object.metadata.labels.team}}")))
+    settle(replica)
+    remove_triggers_in_turn(site, ns, [BINDING])
+
+
+def test_a_tenant_gets_only_what_no_successor_wants(site, ns):
+    site.put(*BINDINGS)
+    replica = start(site, GRACE + "10s")
+    site.enact(cel("old", ns, NOTES, BINDING))
+    site.put(account("a", ns))
+    settle(replica, timers=1)
+    before = identities(site, ns, [NOTES, BINDING])
+    site.enact(namespaced(classic("tenant", ns, NOTES, BINDING), ns))
+    site.remove(cel("old", ns))
+    becomes("the grace period begins", lambda: len(backlog(site, "deleting")), 2)
+    site.enact(cel("new", ns, BINDING))
+    becomes("each has one", lambda: [label_of(site, ns, part) for part in (NOTES, BINDING)], ["tenant", "new"])
+    check("in place", identities(site, ns, [NOTES, BINDING]) == before)
+
+
+def test_a_merge_guesses_no_user(site, ns):
+    owner, editor = (
+        thing("ConfigMap", name, data={"v": "{{request.userInfo.username}}"}) for name in ("owner", "editor")
+    )
+    of_creator = cel("owner", ns, owner)
+    of_creator["spec"]["matchConstraints"] = rules("serviceaccounts", operations=["CREATE"])
+    replica = start(site, GRACE + "60s")
+    site.enact(of_creator, cel("editor", ns, editor))
+    site.put(account("a", ns))
+    site.patch(
+        account("a", ns), {"metadata": {"labels": {"a": "b"}}}, user={"username": "bob", "groups": ["system:masters"]}
+    )
+    becomes("the rules have different users", lambda: data_of(site, "editor", ns), {"v": "bob"})
+    settle(replica)
+    before = identities(site, ns, [owner, editor])
+    site.remove(of_creator)
+    site.remove(cel("editor", ns))
+    becomes("the grace period begins", lambda: len(backlog(site, "deleting")), 2)
+    site.enact(cel("merged", ns, owner, editor))
+    becomes(
+        "the merged rule says why it fails",
+        lambda: ["different requests" in item["detail"] for item in listed_items(site, "failed")],
+        [True],
+    )
+    site.remove(cel("merged", ns))
+    site.enact(classic("separate", ns, owner, editor))
+    becomes("separate rules take over", lambda: {label_of(site, ns, part) for part in (owner, editor)}, {"separate"})
+    settle(replica)
+    check("each keeps its user", identities(site, ns, [owner, editor]) == before)
+
+
+def test_edits_of_a_password_policy(site, ns):
+    replica = start(site)
+    policy = generating("db", ns, "{'v': random('[a-z]{16}')}")
+    check("matching UPDATE gets a warning", "[CREATE]" in str(site.create(policy).warnings))
+    policy["spec"]["matchConstraints"] = rules("serviceaccounts", operations=["CREATE"])
+    check("which its advice ends", not site.create(policy).warnings)
+    site.enact(policy)
+    site.put(account("a", ns), account("b", ns))
+    settle(replica)
+    before = data_of(site, "db-a", ns)
+    policy["spec"]["matchConditions"].append({"name": "not-b", "expression": "object.metadata.name != 'b'"})
+    check("a narrower match gets no warning", not edit(site, policy).warnings)
+    becomes("it deletes the excluded object", lambda: data_of(site, "db-b", ns), None)
+    pause(site, replica)
+    policy["spec"]["webhookConfiguration"] = {"timeoutSeconds": 7}
+    edit(site, policy)
+    becomes("the leader has seen the edit", lambda: bool(backlog(site, "pending")), True)
+    stop(replica)
+    pause(site, position="on")
+    start(site)
+    check("the password outlasts both edits and a restart", before and data_of(site, "db-a", ns) == before)
+    policy["spec"]["generate"] = generating("db", ns, "{'v': random('[a-z]{20}')}")["spec"]["generate"]
+    for answer in (site.patch(policy, {"spec": policy["spec"]}, "?dryRun=All"), edit(site, policy)):
+        check(
+            "another template gets a warning", "can replace the random values" in str(answer.warnings), answer.warnings
+        )
+    becomes("and replaces the password", lambda: len(data_of(site, "db-a", ns)["v"]), 20)
+
+
+def test_fields_that_kyverno_has_applied(site, ns):
+    def policy(data):
+        made = generates("p", ns, data)
+        made["spec"]["useServerSideApply"] = True
+        return made
+
+    def apply(name, manager, data):
+        link = labels("p", ns="", trigger=uid_of(site, account(name, ns))) if manager != "team" else {}
+        o = thing("ConfigMap", f"p-{name}", ns, labels=link, data=data)
+        target = f"{site.api.obj_path(o)}?fieldManager={manager}&force=true"
+        assert site.api.req("PATCH", target, o, ctype="application/apply-patch+yaml")[0] < 300
+
+    def managers(name):
+        return {
+            one["manager"] for one in stored(site, thing("ConfigMap", f"p-{name}", ns))["metadata"]["managedFields"]
+        }
+
+    both = {"region": "north", "proxy": "old"}
+    site.put(account("a", ns), policy(both))
+    apply("a", "kyverno-generate", both)
+    apply("a", "team", {"own": "yes"})
+    replica = start(site, "--resync-interval=2s")
+    settle(replica, timers=3)
+    check("a start and a recheck leave Kyverno's entry", managers("a") == {"kyverno-generate", "portcullis", "team"})
+    edit(site, policy({"region": "north"}))
+    becomes("only the dropped field goes", lambda: data_of(site, "p-a", ns), {"region": "north", "own": "yes"})
+    check("with Kyverno's entry", managers("a") == {"portcullis", "team"})
+    stop(replica)
+    apply("a", "kyverno-generate", {"zone": "1"})
+    check("after a rollback, a field that Kyverno drops stays", "region" in data_of(site, "p-a", ns))
+
+
+def test_an_exception_of_a_cel_policy(site, ns):
+    def exception(name, **more):
+        condition = {"name": "named", "expression": f"object.metadata.name == '{name}'"}
+        spec = {"policyRefs": [{"kind": "GeneratingPolicy", "name": "p"}], "matchConditions": [condition]}
+        return thing("PolicyException", f"for-{name}", ns, CEL, spec=spec | more)
+
+    site.put(exception("ended"), exception("expired"))
+    replica = start(site, f"--exception-namespace={ns}")
+    site.enact(generating("p", ns, "{'v': '1'}"))
+    site.put(*(account(name, ns) for name in ("ended", "expired", "kept", "gone")))
+    settle(replica)
+    check("nothing is generated under an exception", not data_of(site, "p-ended", ns))
+    site.remove(exception("ended"))
+    site.patch(
+        exception("expired"), exception("expired", expiresAt=time.strftime("%FT%TZ", time.gmtime(time.time() + 3)))
+    )
+    for name in ("ended", "expired"):
+        becomes(f"an exception that has {name} generates", lambda name=name: data_of(site, f"p-{name}", ns), {"v": "1"})
+    site.put(exception("kept"), exception("gone"))
+    becomes("excepted objects are listed", lambda: len(backlog(site, "unclaimed")), 2)
+    site.remove(account("gone", ns))
+    becomes("one still goes with its trigger", lambda: data_of(site, "p-gone", ns), None)
+    becomes("the other is left", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/p-kept"])
+    (item,) = listed_items(site, "unclaimed")
+    check("it names the exception", f"{ns}/for-kept" in item["detail"] and " delete " in item["command"], item)
+    commands = [line for line in triggers_command(site, "list").stdout.splitlines() if "kubectl" in line]
+    site.kubectl(*shlex.split(commands[0])[1:])
+    becomes("the first command ends the entry", lambda: backlog(site, "unclaimed"), [])
+    check("and keeps the object", data_of(site, "p-kept", ns) == {"v": "1"})
+
+
+def test_which_rules_have_protected_labels(site, ns):
+    site.put(*BINDINGS)
+    permit_writers(site, ns)
+    start(site)
+    mixed = cel("mixed", ns, NOTES, BINDING)
+    del mixed["spec"]["evaluation"]
+    site.enact(generates("once", ns, {"v": "1"}, synchronize=False), mixed)
+    site.expect("not a rule that only creates", thing("ConfigMap", "x", ns, labels=labels("once")), user=DEVELOPER)
+    site.expect(
+        "but one that can generate a binding",
+        thing("ConfigMap", "x", ns, labels=labels("mixed", None)),
+        DENIED,
+        user=DEVELOPER,
+    )
+
+
+def test_the_timer_skips_a_target_expression(site, ns):
+    site.put(thing("ConfigMap", "state", ns, data={"by": "nobody"}))
+    replica = start(site, "--resync-interval=1s")
+    patch = "[JSONPatch{op: 'add', path: '/data/by', value: request.object.metadata.name}]"
+    spec = {
+        "evaluation": {"mutateExisting": {"enabled": True}},
+        "matchConstraints": rules("serviceaccounts") | {"objectSelector": {"matchLabels": {"task": "yes"}}},
+        "targetMatchConstraints": rules() | {"expression": f"resource.Get('v1', 'configmaps', '{ns}', 'state')"},
+        "mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": patch}}],
+    }
+    site.enact(thing("MutatingPolicy", "last-task", version=CEL, spec=spec))
+    for name in ("old", "new"):
+        site.put(account(name, ns, task="yes"))
+        becomes("each trigger runs", lambda: data_of(site, "state", ns), {"by": name})
+    settle(replica, timers=3, patience=20)
+    check("once", len(writes(replica, "configmaps/state")) == 2)

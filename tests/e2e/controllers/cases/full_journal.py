@@ -1,0 +1,114 @@
+"""What the controllers keep, refuse and drop when the journal is full (docs/controller-reference.md#the-size-of-the-journal)."""
+
+import base64
+import random
+
+from framework.objects import thing
+from stage import check, require
+
+from controllers.cases.common import ALL, account, backlog, becomes, data_of, generates, journal, pause, settle, start
+from controllers.cases.deletion_causes import RANDOM, V1, deletions
+from controllers.cases.journal_failures import PARTS, cloning
+from controllers.cases.labels import namespaced
+from controllers.cases.recorded_requests import REQUEST_SHARDS, entries_of, fill_journal
+
+DROPPED = "portcullis_controller_dropped_total"
+DELETED_SECRETS = {"kinds": ["Secret"], "operations": ["DELETE"]}
+TENANT_REQUESTS = journal(7)
+
+
+def noise(size):
+    """Compression does not shrink it."""
+    return base64.b64encode(random.Random(1).randbytes(size)).decode()
+
+
+def delete_secret(site, name, ns, size):
+    """Sends a DELETE that takes about `size` bytes of the journal, and must be admitted."""
+    secret = thing("Secret", name, ns, data={"k": noise(size)})
+    site.put(secret)
+    answer = site.remove(secret)
+    assert answer.allowed, answer
+
+
+def await_failure(replica, *parts):
+    """Waits for a line of the log that has all parts."""
+    require(
+        f"{parts} in the log", lambda: any(all(part in line for part in parts) for line in replica.log().splitlines())
+    )
+
+
+def await_no_requests(site):
+    require("the leader to take the requests", lambda: not any(entries_of(site, shard) for shard in REQUEST_SHARDS))
+
+
+def generated(site, ns, names):
+    return [name for name in names if data_of(site, f"p-{name}", ns) == V1]
+
+
+def test_a_replica_holds_requests_up_to_its_limit(site, ns):
+    """All requests of a namespaced policy go to one Secret."""
+    fill_journal(site, [TENANT_REQUESTS])
+    webhook = site.replica(ALL, "--controllers-role=webhook")
+    policy = namespaced(generates("p", ns, V1, DELETED_SECRETS, synchronize=False), ns)
+    policy["spec"]["failurePolicy"] = "Ignore"
+    site.enact(policy, generates("cluster", ns, V1, {"operations": ["DELETE"]}))
+    sizes = {"huge": 1_040_000} | dict.fromkeys("abcd", 850_000) | {"small": 1}
+    for name, size in sizes.items():
+        delete_secret(site, name, ns, size)
+    await_failure(webhook, f"DELETE secrets {ns}/huge", "too large for the journal")
+    await_failure(webhook, f"DELETE secrets {ns}/d", "too many requests are waiting")
+    site.put(account("a", ns))
+    check("a cluster-wide policy still has room", site.remove(account("a", ns)).allowed)
+    site.patch(TENANT_REQUESTS, {"data": {"filler": noise(300_000)}})
+    becomes(
+        "the small request does not wait for the large ones",
+        lambda: len(entries_of(site, TENANT_REQUESTS).keys() - {"filler"}),
+        1,
+    )
+    site.patch(TENANT_REQUESTS, {"data": {"filler": None}})
+    site.replica(ALL, "--controllers-role=worker", asked=False)
+    becomes("the held requests run", lambda: generated(site, ns, sizes), [*"abc", "small"])
+    check("the other two are counted", webhook.metric(DROPPED) == 2)
+
+
+def test_a_pause_drops_only_optional_records(site, ns):
+    replica = start(site)
+    site.enact(generates("p", ns, V1, DELETED_SECRETS), generates("password", ns, RANDOM))
+    site.put(account("a", ns))
+    drawn = require("the password", lambda: data_of(site, "password-a", ns))
+    settle(replica)
+    pause(site, replica)
+    delete_secret(site, "moved", ns, 600_000)
+    await_no_requests(site)
+    check("an update is admitted", site.patch(account("a", ns), account("a", ns, edit="1")).allowed)
+    await_failure(replica, f"{ns}/a", "too many requests wait for the end of the pause")
+    delete_secret(site, "left", ns, 600_000)
+    require("the leader to see the second deletion", lambda: f"Secret {ns}/left" in backlog(site, "pending"))
+    becomes("it stays among the new requests", lambda: sum(len(entries_of(site, shard)) for shard in REQUEST_SHARDS), 1)
+    pause(site, replica, position="on")
+    names = ["moved", "left"]
+    becomes("both deletions run", lambda: generated(site, ns, names), names)
+    settle(replica)
+    check("the dropped update draws no password", data_of(site, "password-a", ns) == drawn)
+    check("only it is counted", replica.metric(DROPPED) == 1)
+
+
+def test_a_clone_stays_until_its_mark_has_room(site, ns):
+    replica, source = start(site), thing("ConfigMap", "source", ns, data=V1)
+    shards = [journal(shard) for shard in PARTS["origins"]]
+    fill_journal(site, shards)
+    site.put(source)
+    site.enact(cloning("p", ns))
+    site.put(account("a", ns))
+    becomes("it is cloned", lambda: data_of(site, "clone", ns), V1)
+    settle(replica)
+    site.remove(source)
+    await_failure(replica, "write the Secret portcullis-journal-")
+    await_failure(replica, "it waits for a write to the journal")
+    check("the clone stays", not deletions(replica), deletions(replica))
+    for shard in shards:
+        site.patch(shard, {"data": {"filler": None}})
+    becomes("it goes once there is room", lambda: data_of(site, "clone", ns), None)
+    site.put(source)
+    becomes("and returns with its source", lambda: data_of(site, "clone", ns), V1)
+    check("no filler is written back", "are written back" not in replica.log())

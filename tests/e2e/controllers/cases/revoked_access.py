@@ -1,0 +1,315 @@
+"""Access that a rule no longer grants goes away, and nothing else does."""
+
+import base64
+import gzip
+import json
+import shlex
+
+from framework.objects import RBAC, grant, mutating, rules, thing, validating
+from stage import check, require
+
+from controllers.cases.common import (
+    GRACE,
+    LABEL,
+    account,
+    backlog,
+    becomes,
+    data_of,
+    generates,
+    journal,
+    listed_items,
+    pause,
+    settle,
+    start,
+    stop,
+    stored,
+    triggers_command,
+    uid_of,
+    writes,
+)
+from controllers.cases.kyverno_takeover import REQUESTER, as_kyverno
+from controllers.cases.labels import namespaced
+
+V1, V2 = {"v": "1"}, {"v": "2"}
+BINDINGS = grant("bindings", RBAC, "*", "create update delete bind")
+
+
+def access(role, *users):
+    return {
+        "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": role},
+        "subjects": [{"apiGroup": RBAC, "kind": "User", "name": user} for user in users],
+    }
+
+
+def binds(ns, role, match=None):
+    return generates("access", ns, match=match, apiVersion=RBAC + "/v1", kind="RoleBinding", data=access(role, "ann"))
+
+
+def binding_of(trigger, ns):
+    return thing("RoleBinding", f"access-{trigger}", ns, RBAC + "/v1")
+
+
+def role_of(site, ns):
+    return (stored(site, binding_of("a", ns)) or {}).get("roleRef", {}).get("name")
+
+
+def has_ended(site, policy):
+    """Whether the checkpoint says that the grace period of the removed rule is over."""
+    packed = base64.b64decode(stored(site, journal(0))["data"]["checkpoint"])
+    records = json.loads(gzip.decompress(packed))["rules"]
+    return records.get(f"ClusterPolicy//{policy}/r", {}).get("ended")
+
+
+def on_bindings(*operations):
+    return {"resourceRules": [rules("rolebindings", operations=operations)["resourceRules"][0] | {"apiGroups": [RBAC]}]}
+
+
+def test_a_binding_gets_its_new_role_despite_a_crash(site, ns):
+    site.put(*BINDINGS)
+    replica = start(site, GRACE + "1h")
+    guard = validating("guard", "object.roleRef.name != 'view'", match=on_bindings("CREATE"))
+    site.enact(binds(ns, "admin"), guard)
+    site.put(account("a", ns))
+    becomes("the rule binds", lambda: role_of(site, ns), "admin")
+    settle(
+        replica, timers=1
+    )  # the trigger must be older than the next policy, so that only its binding shows that the rule applies
+    first = uid_of(site, binding_of("a", ns))
+    site.remove(binds(ns, "admin"))
+    site.enact(binds(ns, "view"))
+    becomes(
+        "a refusal is listed", lambda: "still grants the old role admin" in triggers_command(site, "list").stdout, True
+    )
+    check("and leaves the binding", uid_of(site, binding_of("a", ns)) == first)
+
+    replica.proxy.fault = lambda target: 500 if target.endswith("/rolebindings?fieldManager=portcullis") else None
+    site.remove(guard)
+    require("the binding is deleted", lambda: triggers_command(site, "retry") and not role_of(site, ns))
+    replica.kill()
+    replica.proxy.heal()
+    site.remove(thing("Lease", "portcullis-controllers", "portcullis", "coordination.k8s.io/v1"))
+    replica.start()
+    becomes("the next leader creates it", lambda: role_of(site, ns), "view")
+
+    site.patch(binds(ns, "view"), binds(ns, "edit"))
+    becomes("an edit of the rule changes the role too", lambda: role_of(site, ns), "edit")
+    last = uid_of(site, binding_of("a", ns))
+    site.enact(
+        mutating("cap", "[JSONPatch{op: 'replace', path: '/roleRef/name', value: 'edit'}]", match=on_bindings("CREATE"))
+    )
+    probe = binding_of("probe", ns) | access("admin", "ann")
+    target = site.api.obj_path(probe, False) + "?dryRun=All"
+    require(
+        "the API server calls the new webhook",
+        lambda: site.api.req("POST", target, probe)[2].get("roleRef", {}).get("name") == "edit",
+    )
+    site.patch(binds(ns, "edit"), binds(ns, "admin"))
+    site.wait_ready(binds(ns, "admin"))
+    settle(replica)
+    check("a binding stays if admission would give it the same role again", uid_of(site, binding_of("a", ns)) == last)
+
+
+def test_opting_out_keeps_content_but_no_access(site, ns):
+    selected = {"selector": {"matchLabels": {"on": "yes"}}}
+    site.put(*BINDINGS, thing("ConfigMap", "source", ns, data=V1))
+    replica = start(site)
+    site.enact(
+        generates("data", ns, V1, selected),
+        generates("same", ns, V1, selected),
+        binds(ns, "admin", selected),
+        generates("clone", ns, None, selected, clone={"namespace": ns, "name": "source"}),
+    )
+    site.put(account("a", ns, on="yes"), account("b", ns, on="yes"))
+    settle(replica, timers=1)  # timestamps have whole seconds
+
+    def manifests(name):
+        return [
+            thing("ConfigMap", f"data-{name}", ns, data=V2),
+            thing("ConfigMap", f"same-{name}", ns, data=V1),
+            thing("ConfigMap", f"clone-{name}", ns, data=V2),
+            binding_of(name, ns) | access("admin", "ann", "bob"),
+        ]
+
+    def apply(name):
+        for o in manifests(name):
+            target = site.api.obj_path(o) + "?fieldManager=team&force=true"
+            assert (
+                site.api.req(
+                    "PATCH",
+                    target,
+                    o,
+                    ctype="application/apply-patch+yaml",
+                    user={"username": "ann", "groups": ["system:masters"]},
+                )[0]
+                == 200
+            )
+
+    def left(name):
+        return [o["metadata"]["name"] for o in manifests(name) if stored(site, o)]
+
+    pause(site, replica)
+    site.patch(account("a", ns), account("a", ns, on="no"))
+    apply("a")
+    pause(site, replica, position="on")
+    becomes("only the team's own content stays", lambda: left("a"), ["data-a"])
+    settle(replica)
+    stop(replica)
+    apply("b")
+    site.remove(account("b", ns))
+    replica.start()
+    becomes("also when a new leader finds the trigger deleted", lambda: left("b"), ["data-b"])
+    becomes("both are listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/data-{name}" for name in "ab"])
+
+
+def test_neither_a_finalizer_nor_a_tenant_keeps_access(site, ns):
+    site.put(*BINDINGS)
+    replica = start(site)
+    site.enact(binds(ns, "admin"))
+    site.put(*(account(name, ns) for name in "abcde"))
+    settle(replica)
+
+    def subjects(name):
+        return (stored(site, binding_of(name, ns)) or {}).get("subjects")
+
+    for name in "ab":
+        kept = {"metadata": {"finalizers": ["example.com/keep"]}}
+        assert site.patch(binding_of(name, ns), kept).allowed and subjects(name)
+    site.api.req("DELETE", site.api.obj_path(binding_of("b", ns)))
+    site.remove(account("a", ns))
+    becomes("a binding with a finalizer loses its subjects", lambda: subjects("a"), None)
+
+    def successor(trigger, role, **changes):
+        policy = binds(ns, role, {"names": [trigger]})
+        policy["spec"]["rules"][0]["generate"] |= changes
+        return policy | {"metadata": {"name": trigger}}
+
+    site.enact(
+        successor("c", "view", synchronize=False),
+        namespaced(successor("d", "admin", synchronize=False), ns),
+        namespaced(successor("e", "view", name="{{request.object.missing}}"), ns),
+    )
+    site.remove(binds(ns, "admin"))
+    becomes("the others end with their rule", lambda: list(filter(subjects, "bcde")), [])
+
+
+def test_a_clone_without_its_source_label_still_follows(site, ns):
+    site.put(thing("ConfigMap", "source", ns, data=V1))
+    replica, clone = start(site), thing("ConfigMap", "p-a", ns, data=V2)
+    site.enact(generates("p", ns, clone={"namespace": ns, "name": "source"}))
+    settle(replica, timers=1)  # timestamps have whole seconds
+    site.put(account("a", ns))
+    settle(replica)
+    pause(site, replica)
+    assert site.patch(clone, {"metadata": {"labels": {LABEL + "source-uid": None}}}).allowed
+    target = site.api.obj_path(clone) + "?fieldManager=team&force=true"
+    assert site.api.req("PATCH", target, clone, ctype="application/apply-patch+yaml")[0] == 200
+    pause(site, replica, position="on")
+    becomes("the manifest is undone", lambda: data_of(site, "p-a", ns), V1)
+
+
+def test_a_loaded_rule_says_that_it_lacks_a_permission(site, ns):
+    site.put(*BINDINGS)
+    replica = start(site)
+    site.enact(binds(ns, "admin"))
+    site.put(account("a", ns))
+    settle(replica)
+    stop(replica)
+    site.remove(BINDINGS[1])
+    site.remove(account("a", ns))
+    replica.proxy.fail("/rolebindings?", 403)
+    replica.start()
+    becomes("it lists a failure", lambda: backlog(site, "failed"), ["ClusterPolicy access"])
+    site.put(BINDINGS[1])
+    replica.proxy.heal()
+    becomes(
+        "and revokes the access when the permission is back",
+        lambda: (role_of(site, ns), backlog(site, "failed")),
+        (None, []),
+    )
+
+
+def test_an_object_without_its_request_outlives_a_renaming(site, ns):
+    site.put(account("a", ns))
+    old = [generates("owner", ns, REQUESTER), generates("plain", ns, V1)]
+    site.put(*old)
+    for name in ("owner", "plain"):
+        as_kyverno(site, name, site.get(account("a", ns)), f"{name}-a", ns, **V1)
+    replica = start(site)
+    last = generates("last", ns, REQUESTER, {"names": ["a"]})
+    site.enact(
+        last,
+        generates("other-trigger", ns, REQUESTER, {"kinds": ["Service"]}),
+        generates("other-kind", ns, kind="Secret", data={"type": "Opaque"}),
+    )
+    as_kyverno(site, "last", site.get(account("a", ns)), "last-a", ns, **V1)
+    settle(replica)
+    for policy in old:
+        site.remove(policy)
+    becomes("a rule that needs no request takes its object along", lambda: data_of(site, "plain-a", ns), None)
+    require("the other rule ends", lambda: has_ended(site, "owner"))
+    site.remove(last)
+    becomes("so does one without a successor", lambda: data_of(site, "last-a", ns), None)
+    becomes("the other object stays", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/owner-a"])
+
+
+def test_a_removed_rule_says_that_it_lacks_a_permission(site, ns):
+    site.put(*BINDINGS)
+    replica = start(site, GRACE + "1h")
+    site.enact(binds(ns, "admin"))
+    site.put(account("a", ns))
+    settle(replica)
+    site.remove(binds(ns, "admin"))
+    becomes("the deletion waits", lambda: backlog(site, "deleting"), [f"RoleBinding {ns}/access-a"])
+    settle(replica, timers=1)  # timestamps have whole seconds
+    # An edit in the grace period must not keep the binding.
+    assert site.patch(binding_of("a", ns), access("admin", "ann", "bob")).allowed
+    stop(replica)
+    site.remove(BINDINGS[1])
+    replica.proxy.fail("/rolebindings?", 403)  # the tests' role may list every kind
+    replica.command[replica.command.index(GRACE + "1h")] = GRACE + "1s"
+    replica.start()
+    becomes("the next leader lists a failure", lambda: backlog(site, "failed"), ["ClusterPolicy access"])
+    site.put(BINDINGS[1])
+    replica.proxy.heal()
+    becomes(
+        "and finishes when the permission is back", lambda: (role_of(site, ns), backlog(site, "failed")), (None, [])
+    )
+
+
+def test_a_later_policy_lists_old_clones(site, ns):
+    replica, source = start(site), thing("ConfigMap", "source", ns, data=V1)
+    first, second = (
+        generates(name, ns, name="clone", clone={"namespace": ns, "name": "source"}) for name in ("first", "second")
+    )
+    site.put(source)
+    site.enact(first)
+    site.put(account("a", ns))
+    becomes("the rule clones", lambda: data_of(site, "clone", ns), V1)
+    settle(replica)
+    replica.proxy.fail("/configmaps?", 403)
+    site.remove(first)
+    require("the rule ends", lambda: has_ended(site, "first"))
+    check("its end needs no permission", "the removed rule" not in replica.log())
+    replica.proxy.heal()
+    site.enact(second)
+    site.patch(source, {"data": V2})
+    becomes("the old clone is listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/clone"])
+    [clone] = require("the listed clone", lambda: listed_items(site, "unclaimed"))
+    site.kubectl(*shlex.split(clone["command"])[1:])
+    becomes(
+        "the listed command makes it follow its source",
+        lambda: (data_of(site, "clone", ns), backlog(site, "unclaimed")),
+        (V2, []),
+    )
+
+
+def test_labels_on_another_kind_start_no_rule(site, ns):
+    site.put(account("a", ns), thing("Secret", "source", ns))
+    site.put(generates("p", ns, kind="Secret", clone={"namespace": ns, "name": "source"}))
+    labelled = as_kyverno(site, "p", site.get(account("a", ns)), "note", ns)
+    replica = start(site)
+    site.patch(labelled, {"metadata": {"labels": {LABEL + "source-uid": "gone"}}})
+    settle(replica, timers=1)
+    check("nothing is cloned", not writes(replica, f"/namespaces/{ns}/secrets"), replica.log()[-1000:])
+    site.patch(account("a", ns), account("a", ns, edit="x"))
+    becomes("until a request matches the rule", lambda: bool(stored(site, thing("Secret", "p-a", ns))), True)

@@ -1,0 +1,1 @@
+"""What the scenarios share: clusters, installations, mocks and builders of objects."""

@@ -1,0 +1,94 @@
+"""Runs the scripts of a plan against the simulation, and checks after each that the invariants have held."""
+
+import base64
+import json
+import shlex
+import shutil
+
+from operators import run
+from stage import check
+
+from framework.objects import thing
+from framework.plans.simulation import Simulation
+
+
+def helm_record(name, place, namespace, **more):
+    """Of a release of Kyverno's chart, which is installed into `namespace`."""
+    release = {
+        "name": name,
+        "namespace": namespace,
+        "version": 1,
+        "info": {"status": "deployed"},
+        "chart": {"metadata": {"name": "kyverno"}},
+    } | more
+    return thing(
+        "Secret",
+        f"sh.helm.release.v1.{name}.v1",
+        place,
+        labels={"owner": "helm", "name": name},
+        stringData={"release": base64.b64encode(json.dumps(release).encode()).decode()},
+    )
+
+
+class Runner:
+    """A context manager. Portcullis goes into the namespace `gate`."""
+
+    def __init__(self, site, helm, plan):
+        self.site, self.plan, self.tools = site, plan, site.cluster.folder / "tools"
+        self.simulation = Simulation(site, "gate")
+        self.environment = site.kubectl.environment | {
+            "PATH": f"{self.tools}:{site.kubectl.environment['PATH']}",
+            "MIGRATE_TIMEOUT": "60s",
+            "MIGRATE_SKIP_PROBE": "yes",  # no Pod runs here
+            "HELM_KUBECONTEXT": "other",
+            "HELM_KUBEAPISERVER": "https://127.0.0.1:1",
+        }  # they must not count
+        # kubectl and helm fail when the file `budget` has counted down to 0. Nothing sleeps long.
+        self.tools.mkdir(exist_ok=True)
+        budget = shlex.quote(str(self.tools / "budget"))
+        counted = f'left=$(<{budget}); echo $((left - 1)) > {budget}; ((left > 0)) || exit 1\nexec %s "$@"'
+        kubectl = shutil.which("kubectl", path=site.kubectl.environment["PATH"])
+        for name, text in {
+            "kubectl": counted % kubectl,
+            "helm": counted % helm,
+            "sleep": f"exec {shutil.which('sleep')} 0.1",
+        }.items():
+            (self.tools / name).write_text(f"#!/bin/bash\n{text}\n")
+            (self.tools / name).chmod(0o755)
+
+    def __enter__(self):
+        self.simulation.start()
+        self.simulation.settle()
+        return self
+
+    def __exit__(self, *_):
+        self.simulation.stopped.set()
+        self.simulation.join()
+
+    def state_after(self, what, errors=""):
+        self.simulation.settle()
+        check(f"{what} keeps the invariants", not self.simulation.violations, f"{self.simulation.violations}\n{errors}")
+        self.simulation.violations.clear()
+        with self.simulation.in_round:
+            state, engines = self.site.migrate("status")[1], self.simulation.engines()
+        check("status names the engines", [state["enforcing"], state["controllers"]] == engines, (state, engines))
+        return state
+
+    def script(self, name, budget=1000, **variables):
+        (self.tools / "budget").write_text(str(budget))
+        status, output, errors = run([self.plan / name], env=self.environment | variables, cwd=self.site.cluster.folder)
+        return status, output + errors, self.state_after(f"{name} with {budget} commands", errors)
+
+    def succeeds(self, name, phase, engine, **variables):
+        status, text, state = self.script(name, **variables)
+        check(
+            f"{name} ends in the phase {phase}",
+            (status, state["phase"], state["enforcing"], state["controllers"]) == (0, phase, [engine], [engine]),
+            text[-2500:],
+        )
+        check("and the next step is safe", state["next"]["safe"], state)
+        return text
+
+    def is_refused(self, name, reason, **variables):
+        status, text, _ = self.script(name, MIGRATE_TIMEOUT="2s", **variables)
+        check(f"{name} stops: {reason}", status != 0 and reason in text, text[-2500:])

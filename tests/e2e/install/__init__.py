@@ -1,0 +1,1 @@
+"""Scenarios about the chart, its values and monitoring."""

@@ -1,0 +1,1 @@
+"""Scenarios about moving from Kyverno, and running beside it."""

@@ -1,0 +1,100 @@
+"""What a team does around and after the end of its migration."""
+
+import json
+import subprocess
+
+import stage
+from framework.objects import thing
+from framework.whole_cluster.control_plane import Object, eventually
+from framework.whole_cluster.installation import WholeCluster
+from stage import check
+
+from migration.handover import material
+from migration.handover.stream import LEASES, Stream
+
+POLICIES = "/apis/kyverno.io/v1/clusterpolicies"
+EDITED = ("held", "Secret team-edited/password")
+
+
+def listed(cluster: WholeCluster) -> set[tuple[str, str]]:
+    """The state and name of each object that does not follow its rule."""
+    done = subprocess.run(
+        [stage.BINARY, "triggers", "list", "-o", "json"], env=cluster.environment, capture_output=True, check=False
+    )
+    return {
+        (item["state"], item["object"])
+        for item in json.loads(done.stdout)["items"]
+        if item["state"] in ("held", "unclaimed", "deleting")
+    }
+
+
+def edit_a_password(cluster: WholeCluster, stream: Stream) -> None:
+    path = "/api/v1/namespaces/team-edited/secrets/password"
+    cluster.call("POST", "/api/v1/namespaces", thing("Namespace", "team-edited"))
+    cluster.require("the password", lambda: path in stream.objects)
+    cluster.call("PATCH", path, {"stringData": {"value": "edited"}})
+    cluster.require("its hold", lambda: EDITED in listed(cluster))
+
+
+def pause(cluster: WholeCluster, is_paused: bool) -> None:
+    def is_noticed() -> bool:
+        told = cluster.call("GET", f"{LEASES}/portcullis-controllers")["metadata"].get("annotations", {})
+        return bool((told.get("portcullis/leader-is-paused") == "true") == is_paused)
+
+    cluster.call(
+        "PATCH",
+        f"{LEASES}/portcullis",
+        {"metadata": {"annotations": {"portcullis/controllers": "off" if is_paused else None}}},
+    )
+    cluster.require("the switch of the controllers", is_noticed)
+
+
+def restore(cluster: WholeCluster, stream: Stream, team: str) -> None:
+    def saved(o: Object) -> Object:
+        return o | {"metadata": {key: o["metadata"][key] for key in ("name", "namespace", "labels")}}
+
+    backup = {path: saved(o) for path, o in list(stream.objects.items()) if o["metadata"]["namespace"] == team}
+    stream.deleted.append(team)
+    cluster.call("DELETE", f"/api/v1/namespaces/{team}")
+    cluster.require(
+        "the loss of the Namespace",
+        lambda: (
+            not cluster.call("GET", f"/api/v1/namespaces/{team}")
+            and f"/api/v1/namespaces/inventory/configmaps/{team}" not in stream.objects
+        ),
+    )
+    stream.deleted.remove(team)
+    pause(cluster, True)
+    uid = cluster.call("POST", "/api/v1/namespaces", thing("Namespace", team))["metadata"]["uid"]
+    for path, o in backup.items():
+        cluster.call("POST", path.rpartition("/")[0], o)
+    pause(cluster, False)
+    password = f"/api/v1/namespaces/{team}/secrets/password"
+    cluster.require("the takeover", lambda: uid in cluster.call("GET", password)["metadata"]["labels"].values())
+    check("a restored password stays", cluster.call("GET", password)["data"] == backup[password]["data"])
+
+
+def play(cluster: WholeCluster, stream: Stream) -> None:
+    """A restore, a rotation and a recreated policy. The stream must be halted."""
+    stream.step = "after the migration"
+    before, (restored, excluded) = listed(cluster), stream.teams[-2:]
+    restore(cluster, stream, restored)
+    stream.level += 1
+    cluster.call("PATCH", "/api/v1/namespaces/sources/configmaps/shared", {"data": {"level": str(stream.level)}})
+    stream.check_generated(stage.PATIENCE)
+
+    policy = material.for_teams("settings", data={"data": {"level": "2"}})
+    policy["spec"]["rules"][0]["exclude"] = {"any": [{"resources": {"names": [excluded]}}]}
+    cluster.call("DELETE", f"{POLICIES}/settings")
+    cluster.call("POST", POLICIES, policy)
+    settings = f"/api/v1/namespaces/{restored}/configmaps/settings"
+    check(
+        "a restored object follows the recreated policy",
+        eventually(lambda: stream.objects[settings]["data"] == {"level": "2"}, stage.PATIENCE),
+    )
+    due = {("deleting", f"ConfigMap {excluded}/settings")}
+    check(
+        "only the excluded object is newly listed, for deletion",
+        eventually(lambda: listed(cluster) - before == due, stage.PATIENCE),
+        listed(cluster) - before,
+    )

@@ -1,0 +1,226 @@
+#!/usr/bin/env python3
+"""Whichever script of `migrate plan` runs, and wherever it fails, one engine enforces and at most one runs controllers: migration_steps [SEED [RUNS]]"""
+
+import json
+import pathlib
+import random
+import shlex
+import sys
+import urllib.parse
+
+sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
+import stage
+from framework.objects import classic, thing
+from framework.plans.kyverno import Kyverno, Site, binding, rbac
+from framework.plans.runner import Runner, helm_record
+from operators import find_helm
+from stage import check
+
+import yaml
+
+SEED, RUNS = (int(word) for word in [*sys.argv[1:], *["1", "3"][len(sys.argv) - 1 :]])
+KYVERNO = Kyverno(version="v1.20.0")
+HOSTILE = 'it\'s $(touch hacked) `touch hacked`; "x"\n*'
+USER_ROLE = rbac("ClusterRole", "pol-kyverno:mine", labels=KYVERNO.selector("background-controller"))
+POLICY = classic("team")
+PASSWORDS = thing(
+    "ClusterPolicy",
+    "passwords",
+    version="kyverno.io/v1",
+    spec={
+        "rules": [
+            {
+                "name": "r",
+                "match": {"any": [{"resources": {"kinds": ["Namespace"]}}]},
+                "generate": {
+                    "apiVersion": "v1",
+                    "kind": "Secret",
+                    "name": "password",
+                    "namespace": "default",
+                    "synchronize": True,
+                    "data": {"stringData": {"value": "{{ random('[a-z]{16}') }}"}},
+                },
+            }
+        ]
+    },
+)
+PASSWORD = thing(
+    "Secret",
+    "password",
+    "default",
+    labels={"generate.kyverno.io/policy-name": "passwords", "generate.kyverno.io/rule-name": "r"},
+)
+
+
+def write_plan():
+    site.migrate("plan", "-o", plan, "-n", "gate", "--chart", stage.ROOT / "deploy/chart", "--image", "portcullis")
+
+
+def admission_container():
+    return site.get(KYVERNO.deployment("admission"))["spec"]["template"]["spec"]["containers"][1]
+
+
+def test_gates():
+    runner.is_refused("cut-over.sh", "run observe.sh")
+    runner.is_refused("uninstall.sh", "is not scaled to 0")
+    status, text, state = runner.script("observe.sh")
+    check(
+        "a sleeping policy does not keep Portcullis from observing",
+        (status, state["phase"], state["enforcing"]) == (0, "observing", ["kyverno"]),
+        text[-2500:],
+    )
+    runner.is_refused("cut-over.sh", "do not run ClusterPolicy team, but Portcullis does")
+    check(
+        "and so does the cut-over by commits",
+        "ClusterPolicy team"
+        in str(site.migrate("status", "--before=stop-kyverno", "--plan", plan)[1]["next"]["reasons"]),
+    )
+    (plan / "accepted-policies.txt").write_text((plan / "sleeping-policies.txt").read_text())
+    lookup = classic("count", context=[{"name": "all", "apiCall": {"urlPath": "/api/v1/services"}}])
+    site.put(lookup)
+    runner.is_refused("cut-over.sh", "lack the lookUp of services")
+    cluster.remove(lookup)
+    call = classic(
+        "call", context=[{"name": "all", "apiCall": {"service": {"url": "https://inventory.tools.svc/items"}}}]
+    )
+    site.put(call)
+    runner.is_refused("cut-over.sh", "lack the allowHTTP of inventory.tools.svc")
+    cluster.remove(call)
+    signed = classic("signed", {"manifests": {"attestors": [{"entries": [{"keys": {"kms": "hashivault://ci"}}]}]}})
+    site.put(signed)
+    runner.is_refused("cut-over.sh", "lack the allowKMS of hashivault://ci")
+    runner.is_refused("cut-over.sh", "hashivault://ci needs VAULT_ADDR")
+    cluster.remove(signed)
+    (plan / "my-values.yaml").write_text("exceptionNamespaces: [other]")
+    runner.is_refused("cut-over.sh", "replaces the planned list exceptionNamespaces")
+    (plan / "my-values.yaml").unlink()
+    runner.is_refused("cut-over.sh", "cannot reach Portcullis", MIGRATE_SKIP_PROBE="no")
+    runner.simulation.stuck = {"portcullis"}
+    runner.is_refused("cut-over.sh", "is not rolled out")
+    runner.simulation.stuck = set()
+    runner.succeeds("cut-over.sh", "portcullis", "portcullis")
+    runner.is_refused("observe.sh", "no available Pod")
+    write_plan()  # Kyverno's Deployments now have no replicas
+    site.put(PASSWORDS, PASSWORD)  # the plan does not know them
+    runner.is_refused(
+        "rollback.sh", "do not run ClusterPolicy passwords, so a rollback stops them", MIGRATE_ACCEPT_NEW_VALUES="yes"
+    )
+    site.kubectl("-n", "sec", "set", "image", "deployment/kyverno-admission-controller", "controller=kyverno:v1.19.2")
+    before = admission_container()
+    runner.is_refused("rollback.sh", "random values or times in Secret default/password")
+    check("and has changed nothing", site.get(KYVERNO.deployment("admission"))["spec"]["replicas"] == 0)
+    runner.simulation.stuck = {"kyverno-admission-controller"}
+    runner.is_refused("rollback.sh", "no available Pod", MIGRATE_ACCEPT_NEW_VALUES="yes")
+    trust = "--backgroundServiceAccountName=system:serviceaccount:gate:portcullis-controllers"
+    check(
+        "Kyverno's label protection admits our controllers meanwhile",
+        admission_container()["args"] == [*before["args"], trust],
+        admission_container(),
+    )
+    check(
+        "and its Pods go on answering when they are replaced", "sleep" in admission_container()["lifecycle"]["preStop"]
+    )
+    site.kubectl(
+        "patch",
+        "clusterpolicy",
+        "passwords",
+        "--type=json",
+        '--patch=[{"op": "remove", "path": "/spec/rules/0/generate/synchronize"}]',
+    )
+    runner.simulation.stuck = set()
+    with_backlog = runner.tools / "with-backlog"  # no controller runs here
+    with_backlog.write_text(
+        f'#!/bin/bash\n[[ $1 == triggers ]] || exec {shlex.quote(str(stage.BINARY))} "$@"\necho held Secret a/b; echo failed Namespace c\n'
+    )
+    with_backlog.chmod(0o755)
+    runner.succeeds("rollback.sh", "observing", "kyverno", PORTCULLIS=str(with_backlog))
+    saved = [(plan / name).read_text() for name in ("held-objects.txt", "unfinished-triggers.txt")]
+    check(
+        "the rollback saves what Kyverno will not know", saved == ["held Secret a/b\n", "failed Namespace c\n"], saved
+    )
+    site.put(thing("Secret", "portcullis-journal-0", "gate"))  # as a stopping controller leaves it
+    check(
+        "Kyverno's Deployment has no trace of the rollback",
+        admission_container() == before and "portcullis-rollback" not in str(site.get(KYVERNO.deployment("admission"))),
+    )
+    check("the replicas are restored", site.get(KYVERNO.deployment("admission"))["spec"]["replicas"] == 2)
+
+
+def test_interruptions():
+    draw = random.Random(SEED)
+    for name in (draw.choice(["cut-over.sh", "cut-over.sh", "rollback.sh"]) for _ in range(RUNS)):
+        runner.script(name, draw.randrange(4, 20 if name == "cut-over.sh" else 28))
+    runner.succeeds("cut-over.sh", "portcullis", "portcullis")
+
+
+def test_uninstall():
+    records = helm_record(KYVERNO.release, "default", KYVERNO.namespace), helm_record(KYVERNO.release, "gate", "gate")
+    wrapped = "# Source: kyverno/charts/kyverno/templates/admission-controller/deployment.yaml"
+    records += (helm_record(KYVERNO.release, "kube-public", KYVERNO.namespace, manifest=wrapped),)
+    site.put(*records)
+
+    def reads_update_requests():
+        return [
+            "--update-requests-from" in site.kubectl("-n", "gate", "get", "deployments", "-o", "json")[1],
+            "updateRequestsFrom" in (plan / "controllers.yaml").read_text(),
+        ]
+
+    check("Portcullis runs Kyverno's UpdateRequests", reads_update_requests() == [True, True])
+    runner.is_refused("stop-predicting.sh", "Kyverno is still installed")
+    runner.succeeds("uninstall.sh", "done", "portcullis")
+    runner.is_refused("stop-predicting.sh", "MIGRATE_ACCEPT_CHANGES=yes")
+    check("... and no longer does, also after a later upgrade", reads_update_requests() == [False, False])
+    own = site.get(stage.config_map("portcullis-settings", "gate")).get("data")
+    later = yaml.safe_load((plan / "controllers.yaml").read_text())["kyvernoSettings"]
+    check(
+        "nor does it need Kyverno's ConfigMap",
+        own == later == KYVERNO.config_map()["data"]
+        and "--kyverno-config=gate/portcullis-settings"
+        in site.kubectl("-n", "gate", "get", "deployments", "-o", "json")[1],
+        (own, later),
+    )
+    check(
+        "Helm forgets this release, wherever it is recorded, and no other",
+        [bool(site.get(o)) for o in records] == [False, True, True],
+    )
+    left = [o["metadata"]["name"] for o in [*KYVERNO.objects(), hostile] if site.get(o)]
+    check(
+        "only the ConfigMap and a role that is still bound stay",
+        left == ["pol-kyverno", "pol-kyverno:reports-controller:core"],
+        left,
+    )
+    check("policies and the user's roles stay", site.get(POLICY) and site.get(USER_ROLE))
+    check(
+        "the backup has the policies",
+        all("team says no" in path.read_text() for path in plan.glob("policies-*")) and list(plan.glob("policies-*")),
+    )
+    runner.is_refused("cut-over.sh", "Kyverno is no longer installed")
+    runner.is_refused("stop-kyverno.sh", "Kyverno is no longer installed")
+    check("and the controllers go on", site.migrate("status")[1]["controllers"] == ["portcullis"])
+    site.kubectl("-n", "gate", "annotate", "lease", "portcullis", "portcullis/controllers=off")
+    check("a pause is a problem once Kyverno is gone", "are paused" in str(site.migrate("status")[1]["problems"]))
+    check("names are never commands", not (cluster.folder / "hacked").exists())
+
+
+helm = find_helm() or stage.leave_out("there is no helm, and no micromamba to install it")
+with stage.api_server() as cluster:
+    site = Site(cluster)
+    site.install(KYVERNO)
+    hostile = KYVERNO.own("rbac", rbac("ClusterRole", HOSTILE))
+    site.kubectl("create", "-f", "-", text=json.dumps(hostile))
+    hostile["metadata"]["name"] = urllib.parse.quote(HOSTILE)
+    check("a role with an odd name exists", site.get(hostile))
+    site.put(
+        POLICY,
+        USER_ROLE,
+        binding("auditors", "pol-kyverno:reports-controller:core", {"kind": "Group", "name": "auditors"}),
+        binding("grants-admin", "admin", KYVERNO.account("background")),
+        thing("Namespace", "gate"),
+    )
+    plan = cluster.folder / "a plan"
+    with Runner(site, helm, plan) as runner:
+        write_plan()
+        test_gates()
+        test_interruptions()
+        test_uninstall()
+stage.finish()
