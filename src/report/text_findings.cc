@@ -88,7 +88,7 @@ class TextWriter final : public FileWriter {
         listed_.text.Clear();
       }
     }
-    if (options_.quiet) return;
+    if (options_.quiet) return PrintDeletions(results);
     if (results.patched) AddMutation(results);
     for (const Produced& produced : results.produced) AddProduced(results, produced);
   }
@@ -212,6 +212,13 @@ class TextWriter final : public FileWriter {
           std::string(policy::OutcomeName(result.outcome)) + ": " + RuleName(result) + ": " +
           ObjectText(results, result) + (result.rendered.empty() ? "" : " in " + result.rendered) +
           ": " + std::string(result.message.substr(0, result.message.find('\n'))) + "\n");
+  }
+
+  void PrintDeletions(const ResourceResults& results) const {
+    for (const Produced& produced : results.produced) {
+      if (produced.kind == policy::ProducedObject::Kind::kDeleted)
+        Print(FileName(results.file) + ": " + ProducedText(produced) + "\n");
+    }
   }
 
   // The result in one line, or in two where the terminal is narrow.

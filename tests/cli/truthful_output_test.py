@@ -147,6 +147,12 @@ class ShortText(Repository):
         )
         self.write("all.yaml", *(pod(f"p{i}") | {"status": {"phase": "Succeeded"}} for i in range(40)))
         self.assertEqual(self.cli("apply sweep.yaml -r all.yaml", 0).count("would delete Pod/"), 40)
+        self.assertEqual(self.cli("apply sweep.yaml -r all.yaml -q", 0).count("would delete Pod/"), 40)
+
+    def test_no_advice_gets_an_object_deleted(self):
+        self.write("sweep.yaml", sweep("object.metadata.?labels.app.orValue('') == 'old'"))
+        self.write("kept.yaml", pod())
+        self.cli("apply sweep.yaml -r kept.yaml", 1, "resource did not match", absent="help:")
 
     def test_notes_have_one_line_and_a_link(self):
         self.write(

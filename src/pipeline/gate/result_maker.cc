@@ -3,6 +3,7 @@
 #include "doc/path.h"
 #include "guide/error_help.h"
 #include "guide/members.h"
+#include "policy/common/kinds.h"
 #include "policy/kyverno/common/report.h"
 
 namespace portcullis::pipeline {
@@ -40,6 +41,8 @@ report::Result ResultMaker::Make(const input::Document& document, const policy::
     for (const auto& [name, text] : row.properties) {
       if (out.help.empty() && name == policy::kyverno::kVerificationErrors) out.help = text;
     }
+    // An object fails a DeletingPolicy if it is kept, so a remedy would get it deleted.
+    if (row.policy->type != nullptr && row.policy->type->verb == policy::Verb::kDelete) return out;
     // Those of the program itself say in their messages what to write.
     if (out.help.empty() && !row.policy->span.file.empty()) {
       out.help = remedies_.For(row, out.source.missing, out.texts);
