@@ -20,9 +20,10 @@ const char* KmsLoginAdvice(signature::KmsAddress::Service service) {
       return "Give Portcullis an Azure identity that may read these keys. It does not log in as "
              "the node";
     case kVault:
-      return "Give Portcullis a token that may read these keys: copy extraEnv to my-values.yaml, "
-             "and add VAULT_TOKEN or VAULT_TOKEN_FILE. Like Kyverno, it uses the first version of "
-             "a key, unless VAULT_KEY_PREFIX names another";
+      return "Give Portcullis a token that may read these keys: the chart value extraEnv needs "
+             "VAULT_ADDR, and VAULT_TOKEN or VAULT_TOKEN_FILE. With a plan, copy its extraEnv to "
+             "my-values.yaml first. Like Kyverno, Portcullis uses the first version of a key, "
+             "unless VAULT_KEY_PREFIX names another";
   }
   PC_UNREACHABLE();
 }
@@ -37,14 +38,16 @@ void FindInKeys(const Value& policy, Findings& findings) {
   for (const auto& [text, address] : keys.in_kms) {
     findings.Attention(
         "kms-key", "Keys in a KMS",
-        std::string("the plan lists these in allowKMS. ") + KmsLoginAdvice(address.service), text);
+        std::string("migrate plan and create chart-values list these in allowKMS. ") +
+            KmsLoginAdvice(address.service),
+        text);
     if (!address.host.empty())
       findings.Attention("kms-host", subject, signature::KmsHostCaution(text));
   }
   if (keys.computes_kms_address)
     findings.Attention("kms-unknown", subject,
-                       "only a request tells which KMS key it uses; copy allowKMS to "
-                       "my-values.yaml, and add the addresses");
+                       "only a request tells which KMS key it uses; add the addresses to the chart "
+                       "value allowKMS. With a plan, copy its allowKMS to my-values.yaml first");
 }
 
 bool IsKmsSetting(std::string_view name) {
