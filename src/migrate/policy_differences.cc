@@ -44,8 +44,7 @@ base::Result<void> CheckConfigMaps(const Survey& survey, Findings& findings) {
               survey.client.Get("/api/v1/namespaces/" + go::PathEscape(ns) + "/configmaps/" +
                                     go::PathEscape(place.second),
                                 arena));
-    FindTemplates(config_map,
-                  WithoutTemplateUsers(readers, place.second, survey.builder->policies()),
+    FindTemplates(config_map, WithoutTemplateUsers(readers, config_map, survey.builder->policies()),
                   findings);
   }
   return {};

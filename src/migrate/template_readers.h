@@ -4,17 +4,17 @@
 // Finds the policies for which the `{{ }}` in a ConfigMap stays text. Pure.
 
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "doc/value.h"
 #include "world/policy_sources.h"
 
 namespace portcullis::migrate {
 
-// `readers` without the policies whose annotation `portcullis/templates` lists all their context
-// entries for a ConfigMap of this name.
+// `readers` without the policies that get all its templates filled in. Such a policy lists each of
+// its context entries for the ConfigMap in `portcullis/templates`, and reads them by plain keys.
 std::vector<std::string> WithoutTemplateUsers(std::vector<std::string> readers,
-                                              std::string_view config_map,
+                                              const doc::Value& config_map,
                                               const world::PolicySources& policies);
 
 }  // namespace portcullis::migrate

@@ -6,7 +6,7 @@
 // `https://{{ settings.data.host }}/` becomes `https://shop.example.com/`.
 //
 // Only the stored text is scanned for variables. Their values are data, and so is the result.
-// Internal to this folder. One object renders one value in one thread, and borrows its arguments.
+// One object renders one value in one thread, and borrows its arguments.
 
 #include <cstddef>
 #include <initializer_list>

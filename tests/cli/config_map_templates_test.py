@@ -316,3 +316,18 @@ class OtherCommands(Templates):
             self.assertEqual(
                 "portcullis/templates. Whoever can edit the ConfigMap can then read" in text, is_offered, text
             )
+
+    def test_migrate_check_goes_on_warning_of_a_template_that_stays_text(self):
+        for text, entries, findings in (
+            ("settings.data.t", [], 0),
+            ("settings.data.fixed || 'b'", [], 0),
+            ("settings.data.t || 'b'", [], 1),
+            ('settings.data."{{ request.name }}"', [], 1),
+            ("copy", [variable("copy", jmesPath="settings.data.t")], 1),
+            ("copy", [variable("copy", value="{{ settings.data.t }}")], 1),
+        ):
+            policy = templated(*entries, validate=deny("a{{ " + text + " }}", "Equals", "a"))
+            self.write("p.yaml", policy, config_map("settings", self.READS_NOTE | {"fixed": "a"}))
+            self.assertEqual(
+                self.cli("migrate check p.yaml -q", None).count("ConfigMap platform/settings"), findings, text
+            )

@@ -99,7 +99,7 @@ void CheckGivenConfigMaps(world::Builder& builder, migrate::Findings& findings) 
         builder.context().GetResource(config_maps, ns, place.second, arena);
     if (!found.found()) continue;
     migrate::FindTemplates(found.object,
-                           migrate::WithoutTemplateUsers(readers, place.second, builder.policies()),
+                           migrate::WithoutTemplateUsers(readers, found.object, builder.policies()),
                            findings);
   }
 }

@@ -27,7 +27,7 @@
   peer: Kyverno evaluates the expression between the braces, and uses its result
   what: If a policy reads a ConfigMap whose data contains `{{ }}`, Portcullis uses that data as plain text, unless the policy asks for [templates](variables.md#templates-in-a-configmap)
   reason: Whoever can edit a ConfigMap should not be able to run expressions in a policy
-  advice: In a validate rule or a mutation at admission, list the name of the context entry in the policy's annotation `portcullis/templates`. Whoever can edit the ConfigMap can then read everything that the rule can read. In other rules, move the `{{ }}` expression into the policy
+  advice: In a validate rule or a mutation at admission, list the name of the context entry in the policy's annotation `portcullis/templates`. Whoever can edit the ConfigMap can then read everything that the rule can read. The rule must read each value as a plain `{{ ENTRY.data.KEY }}`, without a default, a function or a computed key. Where that is not possible, move the `{{ }}` expression into the policy
   directions: [admits-more, denies-more, other-object]
   level: attention
   undetected: The command checks only the ConfigMaps that you pass along with the policies, while `migrate plan` reads those in the cluster
