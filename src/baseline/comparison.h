@@ -1,14 +1,16 @@
 #ifndef PORTCULLIS_BASELINE_COMPARISON_H_
 #define PORTCULLIS_BASELINE_COMPARISON_H_
 
-// Matches the findings, unchecked inputs and warnings of a run (its observations) with the entries
-// of a baseline. An entry accepts observations with exactly its identity, up to its count.
+// Decides which problems of a run are new, and which are already listed in the baseline, the
+// committed file of accepted problems. A baseline entry accepts problems that have exactly its
+// Identity (policy, object, field, source file and so on), up to the entry's count.
 //
-// If a Deployment moves from a.yaml to b.yaml, its entries still apply. For that, a.yaml must no
-// longer define it, and b.yaml must not hold another Deployment of that name (namesakes.h).
+// Entries follow an object that moves. If a Deployment moves from a.yaml to b.yaml, its entries
+// still apply, provided that a.yaml no longer defines it and that b.yaml did not already have a
+// Deployment of that name.
 //
-// It reads no file, and the same calls give the same answers. Observations come one at a time,
-// because a run is a stream. One thread.
+// A release is a Flux or Argo CD object that deploys other objects, such as a HelmRelease or an
+// Application. The comparison itself reads no files. Not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -26,57 +28,69 @@
 
 namespace portcullis::baseline {
 
+// One problem that the run has found: a policy finding, a warning, or an input that could not be
+// checked.
 struct Observation {
   Identity id;
+  // The explanation that a new entry would give to human readers.
   std::string reason = {};
-  std::string file = {};  // see Entry
+  // The file that defines the object, if `id.source` is a rendered directory. It is not compared.
+  std::string file = {};
 
-  // The releases that deploy this form of the object. Each of them needs an entry.
+  // The releases that deploy the object with this content. Each release needs its own entry.
   std::span<const project::Deployer> releases = {};
-  // Whether the entry's release no longer deploys the source. Another one may then take the entry.
+  // Returns true if the release named in the given entry no longer deploys the object's source.
+  // Another release may then use that entry.
   std::function<bool(const Identity&)> is_release_gone = {};
 };
 
 class Comparison {
  public:
-  // Looks for an identity among other entries, such as those of an older format. Returns the reason
-  // of the entry that accepts it, or null.
+  // Looks for an identity among other entries, such as those of an older baseline format. Returns
+  // the `reason` text of the entry that accepts the identity, or null.
   using Fallback = std::function<const std::string*(const Identity&)>;
 
-  // `coverage` is borrowed.
+  // `accepted` holds the baseline's entries, and `scope` names the environment and command of this
+  // run. `coverage` must outlive the comparison.
   Comparison(std::vector<Entry> accepted, Scope scope, Coverage& coverage);
 
-  // Records that the entry's file or release has its own object of that name, so that no other
-  // entry is moved there. Call it for entries that were not passed to the constructor.
+  // Records that the entry's file or release has an object of the entry's name, so that this object
+  // is not mistaken for one that has moved there. Call it for entries that were not passed to the
+  // constructor.
   void AddNamesake(const Entry& entry);
 
+  // Records a problem, and returns whether the baseline accepts it. `fallback` may accept an
+  // identity that has no entry here.
   Match Observe(const Observation& observed, const Fallback& fallback = {});
-  // Counts one use of the entry for `id`, or of the entry that its object had before it moved.
-  // Returns the entry's reason, or null if there is no such entry.
+  // Counts one use of the entry for `id`, or of the entry that the object had before it moved.
+  // Returns the entry's `reason` text, or null if there is no such entry or its count is used up.
   const std::string* Take(const Identity& id, const Observation& observed);
 
   bool Has(const Identity& id) const { return allowances_.contains(id); }
-  // Whether there are entries for the same field or input, but only with another value or digest.
+  // Returns true if the same field or input has entries, but only with another value or digest.
   bool HasChanged(const Identity& id) const;
-  // Whether the command of this run has recorded the same input or warning, with any digest.
+  // Returns true if this run's command, such as `apply`, has written an entry for the same
+  // unchecked input or warning, with any digest.
   bool IsRecordedByCommand(const Identity& id) const;
-  // Whether the baseline has an entry for the finding's policy and object. HasEntriesIn looks only
-  // at the finding's source, and HasEntriesAnywhere at all sources.
+  // Returns true if the baseline has an entry for the finding's policy, object and source.
   bool HasEntriesIn(const Identity& finding) const;
+  // Returns true if the baseline has an entry for the finding's policy and object, in any source.
   bool HasEntriesAnywhere(const Identity& finding) const;
-  // The other sources in which the observation would be accepted.
+  // Returns the other files and releases for which the baseline lists the same problem.
   std::vector<std::string> OtherSources(const Identity& id) const;
-  // How many observations were accepted by the entry of a source that is gone.
+  // Returns how many problems were accepted by an entry for the object's former file or release.
   std::size_t moved() const { return moved_; }
 
-  // After the last observation: the entries that the run covered and did not use up.
+  // Returns the entries whose problem the run looked for, and found less often than the entry
+  // allows. Call it after the last Observe.
   std::vector<Identity> Outdated() const;
-  // The entries that an update leaves as they are, because the run says nothing about them.
+  // Returns the entries that --update-baseline must keep, because the run did not look for them.
   std::vector<Entry> Kept() const;
-  // The entries that would accept all observations.
+  // Returns the entries that would accept every problem passed to Observe.
   std::vector<Entry> Observed() const;
 
  private:
+  // Tracks how many problems an entry may accept, and how many it has accepted so far.
   struct Allowance {
     std::int64_t count = 0;
     std::int64_t used = 0;
@@ -86,30 +100,37 @@ class Comparison {
   bool Applies(const Entry& entry) const;
   bool IsReplaced(const Entry& entry) const;
   Allowance* FindMoved(const Identity& id, const Observation& observed);
-  // Whether the object that was at the place of `old` may now be at that of `id`.
+  // Returns true if the object may have moved from the source and release in `old` to those in
+  // `id`.
   bool MayHaveMoved(const Identity& old, const Identity& id, const Observation& observed);
-  // Whether `id` may be about an object of the same name that had no entry like this one.
+  // Returns true if `id` may be about a different object of the same name, for which the problem in
+  // `entry` was never accepted.
   bool MayBeNamesake(const Identity& entry, const Identity& id, const Observation& observed);
   // Records one identity of the observation, and returns whether it is accepted.
   bool Accept(const Identity& id, const Observation& observed, const Fallback& fallback);
-  // Whether an entry has this identity, for any release.
+  // Returns true if an entry equals `id` apart from its release.
   bool HasInAnyRelease(const Identity& id) const;
 
   std::vector<Entry> accepted_;
   Scope scope_;
   Coverage& coverage_;
-  std::map<Identity, Allowance> allowances_;  // of the entries that apply in this environment
-  std::set<Identity> subjects_;               // the check, object and source of each of those
-  std::set<Identity> places_;                 // their identities without digest, value and release
-  std::set<Identity> places_of_command_;      // the same for the entries that this command wrote
-  // All known places of each object, by its name.
+  // Holds the entries that apply in this run's environment.
+  std::map<Identity, Allowance> allowances_;
+  // Holds SubjectOf(id) for each key of `allowances_`.
+  std::set<Identity> subjects_;
+  // Holds the keys of `allowances_` without their digest, value and release.
+  std::set<Identity> places_;
+  // Holds the members of `places_` whose entries were written by this run's command.
+  std::set<Identity> places_of_command_;
+  // Maps Kind/namespace/name to all sources and releases that are known to have such an object.
   std::map<std::string, std::set<Identity>> namesakes_;
   std::map<Identity, Entry> observed_;
   std::size_t moved_ = 0;
 };
 
-// Only the section, check, object and source of the identity.
+// Returns a copy of `id` that has only its section, check, object and source.
 Identity SubjectOf(const Identity& id);
+// Returns `id` with the name and directory of `release` filled in.
 Identity InRelease(Identity id, const project::Deployer& release);
 
 }  // namespace portcullis::baseline

@@ -1,8 +1,10 @@
 #ifndef PORTCULLIS_BASELINE_COVERAGE_H_
 #define PORTCULLIS_BASELINE_COVERAGE_H_
 
-// Tells a Comparison which baseline entries the run has covered. An entry without a finding may be
-// fixed, but its file may also have moved, or may not be among the inputs of this run.
+// An interface that tells how much of the repository a run has looked at. When an entry of a
+// baseline (the committed file of accepted findings) matches no finding, the problem may be fixed.
+// But the object may also have moved to another file, or its file may not have been passed to this
+// run. The baseline code asks these questions to tell the cases apart.
 
 #include "baseline/entry.h"
 
@@ -12,12 +14,13 @@ class Coverage {
  public:
   virtual ~Coverage() = default;
 
-  // Whether the entry's source certainly no longer defines its object.
+  // Returns true if the file or directory named in the entry certainly no longer defines the
+  // entry's object.
   virtual bool IsGone(const Identity& entry) = 0;
-  // Whether the run would have observed the entry, if it still occurred. This is asked only after
-  // the last observation.
+  // Returns true if the run would have found the entry's problem, had it still existed. It is
+  // called only after the run has reported all its problems.
   virtual bool Covers(const Identity& entry) = 0;
-  // Whether a manifest outside the run's inputs may define the entry's object.
+  // Returns true if a manifest that was not passed to this run may define the entry's object.
   virtual bool IsDefinedOutsideInputs(const Identity& entry) = 0;
 };
 

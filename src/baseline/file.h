@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BASELINE_FILE_H_
 #define PORTCULLIS_BASELINE_FILE_H_
 
-// Reads and writes the text of a baseline. It has one line for each entry, sorted, so that its diff
-// shows what was accepted. Thread-safe.
+// Reads and writes a baseline, the committed YAML file that lists accepted findings. The file has
+// one line for each entry, in sorted order, so that a diff shows what was newly accepted.
+// Thread-safe.
 
 #include <cstdint>
 #include <string>
@@ -15,13 +16,16 @@
 namespace portcullis::baseline {
 
 struct File {
-  std::int64_t version = kVersion;  // of the release that last wrote it; each entry has its own
+  // The format version at the top of the file. A single entry may have an older version.
+  std::int64_t version = kVersion;
   std::vector<Entry> entries = {};
 };
 
-// Reports each invalid entry in `problems`, with its line, and returns the valid ones.
+// Parses a baseline, and adds each mistake to `problems` with its line. The result may include
+// invalid entries, so callers must check `problems`.
 File Read(const input::InputFile& file, input::Diagnostics& problems);
 
+// Returns the text of a baseline file with these entries.
 std::string Write(std::vector<Entry> entries);
 
 }  // namespace portcullis::baseline

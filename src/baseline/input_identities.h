@@ -1,12 +1,13 @@
 #ifndef PORTCULLIS_BASELINE_INPUT_IDENTITIES_H_
 #define PORTCULLIS_BASELINE_INPUT_IDENTITIES_H_
 
-// Computes the baseline identity of an unchecked input, a warning or an invalid input. The identity
-// includes a digest of the unchecked content, such as the values of a chart that was not rendered.
-// So the entry stops matching when that content changes (docs/baselines.md).
+// Computes the Identity, or lookup key, under which a baseline (the committed file of accepted
+// problems) lists a warning, an invalid input, or an input that could not be checked.
 //
-// Identity::source is the input's name as given; Excuses makes it relative to the baseline file.
-// One thread.
+// The identity includes a digest of the content that nothing has checked, such as the values of a
+// chart that was not rendered. The entry therefore stops matching when that content changes
+// (docs/baselines.md). The caller must still make Identity::source relative to the baseline file.
+// Not thread-safe.
 
 #include <set>
 #include <string>
@@ -23,37 +24,42 @@
 
 namespace portcullis::baseline {
 
-// Identity::check for an input that fails before any policy sees it, such as a chart that does not
-// render.
+// The value of Identity::check for an input that fails before any policy sees it, such as a chart
+// that does not render.
 inline constexpr std::string_view kInvalidClass = "invalid";
 
-// What a baseline stores for the code of a problem.
+// Returns the name that a baseline stores for an error code, such as "unknown-field".
 std::string CodeName(base::ErrorCode code);
 
 // Finds the files that an input is built from.
 struct InputFiles {
-  // For a file, that file. For a chart or kustomization, all files that its build reads.
+  // Returns the files of the chart or kustomization at `path`. If `path` is a file, returns only
+  // that file.
   std::set<std::string> All(const std::string& path) const;
-  // Like All, but without the files from which Kustomize generates Secrets.
+  // Returns All(path) without the files from which Kustomize generates Secrets.
   std::set<std::string> WithoutSecrets(const std::string& path) const;
 
   project::Graph& graph;
-  const std::string& baseline;  // is left out, because it may lie in a chart
+  // The path of the baseline file. It is never returned, even if it lies inside a chart.
+  const std::string& baseline;
 };
 
 // Returns the contents of the files, sorted by content so that their paths do not matter.
 std::vector<std::string> TextsOf(const std::set<std::string>& files);
-// The digest of UncheckedReason::unread; empty if there are no texts.
+// Returns a digest of the values, patches or templates that nothing has checked, or an empty string
+// if `texts` is empty. `gap` says why they were not checked: templates are hashed as written, and
+// all other texts as parsed YAML.
 std::string DigestOfUnread(project::Gap gap, const std::vector<std::string>& texts,
                            const DigestRules& rules);
 // Combines the concatenated digests of an input's parts into the one that its entry stores.
 std::string StoredDigest(const std::string& parts);
 
+// Returns the identity of a file, chart or object that the run could not check.
 Identity IdentityOfUnchecked(const project::UncheckedInput& unchecked, const InputFiles& files,
                              const DigestRules& rules = kDigestRules);
 
-// The identity of an invalid input. No policy has checked it, so any edit changes the identity.
-// `object` is null if the error is about a whole file or directory.
+// Returns the identity of an invalid input. No policy has checked the input, so the digest covers
+// all its content except secrets. `object` is null if the error is about a whole file or directory.
 Identity IdentityOfError(const base::Error& error, const input::Document* object,
                          const InputFiles& files);
 
@@ -61,7 +67,8 @@ Identity IdentityOfError(const base::Error& error, const input::Document* object
 // which unrelated edits would change.
 class WarningObserver {
  public:
-  // `object` is the one that is being checked, or null.
+  // Returns the warning's identity. `object` is the object that is being checked. If it is null or
+  // comes from another file, the warning's file is parsed to find the object.
   Identity IdentityOf(const base::Error& warning, const input::Document* object);
 
  private:

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BASELINE_READ_FIELDS_H_
 #define PORTCULLIS_BASELINE_READ_FIELDS_H_
 
-// A tree of the fields that a rule may read. Text() extracts those fields from an object, so two
-// objects with the same text get the same verdict from the rule. Thread-safe once it is built.
+// Describes which fields of an object a policy rule may read. Text() extracts those fields, so a
+// caller can tell whether an edit to the object could have changed the rule's verdict. The const
+// functions are thread-safe.
 
 #include <functional>
 #include <map>
@@ -15,9 +16,10 @@
 
 namespace portcullis::baseline {
 
-// The tree has no nodes for list indexes: `spec.containers[0].image` is spec, containers, image.
+// A node in a tree of field names, whose root stands for the whole object. List indexes have no
+// nodes: `spec.containers[0].image` is stored as spec -> containers -> image.
 struct ReadFields {
-  // The node for a chain of keys, which is added if it is new. A key may have wildcards.
+  // Returns the node that `keys` lead to, and creates it if necessary. A key may have wildcards.
   ReadFields& At(std::span<const std::string> keys);
   bool empty() const { return !is_whole && !is_enumerated && members.empty(); }
 
@@ -26,9 +28,10 @@ struct ReadFields {
   std::string Text(const doc::Value& object, doc::PathView path = {}) const;
 
   struct Places {
-    // The values that are read: scalars, lists of those, and maps whose members are not read.
+    // The paths where reading ends: scalars, lists of scalars, and maps whose members are not read.
     std::vector<doc::Path> leaves;
-    std::vector<doc::Path> lists;  // of maps
+    // The paths of the lists of maps that the rule looks into, such as `spec.containers`.
+    std::vector<doc::Path> lists;
   };
   // Returns the paths of the read fields that exist in the object.
   Places PlacesIn(const doc::Value& object) const;
@@ -37,7 +40,8 @@ struct ReadFields {
   bool is_whole = false;
   // The rule loops over this field. For a map, that counts as reading all of it.
   bool is_enumerated = false;
-  bool is_ordered = false;  // it is a list whose items are picked by position
+  // This field is a list, and the rule picks its items by position.
+  bool is_ordered = false;
   std::map<std::string, ReadFields, std::less<>> members;
 };
 

@@ -1,9 +1,11 @@
 #ifndef PORTCULLIS_BASELINE_SECRET_VALUES_H_
 #define PORTCULLIS_BASELINE_SECRET_VALUES_H_
 
-// The values of a run's Secrets, to keep copies of them out of a baseline. A chart or a Flux
-// variable can put a password into any field of any object, where an entry would record its digest.
-// Digests depend on what these functions return, so that must not change. One thread.
+// Keeps the values of Secrets out of a baseline (the committed file of accepted findings). A chart
+// or a Flux variable can copy a password into any field of any object. The baseline would store a
+// digest of that field, from which the password could be guessed, so such values are masked first.
+//
+// Stored digests depend on the masking, so its results must never change. Not thread-safe.
 
 #include <cstdint>
 #include <functional>
@@ -16,36 +18,37 @@
 
 namespace portcullis::baseline {
 
-// How much is masked before a digest is computed.
+// Selects how much is masked before a digest is computed.
 enum class Hiding : std::uint8_t {
   kNothing,
-  // The values of the Secrets among the resources.
+  // Masks the values of the Secrets among the checked resources.
   kValues,
-  // Also those of Secrets that were given for lookups, and whatever looks like a hash, because a
-  // chart may have computed it from a Secret.
+  // Also masks the values of Secrets that were supplied only for policies to look up, and any text
+  // that looks like a hash, because a chart may have computed it from a Secret.
   kAll,
 };
 
 class SecretValues {
  public:
-  // Remembers the Secret's values, as plain text and in base64. If a value is YAML or JSON, such as
-  // Helm values, it also remembers each string in it. They are masked at the level `from` and
-  // above.
+  // Remembers the Secret's values, as plain text and in base64. If a value is itself YAML or JSON,
+  // each string in it is remembered too. `from` is the lowest level at which Hide masks them.
   void Learn(const doc::Value& secret, Hiding from);
 
   // Replaces each Secret value or hash in the text with `***`, unless it is part of a longer word.
   std::string Hide(std::string_view text, Hiding hiding) const;
-  // Masks all strings of an object in that way, except names and images.
+  // Masks every string in `value`, except the fields `apiVersion`, `kind`, `name`, `namespace` and
+  // `image`.
   doc::Value Hide(const doc::Value& value, Hiding hiding, base::Arena& arena) const;
 
  private:
   bool HidesNothing(Hiding hiding) const;
   void Add(std::string_view value, Hiding from);
   void AddStringsIn(const doc::Value& value, Hiding from);
-  // The length of the longest value with which the text begins; 0 if there is none.
+  // Returns the length of the longest secret value or hash at the start of `text`, or 0.
   std::size_t LengthAtStart(std::string_view text, Hiding hiding) const;
 
-  // The values with their levels, indexed by their first bytes.
+  // Holds each secret value with the lowest level that masks it, grouped by the value's first
+  // bytes.
   std::map<std::string, std::map<std::string, Hiding>, std::less<>> by_start_;
 };
 

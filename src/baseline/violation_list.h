@@ -1,13 +1,14 @@
 #ifndef PORTCULLIS_BASELINE_VIOLATION_LIST_H_
 #define PORTCULLIS_BASELINE_VIOLATION_LIST_H_
 
-// Lists the violations behind a failed check, but only if the list is complete. A check reports one
-// field at most, so an entry for that field alone would hide every other mistake.
+// Lists all fields that make an object fail a check (one rule or validation of a policy). A check
+// reports at most one field, even if two containers are privileged. If a baseline (the committed
+// file of accepted findings) recorded only the first container, that entry would hide the second.
 //
-// The search treats the check as a black box, and so works for every policy family. It repairs
-// fields until the check passes. The list is complete if the check then still objects to a wrong
-// value in each other field that it reads. That excludes a repair such as the label `exempt: true`,
-// which makes the check pass by turning its other requirements off. One thread.
+// The search changes fields in a copy of the object until the check passes, so it works for every
+// policy language. It then confirms that the check still rejects a wrong value in each other field
+// that it reads. That rules out a false repair, such as a label `exempt: true` that turns the check
+// off. Not thread-safe.
 
 #include <functional>
 #include <span>
@@ -22,39 +23,48 @@
 
 namespace portcullis::baseline {
 
+// Describes a check that `object` has failed with `result`.
 struct FailedCheck {
   doc::Value object;
   project::CheckResult result;
+  // The fields that the check reads.
   const ReadFields& reads;
-  std::span<const doc::Value> candidates;  // values to try in a field; see CandidatesFor
+  // The values to try in a field, as CandidatesFor returns them.
+  std::span<const doc::Value> candidates;
+  // Runs the check on a changed copy of the object.
   std::function<project::CheckResult(const doc::Value&)> evaluate;
 };
 
+// One field that had to change for the check to pass.
 struct Violation {
   doc::Path path;
-  doc::Value alone;  // the object with all other violations repaired
-  // For an image: whether its tag, or its digest, had to change for the check to pass.
+  // A copy of the object in which all other violations are repaired.
+  doc::Value alone;
+  // If the field is an image, these flags say whether its tag and its digest had to change.
   bool blames_tag = true;
   bool blames_digest = true;
 };
 
-// Empty if no complete list was found. Values live in `arena`.
+// Returns all violations, or an empty list if the search cannot confirm that it found them all. The
+// returned values live in `arena`.
 std::vector<Violation> ListViolations(const FailedCheck& check, base::Arena& arena);
 
-// Returns the digest of the offending value for a baseline entry; empty if the field is absent.
-// `object` is the checked object, or a masked copy. An image's tag or digest is included only if
-// the check objects to it.
+// Returns a digest of the offending value, or an empty string if the field is absent. `object` is
+// the checked object, or a copy with its secrets masked. An image's tag or digest is included only
+// if it had to change.
 std::string DigestOfValue(const Violation& violation, const doc::Value& object,
                           const ReadFields& reads);
 
-// Whether the check would pass if the images came from another repository, with unchanged tags and
-// digests.
+// Returns true if the check would pass with images from another repository that have the same tags
+// and digests.
 bool BlamesOnlyRepositories(const FailedCheck& check, base::Arena& arena);
-// Applies WithoutImageVersion to each image of the object that the check reads.
+// Returns a copy of the object in which the images that the check reads have a fixed word as their
+// version: `app:1.2` becomes `app:VERSION`.
 doc::Value WithoutImageVersions(const doc::Value& object, const ReadFields& reads,
                                 base::Arena& arena);
 
-// Values that may satisfy or violate a check with these constants. They live in `arena`.
+// Returns values that may satisfy or violate a check, derived from the literals in that check
+// (`constants`). The values live in `arena`.
 std::vector<doc::Value> CandidatesFor(std::span<const std::string> constants, base::Arena& arena);
 
 }  // namespace portcullis::baseline

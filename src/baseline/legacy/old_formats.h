@@ -1,9 +1,12 @@
 #ifndef PORTCULLIS_BASELINE_LEGACY_OLD_FORMATS_H_
 #define PORTCULLIS_BASELINE_LEGACY_OLD_FORMATS_H_
 
-// Matches the entries of baseline formats 1 to 3, which stay valid until --update-baseline converts
-// them. They are consulted only if no entry of the current format matches. Nothing in this
-// directory may change what it computes, because users have stored the results. One thread.
+// Keeps old baselines working. A baseline is the committed file that lists accepted problems:
+// findings, warnings and inputs that could not be checked. Entries in the file formats 1 to 3 stay
+// valid until --update-baseline converts them, and are tried when no current entry matches.
+//
+// Users have committed the digests that this directory computes, so its algorithms must never
+// change. Not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,13 +22,14 @@
 
 namespace portcullis::baseline {
 
-// The identities that an old entry may have for one finding, unchecked input or warning.
+// The identities (lookup keys) under which older Portcullis versions may have stored one problem.
+// Each format has several candidates, because its digests were computed in several ways.
 struct OldIdentities {
-  std::vector<Identity> version_3 = {};  // whose releases computed digests in three ways
+  std::vector<Identity> version_3 = {};
   std::vector<Identity> version_2 = {};
 };
-// Returns the old identities for one level of Secret masking. Earlier Portcullis versions masked
-// less before hashing, so each level is tried.
+// Returns a problem's old identities for one level of Secret masking. Earlier Portcullis versions
+// masked less before hashing, so each level is tried.
 using OldIdentitiesAt = std::function<OldIdentities(Hiding)>;
 
 OldIdentities OldIdentitiesOfUnchecked(project::UncheckedInput unchecked, const InputFiles& files);
@@ -35,54 +39,62 @@ OldIdentities OldIdentitiesOfWarning(const Identity& warning);
 
 class OldFormats {
  public:
-  // Takes the old entries of `file`. `coverage` is borrowed.
+  // Copies the entries of `file` that have an old format. `coverage` must outlive this object.
   OldFormats(const File& file, const Scope& scope, Coverage& coverage);
 
   // Returns a Comparison for those entries of `file` that have the current format.
   static Comparison CurrentPartOf(const File& file, const Scope& scope, Coverage& coverage);
 
-  // Matches the observation against `current`, and then against the old entries. `identities` may
-  // be empty.
+  // Looks a problem up in `current`, and then among the old entries. If `identities` holds no
+  // function, only the problem's current identity is tried.
   Match Observe(Comparison& current, const Observation& observed,
                 const OldIdentitiesAt& identities);
 
-  // Whether the baseline lacks this input only because the Portcullis version that wrote it did not
-  // notice such inputs. The input then gives a note, and does not fail the run.
+  // Returns true if the baseline lacks this input only because the Portcullis version that wrote
+  // the file did not notice such inputs. The input then produces a note, and does not fail the run.
   bool Tolerates(const project::UncheckedInput& unchecked);
-  // Whether the run must skip the inputs that were not yet read when formats 1 and 2 were written.
-  // It sets project::SearchOptions::reads_as_version_2.
+  // Returns true if the run must read the repository as Portcullis did at format 2, for example
+  // without expanding ApplicationSets. It would otherwise find problems that the file cannot list.
   bool needs_earlier_reading() const { return oldest_version_ < 3; }
 
-  // The finding entries of formats 1 and 2. They are matched separately, against the violations
-  // that project::ViolationSearch finds.
+  // Returns the entries for policy findings in formats 1 and 2. Observe does not use them; the
+  // caller matches them against the results of project::ViolationSearch.
   EarlierFindings& searched_findings() { return findings_; }
   const EarlierFindings& searched_findings() const { return findings_; }
 
-  // Like the functions of these names in Comparison, for the entries of format 3.
+  // Returns true if an entry of format 3 has the finding's policy, object and source file.
   bool HasEntriesIn(const Identity& finding) const { return version_3_.HasEntriesIn(finding); }
+  // Returns true if an entry of format 3 has the finding's policy and object, in any source file.
   bool HasEntriesAnywhere(const Identity& finding) const {
     return version_3_.HasEntriesAnywhere(finding);
   }
+  // Returns the other sources for which entries of format 3 list the same problem.
   std::vector<std::string> OtherSources(const Identity& id) const {
     return version_3_.OtherSources(id);
   }
-  // Like the functions of these names in Comparison, for all old entries.
+  // Returns how many problems an old entry accepted although their object has moved.
   std::size_t moved() const { return version_3_.moved() + findings_.leniency().moved; }
+  // Returns the old entries whose problem the run looked for and no longer found.
   std::vector<Identity> Outdated() const;
+  // Returns the old entries that an update must keep, because the run did not look for them.
   std::vector<Entry> Kept() const;
 
-  // Says what the old entries of the baseline at `path` may have hidden in this run.
+  // Adds notes that tell the user what the old entries may have hidden. `path` is the baseline
+  // file.
   void AddNotes(const std::string& path, base::ErrorList& notes) const;
 
  private:
   class Search;
 
   EarlierFindings findings_;
-  Comparison version_2_;  // its unchecked inputs and warnings
+  Comparison version_2_;  // holds the unchecked inputs and warnings of formats 1 and 2
   Comparison version_3_;
   bool has_entries_ = false;
-  std::int64_t oldest_version_;   // of the file, and of what an update by this run would convert
-  bool has_loose_match_ = false;  // an entry of version 3 accepted another identity than its own
+  // The oldest format among the file itself and the unchecked inputs that this run could update.
+  std::int64_t oldest_version_;
+  // True if an entry of format 3 accepted a problem whose current identity differs from the
+  // entry's.
+  bool has_loose_match_ = false;
   std::vector<std::string> tolerated_;
 };
 
