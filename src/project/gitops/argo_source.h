@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_ARGO_SOURCE_H_
 #define PORTCULLIS_PROJECT_GITOPS_ARGO_SOURCE_H_
 
-// How Argo CD reads one source of an Application: which tool it chooses, which files a plain
-// directory has, and the build variables in its options. Thread-safe.
+// Reproduces how Argo CD reads a source of an Application. In these functions, `source` is
+// `spec.source` or an item of `spec.sources`, and `directory` is the absolute local directory that
+// its `path` names. Thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -14,17 +15,20 @@
 
 namespace portcullis::project {
 
+// The tool that renders a source. kDirectory means plain manifests. kSeveral means that the source
+// has conflicting options for more than one tool.
 enum class ArgoTool : std::uint8_t { kDirectory, kKustomize, kHelm, kSeveral };
 
-// The field `helm`, `kustomize` or `directory` decides. Without one, a kustomization in the
-// directory wins over a chart.
+// Returns the tool that the source's field `helm`, `kustomize` or `directory` selects. Without such
+// a field, it looks in the directory for a kustomization, and then for a chart.
 ArgoTool ArgoToolOf(const doc::Value& source, const std::string& directory);
 
-// The manifests and Jsonnet files that kDirectory deploys, as absolute paths.
+// Returns the absolute paths of the manifests and Jsonnet files that a kDirectory source deploys.
+// It honours the options `recurse`, `include` and `exclude`.
 std::vector<std::string> ArgoFilesIn(const doc::Value& source, const std::string& directory);
 
-// The source with `$ARGOCD_APP_NAME` and the like substituted wherever Argo CD does that. Nothing
-// if it uses the revision, which only Argo CD knows.
+// Returns `source` with build variables such as `$ARGOCD_APP_NAME` substituted. Returns nullopt if
+// the source uses `$ARGOCD_APP_REVISION`, which only Argo CD knows.
 std::optional<doc::Value> WithArgoVariables(const doc::Value& application, const doc::Value& source,
                                             base::Arena& arena);
 

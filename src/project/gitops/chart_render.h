@@ -1,8 +1,10 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_CHART_RENDER_H_
 #define PORTCULLIS_PROJECT_GITOPS_CHART_RENDER_H_
 
-// Renders the Helm chart of a Flux or Argo CD release, with its dependencies, values and
-// post-renderers. The result covers both an installation and an upgrade. Thread-safe.
+// Renders a Helm chart as a Flux HelmRelease or an Argo CD Application would, with its
+// dependencies, values and post-renderers. If the templates distinguish an upgrade from an
+// installation, both are rendered, except for Argo CD, which never runs a Helm upgrade.
+// Thread-safe.
 
 #include <string>
 
@@ -13,8 +15,11 @@
 
 namespace portcullis::project {
 
-// `shown` is the chart's name in results. The error is kRefused if Helm rejects the chart or its
-// values. Set `may_lack_apis` if the cluster may serve APIs that `chart.options` does not list.
+// Returns the rendered manifests, or the error kRefused if Helm rejects the chart or its values.
+// `shown` is the name that messages use for the chart. `store` downloads remote charts.
+//
+// Set `may_lack_apis` if the cluster may serve APIs that `chart.options` does not list. The result
+// then reports whether the chart would render more objects with those APIs.
 base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::string& shown,
                                            bool may_lack_apis, ChartStore& store);
 

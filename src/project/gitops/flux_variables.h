@@ -1,8 +1,12 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_FLUX_VARIABLES_H_
 #define PORTCULLIS_PROJECT_GITOPS_FLUX_VARIABLES_H_
 
-// Decides which Flux Kustomizations deploy a file, and with which `postBuild` variables. A file
-// that several clusters share has one variant for each distinct result. One thread.
+// Finds the Flux Kustomizations that deploy a file, and substitutes their `postBuild` variables in
+// its objects. If dev and prod both deploy a Deployment with `replicas: ${COUNT}` and give
+// different values, the Deployment has two variants.
+//
+// A release is a Flux or Argo CD object that deploys other objects, such as a HelmRelease or an
+// Application. A scope is the set of variables of one Kustomization. Not thread-safe.
 
 #include <deque>
 #include <functional>
@@ -19,7 +23,7 @@
 
 namespace portcullis::project {
 
-// A key for a release that is unique in the run: its file, namespace and name.
+// Returns a key that identifies the release within a run: its file, namespace and name.
 std::string ReleaseId(const input::Document& release);
 // Returns the release's name, and the absolute directory that defines it.
 Deployer DeployerOf(const input::Document& release);
@@ -30,25 +34,29 @@ doc::Value WithoutSecretVariables(const doc::Value& written, VariableScope scope
 
 class FluxVariables {
  public:
-  // `index` is borrowed. `overrides` are NAME=VALUE.
+  // `index` must outlive this object. `overrides` are the NAME=VALUE arguments of --flux-var, which
+  // take precedence over the values in the repository.
   FluxVariables(GitOpsIndex& index, std::span<const std::string> overrides);
 
-  // The object as each Kustomization deploys it; empty if it has no variables.
+  // Returns each distinct variant of the object. The list is empty if there is nothing to
+  // substitute.
   std::vector<Substituted> Variants(const input::Document& document, base::Arena& arena);
 
-  // Like Variants, but returns one variant for each Kustomization, even if some are equal.
+  // Returns one variant for each scope that applies to the object, even if some variants are equal.
   std::vector<Substituted> VariantsByScope(const input::Document& document, base::Arena& arena);
 
-  // Whether a Kustomization applies the objects of this file or rendered output.
+  // Returns true if a Flux Kustomization applies the objects of this file or rendered output.
   bool Deploys(std::string_view input);
 
-  // Call after the index has changed.
+  // Drops the cached Kustomizations. Call it after the index has changed.
   void Invalidate() { is_loaded_ = false; }
-  // Marks the rendered input `name` as Helm output, in which Flux substitutes nothing. `unknown`
-  // are the variables without a value in the HelmRelease's values, which the chart may have copied.
+  // Declares that the rendered output called `name` comes from Helm, so Flux substitutes nothing in
+  // it. `unknown` lists the variables in the HelmRelease's values that could not be resolved. If
+  // the chart copies such a `${VAR}` into a field, that field's value counts as unknown.
   void AddHelmOutput(const std::string& name, std::span<const UnknownField> unknown);
 
-  // Restricts the rendered input `name` to the variables of these Kustomizations, each a ReleaseId.
+  // Declares that only the Kustomizations in `owners` supply variables to the rendered output
+  // called `name`. Each owner is a result of ReleaseId.
   void SetOwners(const std::string& name, std::set<std::string> owners) {
     owners_[name] = std::move(owners);
   }
@@ -56,7 +64,7 @@ class FluxVariables {
  private:
   struct Release {
     GitOpsIndex::Object object;
-    const VariableScope* scope = nullptr;  // null without postBuild
+    const VariableScope* scope = nullptr;  // null if the Kustomization substitutes nothing
     bool has_path = false;
   };
 
@@ -70,12 +78,14 @@ class FluxVariables {
 
   GitOpsIndex& index_;
   base::Arena arena_;
-  VariableScope fallback_;  // for files without a postBuild; holds the overrides
+  // The scope for files to which no `postBuild` applies. It holds only the overrides.
+  VariableScope fallback_;
   bool is_loaded_ = false;
   std::vector<Release> kustomizations_;
   Roots roots_{index_.graph()};
   std::deque<VariableScope> scopes_;
-  std::map<std::string, VariableScope> plain_;  // of releases that substitute nothing, by file
+  // The empty scopes of releases that substitute nothing, keyed by the release's file.
+  std::map<std::string, VariableScope> plain_;
   std::map<std::string, VariableScope, std::less<>> helm_outputs_;
   std::map<std::string, std::set<std::string>, std::less<>> owners_;
 };

@@ -1,9 +1,14 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_GITOPS_INDEX_H_
 #define PORTCULLIS_PROJECT_GITOPS_GITOPS_INDEX_H_
 
-// An index of a repository's Flux and Argo CD releases (releases.h), and of the ConfigMaps,
-// Secrets, sources and directories that they refer to. A lookup tries the inputs first, and then
-// the rest of their git repository. Each file is parsed once, when it is first needed. One thread.
+// Resolves references among a repository's Flux and Argo CD objects without a cluster. For example,
+// it finds the ConfigMap in a HelmRelease's `valuesFrom`, or the directory in a Kustomization's
+// `path`. A release is a Flux or Argo CD object that deploys other objects, such as a HelmRelease
+// or an Application.
+//
+// The index covers the inputs (the paths on the command line) and the rest of their git repository.
+// "Outside" means in that repository, but not among the inputs. Files are parsed when they are
+// first needed. Not thread-safe.
 
 #include <cstddef>
 #include <functional>
@@ -28,17 +33,19 @@ namespace portcullis::project {
 // Merges maps recursively, as Helm merges values; anything else in `over` replaces `under`.
 doc::Value MergeValues(const doc::Value& under, const doc::Value& over, base::Arena& arena);
 
-// The entries of a ConfigMap or Secret. Encrypted entries have no value.
+// Returns the decoded data of a ConfigMap or Secret. A value that cannot be read, for example
+// because SOPS has encrypted it, is nullopt.
 std::map<std::string, std::optional<std::string>> DataOf(const doc::Value& object);
 
-// A quick test before parsing: whether the file mentions an API group of Flux or Argo CD.
+// Returns true if the file mentions an API group of Flux or Argo CD. It does not parse the file.
 bool MayHoldGitOps(const input::InputFile& file);
 
 class GitOpsIndex {
  public:
   struct Object {
     input::Document document;
-    std::string path;  // see SourcePath
+    // The absolute path of the object's file, or of the template or directory that rendered it.
+    std::string path;
     bool is_input;
   };
 
@@ -53,7 +60,7 @@ class GitOpsIndex {
   // the doc::Values in them.
   void AddInputs(std::span<const input::InputFile> files);
 
-  // Removes the inputs that were added last. Their directories still count for HasInputIn.
+  // Removes the `count` files that were added last. Their directories still count for HasInputIn.
   void RemoveInputs(std::size_t count);
 
   // Returns the Flux and Argo CD objects of one file. With `are_data`, it returns the file's
@@ -62,53 +69,59 @@ class GitOpsIndex {
                                        bool are_data = false);
   const std::vector<Object>& OfKind(std::string_view kind);
   std::vector<const Object*> Named(std::string_view kind, std::string_view name);
-  // The objects that deploy a directory or a chart.
+  // Returns all releases, both among the inputs and outside.
   const std::vector<Object>& Releases();
-  // The releases that may deploy this absolute path, ignoring any patches to those releases.
+  // Returns the releases that may deploy this absolute path, ignoring any patches to those
+  // releases. HelmReleases are not included.
   std::vector<const Object*> DeployersOf(const std::string& path);
-  // The object that `from` refers to; of several, the one nearest to its file. Null if there
-  // is none, if equally near ones have different data, or if an outside patch changes the data.
-  // The `spec` of a chart's source counts as its data. `ns` is that of `from` unless it is given.
+  // Returns the object of this kind and name that `from` refers to. `ns` defaults to the namespace
+  // of `from`. Among several matches, the one nearest to `from` in the directory tree wins.
+  //
+  // Returns null if there is no match. Except for a GitRepository, it also returns null if the
+  // content is uncertain, because equally near matches differ or an outside patch changes the
+  // match.
   const Object* Find(std::string_view kind, std::string_view name, const input::Document& from,
                      std::string_view ns = {});
 
-  // The Flux and Argo CD objects outside the inputs, as written. Helm templates are left out.
+  // Returns the Flux and Argo CD objects outside the inputs, unpatched. Helm templates are skipped.
   const std::vector<Object>& OutsideObjects(const std::string& repository);
-  // Whether OutsideObjects could not parse all of this file.
+  // Returns true if the index has met an error while parsing this file.
   bool HasErrors(const std::string& file) const { return with_errors_.contains(file); }
-  // How kustomizations and releases outside the inputs may change the object.
+  // Returns the fields of `object` that outside kustomizations and releases may patch.
   std::vector<OutsideChange> ChangesTo(const input::Document& object,
                                        ChangeKind kind = ChangeKind::kDeployment);
 
-  // Resolves a path relative to the root of the repository at `url`, if that is the repository of
-  // `from` (an empty URL is assumed to be). Empty if there is no such directory.
+  // Returns the absolute local directory for `path`, which is relative to the root of the git
+  // repository at `url`. An empty `url` means the repository that holds `from`. Returns an empty
+  // string if `url` names another repository, or if the directory does not exist.
   std::string LocalDirectory(const input::Document& from, std::string_view url,
                              std::string_view path);
-  // Like LocalDirectory, for the repository that a Flux `sourceRef` names.
+  // Works like LocalDirectory, but takes the repository from `source`, a Flux `sourceRef`.
   std::string FluxDirectory(const input::Document& from, const doc::Value& source,
                             std::string_view path);
-  // Whether a remote of the object's repository has the owner and the name in the URL.
+  // Returns true if the repository that holds `from` has a git remote with the OWNER/NAME of `url`.
   bool IsOwnUrl(const input::Document& from, std::string_view url);
-  // The working tree of the git repository that holds the object.
+  // Returns the working tree of the git repository that holds the object.
   const WorkingTree& WorkingTreeOf(const input::Document& object);
-  // Whether any input lies in this absolute directory.
+  // Returns true if any input lies at or below this absolute directory.
   bool HasInputIn(const std::string& directory);
-  // Whether the file at an absolute path is a Helm template.
+  // Returns true if the file at this absolute path is a Helm template.
   bool IsInChart(const std::string& file);
 
   const SearchOptions& options() const { return options_; }
-  // `OWNER/NAME` of sources that were taken for this repository, although no remote has that owner.
+  // Returns the OWNER/NAME of each URL that was assumed to mean this repository because a git
+  // remote has the same NAME, although its OWNER differs.
   const std::set<std::string>& forks() const { return forks_; }
   RepositoryFiles& files() { return files_; }
   Graph& graph() { return graph_; }
 
  private:
   struct Place {
-    std::string path;  // see SourcePath
+    std::string path;
     std::string repository;
   };
 
-  // Resolving a path takes a system call for each directory in it, so answers are kept.
+  // Returns the absolute path and the repository of an input. Results are cached.
   const Place& PlaceOf(std::string_view input);
   void ResolveInputs();
   void LoadPatches(const std::string& repository, OutsidePatches& patches);
@@ -121,25 +134,27 @@ class GitOpsIndex {
   base::Arena arena_;
   std::vector<input::InputFile> inputs_;
   std::size_t resolved_ = 0;  // how many inputs ResolveInputs has seen
-  PathSet directories_;       // of the inputs, absolute
+  PathSet directories_;       // the absolute directories of the inputs
   std::set<std::string> repositories_;
   std::set<std::string> with_errors_;
   std::set<std::string> forks_;
-  std::map<std::string, std::vector<Object>> parsed_;        // by all that parsing depends on
-  std::map<std::string, Place, std::less<>> places_;         // by input
-  std::map<std::string, std::vector<std::string>> remotes_;  // by repository
-  std::map<std::string, WorkingTree> working_trees_;         // by repository
+  // Caches ObjectsIn, keyed by its arguments.
+  std::map<std::string, std::vector<Object>> parsed_;
+  std::map<std::string, Place, std::less<>> places_;         // keyed by input
+  std::map<std::string, std::vector<std::string>> remotes_;  // keyed by repository
+  std::map<std::string, WorkingTree> working_trees_;         // keyed by repository
   struct Kind {
     std::vector<Object> objects;
     std::map<std::string, std::vector<const Object*>> by_name;
   };
-  std::map<std::string, Kind, std::less<>> kinds_;  // the empty kind has the releases
+  // Caches OfKind. The entry with the empty key caches Releases.
+  std::map<std::string, Kind, std::less<>> kinds_;
   // The paths that each release deploys, by its index in Releases().
   Roots deployed_{graph_};
   // How many releases have been added to `deployed_`.
   std::size_t followed_ = 0;
-  std::map<std::string, std::vector<Object>> outside_;  // by repository
-  std::map<std::string, OutsidePatches> patches_;       // by repository
+  std::map<std::string, std::vector<Object>> outside_;  // keyed by repository
+  std::map<std::string, OutsidePatches> patches_;       // keyed by repository
 };
 
 }  // namespace portcullis::project

@@ -1,15 +1,15 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_REFERENCED_OBJECTS_H_
 #define PORTCULLIS_PROJECT_GITOPS_REFERENCED_OBJECTS_H_
 
-// Substitutes Flux variables in the objects that a release refers to, such as a ConfigMap with Helm
-// values. If a dev and a prod Kustomization both deploy that ConfigMap, it has two forms. The
-// caller plans the release once for each combination of forms:
+// Substitutes Flux `postBuild` variables in the objects that a HelmRelease refers to, such as a
+// ConfigMap with Helm values. If a dev and a prod Kustomization deploy that ConfigMap with
+// different variables, it has two forms. This class iterates over the combinations of such forms:
 //
 //   do {
 //     Plan(objects.AsDeployed(values), objects.AsDeployed(chart_source));
 //   } while (objects.NextForm());
 //
-// One thread.
+// Not thread-safe.
 
 #include <cstddef>
 #include <vector>
@@ -22,13 +22,14 @@ namespace portcullis::project {
 
 class ReferencedObjects {
  public:
-  // Both are borrowed, and may be null. `scope` is the one that the release was substituted with.
+  // `scope` holds the variables that were substituted in the HelmRelease itself, or is null. If
+  // `variables` is null, objects are returned as written. Both must outlive this instance.
   ReferencedObjects(FluxVariables* variables, const VariableScope* scope)
       : variables_(variables), release_scope_(scope), scopes_{scope} {}
 
   // Returns the object's form in the current combination. It lives as long as this instance.
   Substituted AsDeployed(const input::Document& object);
-  // Moves on to the next combination. False if there is none.
+  // Advances to the next combination. Returns false if all combinations have been visited.
   bool NextForm();
 
  private:
@@ -42,7 +43,8 @@ class ReferencedObjects {
   // The variable scopes of the current combination. Two objects that the same Kustomization deploys
   // always get that Kustomization's variables together.
   std::vector<const VariableScope*> scopes_;
-  std::vector<Choice> choices_;  // in the order in which the objects are asked for
+  // Records which form each object takes, in the order of the calls to AsDeployed.
+  std::vector<Choice> choices_;
   std::size_t next_choice_ = 0;
   base::Arena arena_;
 };

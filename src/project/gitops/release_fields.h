@@ -1,9 +1,12 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_FIELDS_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASE_FIELDS_H_
 
-// Lists the fields of Flux and Argo CD releases that Portcullis knows. A known field is either
-// modelled, which means that rendering applies it, or irrelevant to the deployed objects, like
-// `spec.interval`. Any other field makes the release unchecked (docs/gitops.md). Pure functions.
+// Knows what the fields of a release mean for rendering. A release is a Flux or Argo CD object that
+// deploys other objects, such as a HelmRelease or an Application.
+//
+// A field is "modelled" if Portcullis applies it when rendering, like `spec.patches`. It is
+// "irrelevant" if it does not affect the deployed objects, like `spec.interval`. A release with any
+// other field is reported as not fully checked (docs/gitops.md). All functions are pure.
 
 #include <string>
 #include <string_view>
@@ -14,26 +17,27 @@
 
 namespace portcullis::project {
 
-// The first field of a release, or of a Flux source, that is neither modelled nor irrelevant, as in
-// `spec.source.plugin`. Empty if there is none, or if the kind has no list of fields.
+// Returns the first field of a release or Flux source that is neither modelled nor irrelevant, such
+// as `spec.source.plugin`. Returns an empty string if there is none, or if the kind is unknown.
 std::string UnmodelledField(const doc::Value& object);
 
-// Whether a patch at this JSON pointer may change what an object of this kind deploys. False for a
-// kind whose fields are not listed here.
+// Returns true if a patch at this JSON pointer may change what an object of this kind deploys.
+// Returns false for an unknown kind.
 bool IsRelevantField(std::string_view kind, std::string_view pointer);
 
-// A release can change its manifests, for example with `patches` or `images`. The functions named
-// Edits translate those fields into a kustomization in JSON, for render/overlay.h. The result is
-// empty if the release changes nothing.
-//
-// `spec` is that of a Flux Kustomization, or a post-renderer's `kustomize`.
+// Translates the fields with which Flux changes manifests, such as `patches` and `images`, into a
+// kustomization in JSON. `spec` is the spec of a Flux Kustomization, or the `kustomize` field of a
+// post-renderer. Returns an empty string if it changes nothing.
 std::string FluxEdits(const doc::Value& spec);
-// The post-renderers of a HelmRelease, followed by its `commonMetadata`.
+// Returns a kustomization in JSON for each post-renderer in a HelmRelease's `spec`, followed by one
+// for its `commonMetadata`. Steps that change nothing are left out.
 std::vector<std::string> PostRendererEdits(const doc::Value& spec);
-// The `source` or `sources` in the spec of an Application.
+// Returns the sources in an Application's `spec`: its `source`, its `sources`, or the `drySource`
+// of its hydrator.
 std::vector<doc::Value> ArgoSources(const doc::Value& spec);
-// `options` is the `kustomize` of an Application. `unsupported` receives a modelled field
-// whose value cannot be applied.
+// Translates `options`, the `kustomize` field of an Application's source, into a kustomization in
+// JSON. Returns an empty string if it changes nothing. If a value cannot be translated,
+// `unsupported` is set to the name of its field.
 std::string ArgoEdits(const doc::Value& options, std::string& unsupported);
 
 }  // namespace portcullis::project

@@ -1,9 +1,12 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_RENDERER_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASE_RENDERER_H_
 
-// Renders the charts and kustomizations that a repository's Flux and Argo CD releases deploy, and
-// puts the output in place of their source files. A release can create or patch other releases, so
-// rendering repeats until the result is stable. Each distinct build runs only once. One thread.
+// Implements --render: runs Helm and Kustomize as Flux or Argo CD would, and replaces the source
+// files with the output, so that policies see the objects that reach the cluster.
+//
+// A release is a Flux or Argo CD object that deploys other objects, such as a HelmRelease or an
+// Application. Rendered output can contain new or patched releases, so rendering repeats until
+// nothing changes. Each distinct build runs only once. Not thread-safe.
 
 #include <cstdint>
 #include <functional>
@@ -25,7 +28,7 @@
 
 namespace portcullis::project {
 
-// What the renderers of one run share.
+// The caches and results that all ReleaseRenderers of one run share.
 struct RenderContext {
   RenderContext(Graph& graph, Origins& known_origins, const SearchOptions& options)
       : builds(graph, options), charts(graph, options), origins(known_origins) {}
@@ -33,92 +36,124 @@ struct RenderContext {
   BuildCache builds;
   ChartStore charts;
   Origins& origins;
-  std::map<std::string, Deployers, std::less<>> deployers;  // by the name of the output
-  // A release that has rendered a chart.
+  // Maps the name of a rendered output, such as `apps [web] (rendered)`, to the releases that
+  // deploy it.
+  std::map<std::string, Deployers, std::less<>> deployers;
+  // A release that installs a chart.
   struct Installer {
+    // The release as the repository declares it.
     input::Document declared;
-    input::Document expanded;  // see ExpandRelease
-    std::string local_chart;   // empty if the chart is remote
+    // The generated Application if `declared` is an ApplicationSet, and otherwise a copy of
+    // `declared`.
+    input::Document expanded;
+    // The chart's directory. It is empty if the chart is remote.
+    std::string local_chart;
   };
-  std::map<std::string, std::vector<Installer>, std::less<>>
-      installers;  // by the name of the output
-  // What the cluster serves, as `.Capabilities.APIVersions` lists it. Rendered CRDs add to it.
+  // Maps the name of a chart's rendered output to the releases that install the chart.
+  std::map<std::string, std::vector<Installer>, std::less<>> installers;
+  // The APIs that charts see in `.Capabilities.APIVersions`. Rendered CRDs add to this set.
   std::set<std::string> api_versions;
-  bool knows_all_apis = false;  // because the cluster was asked
-  base::Arena arena;            // of the rendered texts
+  // True if `api_versions` is complete, because it was read from a cluster.
+  bool knows_all_apis = false;
+  // Owns the rendered texts.
+  base::Arena arena;
 };
 
 class ReleaseRenderer {
  public:
-  // All arguments are borrowed.
+  // All arguments must outlive the renderer.
   ReleaseRenderer(const SearchOptions& options, GitOpsIndex& index, FluxVariables& variables,
                   RenderContext& context)
       : options_(options), index_(index), variables_(variables), context_(context) {}
 
-  // How a chart of the repository was rendered.
+  // Summarises all renderings of one local chart.
   struct ChartUse {
     bool has_release = false;
-    bool lacks_dependency = true;        // in every rendering
-    std::set<std::string> values_files;  // absolute
+    // True if every rendering lacked a dependency that was not downloaded.
+    bool lacks_dependency = true;
+    // The absolute paths of the values files that were used.
+    std::set<std::string> values_files;
   };
   // A chart or path that may deploy more than was rendered.
   struct Unchecked {
-    std::string source;  // as shown to the user
+    // The path of the chart or directory, as messages show it. For a remote chart, it is the path
+    // that defines the release.
+    std::string source;
     UncheckedReason reason;
-    input::Document release = {};  // has no kind if no release deploys the source
+    // The release that deploys `source`. Its `kind` is empty if there is no such release.
+    input::Document release = {};
   };
   struct Output {
+    // The rendered texts, and the input files that needed no rendering.
     std::vector<input::InputFile> files;
-    std::vector<std::string> replaced;  // sources that are not deployed as written
+    // The inputs that were dropped from `files`, because releases deploy them only with changes.
+    std::vector<std::string> replaced;
     std::vector<std::string> empty_charts;
-    std::map<std::string, ChartUse> local_charts;              // by directory, as shown to the user
-    std::vector<std::vector<input::InputFile>> installations;  // what each run of Helm gave
-    base::ErrorList errors;                                    // apart from those in `unchecked`
+    // The keys are the charts' directories, as messages show them.
+    std::map<std::string, ChartUse> local_charts;
+    // The output of each Helm run, which is also in `files`.
+    std::vector<std::vector<input::InputFile>> installations;
+    // The failures that are not already listed in `unchecked`.
+    base::ErrorList errors;
     std::vector<Unchecked> unchecked;
   };
-  // Builds the kustomizations and renders the charts that `sorted` lists, and adds the output to
-  // the index. A chart that no release installs gets its default values. `written` are all found
-  // files, before FoundFiles has sorted out the parts of charts and kustomizations.
+  // Renders the kustomizations and charts that `sorted` lists and those that releases deploy, and
+  // adds the output to the index. A chart that no release installs gets its default values and any
+  // from the command line.
+  //
+  // `written` holds all files that the search found. `files` holds those that remain after the
+  // parts of charts and kustomizations are removed.
   Output Run(std::vector<input::InputFile> files, std::span<const input::InputFile> written,
              const FoundFiles::Sorted& sorted);
 
  private:
   using Texts = base::Result<Rendering>;
-  // The release for which a build runs. Both documents are empty for a chart that no release
-  // installs.
+  // The release for which a build runs. `declared` and `expanded` have the same meaning as in
+  // RenderContext::Installer, and are empty for a chart that no release installs.
   struct Release {
-    input::Document declared;   // as the repository has it
-    input::Document expanded;   // the same, or an Application that this set generates
-    ReleaseValues values = {};  // of a chart, for when it cannot be rendered whole
+    input::Document declared;
+    input::Document expanded;
+    // The chart's values, which are recorded as unchecked if the chart cannot be fully rendered.
+    ReleaseValues values = {};
   };
+  // One run of Helm or Kustomize, which several releases may share.
   struct Build {
     void Add(Release one);
 
-    std::function<Texts()> run;  // on any thread
-    std::string source;          // as shown to the user
+    std::function<Texts()> run;  // may be called on any thread
+    std::string source;          // the path that is built, as messages show it
     std::string release;
     std::string ns;
     bool is_chart = false;
-    bool is_remote = false;             // `source` holds the release, not the chart
-    std::set<std::string> owners = {};  // see ReleaseId
+    // True for a remote chart. `source` is then the path that defines the release.
+    bool is_remote = false;
+    // Holds the ReleaseId of each release that deploys this Kustomize build.
+    std::set<std::string> owners = {};
     std::vector<UnknownField> unknown = {};
-    std::string declared_in = {};      // the absolute path that holds the release of a path
-    std::set<std::string> parts = {};  // that such a build replaces
-    bool has_other_values = false;     // see ReleasePlan::Chart
+    // The absolute path that defines the release. It is empty for a chart.
+    std::string declared_in = {};
+    // The files and directories that the output replaces.
+    std::set<std::string> parts = {};
+    // True if the release may pass values that Portcullis cannot apply.
+    bool has_other_values = false;
     std::vector<std::string> values_files = {};
-    std::string edits = {};  // of a path, and the release that has them
+    // The changes that the release `editor` makes, as a kustomization in JSON.
+    std::string edits = {};
     input::Document editor = {};
     std::vector<Release> releases = {};
     std::vector<Deployer> deployers = {};
   };
   // One pass of rendering: the builds that the releases known so far need.
   struct Round {
-    std::map<std::string, Build> builds;                     // by all that the output depends on
-    std::map<std::string, std::vector<Deployer>> deployers;  // of each source, built or not
+    // A build's key combines everything that its output depends on.
+    std::map<std::string, Build> builds;
+    // Maps each source path to the releases that deploy it, even if it needs no build.
+    std::map<std::string, std::vector<Deployer>> deployers;
     std::set<std::string> charts;
     std::set<std::string> changed;  // paths that a release deploys with changes
     std::set<std::string> unchanged;
-    std::span<const input::InputFile> unscanned;  // for CRDs, until a chart needs them
+    // The files that must still be searched for CRDs before a chart is rendered.
+    std::span<const input::InputFile> unscanned;
   };
 
   std::function<base::Result<std::string>()> BuilderOf(const std::string& directory,
@@ -129,7 +164,8 @@ class ReleaseRenderer {
   void AddPlan(const ReleasePlan& plan, const Release& planned, const std::string& owner,
                const std::vector<Deployer>& deployers, const std::set<std::string>& bases,
                Round& round);
-  // `scope` is the one that the release was substituted with; null if it has no variables.
+  // Returns the release's name and directory, once for each cluster that deploys it. `scope` holds
+  // the Flux variables that were substituted in the release, or is null.
   std::vector<Deployer> DeployersFor(const input::Document& release, const VariableScope* scope,
                                      bool has_other_scopes) const;
   void ScanCrds(std::span<const input::InputFile> files);
@@ -143,7 +179,7 @@ class ReleaseRenderer {
   void AddTexts(const Build& build, const std::vector<RenderedText>& texts,
                 const std::string& label, const Round& round, Output& output);
 
-  // These are in unrendered_releases.cc.
+  // These functions record what could not be rendered. They are defined in unrendered_releases.cc.
   void AddUnrendered(const Round& round, Output& output);
   void AddUnchecked(const Build& build, const UncheckedReason& cause, Output& output);
   void AddFailure(const Build& build, base::Error error, Output& output);
@@ -152,11 +188,16 @@ class ReleaseRenderer {
   GitOpsIndex& index_;
   FluxVariables& variables_;
   RenderContext& context_;
-  std::vector<input::InputFile> sources_;  // a kustomization is empty until it is built
+  // The inputs before any release changes them. A kustomization has an empty text until it is
+  // built.
+  std::vector<input::InputFile> sources_;
   std::set<std::string> unbuilt_;
-  base::ErrorList errors_;                                   // of those builds
-  std::map<std::string, Texts> built_;                       // with the keys of Round::builds
-  std::set<std::pair<std::string, std::uint64_t>> scanned_;  // names and sizes
+  // The errors of BuildKustomizations.
+  base::ErrorList errors_;
+  // The results of finished builds, under the keys of Round::builds.
+  std::map<std::string, Texts> built_;
+  // The names and sizes of the files that ScanCrds has read.
+  std::set<std::pair<std::string, std::uint64_t>> scanned_;
 };
 
 }  // namespace portcullis::project

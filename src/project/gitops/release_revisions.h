@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_REVISIONS_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASE_REVISIONS_H_
 
-// Finds Flux and Argo CD releases that point at this git repository, but at a revision that is not
-// checked out, or at a path that does not exist. One thread.
+// Finds releases that point at this git repository, but at a revision that is not checked out, or
+// at a path that does not exist. A release is a Flux or Argo CD object that deploys other objects,
+// such as a HelmRelease or an Application. Not thread-safe.
 
 #include <optional>
 #include <set>
@@ -14,10 +15,11 @@
 
 namespace portcullis::project {
 
-// Returns a reason for each source of the release that names another branch, tag or commit than the
-// working tree has.
+// If the release deploys another branch, tag or commit than the working tree has, returns one
+// reason that names the first such revision. Otherwise returns an empty list.
 std::vector<UncheckedReason> WhyOtherRevision(const input::Document& release, GitOpsIndex& index);
 
+// A `path` that does not exist, and the `field` of the release that names it, such as `spec.path`.
 struct MissingPath {
   doc::Path field;
   std::string path;

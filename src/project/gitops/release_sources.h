@@ -1,9 +1,12 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_SOURCES_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASE_SOURCES_H_
 
-// Estimates which paths of this repository a Flux or Argo CD release may deploy, and how it changes
-// them. Unlike PlanRelease, it reads no manifests. It also works for a release that is templated or
-// patched, by including every path that the release could mean. One thread.
+// Estimates which paths of this repository a release may deploy, and how it changes their
+// manifests. A release is a Flux or Argo CD object that deploys other objects, such as a
+// HelmRelease or an Application.
+//
+// Nothing is rendered, and the estimate errs on the side of too many paths. For example,
+// `path: ./apps/${CLUSTER}` may mean any directory below apps/. Not thread-safe.
 
 #include <compare>
 #include <span>
@@ -17,18 +20,22 @@
 
 namespace portcullis::project {
 
-// The changes that a release makes to its manifests, and that the run does not apply.
+// Describes what a release does to the files that it deploys.
 struct ReleaseEffects {
+  // The release may edit the objects, for example with patches or image overrides.
   bool changes_objects = false;
-  bool sets_namespace = false;  // of objects that have none
-  bool substitutes = false;     // with variables that the run does not know
+  // The release gives a namespace to objects that have none.
+  bool sets_namespace = false;
+  // The release substitutes Flux variables whose values the run does not know.
+  bool substitutes = false;
+  // If the path holds a Helm chart, the release renders it.
   bool renders_charts = false;
 
   auto operator<=>(const ReleaseEffects&) const = default;
 };
 
 struct ReleaseSource {
-  std::string path;  // absolute
+  std::string path;  // the absolute path of a file or directory
   ReleaseEffects effects;
 };
 
@@ -38,8 +45,9 @@ std::vector<ReleaseSource> SourcesOf(const input::Document& release,
                                      std::span<const OutsideChange> changes,
                                      ReleaseEffects inherited, GitOpsIndex& index);
 
-// The directories that a Flux Kustomization with this `spec` may deploy. A variable in its path
-// stands for any part of a name; if some such directories have a kustomization, only those count.
+// Returns the directories that a Flux Kustomization with this `spec` may deploy. A `${VAR}` in
+// `spec.path` acts as a wildcard. If any matching directories have a kustomization.yaml, only those
+// are returned.
 std::vector<std::string> FluxDirectoriesOf(const input::Document& release, const doc::Value& spec,
                                            GitOpsIndex& index);
 
@@ -48,8 +56,8 @@ std::vector<std::string> FluxDirectoriesOf(const input::Document& release, const
 std::vector<std::pair<std::string, std::string>> EditsOf(const input::Document& release,
                                                          GitOpsIndex& index);
 
-// Like SourcesOf, for releases in a text that cannot be parsed, such as a Helm template. `from`
-// names the text's file.
+// Returns the paths that the releases in an unparsable text, such as a Helm template, may deploy.
+// It searches `text` for `path:` keys. `from.input` must name the text's file.
 std::vector<ReleaseSource> SourcesOfTemplate(const input::Document& from, std::string_view text,
                                              GitOpsIndex& index);
 

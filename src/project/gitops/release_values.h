@@ -1,9 +1,12 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_VALUES_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASE_VALUES_H_
 
-// Collects the settings and Helm values of a Flux or Argo CD release that cannot be rendered. A
-// baseline stores their digest, so its entry for the release stops matching when they change. One
-// thread.
+// Collects the settings and Helm values of a release that cannot be rendered. A release is a Flux
+// or Argo CD object that deploys other objects, such as a HelmRelease or an Application.
+//
+// Users can accept such an unchecked release in a baseline (the committed file of accepted
+// findings). The baseline stores a digest of these values, so the release is reported again when
+// they change. Not thread-safe.
 
 #include <optional>
 #include <set>
@@ -29,15 +32,17 @@ struct ReleaseValues {
     possible->insert(possible->end(), more.begin(), more.end());
   }
 
-  // YAML texts: the fields of the release that decide what it deploys, apart from the version of
-  // its chart; the URL of that chart; and the ConfigMaps, files, components and variables that it
-  // takes values from. Nothing in them comes from a Secret.
+  // The texts that decide what the release deploys: its own fields, its chart's URL, and the
+  // ConfigMaps, files, components and variables that supply values. The chart's version and the
+  // contents of Secrets are left out.
   std::vector<std::string> texts;
-  // What the first Portcullis release with baseline format 3 collected instead of `texts`.
+  // The texts that older Portcullis versions hashed instead of `texts`. They are needed to match
+  // entries of baseline format 3.
   std::vector<std::string> former;
   // The contents of further files that may hold values, such as those that match a templated name.
   std::optional<std::vector<std::string>> possible;
-  std::set<std::string> files;  // of its values and parameters; absolute
+  // The absolute paths of the files that supply values or parameters.
+  std::set<std::string> files;
 };
 
 ReleaseValues ValuesOf(const input::Document& release, GitOpsIndex& index,

@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_RELEASES_H_
 #define PORTCULLIS_PROJECT_GITOPS_RELEASES_H_
 
-// A release is an object that makes a GitOps controller deploy other objects: a Flux HelmRelease or
-// Kustomization, or an Argo CD Application or ApplicationSet (docs/gitops.md). PlanRelease works
-// out which charts and directories must be rendered for one. One thread.
+// Works out which charts and directories must be rendered, and with which options, to see what a
+// release deploys. A release is an object that makes a GitOps controller deploy other objects, such
+// as a Flux HelmRelease or Kustomization, or an Argo CD Application (docs/gitops.md).
+// Not thread-safe.
 
 #include <optional>
 #include <set>
@@ -19,68 +20,87 @@
 
 namespace portcullis::project {
 
+// Returns true for every kind of release, including kinds that Portcullis cannot render, such as
+// Fleet's GitRepo.
 bool IsRelease(std::string_view api_version, std::string_view kind);
 
 struct ReleasePlan {
+  // A Helm chart that the release installs.
   struct Chart {
-    std::string directory;  // absolute; empty for a remote chart
-    HelmOptions options;    // values files that are not absolute lie in the remote chart
+    // The absolute directory of a local chart. If it is empty, `remote` names the chart.
+    std::string directory;
+    // The options for `helm template`. A relative values file lies inside the remote chart.
+    HelmOptions options;
     // Each post-renderer, as a kustomization in JSON.
     std::vector<std::string> post_renderers = {};
     bool post_renders_hooks = false;
-    std::string ns = {};  // for objects that have none
+    // The namespace for rendered objects that have none.
+    std::string ns = {};
     ChartReference remote = {};
     // Files that together replace the chart's values.yaml.
     std::optional<std::vector<std::string>> default_values = {};
-    bool may_lack_files = false;      // missing values files are left out
-    bool is_upgraded = true;          // Argo CD renders every sync as an installation
-    bool has_other_values = false;    // that are not applied here
-    std::string build_metadata = {};  // a placeholder for what Flux appends to the chart's version
-    std::vector<UnknownField> unknown = {};  // Flux variables in its values that have no value
+    // True if a missing values file is skipped instead of being an error.
+    bool may_lack_files = false;
+    // True if later syncs are Helm upgrades. Argo CD renders every sync as an installation.
+    bool is_upgraded = true;
+    // True if the release may pass further values that Portcullis cannot apply.
+    bool has_other_values = false;
+    // A placeholder for the suffix that Flux appends to the chart's version, as in `1.0.0+SUFFIX`.
+    std::string build_metadata = {};
+    // The fields of the values that use a Flux variable whose value is unknown.
+    std::vector<UnknownField> unknown = {};
     bool runs_tests = true;
   };
   // Manifests that the release deploys.
   struct Path {
-    std::string source;  // absolute: a directory to build, or a file
+    // The absolute path of a directory to build, or of a single file.
+    std::string source;
     // The release's patches and other changes, as a kustomization in JSON.
     std::string edits;
-    std::string ns;               // for objects that have none
-    std::set<std::string> parts;  // the files and directories that it includes
+    // The namespace for objects that have none.
+    std::string ns;
+    // All files and directories that building `source` includes.
+    std::set<std::string> parts;
 
     bool changes_objects() const { return !edits.empty() || !ns.empty(); }
   };
-  std::vector<Chart> charts;  // to render
-  std::vector<UncheckedReason>
-      unchecked;  // why the charts and the inputs do not cover what it deploys
+  std::vector<Chart> charts;
+  // The reasons why the release may deploy more than `charts` and `paths` describe.
+  std::vector<UncheckedReason> unchecked;
   std::vector<Path> paths = {};
-  std::vector<UncheckedReason> remote_charts =
-      {};  // that are not fetched, and so not among `charts`
+  // One reason for each remote chart that will not be downloaded, and so is not in `charts`.
+  std::vector<UncheckedReason> remote_charts = {};
 };
 
 class FluxVariables;
 
-// How Flux substitutes in the objects that a release refers to.
+// Supplies the Flux variables for the objects that a release refers to, such as a ConfigMap in
+// `valuesFrom`.
 struct ReferenceVariables {
-  FluxVariables* variables = nullptr;    // null: they are read as written
-  const VariableScope* scope = nullptr;  // that the release itself was substituted with, if any
+  // If this is null, the objects are read without substitution.
+  FluxVariables* variables = nullptr;
+  // The variables that were substituted in the release itself, or null.
+  const VariableScope* scope = nullptr;
 };
 
-// If the release refers to an object that several Kustomizations deploy with different variables,
-// the plan has one chart for each result. Expand an ApplicationSet with ExpandRelease first, or it
-// is reported as unchecked.
+// Returns what must be rendered for the release. If dev and prod substitute different variables in
+// an object that the release refers to, the plan has a chart for each. Expand an ApplicationSet
+// with ExpandRelease first, or the plan only reports it as unchecked.
 ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index,
                         const ReferenceVariables& references = {});
 
-// The directory from which a FluxInstance syncs its cluster; empty if it is not in this repository.
+// Returns the directory from which a FluxInstance syncs its cluster, or an empty string if that
+// directory is not in this repository.
 std::string SyncDirectory(const input::Document& instance, GitOpsIndex& index);
 bool IsChart(const std::string& directory);
-// Whether the file has a namespaced object without a namespace.
+// Returns true if the file has an object of a namespaced kind without `metadata.namespace`.
 bool LacksNamespace(const std::string& path);
-// Whether a Flux Kustomization has both the path `./` and a `targetNamespace`. It then probably
-// refers to another repository, because nobody deploys a whole GitOps repository into one
+// Returns true if a Flux Kustomization has both the path `./` and a `targetNamespace`. It then
+// probably refers to another repository, because nobody deploys a whole GitOps repository into one
 // namespace.
 bool MovesWholeRepository(std::string_view path, const doc::Value& spec);
-// The files in the directory that override the parameters of an Argo CD Application.
+// Returns the `.argocd-source*.yaml` files in `directory` that override the parameters of the named
+// Argo CD Application.
 std::vector<std::string> ArgoOverridesIn(const std::string& directory,
                                          std::string_view application);
 

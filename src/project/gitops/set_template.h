@@ -1,13 +1,11 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_SET_TEMPLATE_H_
 #define PORTCULLIS_PROJECT_GITOPS_SET_TEMPLATE_H_
 
-// Fills the parameters of a generator into the template of an ApplicationSet. This is no template
-// engine: an action must be the name of one parameter.
+// Fills a generator's parameters into the template of an Argo CD ApplicationSet. Each `{{ }}`
+// expression must name a single parameter; pipelines and conditions are not supported. For example:
 //
 //   without goTemplate   {{path.basename}}     {{path[1]}}
 //   with goTemplate      {{.path.basename}}    {{index .path.segments 1}}    {{index . "a-b"}}
-//
-// Pure functions.
 
 #include "base/arena.h"
 #include "base/error.h"
@@ -16,12 +14,13 @@
 namespace portcullis::project {
 
 struct SetParameters {
-  doc::Value values;  // a map. Without goTemplate it is flat, and its keys have dots
+  // The map of parameters. Without goTemplate, the map is flat and has keys like "path.basename".
+  doc::Value values;
   bool is_go_template = false;
 };
 
-// `value` with the actions in its strings and keys replaced. An error names the first action that
-// is no plain parameter, or that has no value.
+// Returns `value` with every `{{ }}` expression in its strings and keys replaced. The error names
+// the first expression that is unsupported or has no value. This is a pure function.
 base::Result<doc::Value> FillParameters(const doc::Value& value, const SetParameters& parameters,
                                         base::Arena& arena);
 
