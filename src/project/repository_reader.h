@@ -1,9 +1,14 @@
 #ifndef PORTCULLIS_PROJECT_REPOSITORY_READER_H_
 #define PORTCULLIS_PROJECT_REPOSITORY_READER_H_
 
-// Turns command-line paths into the texts that a deployment would apply: searches directories,
-// renders kustomizations, releases and charts, and records what became of each file. Policies,
-// resources and lookup data all take this route. One thread.
+// The entry point for reading a repository. It turns command-line paths into the manifests that
+// would reach the cluster: it searches directories, renders kustomizations and charts, and records
+// what it skipped or could not check. Policies, resources and the objects that policies look up are
+// all read this way.
+//
+// A release is a Flux or Argo CD object that deploys other objects, such as a HelmRelease or an
+// Application. A parameter called `input` is the name of a file or rendered text that Expand has
+// returned. Not thread-safe.
 
 #include <map>
 #include <optional>
@@ -29,44 +34,50 @@ class RepositoryReader {
  public:
   explicit RepositoryReader(const SearchOptions& options);
 
-  // The files to read. Rendered texts live as long as this reader.
+  // Returns the files at or below `paths`. With --render, rendered texts replace the files of
+  // charts and kustomizations. Those texts live as long as this reader.
   std::vector<input::InputFile> Expand(std::span<const std::string> paths, InputUse use,
                                        input::Diagnostics& problems);
 
-  // The document with its Flux variables substituted; empty if it has none.
+  // Substitutes Flux variables in the document, and returns each distinct result, such as one for
+  // dev and one for prod. The list is empty if there is nothing to substitute.
   std::vector<Substituted> Variants(const input::Document& document, base::Arena& arena);
   bool IsDeployedByFlux(std::string_view input) {
     return options_.gitops && variables_.Deploys(input);
   }
-  // Returns the Flux or Argo CD releases that deploy the document. `variant` is one result of
-  // Variants, or empty.
+  // Returns the releases that deploy the document. `variant` is one result of Variants, or a
+  // default-constructed value if there were none.
   Deployers DeployersOf(const input::Document& document, const Substituted& variant);
-  // Whether Helm, Kustomize, Flux or a program that pipes into Portcullis has produced the input.
-  // Such a tool may have copied Secret values into it.
+  // Returns true if Helm, Kustomize, Flux or a program that pipes into Portcullis processes the
+  // input. Such a tool may have copied Secret values into it.
   bool IsMadeByTool(std::string_view input) {
     return IsRendered(input) || IsDeployedByFlux(input) || !IsFile(std::string(input));
   }
-  // Whether Flux, or an Argo CD Application with that sync option, deploys the object with
-  // server-side apply.
+  // Returns true if the object is deployed with server-side apply: by Flux, or by an Argo CD
+  // Application with `ServerSideApply=true`.
   bool IsAppliedServerSide(const input::Document& document);
-  // Whether Flux deploys the object, and nothing may give it a namespace on the way.
+  // Returns true if Flux deploys the object, the object has no namespace, and no kustomization or
+  // release may give it one.
   bool GetsNoNamespace(const input::Document& document);
 
-  // If the document deploys objects that this run does not see, records that and returns true.
-  // With `changed`, only if it deploys one of those files or takes values from one.
+  // If the document is a release that deploys objects that this run does not see, records it as
+  // unchecked and returns true. If `changed` is given, releases that cannot depend on any of those
+  // files are ignored.
   bool NoteUncheckedRelease(const input::Document& document, InputUse use,
                             const ChangedFiles* changed = nullptr);
 
-  // If `error` is about the output of a release's chart, this records the release as failed.
-  // Returns true only if a baseline accepts that failure.
+  // If `error` is about the output of a release's chart, records the release as failed. Returns
+  // true only if a baseline (the committed file of accepted findings) accepts that failure.
   bool AcceptsUnreadableOutput(const base::Error& error);
 
-  // The unbuilt kustomization or release that may repair the field; empty if there is none.
+  // Returns the name of an overlay, release or values file that the run has not applied, and that
+  // may correct the invalid field. Returns an empty string if there is none.
   std::string RepairerOf(const input::Document& document, const InvalidField& field);
-  // The paths in this repository that a release names, that do not exist, and that nothing may
-  // repair.
+  // Returns the paths that the release `document` names in this repository, but that do not exist.
+  // A path that an overlay may patch is left out.
   std::vector<MissingPath> MissingPathsOf(const input::Document& document);
-  // Where a field of Kustomize's output is written, or the release of a remote chart's object.
+  // Returns the file and line that set the field `path` of an object that Kustomize built. For an
+  // object from a remote chart, returns the location of its release.
   std::optional<base::SourceSpan> OriginOf(const input::Document& document, std::string_view path) {
     return context_.origins.Locate(document, doc::ParsePath(path).value_or({}));
   }
@@ -77,10 +88,10 @@ class RepositoryReader {
   // Adds to `changed` every file that a changed or deleted kustomization, chart or release
   // includes. Returns the files that were added only because of a release.
   PathSet AddIncludedFiles(ChangedFiles& changed);
-  // Whether the input has changed, or a file that it is rendered from.
+  // Returns true if `changed` contains the input, or a file that the input is rendered from.
   bool HasChanged(std::string_view input, const ChangedFiles& changed);
 
-  // Charts that are rendered from now on see that the cluster serves this kind.
+  // Adds the kind to `.Capabilities.APIVersions` for the charts that are rendered from now on.
   void AddServedKind(std::string_view group, std::string_view version, std::string_view kind) {
     AddApiVersion(group, version, kind, context_.api_versions);
   }
@@ -88,7 +99,8 @@ class RepositoryReader {
   // Declares that the cluster serves only the kinds passed to AddServedKind.
   void CompleteServedKinds() { context_.knows_all_apis = true; }
 
-  // Summaries of what was skipped, assumed or left unchecked. With `lists` each file is named.
+  // Returns notes on what was skipped, assumed or left unchecked. If `lists` is set, they name each
+  // file.
   base::ErrorList Notes(bool lists) const;
   bool renders() const { return options_.render; }
   FoundFiles& found() { return found_; }
@@ -112,8 +124,8 @@ class RepositoryReader {
   void RecordChangedBases(const FoundFiles::Sorted& sorted,
                           const std::vector<input::InputFile>& files);
   std::vector<UncheckedReason> WhyUnchecked(const input::Document& release);
-  // For one release that is no expanded set. `patched_by` is the file of a patch that was not
-  // applied to it, or empty.
+  // Returns the reasons why one release, or one Application generated by an ApplicationSet, is not
+  // fully checked. `patched_by` is the file of an unapplied patch to the release, or empty.
   std::vector<UncheckedReason> WhyUnchecked(const input::Document& release,
                                             const std::string& patched_by);
 
@@ -123,8 +135,9 @@ class RepositoryReader {
   FoundFiles found_;
   GitOpsIndex index_;
   FluxVariables variables_;
-  std::set<std::string> bases_;  // see FoundFiles::Sorted
-  // By the absolute path of each file and directory that a release deploys.
+  // The absolute directories of kustomizations that are built only as part of other kustomizations.
+  std::set<std::string> bases_;
+  // Maps the absolute path of each deployed file and directory to the releases that deploy it.
   std::optional<std::map<std::string, Deployers>> deployers_as_written_;
   Repairs repairs_;
   MissingPaths missing_paths_;

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_CONFIG_JSON_SCHEMA_H_
 #define PORTCULLIS_PROJECT_CONFIG_JSON_SCHEMA_H_
 
-// Turns a JSON Schema, as kubeconform and flux-schema read them, back into the structural schema of
-// a CRD (docs/schemas.md). Pure.
+// Converts a JSON Schema, such as those that kubeconform uses, into the structural schema of a CRD.
+// Portcullis can then validate a custom resource without having its CRD (docs/schemas.md).
 
 #include "base/arena.h"
 #include "base/error.h"
@@ -10,7 +10,9 @@
 
 namespace portcullis::project {
 
-// The result lives in `arena`, and shares values with `schema`.
+// Returns the structural schema, which lives in `arena` and shares values with `schema`. Fails if
+// `schema` is not a JSON Schema, is too large, or has a `$ref` that cannot be resolved within it.
+// This is a pure function.
 base::Result<doc::Value> StructuralSchema(const doc::Value& schema, base::Arena& arena);
 
 }  // namespace portcullis::project

@@ -1,9 +1,13 @@
 #ifndef PORTCULLIS_PROJECT_COVERAGE_CHART_COVERAGE_H_
 #define PORTCULLIS_PROJECT_COVERAGE_CHART_COVERAGE_H_
 
-// Reports a Helm chart as unchecked if it can be installed in a way that the run has not rendered:
-// with an unused file such as values-prod.yaml, or by a tool such as Helmfile (docs/repository.md).
-// One thread.
+// Reports Helm charts that may be installed with other values than the run has rendered them with.
+// For example, a chart has an unused values-prod.yaml, or a Helmfile passes values to it. The
+// policies have not seen the resulting objects, so the chart is reported as unchecked
+// (docs/repository.md).
+//
+// `resources` are the paths that the user asked to check, and `found` collects the reports.
+// Not thread-safe.
 
 #include "project/coverage/repairs.h"
 #include "project/discovery/found_files.h"
@@ -17,14 +21,15 @@ namespace portcullis::project {
 // templated lines, such as `kind: {{ .Values.kind }}`.
 std::multiset<std::string_view> KindsInTemplate(std::string_view text);
 
-// For each local chart in `output`, records in `found` the values files and tools that may
-// configure it differently. Also tells `repairs`, because other values may fill in a field that is
-// missing.
+// Reports the unused values files and the other tools that may configure each local chart in
+// `output`. If no Flux or Argo CD object installs the chart, it also reports templates whose
+// objects were turned off. It tells `repairs` about the other values, because they may fill in a
+// required field that the defaults leave empty.
 void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& resources,
                        GitOpsIndex& index, FoundFiles& found, Repairs& repairs);
 
-// Records in `found` each file below `resources` that is not YAML and installs a remote chart, such
-// as a shell script that runs `helm install`.
+// Reports each file below `resources` that is not YAML and installs a remote chart, such as a
+// Terraform file with a `helm_release`.
 void RecordRemoteInstallers(const InputPaths& resources, SearchFilter& filter, FoundFiles& found);
 
 }  // namespace portcullis::project

@@ -1,10 +1,12 @@
 #ifndef PORTCULLIS_PROJECT_COVERAGE_REPAIRS_H_
 #define PORTCULLIS_PROJECT_COVERAGE_REPAIRS_H_
 
-// Tells whether an invalid manifest may be completed before it is deployed. For example, a
-// Deployment in a base has no image, and an overlay that the run does not build patches one in
-// (docs/validate.md). Patches that add patches to a Flux or Argo CD release are followed too. Files
-// are read at the first call of Find. One thread.
+// Tells whether an invalid manifest may still be repaired before it is deployed. For example, a
+// Deployment in a Kustomize base has no image, but an overlay that the run does not build patches
+// one in (docs/validate.md).
+//
+// A repair may also come from other Helm values, or from a release: a Flux Kustomization or Argo CD
+// Application that deploys the manifest. Not thread-safe.
 
 #include <deque>
 #include <map>
@@ -25,26 +27,28 @@ struct InvalidField {
 
 class Repairs {
  public:
-  // The arguments are borrowed.
+  // Both arguments must outlive this object. No file is read until Find is called.
   Repairs(GitOpsIndex& index, const FoundFiles& found) : index_(index), found_(found) {}
 
-  // Call this after more kustomizations or releases have been read.
+  // Drops the cached patches. Call it after more kustomizations or releases have been read.
   void Invalidate() { is_loaded_ = false; }
   // Records that `file` has other values for a chart that was rendered only with its defaults.
   void AddValues(const std::string& chart, const std::string& file) {
     values_.emplace(chart, file);
   }
-  // Returns the name of an overlay, release or values file that may set the field, for a message.
-  // Empty if there is none.
+  // Returns the name of an overlay, release or values file that may set the field, for use in a
+  // message. Returns an empty string if nothing may set it.
   std::string Find(const input::Document& object, const InvalidField& field);
 
  private:
+  // A kustomization or release that may change the manifests that it includes.
   struct Overlay {
-    std::string shown;  // its directory or file
+    std::string shown;  // the overlay's directory or file, as messages show it
     const Kustomization* kustomization;
     // `patches` and `members` are empty if the run builds this overlay and checks its output.
     std::vector<const PatchFields*> patches = {};
-    std::set<std::string> members = {};  // that it, or one of its components, sets
+    // The top-level keys, such as `namespace`, that the overlay or one of its components sets.
+    std::set<std::string> members = {};
   };
 
   void Load();
@@ -59,7 +63,9 @@ class Repairs {
   bool is_loaded_ = false;
   std::deque<Overlay> overlays_;
   Roots roots_{index_.graph()};
-  std::set<std::string> added_;  // releases, each with a patch
+  // The patched releases that AddRelease has seen, so that none is added twice.
+  std::set<std::string> added_;
+  // Maps a chart to the file that AddValues recorded for it.
   std::map<std::string, std::string> values_;
 };
 

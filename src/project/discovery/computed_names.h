@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_DISCOVERY_COMPUTED_NAMES_H_
 #define PORTCULLIS_PROJECT_DISCOVERY_COMPUTED_NAMES_H_
 
-// A tool such as Helmfile may compute the name of a values file, as in `values/{{ .Environment.Name
-// }}.yaml`. Portcullis does not evaluate the template. It treats the name as the pattern
-// `values/*.yaml`. One thread.
+// Finds the Helm values files that a templated file name may refer to. For example, a Helmfile may
+// name `values/{{ .Environment.Name }}.yaml`. Portcullis does not evaluate the template, but treats
+// the name as the pattern `values/*.yaml`. Not thread-safe.
 
 #include <set>
 #include <string>
@@ -19,16 +19,16 @@ namespace portcullis::project {
 // Replaces each `{{ }}` action, variable and wildcard with a placeholder word, so that the text can
 // be split into words or parsed as YAML. Drops the lines that hold only placeholders.
 std::string WithPlaceholders(std::string_view text);
-// Parses the result of WithPlaceholders as YAML. Returns no documents if that fails.
+// Applies WithPlaceholders to `text`, and returns the YAML documents that can then be parsed.
 std::vector<input::Document> ReadWithPlaceholders(std::string_view text, base::Arena& arena);
 
 // Turns a file name into a pattern, with `*` for each action, variable, wildcard or placeholder.
 std::string PatternOfName(std::string_view name);
 inline bool IsComputed(std::string_view pattern) { return pattern.find('*') != pattern.npos; }
 
-// The files in `root` that hold no Kubernetes object and match the pattern, which is relative to
-// `directory`. `*` also matches slashes. Files that git ignores or Kustomize reads are left out.
-// Paths are absolute.
+// Returns the absolute paths of the values files that match `pattern`. The pattern is relative to
+// `directory`, and its `*` also matches slashes. The search never leaves the directory `root`. It
+// skips Kubernetes manifests, and files that git ignores or Kustomize reads.
 std::set<std::string> ValuesFilesMatching(Graph& graph, const std::string& root,
                                           const std::string& directory, std::string pattern);
 
@@ -36,9 +36,9 @@ std::set<std::string> ValuesFilesMatching(Graph& graph, const std::string& root,
 // may install the chart with any of them.
 std::set<std::string> ValuesFilesInChart(const std::string& chart);
 
-// Returns the contents of the files for UncheckedReason::possible, each preceded by its path
-// relative to their common directory. So a baseline still matches if that directory moves, but not
-// if dev and prod swap their values.
+// Returns the text of each file, preceded by its path relative to the files' common directory. A
+// digest of the result stays the same if that directory moves, but changes if dev.yaml and
+// prod.yaml swap their contents.
 std::vector<std::string> TextsWithNames(const std::set<std::string>& files);
 
 }  // namespace portcullis::project

@@ -1,9 +1,13 @@
 #ifndef PORTCULLIS_PROJECT_FILES_INPUT_RECORD_H_
 #define PORTCULLIS_PROJECT_FILES_INPUT_RECORD_H_
 
-// What became of every input of a run. Each document, and each file that yields no document, has
-// one state for each purpose it was given for. A file without a state is an error, so no code path
-// can drop an input silently. One thread.
+// Records what a run did with each input file and YAML document: whether it was used, was skipped,
+// or could not be checked. A file that ends the run without a state is an error, so no code path
+// can drop an input silently. Not thread-safe.
+//
+// A release is a Flux or Argo CD object that deploys other objects, such as a HelmRelease or an
+// Application. A baseline is the committed file in which users accept known problems, including
+// inputs that cannot be checked.
 
 #include <array>
 #include <cstddef>
@@ -26,19 +30,20 @@ struct Document;
 
 namespace portcullis::project {
 
+// The purpose for which the user passed a file. kLookups supplies objects that policies look up.
 enum class InputUse : std::uint8_t { kPolicies, kResources, kLookups };
 
 enum class InputState : std::uint8_t {
   kPolicy,
   kResource,
   kLookup,
-  kSkipped,    // there is nothing to check in it
-  kUnchecked,  // it deploys something that this run could not check
+  kSkipped,    // The input has nothing to check.
+  kUnchecked,  // The input deploys something that this run could not check.
   kError,
 };
 
-// Why something was not checked. `--fail-on` and `--accept` name these classes.
-// tools/gen_reference.py puts the comments into the manual.
+// The classes of reasons why something was not checked. `--fail-on` and `--accept` take their names
+// from kGapNames. tools/gen_reference.py copies the enumerators' comments into the manual.
 enum class Gap : std::uint8_t {
   // A kind without a schema. It fails --strict only in `validate` and with --validate=strict.
   kSchema,
@@ -70,36 +75,41 @@ inline constexpr std::array<std::string_view, 11> kGapNames = {
     "missing-schemas", "missing-rules", "encrypted", "variables",    "kustomizations", "templates",
     "remote-charts",   "releases",      "bases",     "chart-values", "revisions"};
 
-// How baseline formats before version 4 recorded an unchecked input, where that differs from today.
-// Only baseline/legacy uses this.
+// Describes how baseline formats before version 4 recorded an unchecked input, so that the code in
+// baseline/legacy can still match their entries.
 struct OldRecord {
-  // What the first Portcullis release with format 3 hashed instead of UncheckedReason::unread.
+  // The texts that early writers of format 3 hashed instead of UncheckedReason::unread.
   std::optional<std::vector<std::string>> unread = {};
-  // What the last release with format 3 hashed instead of UncheckedReason::possible.
+  // The texts that late writers of format 3 hashed instead of UncheckedReason::possible.
   std::optional<std::vector<std::string>> possible = {};
-  // If these are set, the entry named this chart or directory with this code, and no release.
+  // If `source` is set, the old entry named that chart or directory instead of the release, and
+  // gave `code` as its reason.
   std::string source = {};
   std::string code = {};
-  bool is_unnoticed = false;  // there was no entry at all
+  // True if older versions wrote no entry for this input.
+  bool is_unnoticed = false;
 };
 
-// Why an input was not checked, and the content that its baseline entry depends on.
+// Says why an input was not checked, and holds the unchecked content. A baseline stores a digest of
+// that content, so its entry stops matching when the content changes.
 struct UncheckedReason {
   Gap gap;
   // A short name for the reason, such as "template". Baselines store it, so it must never change,
   // and must not depend on the working directory.
   std::string code;
-  std::string text;  // for people
-  // The values, patches or templates that nothing has checked, as texts. The baseline entry stops
-  // matching when they change, apart from versions and numbers of replicas.
+  // The explanation that the user sees.
+  std::string text;
+  // The texts of the values, patches or templates that nothing has checked. In values and patches,
+  // the digest ignores versions and numbers of replicas.
   std::vector<std::string> unread = {};
-  std::vector<std::string> verbatim = {};  // more such texts, which count as they are written
-  // The texts of further files that may give it values, such as those that a computed name may
-  // mean. It is set, even if it is empty, whenever such a file could be added.
+  // Further unchecked texts, which are hashed exactly as written.
+  std::vector<std::string> verbatim = {};
+  // The texts of files that may supply values, such as all matches of `values/{{ .Env }}.yaml`. An
+  // empty list, unlike nullopt, means that such a file could be added later.
   std::optional<std::vector<std::string>> possible = {};
-  // A chart or directory that was not built. All its files count as they are written.
+  // The path of a chart or directory that was not built. All its files are hashed as written.
   std::string unbuilt = {};
-  // Set if the input is an error unless a baseline accepts it. Its class is then `invalid`.
+  // If this is set, the run fails with this error unless a baseline accepts the input.
   std::optional<base::Error> error = {};
   OldRecord old = {};
 };
@@ -108,25 +118,29 @@ struct UncheckedReason {
 struct UncheckedInput {
   UncheckedReason reason;
   std::string_view file;
-  std::string object = {};                    // Kind/namespace/name
-  doc::Value unread = {};                     // the object, if nothing has looked at its fields
-  const input::Document* document = nullptr;  // the object, to find the file that defines it
-  // The object itself was not checked in full, as opposed to what it deploys.
+  // The object as Kind/namespace/name. It is empty for a whole file or chart.
+  std::string object = {};
+  // The object's content, if its own fields went unchecked, for example for lack of a schema.
+  doc::Value unread = {};
+  // The parsed object, if any. It is used to find the file that defines the object.
+  const input::Document* document = nullptr;
+  // True if the object itself was not fully checked, rather than the objects that it deploys.
   bool is_in_object = false;
 };
 
-// Former names, which a few of the oldest files still use. Elsewhere a hole is a `{{ }}`
-// placeholder.
+// Former names of these types, which a few files still use. Do not use them in new code.
 using Hole = UncheckedInput;
 using HoleReason = UncheckedReason;
 
 class InputRecord {
  public:
-  // The file must have a state by the end of the run.
+  // Registers a file that must get a state, through Add, before Close is called.
   void Expect(InputUse use, std::string_view file) { EntriesOf(use, file); }
-  // For kUnchecked, the caller must also call AddGap for each reason.
+  // Records the state of the file, or of one document in it. For kUnchecked, the caller must also
+  // call AddGap for each reason.
   void Add(InputUse use, std::string_view file, InputState state, std::string_view reason = {});
-  // Passes the input to the function given to Observe. Returns whether a baseline accepts it.
+  // Records the input's Gap, and passes the input to the callback that was set with Observe.
+  // Returns the callback's answer, which is true if a baseline accepts the input.
   bool AddGap(const UncheckedInput& unchecked);
   void Observe(std::function<bool(const UncheckedInput&)> observer) {
     observer_ = std::move(observer);
@@ -134,9 +148,10 @@ class InputRecord {
   bool Has(Gap gap) const { return gaps_[static_cast<std::size_t>(gap)]; }
 
   std::size_t Count(InputState state) const;
-  // Turns every file without a state into an error.
+  // Returns an error for each expected file that has no state, and gives it the state kError.
   base::ErrorList Close();
-  // A list of {file, givenAs, state, count, reason}, sorted by file. Borrows from this record.
+  // Returns a list of {file, givenAs, state, count, reason}, sorted by file. The list must not
+  // outlive this record.
   doc::Value ToDocument(base::Arena& arena) const;
 
  private:
@@ -149,7 +164,8 @@ class InputRecord {
     return files_[static_cast<std::size_t>(use)][std::string(file)];
   }
 
-  std::array<std::unordered_map<std::string, std::vector<Entry>>, 3> files_;  // by InputUse
+  // Holds one map for each InputUse, keyed by file.
+  std::array<std::unordered_map<std::string, std::vector<Entry>>, 3> files_;
   std::array<bool, kGapNames.size()> gaps_ = {};
   std::function<bool(const UncheckedInput&)> observer_;
 };

@@ -1,16 +1,16 @@
 #ifndef PORTCULLIS_PROJECT_FINDINGS_VIOLATIONS_H_
 #define PORTCULLIS_PROJECT_FINDINGS_VIOLATIONS_H_
 
-// Finds the violations behind one failed check, for --all-violations, inline ignores and baselines
-// of version 2. A rule reports only the first, so an excuse for that one would otherwise hide the
-// rest. The list may be incomplete; baseline/violation_list.h gives one only if it is complete.
+// Finds the further violations behind one failed policy rule. A rule reports only its first
+// violation, even if two containers are privileged, so suppressing that one would hide the other.
+// The search serves --all-violations, inline ignores, and format 2 of the baseline (the committed
+// file of accepted findings).
 //
-// The search treats the rule as a black box, and so works for every policy family. It repairs the
-// reported field and evaluates again. If the rule reports a map, a list or no field at all, it
-// narrows the failure down by leaving parts out. Where neither works, it falls back to a digest of
-// the fields that the rule mentions, so that any change to them counts as new.
+// The search repairs the reported field in a copy of the object and evaluates the rule again, so it
+// works for every policy language. If the rule reports a map, a list or no field, the search
+// removes parts of the object to find the cause. It may miss violations.
 //
-// Paths and digests are stored in baselines of version 2, and must stay stable. One thread.
+// Baselines store the resulting paths and digests, so they must never change. Not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -29,36 +29,43 @@
 
 namespace portcullis::project {
 
-// Whether `path` is the field `parent` or lies inside it. Always true for an empty `parent`.
+// Returns true if `path` is the field `parent` or lies inside it, or if `parent` is empty.
 bool IsFieldAtOrBelow(std::string_view path, std::string_view parent);
 
+// The outcome of evaluating one rule on one object.
 struct CheckResult {
   enum class State : std::uint8_t { kPass, kSkip, kFail, kError };
   State state = State::kPass;
-  std::string path;  // the reported field; may be empty
+  std::string path;  // the field that the rule reports, or empty if it names none
 
   bool is_finding() const { return state == State::kFail || state == State::kError; }
   bool operator==(const CheckResult&) const = default;
 };
 
 struct Violation {
-  std::string path;  // in the original object
+  // The path of the field in the original object.
+  std::string path;
+  // If the search could not isolate the cause, this is a digest of the fields that may be involved.
+  // Any change to them then counts as a new violation.
   std::string digest;
-  // False for the first violation of a check and the first in each further list item. These are
-  // the findings that summaries count and that version 1 baselines hold.
+  // True if summaries do not count this violation. They count only a rule's first violation, and
+  // the first in each further list item, such as another container.
   bool is_detail = false;
-  doc::Value object;  // a form of the object for which the rule reports this violation
+  // A partly repaired copy of the object, for which the rule reports this violation.
+  doc::Value object;
 };
 
 class ViolationSearch {
  public:
   using Check = std::function<CheckResult(const doc::Value&)>;
 
-  // `object` and `terms` are borrowed.
+  // `check` evaluates the rule on a copy of `object`, and `terms` holds the rule's field names and
+  // constants. `object` and `terms` must outlive the search.
   ViolationSearch(const doc::Value& object, const RuleTerms& terms, Check check)
       : rest_(object), terms_(terms), check_(std::move(check)) {}
 
-  // `first` is the result for the whole object, and becomes the first violation.
+  // Returns the violations. `first` is the rule's result for the unchanged object, and becomes the
+  // first violation.
   const std::vector<Violation>& Run(CheckResult first);
 
  private:
@@ -67,12 +74,14 @@ class ViolationSearch {
   void AddDetail(doc::PathView path, std::string digest);
   void AddDependentItems(const doc::Path& path);
   std::optional<CheckResult> Repair(const doc::Path& path, bool& was_skipped);
-  // `at` leads to the node in `object`, `shown` to the same node before siblings were left out.
+  // Finds the children of a map or list that cause the failure. `at` is the node's path in
+  // `object`, and `shown` is the path that it had before other list items were removed.
   void Narrow(const doc::Value& object, const doc::Path& at, const doc::Path& shown);
   void NarrowScalar(const doc::Value& object, const doc::Path& at, const doc::Path& shown);
   doc::Value Subset(const doc::Value& node, const std::vector<bool>& keep);
   std::string Digest(const doc::Value& node) const;
 
+  // The object with the repairs and removals made so far.
   Remainder rest_;
   const RuleTerms& terms_;
   Check check_;
@@ -80,7 +89,7 @@ class ViolationSearch {
   CheckResult current_;
   std::size_t evaluations_ = 0;
   std::set<std::string> reported_;
-  std::vector<std::string> items_;  // list items that have a finding
+  std::vector<std::string> items_;  // the paths of the list items that have a counted violation
   bool only_details_ = false;
   std::vector<Violation> violations_;
 };

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_GIT_GIT_SOURCES_H_
 #define PORTCULLIS_PROJECT_GIT_GIT_SOURCES_H_
 
-// Clones the git URLs on a command line into a temporary directory (docs/gitops.md). One thread.
+// Lets users pass a git URL in place of a local path, by cloning the repository into a temporary
+// directory (docs/gitops.md). Not thread-safe.
 
 #include <map>
 #include <string>
@@ -25,7 +26,9 @@ class GitSources {
  public:
   explicit GitSources(GitOptions options) : options_(std::move(options)) {}
 
-  // The local path for a URL. It exists as long as this object.
+  // Returns the local path for a URL such as `https://github.com/org/repo//policies`, where the
+  // part after the second `//` is a path in the repository. Each repository and branch is cloned
+  // once. The clones are deleted when this object is destroyed.
   base::Result<std::string> Fetch(const std::string& url);
 
  private:
@@ -34,7 +37,8 @@ class GitSources {
 
   GitOptions options_;
   TemporaryDirectory directory_;
-  std::map<std::pair<std::string, std::string>, std::string> clones_;  // by repository and branch
+  // Maps a repository URL and a branch to the directory of the clone.
+  std::map<std::pair<std::string, std::string>, std::string> clones_;
 };
 
 }  // namespace portcullis::project

@@ -15,32 +15,36 @@ namespace portcullis::project {
 
 class KustomizeBuild {
  public:
-  // `directory` is absolute, or empty when Helm's output is post-rendered. `edits` are a release's
-  // changes, as a kustomization in JSON, and may be empty.
+  // `directory` is the absolute directory to build, or empty when Helm's output is post-rendered.
+  // `edits` holds the patches and other changes that Flux or Argo CD adds, as a kustomization in
+  // JSON, and may be empty.
   KustomizeBuild(Graph& graph, const std::string& directory, const std::string& edits);
 
-  // Kustomize downloads whatever is named by URL, and has no flag to prevent that. Returns why the
-  // options do not allow the build, and the flag that would; empty if they do.
+  // Returns a message if the build would download something that `options` do not allow, and
+  // otherwise an empty string. The message names the flag that allows the download. Call this
+  // before building, because Kustomize has no flag that stops it from fetching URLs.
   std::string ForbiddenDownload(const SearchOptions& options) const;
 
-  // Sets the code of a failed build's error to kIo if the build may download something. Kustomize
-  // does not distinguish an outage from a mistake, and no baseline may accept an outage.
-  // `has_flags` says that the user passed flags, which may enable plugins that download.
+  // Returns the error of a failed build, with the code kInvalid changed to kIo if the build may
+  // download something. The cause may then be a network outage, which must not be recorded as an
+  // accepted failure. Set `has_flags` if the user passed Kustomize flags, which may enable plugins
+  // that download.
   base::Error Classified(base::Error error, bool has_flags) const;
 
-  // Whether the build reads only paths() and, possibly, environment variables.
+  // Returns true if the build reads only paths() and, possibly, environment variables.
   bool IsSelfContained() const;
 
-  // Whether a kustomization reads a file outside its own directory, which Kustomize forbids and
-  // Flux allows, while the build certainly reads nothing outside the repository.
+  // Returns true if a kustomization reads a file outside its own directory, but the build certainly
+  // stays within the repository. Flux allows that, while Kustomize forbids it by default.
   bool NeedsWholeRepository() const;
 
-  // Whether it merges patches, and certainly only into custom resources. Kustomize then need not
-  // parse the schemas of built-in kinds, which takes twice as long as the rest of a small build.
+  // Returns true if the build has merge patches, and all of them certainly target custom resources.
+  // Kustomize can then skip loading the built-in schemas, which is the slowest part of a small
+  // build.
   bool MergesOnlyCustomResources() const;
 
   const std::vector<const Kustomization*>& kustomizations() const { return kustomizations_; }
-  // The resources, bases, components, patches and other files that the kustomizations name.
+  // Returns the paths of the kustomizations, and of all files and directories that they name.
   const std::set<std::string>& paths() const { return paths_; }
 
  private:

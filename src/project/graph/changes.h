@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_PROJECT_GRAPH_CHANGES_H_
 #define PORTCULLIS_PROJECT_GRAPH_CHANGES_H_
 
-// Collects the patches and other changes of a kustomization that the run does not build. A baseline
-// stores their digest, so its entry stops matching when they change. The kustomization's resources
-// are not included, because they are checked as plain files. Thread-safe.
+// Collects the patches and other changes of a kustomization that the run does not build. Users can
+// accept such an unchecked kustomization in a baseline (the committed file of accepted findings).
+// The baseline stores a digest of these texts, so the kustomization is reported again when they
+// change. Thread-safe.
 
 #include <set>
 #include <string>
@@ -16,18 +17,20 @@
 namespace portcullis::project {
 
 // Returns the fields, patches, generator data and URLs of the kustomization and its components, as
-// texts. It leaves out the versions of charts and URLs, and everything that may hold a Secret's
-// values.
+// texts. It leaves out `resources`, which are checked as plain files, the versions in charts and
+// URLs, the files of Secret generators, and patches that target Secrets.
 std::vector<std::string> ChangesIn(Graph& graph, const Kustomization& kustomization);
 
-// What ChangesIn returned in the first Portcullis release with baseline format 3.
+// Returns the texts that older Portcullis versions hashed instead of ChangesIn. They are needed to
+// match entries of baseline format 3.
 std::vector<std::string> FormerChangesIn(const Kustomization& kustomization);
 
-// The text of the kustomization without the patches that may set the values of a Secret. Removes
-// the files of those patches from `files`.
+// Returns the text of the kustomization without the patches that may set the values of a Secret.
+// Also removes the files of those patches from `files`.
 std::string WithoutSecretPatches(const Kustomization& kustomization, std::set<std::string>& files);
 
-// Whether an item of `patches`, in a kustomization or a release, targets Secrets.
+// Returns true if an item of `patches`, in a kustomization or a Flux or Argo CD object, targets
+// Secrets.
 inline bool PatchesSecret(const doc::Value& patch) {
   const doc::Value* target = patch.Find("target");
   return target != nullptr && target->StringAt("kind") == "Secret";

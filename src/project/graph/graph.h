@@ -1,11 +1,12 @@
 #ifndef PORTCULLIS_PROJECT_GRAPH_GRAPH_H_
 #define PORTCULLIS_PROJECT_GRAPH_GRAPH_H_
 
-// The graph of a repository's kustomizations and charts: which files and directories each includes
-// or patches. A directory is parsed once, at the first call that names it. Flux and Argo CD
-// releases are not in the graph; GitOpsIndex has them.
+// Tracks which files and directories a repository's kustomizations and Helm charts include. For
+// example, overlays/prod includes base, which includes base/deployment.yaml. A directory is parsed
+// once, at the first call that names it.
 //
-// Paths are absolute. Answers live as long as the graph. Thread-safe.
+// Paths are absolute. Returned pointers and references live as long as the Graph, which is
+// thread-safe.
 
 #include <cstddef>
 #include <map>
@@ -27,34 +28,41 @@
 namespace portcullis::project {
 
 struct HelmChart {
-  doc::Value metadata;                   // Chart.yaml; null if it cannot be parsed
-  std::vector<doc::Value> dependencies;  // also those of requirements.yaml
-  std::vector<doc::Value> locked;        // for each, its entry in the lock file, or else itself
+  // The content of Chart.yaml, or null if it cannot be parsed.
+  doc::Value metadata;
+  // The dependencies in Chart.yaml and requirements.yaml.
+  std::vector<doc::Value> dependencies;
+  // `locked[i]` is the lock file's entry for `dependencies[i]`, or a copy of `dependencies[i]` if
+  // the lock file has none.
+  std::vector<doc::Value> locked;
 };
 
 class Graph {
  public:
-  // These return null if the directory has no kustomization, or no Chart.yaml.
+  // Returns null if the directory has no kustomization file.
   const Kustomization* KustomizationIn(const std::string& directory);
+  // Returns null if the directory has no Chart.yaml.
   const HelmChart* ChartIn(const std::string& directory);
-  // Parses `edits`, a release's changes as a kustomization in JSON, with paths relative to
-  // `directory`.
+  // Parses `edits`, the patches and other changes that a Flux or Argo CD object adds to a build.
+  // They are written as a kustomization in JSON, with paths relative to `directory`.
   const Kustomization& EditsIn(const std::string& directory, const std::string& edits);
 
-  // Whether the directory has a kustomization that is not a Component.
+  // Returns true if the directory has a kustomization that is not a Component.
   bool IsBuildable(const std::string& directory);
-  // Whether the directory has a kustomization that changes or generates objects.
+  // Returns true if the directory has a kustomization that changes or generates objects.
   bool HasPatches(const std::string& directory);
-  // The outermost chart in whose `templates` the directory lies; empty if there is none.
+  // Returns the chart whose `templates` directory is or contains `directory`, or an empty string.
+  // For a subchart, it returns the top-level chart.
   const std::string& ChartAround(const std::string& directory);
 
-  // What building the path includes directly. A directory without a kustomization includes
-  // everything in it, as in Flux, and a link includes its target.
+  // Returns the files and directories that `path` includes directly. A directory without a
+  // kustomization includes all its entries that are not hidden. A link to a directory includes its
+  // target.
   std::span<const std::string> EntriesOf(const std::string& path);
-  // Adds the path and all that it includes.
+  // Adds `path` and everything that it includes, at any depth, to `parts`.
   void CollectParts(const std::string& path, std::set<std::string>& parts);
-  // Returns the directory and all that it includes, also through the `components` in a release's
-  // `options`.
+  // Returns `directory` and everything that it includes, at any depth. `options` may list further
+  // `components` to include, as the spec of a Flux Kustomization does.
   std::set<std::string> PartsOf(const std::string& directory, const doc::Value& options = {});
 
   // Returns the kustomization's components at any depth, and then the kustomization. Kustomize
@@ -63,14 +71,14 @@ class Graph {
   // Returns the kustomization's own patches, without those of its components.
   const std::vector<PatchFields>& PatchesOf(const Kustomization& kustomization);
 
-  // The remaining functions know only the directories that have been parsed so far.
+  // Returns the directories of the kustomizations that have been parsed so far.
   std::vector<std::string> Kustomizations();
-  // Whether a kustomization lists the file or directory.
+  // Returns true if a kustomization parsed so far lists the path as a resource, base or component.
   bool IsListed(const std::string& path);
-  // The role of the file in a kustomization or a Chainsaw test, such as "kustomize patch". Empty if
-  // none names the file, or if one uses it as a manifest.
+  // Returns the file's role in a kustomization or Chainsaw test parsed so far, such as "kustomize
+  // patch". Returns an empty string if none names the file, or if one uses it as a manifest.
   std::string_view DescriptionOf(const std::string& file);
-  // The path, and all that includes it.
+  // Returns `path` and every directory parsed so far that includes it, at any depth.
   std::set<std::string> IncludersOf(const std::string& path);
 
  private:
@@ -91,18 +99,20 @@ class Graph {
   std::map<std::string, std::string> charts_around_;
   std::map<std::pair<std::string, std::string>, Kustomization> edits_;
   std::map<const Kustomization*, std::vector<PatchFields>> patches_;
-  std::multimap<std::string, std::string> includers_;  // by what they include
+  // Maps a path to the directories that include it directly.
+  std::multimap<std::string, std::string> includers_;
   std::set<std::string> listed_;
   std::map<std::string, std::string_view> descriptions_;
 };
 
-// Finds the releases or overlays that include a file. The caller adds the directory of each under a
-// number of its choice, and Of returns the numbers of those that include a path. One thread.
+// Finds which of several root directories include a file. After Add("/repo/overlays/prod", 7),
+// Of("/repo/base/pod.yaml") returns {7} if that overlay includes the file. The numbers are usually
+// indexes into a list of the caller's. Not thread-safe.
 class Roots {
  public:
   explicit Roots(Graph& graph) : graph_(graph) {}
 
-  // The `components` of `options` count as a part of `path`.
+  // Registers `path`, and any `components` that `options` lists, under `number`.
   void Add(const std::string& path, std::size_t number, const doc::Value& options = {});
   std::set<std::size_t> Of(const std::string& path) const;
   bool empty() const { return numbers_.empty(); }
@@ -110,7 +120,7 @@ class Roots {
 
  private:
   Graph& graph_;
-  std::set<std::string> parts_;  // of all; the graph knows their includers
+  std::set<std::string> parts_;  // every path that some root includes
   std::multimap<std::string, std::size_t> numbers_;
 };
 

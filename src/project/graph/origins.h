@@ -1,8 +1,12 @@
 #ifndef PORTCULLIS_PROJECT_GRAPH_ORIGINS_H_
 #define PORTCULLIS_PROJECT_GRAPH_ORIGINS_H_
 
-// Finds the source file and line of a field in Kustomize's output, by comparing its value with
-// those in the files of the build. The files are read only when a location is needed. One thread.
+// Traces a field of Kustomize's output back to the file and line that set it, so that a finding
+// points at something that the user can edit. For example, a bad image tag may come from `images`
+// in an overlay rather than from the base's Deployment.
+//
+// The origin is found by comparing the field's value with those in the build's files, which are
+// read only when a location is needed. Not thread-safe.
 
 #include <functional>
 #include <map>
@@ -22,15 +26,16 @@ class Origins {
  public:
   explicit Origins(Graph& graph) : graph_(graph) {}
 
-  // Registers the rendered input `name` as the output of Kustomize. If a Flux or Argo CD `release`
-  // has changed the build, `edits` are its changes.
+  // Registers a Kustomize build. `name` is the name of its output, such as `apps/prod (rendered)`.
+  // If a Flux or Argo CD object adds changes to the build, `release` is that object, and `edits`
+  // holds the changes as a kustomization in JSON.
   void AddBuild(const std::string& name, const std::string& edits = {},
                 const input::Document& release = {}) {
     builds_.insert_or_assign(name, Build{edits, release});
   }
 
-  // Registers the rendered input `name` as the output of a remote chart. Its templates are not in
-  // the repository, so findings point at `release`.
+  // Registers the output called `name` as coming from a remote chart. The chart's templates are not
+  // in the repository, so findings point at `release`, the HelmRelease or Application.
   void AddRemoteChart(const std::string& name, const input::Document& release);
 
   // Returns the location of the release that was registered with AddRemoteChart, if there is one.
@@ -41,8 +46,8 @@ class Origins {
   base::SourceSpan PlaceOf(const input::Document& object);
 
   // Returns the location of the patch or kustomization field that set `path`, or else the location
-  // in the object's source file. Nothing if the object is not Kustomize's output, or its source is
-  // unknown.
+  // in the object's source file. For an object from a remote chart, returns the location of the
+  // release. Returns nullopt if the output was not registered, or the object's source is unknown.
   std::optional<base::SourceSpan> Locate(const input::Document& object, doc::PathView path);
 
   // Returns `settings` for `settings-5g7h9k2b4d`, if a ConfigMap or Secret generator in the
@@ -50,17 +55,19 @@ class Origins {
   std::string_view WithoutHash(const input::Document& object, std::string_view name);
 
  private:
+  // An object as it enters a build.
   struct Source {
     input::Document document;
     std::string_view kind;
-    std::string name;  // as the layers change them
+    std::string name;  // the name after all `layers` have been applied
     std::string ns;
-    std::vector<const Kustomization*> layers = {};  // the innermost first
+    // The kustomizations that the object passes through, from the base to the outermost overlay.
+    std::vector<const Kustomization*> layers = {};
   };
   struct Build {
     std::string edits;
     input::Document release;
-    std::optional<std::multimap<std::string, Source>> sources = {};  // by kind and name
+    std::optional<std::multimap<std::string, Source>> sources = {};  // keyed by Kind/name
   };
 
   const std::vector<Source>& SourcesIn(const std::string& path);
@@ -71,8 +78,10 @@ class Origins {
   Graph& graph_;
   base::Arena arena_;
   std::map<std::string, Build, std::less<>> builds_;
-  std::map<std::string, input::Document, std::less<>> releases_;  // of remote charts
-  std::map<std::string, std::vector<Source>> sources_;            // by path
+  // Maps the name of a remote chart's output to its release.
+  std::map<std::string, input::Document, std::less<>> releases_;
+  // Caches SourcesIn.
+  std::map<std::string, std::vector<Source>> sources_;
 };
 
 }  // namespace portcullis::project

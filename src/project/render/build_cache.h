@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_PROJECT_RENDER_BUILD_CACHE_H_
 #define PORTCULLIS_PROJECT_RENDER_BUILD_CACHE_H_
 
-// Caches the output of Kustomize between runs. The key is a digest of all files that the build
-// reads. A build that may read anything else, such as a URL, is not cached. The output may hold
-// Secrets, so it is encrypted with the key. Thread-safe.
+// Runs Kustomize, and caches its output on disk between runs. The cache key is made from the
+// contents of all files that the build reads. A build that may read anything else, such as a URL,
+// is not cached. The output may hold Secrets, so it is encrypted with the cache key, which only
+// someone who has those files can compute. Thread-safe.
 
 #include <map>
 #include <mutex>
@@ -26,23 +27,25 @@ class BuildCache {
         flags_(options.kustomize_flags),
         cache_("builds", options.cache && flags_.empty(), Cache::Storage::kEncrypted) {}
 
-  // Returns the output of building the directory. `edits` are a release's changes, as a
-  // kustomization in JSON, and may be empty.
+  // Returns the YAML that building the directory produces. `edits` holds the patches and other
+  // changes that Flux or Argo CD adds, as a kustomization in JSON, and may be empty.
   base::Result<std::string> Build(const std::string& directory, const std::string& edits);
 
  private:
-  // Empty if the build cannot be cached.
+  // Returns the cache key, or an empty string if the build cannot be cached.
   std::string KeyOf(const std::string& directory, const std::string& edits);
-  // Returns nothing if the file is very large, or is not a regular file.
+  // Returns the file's SHA-256, or nullopt if it is unreadable, very large or not a regular file.
   std::optional<std::string> DigestOf(const std::string& file);
 
   Graph& graph_;
   std::vector<std::string> flags_;
   Cache cache_;
   std::once_flag identified_;
+  // The version and digest of the kubectl or kustomize program, which are part of every key.
   std::string tool_;
   std::mutex mutex_;
-  std::map<std::string, std::string> digests_;  // by path, size and times
+  // Caches DigestOf, keyed by the file's path, inode, size and change time.
+  std::map<std::string, std::string> digests_;
 };
 
 }  // namespace portcullis::project

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_RENDER_CHART_FEATURES_H_
 #define PORTCULLIS_PROJECT_RENDER_CHART_FEATURES_H_
 
-// FeaturesOf searches a Helm chart and its subcharts for what affects rendering besides the values,
-// such as `.Capabilities`. EditChart changes a copy of the chart, for settings that `helm template`
-// has no flag for. Thread-safe.
+// Helps `helm template` produce what a real installation would. FeaturesOf finds what a chart
+// depends on besides its values, such as `.Capabilities`. EditChart changes a copy of the chart,
+// for settings that `helm template` has no flag for. Thread-safe.
 
 #include <set>
 #include <string>
@@ -13,25 +13,29 @@
 namespace portcullis::project {
 
 struct ChartFeatures {
-  std::set<std::string> remote_schemas;  // the URLs that a values schema refers to
-  // A template reads `.Release.IsUpgrade` or `.Release.IsInstall`.
+  // The URLs that a values.schema.json refers to with `$ref`.
+  std::set<std::string> remote_schemas;
+  // True if a template reads `.Release.IsUpgrade` or `.Release.IsInstall`.
   bool tells_upgrades = false;
   // The custom APIs that templates look for in `.Capabilities`, such as `monitoring.coreos.com/v1`.
   std::set<std::string> apis;
-  // The built-in API versions that they look for, such as `policy/v1beta1`.
+  // The built-in API versions that templates look for, such as `policy/v1beta1`.
   std::set<std::string> builtin_versions;
 };
 
+// Searches the chart in the directory `chart`, and its subcharts, without rendering them.
 ChartFeatures FeaturesOf(const std::string& chart);
 
 struct ChartEdits {
-  // `.Capabilities.APIVersions.Has` must return false for these, although Helm has them compiled
-  // in.
+  // The API versions that the cluster does not serve. `.Capabilities.APIVersions.Has` is made to
+  // return false for them, even if Helm's built-in list has them.
   std::set<std::string> unserved_apis;
-  std::string build_metadata;  // for the chart's version: 1.0.0+METADATA
+  // The suffix to give the chart's version, as in `1.0.0+SUFFIX`.
+  std::string build_metadata;
 };
 
-// The directory to render: `chart` itself if there are no edits, or else a copy in `scratch`.
+// Returns the directory to render: `chart` if `edits` is empty, or else an edited copy in
+// `scratch`.
 base::Result<std::string> EditChart(const std::string& chart, const ChartEdits& edits,
                                     TemporaryDirectory& scratch);
 

@@ -23,18 +23,23 @@ namespace portcullis::project {
 // changes the original.
 base::Result<void> CopyChart(const std::string& chart, const std::string& copy);
 
-// True for a semantic version such as `1.2.3`, and false for a range such as `1.x`.
+// Returns true for a semantic version such as `1.2.3`, and false for a range such as `1.x`.
 bool IsExactVersion(std::string_view version);
 
+// Names a chart in a Helm repository or an OCI registry.
 struct ChartReference {
-  std::string repository;  // an http, https or oci URL
-  std::string name;        // empty if an oci URL names the chart itself
-  std::string version;     // a version, a range, a tag or a digest; empty: the latest version
-  bool may_move = false;   // it is a tag or a range, even if it looks like a version
+  // An http, https or oci URL.
+  std::string repository;
+  // The chart's name. It is empty if an oci URL already includes it.
+  std::string name;
+  // A version, range, tag or digest. An empty string selects the latest version.
+  std::string version;
+  // True if `version` may later mean other content even though it looks exact, as an OCI tag can.
+  bool may_move = false;
   bool plain_http = false;
 
-  // Whether `repository` is an http, https or oci URL, and no Flux variable is left in the
-  // reference.
+  // Returns true if Helm can pull this reference: it has a supported URL, and no Flux `${VAR}` is
+  // left.
   bool IsValid() const;
   std::string ToString() const;
 };
@@ -44,19 +49,24 @@ class ChartStore {
   ChartStore(Graph& graph, const SearchOptions& options)
       : graph_(graph), fetches_(options.fetch_charts), cache_("charts", options.cache) {}
 
-  // The directory of the unpacked chart. Only exact versions and digests come from the cache.
-  // The error is kForbidden if the repository refuses the chart, and kIo if it may be an outage.
+  // Downloads the chart, and returns the directory where it is unpacked. Only exact versions and
+  // digests are cached between runs. The error is kForbidden if the repository needs a login or
+  // lacks the chart, and kIo if the cause may be an outage.
   base::Result<std::string> Fetch(const ChartReference& chart);
 
-  // The directory to render: `chart` itself if it is complete, or else a copy in `scratch` that has
-  // its dependencies, and `values` in place of its values.yaml. The error is kUnsupported if a
-  // dependency is remote and fetching is off. With `stands_in`, such a dependency is replaced by a
-  // chart whose only output holds kStandInMark.
+  // Returns the directory to render. That is `chart` itself, unless dependencies are missing or
+  // `values` is set. It is then a copy in `scratch`, with the dependencies added and with `values`
+  // as the text of its values.yaml.
+  //
+  // A remote dependency that may not be downloaded gives the error kUnsupported. If `stands_in` is
+  // set, a stub chart replaces that dependency instead.
   base::Result<std::string> Prepare(const std::string& chart,
                                     const std::optional<std::string>& values,
                                     TemporaryDirectory& scratch, bool stands_in = false);
   Graph& graph() const { return graph_; }
   bool fetches() const { return fetches_; }
+  // The text that a stub chart renders. If it appears in the output, the missing dependency is
+  // enabled.
   static constexpr std::string_view kStandInMark = "portcullis-unfetched-dependency";
 
  private:

@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_PROJECT_RENDER_DOWNLOADS_H_
 #define PORTCULLIS_PROJECT_RENDER_DOWNLOADS_H_
 
-// After Helm has failed to download something, finds out whether the server refused or was down. A
-// baseline may accept a refusal, but never an outage. Helm gives no status code, so these functions
-// ask the same server again, without a login. Thread-safe.
+// After Helm has failed to download something, finds out whether the failure is permanent (such as
+// HTTP 404) or an outage. Users may record a permanent failure as accepted, but never an outage.
+// Helm gives no status code, so these functions ask the same server again, without a login.
+// Thread-safe.
 
 #include <string>
 
@@ -11,10 +12,11 @@
 
 namespace portcullis::project {
 
-// Whether the chart's repository answers that it needs a login, or that it has no such chart.
+// Returns true if the chart's repository answers that it needs a login, or has no such chart.
 bool IsRefusedByRepository(const ChartReference& chart, bool plain_http);
 
-// Whether the server delivers the URL or refuses it, and is neither unreachable, busy nor broken.
+// Returns true if the server delivers the URL or refuses it permanently. Returns false if the
+// server is unreachable, busy or broken.
 bool HasLastingAnswer(const std::string& url);
 
 }  // namespace portcullis::project

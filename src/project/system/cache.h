@@ -19,19 +19,21 @@ class Cache {
   // An encrypted entry can be read only by whoever knows its key, which is not stored.
   enum class Storage : std::uint8_t { kPlain, kEncrypted };
 
-  // `part` is a directory in the user's cache. It is created when it is first used.
+  // `part` names a subdirectory of the cache, such as "charts", which is created on first use. If
+  // `is_on` is false, reads miss and writes do nothing.
   Cache(std::string_view part, bool is_on, Storage storage = Storage::kPlain);
 
   struct Entry {
     std::string text;
     std::chrono::seconds age;
   };
-  // Nothing if the entry is absent or damaged.
+  // Returns nullopt if the entry is absent or damaged.
   std::optional<Entry> Read(std::string_view key);
   void Write(std::string_view key, std::string_view text);
-  // Where the entry lies, for callers that store a directory. Empty: there is no cache.
+  // Returns the entry's path, for callers that store a directory there themselves. Returns an empty
+  // string if the cache is off or unusable.
   std::string PathOf(std::string_view key);
-  // Keeps the entry for another 30 days, and resets its age.
+  // Resets the entry's age to zero. Entries are deleted once they are older than 30 days.
   void Touch(std::string_view key);
 
  private:

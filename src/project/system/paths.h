@@ -13,14 +13,15 @@ namespace portcullis::project {
 
 // Resolves links, `.` and `..`, as far as the path exists. Results for directories are cached.
 std::string AbsolutePath(const std::string& path);
-// The absolute path of an input, or of the source of a rendered one.
+// Returns the absolute path of an input file. For the name of rendered output, such as
+// `apps/prod (rendered)`, returns the absolute path of its source, apps/prod.
 std::string SourcePath(std::string_view input);
-// An absolute path as messages show it.
+// Makes an absolute path relative to the working directory, for use in messages.
 std::string ShownPath(const std::string& path);
-// The folder with `.git` at or above this one; empty outside of a repository.
+// Returns the nearest directory at or above `folder` that has a `.git`, or an empty string.
 std::string RepositoryOf(const std::string& folder);
 
-// As Kustomize does, this removes `..` without following links.
+// Appends `name` to `directory`. As Kustomize does, it removes `..` without following links.
 std::string JoinPath(const std::string& directory, std::string_view name);
 inline std::string_view FileNameOf(std::string_view path) {
   return path.substr(path.rfind('/') + 1);
@@ -30,10 +31,10 @@ inline std::string_view FileNameOf(std::string_view path) {
 std::vector<std::string_view> Split(std::string_view text, char separator);
 
 using PathSet = std::set<std::string, std::less<>>;
-// Whether `paths` contains `path`, or a path below it.
+// Returns true if `paths` contains `path`, or a path below it.
 bool HasAtOrBelow(const PathSet& paths, const std::string& path);
 
-// Whether a directory above the absolute path has a Chart.yaml.
+// Returns true if a directory above the absolute path has a Chart.yaml.
 bool LiesInChart(const std::string& file);
 
 bool Exists(const std::string& path);
@@ -43,7 +44,8 @@ bool IsLink(const std::string& path);
 std::string FileText(const std::string& path);
 // Returns the sorted paths of the directory's entries, without those whose names begin with a dot.
 std::vector<std::string> VisibleEntriesOf(const std::string& directory);
-// Like VisibleEntriesOf, but returns only files, at any depth. It follows no link to a directory.
+// Returns the files below the directory at any depth. It skips names that begin with a dot, and
+// links to directories.
 std::vector<std::string> VisibleFilesBelow(const std::string& directory);
 
 }  // namespace portcullis::project

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_SYSTEM_TEMPORARY_DIRECTORY_H_
 #define PORTCULLIS_PROJECT_SYSTEM_TEMPORARY_DIRECTORY_H_
 
-// A private temporary directory that is removed with its owner. One thread.
+// A temporary directory that only the current user can access. The destructor removes it with all
+// its contents. Not thread-safe.
 
 #include <string>
 
@@ -16,7 +17,7 @@ class TemporaryDirectory {
   TemporaryDirectory(const TemporaryDirectory&) = delete;
   TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
 
-  // Creates the directory on the first call.
+  // Returns the directory's absolute path. The first call creates the directory.
   base::Result<std::string> Path();
 
  private:
