@@ -1,8 +1,13 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_CHECKPOINT_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_CHECKPOINT_H_
 
-// The leader's record of which rules and which changes of triggers it has handled. The journal
-// stores it, so that the next leader neither misses nor repeats a trigger.
+// The checkpoint records how far the leader has come with generate and mutate-existing rules. It is
+// kept in the journal (the Secrets in which the controllers store their state). For example, it
+// tells the next leader which Namespaces a rule has already run for, so that none is missed or
+// repeated.
+//
+// Some fields serve a migration from Kyverno. The controllers then *predict* what Kyverno would do,
+// and *hold* a change that it would not make: they leave the object alone and list it for the user.
 
 #include <cstdint>
 #include <map>
@@ -18,49 +23,65 @@
 
 namespace portcullis::background {
 
-// A set of UIDs in the journal is a list, or null if it is empty.
+// Returns the UIDs in the JSON list `holder[field]`, which may be absent.
 std::set<std::string> ReadUids(const doc::Value& holder, std::string_view field);
+// Returns the UIDs as a JSON list, or null if there are none.
 doc::Value UidsValue(const std::set<std::string>& all, base::Arena& arena);
 
 // What the checkpoint says about one rule. It stays for a while after the rule has been removed.
 struct RuleRecord {
-  std::string api_version;  // of the policy; empty: it is from a file
-  // When the rule began to match its triggers. Older ones run only with `generateExisting`.
+  // The apiVersion of the rule's policy, or empty if the policy was loaded from a file.
+  std::string api_version;
+  // When the rule got its present `match`. Older triggers run only if the rule asks for that, as
+  // with `generateExisting`.
   Moment since;
-  std::int64_t version = 0;  // a resourceVersion of the policy that had the rule
+  // A resourceVersion at which the policy contained the rule.
+  std::int64_t version = 0;
   // The digest of the last version of the rule that has run for all its triggers, or 0.
   std::int64_t digest = 0;
+  // The digest of what the rule matches. If that changes, `since` starts again.
   std::int64_t match_digest = 0;
-  // Whether its generated objects are deleted when the rule is removed.
+  // Whether the rule's generated objects are deleted when the rule is removed.
   bool deletes = false;
+  // Whether the rule has a `cloneList`.
   bool clones_list = false;
   std::string policy_uid;
-  // The API server has confirmed that the rule is gone, and the settings above are its last ones.
+  // The removal of the rule is confirmed, so this record has the rule's final settings.
   bool is_removed = false;
-  // By ApiResource::name: which of its objects may be deleted with their triggers.
+  // For each resource, such as "secrets", the generated objects that a leader has seen while their
+  // trigger existed. Only those may be deleted with the trigger.
   std::map<std::string, Pairing> paired = {};
-  // A digest of the kind, name and source that a classic rule has generated; 0 if unknown.
+  // A digest of the kind, name and clone source in the rule's `generate`, or 0 if it is unknown.
   std::int64_t target_digest = 0;
-  // Its triggers come as recorded requests, and not from a watch. A synchronized rule has this only
-  // if it `deletes`, and could not generate its objects again without those requests.
+  // The rule learns of its triggers from admission requests that the webhook records, and not from
+  // a watch. For a synchronized rule, this is set only if `deletes` is set and the rule could not
+  // generate its objects again without those requests.
   bool is_recorded = false;
-  bool lacks_marks = false;  // a leader could not store all SyncMarks of the rule
-  // When Portcullis first had the rule, in seconds. Releases that do not know the field drop it.
+  // The journal may lack some of the rule's holds (SyncMarks), for example because it was full. The
+  // next leader must assume that any object of the rule was held.
+  bool lacks_marks = false;
+  // Since when Portcullis has been in charge of the rule, in Unix seconds, or 0 if that is unknown.
   std::int64_t followed_since = 0;
-  // Since `followed_since`, each of its objects has been compared with the rule, or has been marked
-  // as needing that.
+  // Since `followed_since`, each generated object has been compared with what the rule generates,
+  // or the journal notes that its comparison is still due.
   bool is_compared = false;
-  // It is removed, and its objects were meant to go with it. Those that stay are listed.
+  // The rule is removed, and its objects were meant to be deleted with it. `portcullis triggers
+  // list` shows the objects that remain.
   bool lists_objects = false;
-  // The removed rule's grace period is over. The record stays only to list its remaining objects.
+  // The rule is removed, and the wait before deleting its objects is over. The record stays only so
+  // that the remaining objects are listed.
   bool has_ended = false;
-  // TriggerRule::content_digest of a version whose random values the objects can keep, or 0.
+  // For a rule that generates random values, a digest of its text without settings such as
+  // `synchronize`. An edit that leaves this digest unchanged keeps the values. For other rules it
+  // is 0.
   std::int64_t content_digest = 0;
-  std::set<std::string> held_targets = {};  // UIDs, for a mutate-existing rule
+  // The UIDs of the objects whose mutation by a mutate-existing rule is held.
+  std::set<std::string> held_targets = {};
   // If `held_targets` ran out of room, each target that was created up to this second counts as
   // held. Otherwise 0.
   std::int64_t holds_targets_until = 0;
-  bool has_deleted = false;  // `deletes` was set in an earlier version of this policy
+  // `deletes` is false now, but was true for an earlier version of the policy.
+  bool has_deleted = false;
   // A leader has predicted Kyverno for this rule. The first leader without the prediction holds the
   // deletions that are due, and then clears this.
   bool was_predicted = false;
@@ -71,20 +92,22 @@ struct RuleRecord {
 struct Checkpoint {
   // When the first leader started, in seconds. Earlier changes of triggers start no rule.
   std::int64_t start = 0;
-  std::map<std::string, RuleRecord> rules;  // by RuleId
-  // By the API path of a resource: all changes of its objects up to this moment are handled.
+  // The key is the rule's ID, such as "ClusterPolicy//defaults/add-quota".
+  std::map<std::string, RuleRecord> rules;
+  // Maps an API path, such as "/api/v1/namespaces", to the moment up to which all changes of its
+  // objects have been handled.
   std::map<std::string, Moment> handled;
-  // By collection path and UID: the triggers that are too recent for their timestamps to tell
-  // whether they were handled. Rules without `synchronize` have run for their creation, and for
-  // their updates up to this Trigger::content.
+  // The handled triggers that are so recent that their timestamps cannot show it, by API path and
+  // UID. Rules without `synchronize` have run for the creation of each. The value is a hash of the
+  // content for which they last ran, or 0 if an update still waits.
   std::map<std::string, std::map<std::string, std::uint64_t>> recent;
-  // When a leader took the journal over from version 0.2 or earlier, in seconds; 0: none has.
-  // Nullopt: such a version has written it last.
+  // When the journal was upgraded from Portcullis 0.2 or earlier, in Unix seconds, or 0 if it never
+  // was. It is nullopt if the checkpoint is new, or if such a release wrote it last.
   std::optional<std::int64_t> upgraded_at;
 
   static base::Result<Checkpoint> Parse(std::string_view text);
   std::string ToJson() const;
-  // The entry of `handled` for any version of the resource, or null.
+  // Returns the resource's entry in `handled`, or else that of another API version, or null.
   const Moment* HandledUpTo(const ApiResource& resource) const;
   bool operator==(const Checkpoint&) const = default;
 };

@@ -1,8 +1,14 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_DOWNSTREAM_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_DOWNSTREAM_H_
 
-// What the leader knows about a generated object, or *downstream*, and what its labels and
-// managedFields show. Kyverno's labels are its only link to its policy, trigger and source. Pure.
+// Describes a generated object, such as the Secret that a rule generates for a Namespace. As in
+// Kyverno, the code calls it a *downstream*. Only its generate.kyverno.io labels link it to its
+// rule, its trigger and, if it is a clone, its source.
+//
+// The functions read those labels, tell from managedFields who has written the object, and build
+// what is written next. None calls the API server. `live` is always the object in the cluster, and
+// `wanted` is what the rule generates now. "The controllers" are those of Portcullis and Kyverno,
+// and "others" are all other field managers.
 
 #include <cstdint>
 #include <map>
@@ -20,27 +26,31 @@ namespace portcullis::background {
 
 // The two parts of a generated object that are compared separately.
 enum class ObjectPart : std::uint8_t {
-  kBody,      // everything outside `metadata` and `status`
-  kMetadata,  // what users write there, without the generate.kyverno.io labels
+  // Everything outside `metadata` and `status`.
+  kBody,
+  // Labels, annotations and other metadata that users write, except the generate.kyverno.io labels.
+  kMetadata,
 };
 
-// For each ObjectPart, a hash of which fields it has, and of which of them others than the
-// controllers have written. No value goes into it, so most objects of a rule have the same layout,
-// and the checkpoint can tell the next leader all of them.
+// An object's *layout* is a hash of which fields it has, and of which fields others have written.
+// It ignores values, so most objects of a rule share one layout, and the leader can store all of a
+// rule's layouts. The next leader uses them to notice that somebody has removed a field.
 struct FieldLayout {
-  std::uint64_t body = 0;  // 0 differs from every layout
+  // There is one hash for each ObjectPart. The value 0 matches no real layout.
+  std::uint64_t body = 0;
   std::uint64_t metadata = 0;
 
   static FieldLayout Of(const doc::Value& object);
-  // For an object that this leader sees for the first time: 0 for each part that has changed since
-  // the last leader stored its pairing. `stored` is null if there is none, and then nothing has.
+  // Returns this layout with 0 for each part whose hash the previous leader has not stored, so that
+  // the part counts as changed. If `stored` is null or has no layouts, it returns an exact copy.
   FieldLayout AsStored(const Pairing* stored) const;
   bool operator==(const FieldLayout&) const = default;
 };
 
 // Hashes that tell whether somebody has edited an object.
 struct Fingerprint {
-  std::uint64_t body = 0;  // of the values in that ObjectPart; both are 0 if they are not known
+  // `body` and `metadata` hash the values in each ObjectPart. Both are 0 if the values are unknown.
+  std::uint64_t body = 0;
   std::uint64_t metadata = 0;
   std::optional<FieldLayout> layout = {};
 
@@ -52,84 +62,101 @@ struct Fingerprint {
 // The wait before an object is deleted, during which its source or rule may return.
 struct GracePeriod {
   Reason reason = Reason::kNoLongerGenerated;
-  std::uint64_t since = 0;  // milliseconds of the loop's clock
-  std::string end = {};     // as a timestamp, for people
+  // When the wait began, in milliseconds of the event loop's clock.
+  std::uint64_t since = 0;
+  // When the wait ends, as a timestamp for messages.
+  std::string end = {};
   bool is_over = false;
 };
 
-// A generated object as it was last seen.
+// What the leader remembers about one generated object.
 struct Downstream {
   ObjectRef ref;
   std::string uid;
-  // The rule was seen to generate it. Labels alone do not tell it from somebody's copy.
+  // This leader has seen the rule generate the object. Labels are no proof, as they can be copied.
   bool is_confirmed = false;
-  // A leader has seen this UID while the trigger existed, so it may be deleted with the trigger.
+  // A leader has seen the object while its trigger existed, so it may be deleted with the trigger.
   bool is_paired = false;
-  // It was unpaired on purpose, for example because an exception covers its trigger.
+  // `is_paired` was cleared on purpose, for example because a PolicyException covers the trigger.
   bool outlives_trigger = false;
   bool is_clone = false;
-  // It had the labels of a clone when the watch first showed it. A user may have removed them.
+  // The object had the labels of a clone when the watch first showed it. They may be gone now.
   bool was_clone = false;
   // The rule clones its other objects from this one, whatever its labels say.
   bool is_source = false;
-  // This leader has seen its source, and Kyverno would notice a change of that source too.
+  // This leader has seen the clone's source, and Kyverno would notice a change of that source too.
   bool saw_source = false;
-  // Kyverno would not know it as an object of this rule until a request runs the rule again. If a
-  // new leader could not find that out, the UID is also in SyncMarks::unknown_to_kyverno.
+  // Kyverno would have lost track of the object, and so would not delete it, until an admission
+  // request runs the rule again. This matters only during a migration from Kyverno.
   bool is_unknown_to_kyverno = false;
+  // The creationTimestamp, in Unix seconds.
   std::int64_t created = 0;
   // The object as it was when it last agreed with its rule. Until this leader has compared the two,
   // only the layout is set.
   Fingerprint synced = {};
-  // Set from the rule's write until the watch shows the object: how many minutes that has taken.
+  // If the rule has written the object but the watch has not shown it yet, this counts the minutes
+  // of waiting. Otherwise it is nullopt.
   std::optional<unsigned> minutes_expected = {};
   std::optional<GracePeriod> grace = {};
-  std::string heir = {};  // the UID of another trigger for which the rule generates it too
-  // Triggers that are older than the rule may generate it too, and have not been evaluated yet.
+  // The UID of another trigger for which the rule generates the same object, or empty. The object
+  // passes to this *heir* instead of being deleted.
+  std::string heir = {};
+  // A trigger that is older than the rule may be an heir, but has not been evaluated yet.
   bool may_have_unknown_heir = false;
-  bool heir_lacks_hold = false;   // its update is held, but the journal does not say so for `heir`
-  bool is_applied = false;        // IsAppliedByOthers, as far as the watch shows
-  bool has_new_manifest = false;  // HasManifestOfOthers, and its layout has changed since `synced`
-  // It has the labels, but nothing shows that Portcullis or Kyverno has generated it.
+  // An update of the object is held (it waits for the user's approval), and that fact must be
+  // stored for the heir before the object passes to it.
+  bool heir_lacks_hold = false;
+  // The result of IsAppliedByOthers for the version that the watch last showed.
+  bool is_applied = false;
+  // Somebody has applied a manifest over the object, and its layout differs from that in `synced`.
+  bool has_new_manifest = false;
+  // The object has a rule's labels, but nothing shows that the controllers have generated it.
   bool is_copy = false;
-  // The ActiveRule::incarnation of the rule that has last generated it.
+  // A rule gets a new incarnation number when it is deleted and created again. This is the number
+  // that it had when it last generated the object.
   unsigned confirmed_incarnation = 0;
-  std::int64_t confirmed_digest = 0;  // of the version of the rule that has last generated it
-  // This leader saw its policy go and come back, and the new rule has not generated it.
+  // The digest of the rule's text when it last generated the object.
+  std::int64_t confirmed_digest = 0;
+  // This leader saw the policy deleted and created again. The object was due to be deleted with the
+  // old policy, and the new one has not generated it.
   bool is_of_deleted_policy = false;
-  // Why it stays, although its trigger exists and its rule no longer generates it.
+  // Why the object stays, although its trigger exists and its rule no longer generates it.
   std::optional<Reason> left_because = {};
 };
 
 inline constexpr std::string_view kUnclaimedMessage =
     "a generated object is kept, because its trigger is unknown";
 
-// What the labels of a generated object say about its origin.
+// The rule and the trigger that the labels of a generated object name. It has nothing to do with
+// ownerReferences.
 struct Owner {
-  std::string rule;  // RuleId; empty: it is not a generated object
+  // The rule's ID, such as "ClusterPolicy//defaults/add-quota". It is empty if no rule owns the
+  // object.
+  std::string rule;
   std::string trigger_uid;
 
-  // A namespaced policy owns nothing outside its namespace, whatever the labels say.
+  // Reads the labels. A namespaced policy owns nothing outside its namespace, whatever they say.
   static Owner Of(const doc::Value& object, const Catalog& catalog);
   auto operator<=>(const Owner&) const = default;
 };
 
-// The label generate.kyverno.io/NAME.
+// Returns the value of the label generate.kyverno.io/`name`, or an empty string.
 std::string_view GenerateLabel(const doc::Value& object, std::string_view name);
 
-// Whether our controllers or Kyverno's have written this very object. A copy has its labels, and a
-// restored one also its managedFields, but those are older than the object.
+// Returns whether the controllers have written this very object. It is false for a user's copy, and
+// for an object from a backup, whose managedFields are older than its creationTimestamp.
 bool IsOriginal(const doc::Value& object);
 
-// Adds the labels for a GeneratingPolicy. `source` is null for inline data.
+// Returns `object` with the labels that link it to a GeneratingPolicy, a trigger and a source.
+// `source` is null unless the object is a clone.
 doc::Value WithGenerateLabels(const doc::Value& object, const policy::PolicyInfo& policy,
                               const doc::Value& trigger, const doc::Value& source,
                               base::Arena& arena);
 
-// `live`, with the generate.kyverno.io labels of `wanted` in place of its own.
+// Returns `live` with the generate.kyverno.io labels of `wanted` in place of its own.
 doc::Value Relabelled(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);
 
-// Whether one of its owners is its controller.
+// Returns whether one of the object's ownerReferences has `controller: true`.
 bool HasController(const doc::Value& object);
 
 // Whether managedFields show that somebody has written the object since the controllers did. An
@@ -140,65 +167,71 @@ bool HasBodyOfOthers(const doc::Value& object);
 // Whether a field outside `metadata` and `status` still has a value from somebody's edit, even if
 // the controllers have written other fields since.
 bool HasValueOfOthers(const doc::Value& object);
-// Whether somebody has applied a manifest over the object or edited it, and no rule has undone
-// that. It is then not deleted after a grace period. It needs only the metadata.
+// Returns whether somebody has edited the object or applied a manifest over it, and no rule has
+// undone that. Such an object is not deleted after a grace period. For an RBAC object, only a
+// manifest counts. The function reads only the metadata.
 bool IsAppliedByOthers(const doc::Value& object);
 // Whether somebody has applied a manifest over the object, with `kubectl apply`, server-side apply
 // or Helm, and no rule has undone that.
 bool HasManifestOfOthers(const doc::Value& object);
-// Whether it is an RBAC object or a clone. Those who benefit from it must not be able to keep it.
+// Returns whether the object is an RBAC object or a clone, such as a copied credential. Users who
+// get access through such an object must not be able to prevent its deletion.
 bool GrantsAccess(const ObjectRef& ref, const doc::Value& object);
-// Whether a deletion without a grace period spares the object, because somebody has applied a
-// manifest with another body. Unless `synced` is known, it needs only the metadata.
+// Returns whether somebody has applied a manifest that changed the object's body. A deletion
+// without a grace period spares such an object. It is false whenever GrantsAccess is true. It
+// compares the body with `synced` if that is known, and otherwise reads only the metadata.
 bool HasOwnContent(const ObjectRef& ref, const doc::Value& object, const Fingerprint& synced = {});
-// Whether a new layout of this part can come from an edit: others have written some of its fields,
-// or it lacks some of those in `wanted`.
+// Returns whether this part of `live` may have been edited: others have written some of its fields,
+// or it lacks a field of `wanted`.
 bool CanBeEdited(const doc::Value& live, const doc::Value& wanted, ObjectPart part);
 
-// `live` with the labels and annotations of `wanted`. Those that nobody has edited keep their
-// value, because it may be random.
+// Returns `live` with the labels and annotations of `wanted`. Those that nobody has edited keep
+// their value, because it may be random.
 doc::Value WithMetadataRestored(const doc::Value& live, const doc::Value& wanted,
                                 base::Arena& arena);
 
-// What a rule has made, as the API server would store it: without status, server metadata and
-// stringData.
+// Returns a rule's output as the API server would store it, so that the two can be compared. For
+// example, it turns a Secret's stringData into data. It drops the status and server-set metadata.
 doc::Value Storable(const ApiResource& resource, const doc::Value& generated, base::Arena& arena);
 
-// Argo CD would delete a clone that has this annotation with the Application of its source.
+// If a clone copied this annotation, Argo CD would delete the clone with its source's Application.
 inline constexpr std::string_view kTrackingAnnotation = "argocd.argoproj.io/tracking-id";
 // A null `value` removes the annotation.
 doc::Value WithAnnotation(const doc::Value& object, std::string_view key, const doc::Value& value,
                           base::Arena& arena);
 
-// `wanted`, with the parts of `live` that belong to Kubernetes and other controllers.
+// Returns the object to send in an update: `wanted`, plus the parts of `live` that Kubernetes and
+// other controllers maintain, such as the status.
 doc::Value Replacement(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);
 
-// Whether it is a RoleBinding or ClusterRoleBinding whose `roleRef` differs, which no update can
-// change.
+// Returns whether `live` is a RoleBinding or ClusterRoleBinding whose `roleRef` differs from that
+// of `wanted`. The field is immutable, so the binding must be deleted and created again.
 bool ChangesRole(const ObjectRef& ref, const doc::Value& live, const doc::Value& wanted);
 
-// The labels that Owner::Of reads, with their values for this rule and trigger. Some may be empty.
+// Returns the labels that make this rule and trigger an object's Owner. Some values may be empty.
 std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,
                                                const std::string& trigger_uid);
-// The error of a rule whose object has the name of somebody else's. It says how to hand that over.
+// Returns the error for a rule that finds somebody else's object under the name that it generates.
+// The message says which labels would hand the object over to the rule.
 base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
                         const std::string& trigger_uid);
 
-// Whether the object has kOverwriteAnnotation, with which a user allows a held update.
+// Returns whether a user has approved a held update with the annotation portcullis/overwrite=true.
 bool IsReleased(const doc::Value& object);
+// Returns the object without the annotation portcullis/overwrite=true.
 doc::Value WithoutRelease(const doc::Value& object, base::Arena& arena);
 
 inline bool IsRbac(const ApiResource& resource) {
   return resource.group == "rbac.authorization.k8s.io";
 }
 
-// Whether the watch has shown it as an RBAC object or a clone.
+// Returns whether the object is an RBAC object, or was a clone when the watch first showed it.
 inline bool GrantsAccess(const Downstream& object) {
   return IsRbac(*object.ref.resource) || object.was_clone;
 }
 
-// Whether `rule` is cluster-wide, or in the same namespace as the rule with the RuleId `removed`. A
-// tenant's policy must not keep what a cluster-wide one has granted.
+// Returns whether `rule` is cluster-wide, or in the same namespace as the rule with the ID
+// `removed`. This keeps a namespaced policy from prolonging access that a cluster-wide one granted.
 inline bool HasScopeOf(const TriggerRule& rule, const std::string& removed) {
   const std::string& ns = rule.policy->info->ns;
   return ns.empty() || ns == PolicyKey::OfRule(removed).ns;

@@ -1,9 +1,15 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_KYVERNO_PREDICTION_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_KYVERNO_PREDICTION_H_
 
-// All that the controllers do differently while they predict what Kyverno would do (docs/holds.md).
-// No other code in this directory reads that setting. Pure: callers read the cluster, and pass in
-// what they have found.
+// Predicts whether Kyverno would update or delete an object, so that a migration from Kyverno
+// changes nothing unexpectedly. If Kyverno would not, the controllers *hold* the change: they leave
+// the object alone and list it for the user (docs/holds.md). For example, Kyverno never undoes an
+// edit of a generated Secret if the rule names `operations`, so that update is held.
+//
+// The prediction is on with --kyverno-compat, until --predict-kyverno=false ends it. Nothing here
+// calls the API server. A *classic* rule is one of a ClusterPolicy or Policy, and a *run* evaluates
+// one rule for one trigger. `live` is a generated object as it is in the cluster, and `known` is
+// what the leader remembers about it, or null if the leader has not seen it.
 
 #include <optional>
 #include <string_view>
@@ -14,119 +20,139 @@
 
 namespace portcullis::background {
 
-// The decision about a generated object, with a hold where Kyverno would leave it alone. Nullopt if
-// the prediction is off.
+// Returns what to do with a generated object, which is a hold where Kyverno would leave it alone.
+// Returns nullopt if the prediction is off.
 std::optional<Decision> PredictedDecision(const Situation& situation);
-// The hold of a target. Nullopt if the prediction is off, or Kyverno would change the target too.
+// Returns a hold if Kyverno would not change this target of a mutate-existing rule. Returns nullopt
+// if Kyverno would change it, or if the prediction is off.
 std::optional<Decision> PredictedHold(const TargetSituation& target);
 
-// What is known about the request behind one run of a generate rule.
+// What is known about the admission request that has caused one run of a generate rule.
 struct RunEvidence {
   const RuleTask& task;
+  // The request has created the trigger.
   bool is_creation = false;
-  bool update_matches = false;  // the rule generates for a recorded update
-  bool may_be_ignored = false;  // Kyverno may not have got the request
-  bool is_exempt = false;       // it gets no request about the trigger
+  // The webhook has recorded an update of the trigger, and the rule matches that update.
+  bool update_matches = false;
+  // Kyverno may have ignored the request, for example because it came from an excluded user.
+  bool may_be_ignored = false;
+  // Kyverno ignores all requests about this trigger, for example because of a resource filter.
+  bool is_exempt = false;
 
-  // Whether Kyverno surely runs the rule for that request.
+  // Returns whether Kyverno would certainly run the rule for the request.
   bool RunsInKyverno() const;
-  // Whether Kyverno would notice a change of the source of an object that the run has created, or
-  // has found. `known` is null if the leader had not seen the object.
+  // Returns whether Kyverno would notice changes of `source` for a clone that the run has created.
+  // `has_existed` is true if the run has restored a deleted clone.
   bool FollowsSourceOfCreated(const doc::Value& source, bool has_existed) const;
+  // Returns whether Kyverno would notice changes of `source` for a clone that already existed.
   bool FollowsSourceOfFound(const doc::Value& source, const Downstream* known) const;
-  // For a request, a classic rule in Kyverno gives its objects their labels again.
+  // Returns whether Kyverno would put its labels on the generated objects again, as a classic rule
+  // does for each request.
   bool RelabelsInKyverno() const { return !task.rule->is_cel() && RunsInKyverno(); }
 };
 
 // Answers whether Kyverno would have acted. While the prediction is off, the answers cause no hold.
 class KyvernoPrediction {
  public:
-  // `view` is borrowed.
+  // `view` has the settings, and must outlive this object.
   explicit KyvernoPrediction(const PolicyView& view)
       : view_(view), is_on_(view.kyverno_compat && !view.stops_predicting) {}
 
   Situation NewSituation() const { return {.kyverno_compat = is_on_}; }
-  // Adds the evidence about an object that the rule generates.
+  // Fills in the Kyverno-related fields of `out`, for an object that the rule still generates.
   void DescribeWanted(const RunEvidence& run, const Downstream* known, Situation& out) const;
-  // Adjusts `out` for an object that the rule no longer generates. If its policy was deleted and
-  // created again, Kyverno would have deleted the object already. It then gets a whole grace
-  // period, and no hold.
+  // Adjusts `out` for an object that the rule no longer generates. If the policy was deleted and
+  // created again, Kyverno would have deleted the object already. The deletion is then not held,
+  // but only delayed by the usual grace period.
   void DescribeUnwanted(const Downstream& known, Situation& out) const {
     if (!is_on_ || !known.is_of_deleted_policy) return;
     out.kyverno_compat = false;
     if (out.IsByTrigger()) out.event = Situation::Event::kNone;
   }
-  // `created` is the creation of the target.
+  // Returns the input of PredictedHold for a target that was created at `created`.
   TargetSituation DescribeTarget(const RuleTask& task, const Moment& created, bool may_be_ignored,
                                  bool matches_in_kyverno) const;
 
-  // Whether it needs the evidence that costs memory or requests, such as the last state of a
-  // deleted trigger.
+  // Returns whether callers must collect the facts that only the prediction needs, such as the last
+  // state of a deleted trigger. They cost memory or API calls.
   bool NeedsEvidence() const { return is_on_; }
-  // Kyverno acts on the DELETE request, and does not notice when the trigger finally goes. After a
-  // rollback, nothing would delete an object that had waited for that.
+  // Returns whether a trigger counts as deleted while it still waits for finalizers. Kyverno acts
+  // on the DELETE request, and does not notice when the trigger finally disappears.
   bool TakesTerminatingForDeleted() const { return is_on_; }
+  // Returns whether Kyverno may have ignored the trigger's last change, because the trigger is
+  // exempt from admission or an excluded user may have made the change.
   bool MayIgnoreChangeOf(const ApiResource& resource, const doc::Value& trigger,
                          bool is_exempt) const;
-  // For a GeneratingPolicy, Kyverno learns of edits from a watch, which no exemption limits.
+  // Returns whether an exemption can hide an edit of the rule's objects from Kyverno. It cannot for
+  // a GeneratingPolicy, whose objects Kyverno watches.
   bool MayIgnoreEditsUnder(const TriggerRule& rule) const { return is_on_ && !rule.is_cel(); }
-  // Whether an object with random values counts as edited, although no leader has seen it in sync.
-  // That is safe only while edits are held, because undoing the edit would replace a password.
+  // Returns whether managedFields alone make an object with random values count as edited. That is
+  // safe only while edits are held, because undoing one would replace a password.
   bool HoldsOldEditOf(const RuleTask& task, const doc::Value& live) const {
     return is_on_ &&
            (HasBodyOfOthers(live) || (task.migration.needs_comparison && HasValueOfOthers(live)));
   }
-  // Whether an object that the rule no longer generates has an edit that would be held if it did.
+  // Returns whether an object that the rule no longer generates has an edit that must be kept if
+  // the rule generates the object again.
   bool KeepsEditOfUnwanted(const TriggerRule& rule, const Downstream& known,
                            const doc::Value& live) const;
 
-  // Whether an object that differs from its rule is held when Portcullis first compares the two: at
-  // a cut-over, after a takeover, or when marks are lost.
+  // Returns whether an object is held if it already differs from its rule when Portcullis first
+  // compares the two, for example just after Portcullis has replaced Kyverno.
   bool HoldsUnfollowedObjects() const { return is_on_; }
-  // Whether each run works out again which targets, and which objects of other triggers and rules,
-  // are held. Otherwise those holds must be read from the journal.
+  // Returns whether each run works out anew which targets, and which objects of other triggers and
+  // rules, are held. If not, the caller must use the holds that were stored earlier.
   bool FindsHoldsAgain() const { return is_on_; }
-  // Version 0.2 takes no restored object over, and an upgrade must not change those that it has
-  // left.
+  // Returns whether an object from a backup was restored before the upgrade from Portcullis 0.2.
+  // That release left such objects alone, and the upgrade must not change them.
   bool HoldsRestored(const RuleTask& task, const doc::Value& live) const {
     return is_on_ && CreationOf(live).seconds <= task.migration.upgraded_at;
   }
-  // Whether a pass over existing triggers holds the rule's targets, or did until the switch.
+  // Returns whether the prediction can hold the targets of this mutate-existing rule when the rule
+  // runs for existing triggers. The answer stays true after the prediction has ended.
   bool MayHaveHeldTargetsOf(const TriggerRule& rule) const {
     return view_.kyverno_compat && !rule.generates && rule.on_existing &&
            (rule.is_unlisted || rule.names_operations || !rule.runs_in_background);
   }
-  // Whether an earlier release, which does not store that, has predicted Kyverno here.
+  // Returns whether to assume that the prediction was on under a release that did not store that.
   bool WasOnBeforeUpgrade() const { return view_.kyverno_compat; }
-  // Whether the prediction has just ended for the rule. That must delete nothing.
+  // Returns whether the prediction is off, but was on when `record` was stored. The caller then
+  // holds the deletions that are due, because turning the prediction off must delete nothing.
   bool HasJustEnded(const RuleRecord& record) const { return !is_on_ && record.was_predicted; }
+  // If the prediction is on, notes that in the rule's stored record.
   void NoteUse(RuleRecord& record) const { record.was_predicted = record.was_predicted || is_on_; }
-  // Whether a new leader holds the deletion of the objects of a rule that is gone: no leader has
-  // seen the rule go, or its grace period began under the prediction.
+  // Returns whether a new leader holds the deletion of the objects of a rule that no longer exists.
+  // With the prediction, it does so if no leader saw the removal. Without it, it does so if the
+  // rule last ran under the prediction and its removal is unfinished.
   bool HoldsObjectsOfMissing(const RuleRecord& record) const {
     return is_on_ ? !record.is_removed : record.was_predicted && !record.has_ended;
   }
-  // Whether the next leader must hold the deletions that it finds due for this trigger.
+  // Returns whether the next leader must hold the deletions that it finds due for the run's
+  // trigger.
   bool FallsBehind(const RuleOutcome& outcome) const { return is_on_ && outcome.falls_behind; }
 
-  // The next ones say whether Kyverno would not know an object as one of the rule, and so would not
-  // delete it.
-
-  // Each Loses function says whether Kyverno would lose track of an object, and so would never
-  // delete it. This one is for an object that the run takes from another rule or trigger.
+  // Each Loses function returns whether Kyverno would lose track of a generated object, and so
+  // would never delete it.
+  //
+  // Kyverno loses an object that the run takes from another rule or trigger, unless Kyverno would
+  // relabel the object too.
   bool LosesTakenOver(const RunEvidence& run) const { return is_on_ && !run.RelabelsInKyverno(); }
-  // For an object from a backup. A GeneratingPolicy writes only what has the labels of its trigger.
+  // Kyverno loses an object of a GeneratingPolicy that is restored from a backup, because its
+  // labels name the old trigger.
   bool LosesRestored(const TriggerRule& rule) const { return is_on_ && rule.is_cel(); }
-  // For an object from which somebody has removed the rule's labels.
+  // Kyverno loses an object whose labels somebody has removed, unless it would undo that edit.
   bool LosesUnlabelled(const Situation& situation, Action action, bool may_be_ignored) const;
-  // For all objects of the rule, when Kyverno restarts.
+  // When Kyverno restarts, it loses the objects of a policy whose triggers it cannot list.
   bool LosesAtStart(const TriggerRule& rule) const;
-  // For all objects of a rule that now generates another name or clones another source.
+  // Kyverno loses the objects of a rule that is edited to generate or clone another object.
   bool LosesAtEdit(const TriggerRule& rule, const RuleRecord& before) const;
-  // For all objects of a removed rule. `policy` is what is left of its policy, or null.
+  // Kyverno loses the objects of a rule that is removed from a policy which it does not run in the
+  // background. `policy` is the policy without the rule, or null if it was deleted.
   bool LosesAtRemoval(const doc::Value& policy) const;
 
-  // For a warning: when Kyverno keeps an edit that Portcullis undoes. Empty if it never does.
+  // Returns a phrase for a warning, which says when Kyverno keeps edits that Portcullis undoes. It
+  // is empty if Kyverno never does. `has_doubts` says that Kyverno would have lost some of the
+  // objects.
   std::string_view WhenEditsWereKept(const TriggerRule& rule, bool has_doubts) const;
 
  private:

@@ -15,39 +15,46 @@
 
 namespace portcullis::background {
 
-// An object that a rule has read. Without a name, it is a whole collection.
+// Names an object that a rule has read. If the name is empty, the rule has listed a collection.
 struct SourceRef : ObjectRef {
-  // For a collection: a LabelSelector as JSON. Other objects do not matter. Empty: all do.
+  // For a collection, the LabelSelector (as JSON) of the objects that matter to the rule. If it is
+  // empty, all objects matter.
   std::string selector = {};
-  std::int64_t version = 0;  // the resourceVersion of the answer; 0: it had none
+  // The resourceVersion of the API server's answer, or 0 if the read has failed.
+  std::int64_t version = 0;
 };
 
 struct RuleLookups {
+  // One object that the API server has returned.
   struct Read {
     ResourcePtr resource;
     doc::Value object;
+    // It is true for the answer to a GET, and false for an item of a list.
     bool is_by_name = false;
   };
 
-  // `ns` is the namespace of the trigger, whose Namespace does not count as a lookup. The objects
-  // live in `arena`.
+  // Collects the lookups from `memo`, the evaluation's cache of API responses. Reading the
+  // trigger's own Namespace, `ns`, does not count. The returned objects live in `arena`.
   static RuleLookups Of(const lookup::Memo& memo, const TriggerRule& rule, std::string_view ns,
                         const ApiResources& served, base::Arena& arena);
   // Whether the rule has asked for this very object, and has not only found it in a list.
   bool HasReadByName(const doc::Value& object) const;
-  // The highest resourceVersion among `objects`, or 0.
+  // Returns the highest resourceVersion among `objects`, or 0.
   std::int64_t NewestVersion() const;
 
   // The rule has looked something up.
   bool has_any = false;
-  // An object that it has asked for does not exist. This, `sources` and `objects` are set only for
-  // a rule that may clone.
+  // An object that the rule has asked for does not exist. This field, `sources` and `objects` are
+  // filled in only for a rule that may clone.
   bool misses_object = false;
+  // What the rule has asked for.
   std::vector<SourceRef> sources;
+  // What the API server has returned.
   std::vector<Read> objects;
 };
 
-// Whether a lookup has shown an object that the policy with this name has generated.
+// Returns whether a lookup has returned an object that the policy named `policy` has generated. A
+// precondition such as "no such Secret exists yet" turns false in that way.
 bool ShowsOutputOf(const lookup::Memo& memo, std::string_view policy);
 
 }  // namespace portcullis::background

@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_TIMED_DECISIONS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_TIMED_DECISIONS_H_
 
-// The decisions that depend on time: when a grace period ends, when failed work is retried, and
-// when a recorded request is dropped. They are pure, because the caller passes the time. Unless a
-// name says otherwise, times are milliseconds of a monotonic clock.
+// The decisions of generate and mutate-existing rules that depend on time: when a delayed deletion
+// is due, when failed work is retried, and when to give up on an admission request that the webhook
+// has recorded for the leader. The caller passes the time in, so all functions are pure. Unless
+// stated otherwise, times are milliseconds of a monotonic clock.
 
 #include <array>
 #include <cstddef>
@@ -18,19 +19,20 @@
 
 namespace portcullis::background {
 
-// How long a deletion must still wait; 0: it is due. `since` is when this leader first saw the
-// cause. It is never stored, so a new leader waits for the whole period again.
+// Returns what is left of a grace period, the delay before a generated object is deleted. The
+// period began at `since` and lasts for `grace`. The result is 0 once the deletion is due.
 std::uint64_t GraceLeft(std::uint64_t since, std::uint64_t grace, std::uint64_t now);
 
-// Whether the grace period ran out so long ago that a deletion no longer waits for a rule that has
-// not listed its triggers yet.
+// Returns whether the grace period ended at least a minute ago. The deletion then stops waiting for
+// other rules that might want the object but have not listed their triggers yet.
 bool IsOverdue(std::uint64_t since, std::uint64_t grace, std::uint64_t now);
 
-// A downstream is *paired* once a leader has seen this very object while its trigger existed. Only
-// a paired downstream is deleted with its trigger. One that is restored from a backup has a new UID
-// and creation time, so it is not paired.
+// A generated object is *paired* once a leader has seen it while its trigger existed. Only a paired
+// object is deleted with its trigger. That protects a Secret from a backup, whose labels name the
+// UID of a Namespace that no longer exists.
 //
-// This tells the next leader which downstreams of one rule and resource are paired.
+// A Pairing tells the next leader which objects of one rule and resource are paired. To stay small,
+// it stores a creation time and the exceptions to it, instead of every UID.
 struct Pairing {
   static constexpr std::size_t kMaxListed = 500;  // UIDs in each set
   static constexpr std::size_t kMaxLayouts = 100;
@@ -39,7 +41,8 @@ struct Pairing {
     std::string_view uid;
     std::int64_t created = 0;  // seconds, by the clock of the API server
     bool is_paired = false;
-    std::array<std::uint64_t, 2> layout = {};  // the parts of its FieldLayout; 0: not known
+    // Hashes of which fields the object has, outside and inside its metadata. An unknown hash is 0.
+    std::array<std::uint64_t, 2> layout = {};
   };
 
   // Objects that were created before this second are paired, unless they are in `unpaired`.
@@ -48,57 +51,68 @@ struct Pairing {
   std::set<std::string> unpaired;
   // The UIDs of the paired objects that were created in the second `before` itself.
   std::set<std::string> newest;
-  // The FieldLayout hashes that the paired objects had when they last agreed with their rule.
-  // Nullopt if there are too many, or if an earlier release has written the checkpoint.
+  // The Object::layout hashes that the paired objects had when they last agreed with their rule.
+  // The next leader uses them to notice edits. It is nullopt if there are too many, or if an
+  // earlier release has stored the Pairing.
   std::optional<std::set<std::uint64_t>> layouts = {};
 
+  // Returns whether the object with this UID and creation time, in seconds, is paired.
   bool Covers(const std::string& uid, std::int64_t created) const;
-  // For the downstreams that exist now. If the sets would be too large, it covers fewer of them.
+  // Summarizes `objects`. If a set would grow too large, some paired objects count as unpaired.
   static Pairing Of(std::vector<Object> objects);
   bool operator==(const Pairing&) const = default;
 };
 
 // The failures of one rule for one trigger since it last succeeded.
 struct Failures {
-  // Errors that are not transient are retried this often at once, for about 20 seconds.
+  // After an error that is not transient, a rule gets this many attempts within about 20 seconds.
   static constexpr unsigned kQuickAttempts = 12;
 
   unsigned attempts = 0;
   unsigned outages = 0;  // transient errors, which do not count as attempts
+  // When the first of these failures happened.
   std::optional<std::uint64_t> since = {};
-  bool quick_retries_exhausted = false;  // the quick attempts did not help
+  // The quick attempts did not help, so the trigger is now retried at long intervals.
+  bool quick_retries_exhausted = false;
 
   // Counts an error. Returns nullopt if the trigger gets another quick attempt, or else the delay
-  // until it is retried as a failed trigger. `is_crowded`: its rule fails for many triggers.
+  // until the next slow one. `is_crowded` cuts the quick attempts short, for a rule that fails
+  // often.
   std::optional<std::uint64_t> Add(base::ErrorCode error, bool is_crowded, std::uint64_t now);
 };
 
 // What has become of the object that a waiting request is about.
 enum class Presence : std::uint8_t {
   kExists,
-  kNotStored,  // the request has deleted it, or it cannot be read
-  kGone,       // it has been deleted since, or its namespace has
-  kReplaced,   // another object has its name, or another namespace has that of its namespace
+  // No object is expected, as after a DELETE request, or the object's kind cannot be read.
+  kNotStored,
+  // The object or its namespace has been deleted.
+  kGone,
+  // The object or its namespace has been deleted and created again under the same name.
+  kReplaced,
 };
-// Why a request that keeps failing with `error` is given up; empty if it is tried again.
+// Returns why to give up a request whose rule keeps failing with `error`, or "" to try it again.
 std::string_view WhyRetriesEnd(Presence presence, base::ErrorCode error,
                                std::int64_t waited_seconds);
 
-// What has become of an admitted request.
+// Whether the API server has carried out a request that our webhook admitted.
 enum class Fate : std::uint8_t { kStored, kRejected, kUndecided };
 
 // What the leader does with a recorded request.
 enum class Disposal : std::uint8_t {
+  // Run the rules that the request triggers.
   kHandle,
+  // Check the request again later.
   kWait,
-  kDiscard,  // the API server has not stored it
-  // It is dropped, because its object has been unreadable for ten minutes.
+  // Drop the request, because the API server has not carried it out.
+  kDiscard,
+  // Drop the request and report an error, because its object is still unreadable after ten minutes.
   kLose,
 };
-// `fate` is nullopt if the object of the request may not be read.
+// Decides what to do with a recorded request. `fate` is nullopt if its object could not be read.
 Disposal DisposalOf(std::optional<Fate> fate, std::int64_t recorded_seconds,
                     std::int64_t now_seconds);
-// Whether the API server may still store the request.
+// Returns whether the request is so recent that the API server may still carry it out.
 bool MayBeUnderWay(std::int64_t recorded_seconds, std::int64_t now_seconds);
 
 }  // namespace portcullis::background

@@ -1,8 +1,12 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_TRIGGER_STATE_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_TRIGGER_STATE_H_
 
-// All that the leader remembers about one rule and one trigger. A job gets a copy, and returns its
-// changes in a RuleOutcome. The records belong to the thread of the loop.
+// What the leader remembers about one rule and one trigger, such as which Secrets the rule has
+// generated for the Namespace `shop`. The recorded requests and the SyncMarks are also kept in the
+// journal (the Secrets in which the controllers store their state), for the next leader.
+//
+// Several fields are about *holds*. With --kyverno-compat, an update or deletion that Kyverno would
+// not make is held: the object is left alone and listed for the user (docs/holds.md).
 
 #include <algorithm>
 #include <cstdint>
@@ -18,81 +22,98 @@
 
 namespace portcullis::background {
 
-// Why an update stays held, also under the next leader.
+// Why the update of one object is held. The journal stores it.
 struct UpdateHold {
-  bool is_edit = false;  // false: the object differed before anybody was seen to edit it
-  // Of a clone: the Fingerprint::body of its source. When that changes, the hold ends. Otherwise 0.
+  // It is true if the update would undo a user's edit, and false if it is held for another reason.
+  bool is_edit = false;
+  // For a clone that is out of date, a hash of its source's content when the hold began. A change
+  // of the source ends the hold, unless somebody has edited the clone. For other objects it is 0.
   std::uint64_t source = 0;
 
   bool operator==(const UpdateHold&) const = default;
 };
 
-// The sync state that a new leader could not derive from the cluster. The journal stores it.
+// The *marks* of a synchronized rule and one trigger: the facts about their generated objects that
+// a new leader could not derive from the cluster.
 struct SyncMarks {
   // An object is gone that the rule must create again, even if the trigger is older than the rule.
-  // For example, a clone has gone with its source, or a binding was deleted to change its role.
+  // For example, a clone was deleted with its source, or a RoleBinding in order to change its role.
   bool must_recreate = false;
   // UIDs of the objects over which somebody has applied a manifest while the rule did not generate
   // them. No rule updates or deletes them.
   std::set<std::string> applied;
-
-  // The rest are set only with --kyverno-compat.
 
   // Some object was held or left out of date. This and the fields below are set only with
   // --kyverno-compat. `needs_comparison` and `held_updates` are stored only while this is set.
   bool is_behind = false;
   // Some object has never been compared with the rule. If it differs, its update is held.
   bool needs_comparison = false;
-  std::map<std::string, UpdateHold> held_updates;  // by UID
-  // UIDs of the objects that Kyverno would not know as this rule's. Their deletion is held.
+  // The key is the UID of the generated object.
+  std::map<std::string, UpdateHold> held_updates;
+  // The UIDs of the objects that Kyverno would have lost track of. Their deletion is held.
   std::set<std::string> unknown_to_kyverno;
 
   bool operator==(const SyncMarks&) const = default;
 };
 
-// A deletion or update that --kyverno-compat has prevented.
+// A held update or deletion, as `portcullis triggers list` shows it.
 struct Hold {
   Downstream object;
   Decision decision;
-  bool is_watched = true;  // an edit of the object runs the rule again
-  // When it is logged and listed, by the loop's clock. 0: that has happened.
+  // Whether an edit of the object runs the rule again, without `portcullis triggers retry`.
+  bool is_watched = true;
+  // When to log and list the hold, by the event loop's clock. It is 0 once the hold has been
+  // logged.
   std::uint64_t announce_at = 0;
 };
 
 // The entries that the journal can have for one rule and trigger.
 enum class JournalPart : std::uint8_t {
+  // Stores TriggerState::request.
   kRequest,
+  // Stores TriggerState::offered_request.
   kOffer,
+  // Stores SyncMarks::must_recreate.
   kMustRecreate,
+  // Stores `is_behind`, `needs_comparison` and `held_updates` of SyncMarks.
   kBehind,
+  // Stores `applied` and `unknown_to_kyverno` of SyncMarks.
   kProtectedObjects
 };
 
 struct TriggerState {
-  // The request that triggered the rule last, as JSON, if the rule needs it to generate the same
-  // again. Otherwise empty.
+  // The AdmissionRequest that last triggered the rule, as JSON. It is empty unless the rule needs
+  // it to generate the same objects again, for example because the rule reads the user's name.
   std::string request;
-  // The request of a removed rule whose objects this rule is about to take over.
+  // A copy of the `request` of another rule, whose objects this rule is about to take over, as when
+  // a policy is renamed.
   std::string offered_request;
   SyncMarks marks;
-  std::set<JournalPart> unsaved_marks;  // only in memory, so a new leader would not know them
+  // The parts of `marks` whose last change has not reached the journal yet.
+  std::set<JournalPart> unsaved_marks;
 
-  std::vector<Downstream> objects;  // that have the labels of this rule and trigger
-  // By ObjectRef::Key: the objects that the rule would generate, but another trigger or rule has.
+  // The generated objects whose labels name this rule and trigger.
+  std::vector<Downstream> objects;
+  // The ObjectRef::Key of each object that the rule would generate, but that belongs to another
+  // trigger, another rule or a user.
   std::set<std::string> contested;
-  // The clones that a removed rule has left under names that this rule would use: their UIDs, and
-  // what their labels say.
+  // The objects that occupy the names of this rule's clones, such as the clones of a removed rule.
+  // It maps the UID of each to the rule and trigger that its labels name.
   std::map<std::string, Owner> stale_clones;
-  // The UIDs of held objects that are about to pass to this trigger. `marks` has their holds.
+  // The UIDs of held objects that another trigger is about to hand over to this one. Their holds
+  // have already been copied to `marks`.
   std::set<std::string> passing_holds;
-  // By ObjectRef::Key: the creations that got no answer, and that the watch has not shown yet.
+  // The ObjectRef::Key of each object whose creation got no answer, until the watch shows it.
   std::set<std::string> maybe_created;
-  std::string exception;  // "namespace/name" of the PolicyException that the last run has met
-  std::map<std::string, Hold> holds;  // by ObjectRef::Key; also of targets and contested objects
-  // The resourceVersion of the trigger for which this leader last drew random values.
+  // The "namespace/name" of the PolicyException that covered the trigger in the last run, or empty.
+  std::string exception;
+  // The current holds, by ObjectRef::Key. They can also be about `contested` objects, or about the
+  // targets of a mutate-existing rule.
+  std::map<std::string, Hold> holds;
+  // The trigger's resourceVersion when this leader last generated random values, such as passwords.
   std::int64_t drawn_version = 0;
 
-  // Null: it has no object with this UID.
+  // Returns the entry of `objects` with this UID, or null.
   const Downstream* Find(std::string_view uid) const {
     const auto found = std::ranges::find(objects, uid, &Downstream::uid);
     return found == objects.end() ? nullptr : &*found;
@@ -119,19 +140,21 @@ struct TriggerState {
   }
 };
 
+// All TriggerState records, by Owner, which is a rule's ID and a trigger's UID. Use it only on the
+// thread of the event loop. A job gets a copy of its record.
 class TriggerStates {
  public:
   using Records = std::map<Owner, TriggerState>;
 
-  // An empty record if nothing is known.
+  // Returns the owner's record, or an empty one if there is none.
   const TriggerState& Of(const Owner& owner) const {
     const auto found = records_.find(owner);
     return found == records_.end() ? none_ : found->second;
   }
-  // References stay valid until DropEmpty.
+  // Returns the owner's record, and creates it if needed. The reference is valid until DropEmpty.
   TriggerState& Edit(const Owner& owner) { return records_[owner]; }
   Records& all() { return records_; }
-  // `rule` is a RuleId. No other ID sorts between it and itself with a NUL appended.
+  // Returns the records of all triggers of the rule with this ID.
   auto OfRule(const std::string& rule) {
     return std::ranges::subrange(records_.lower_bound({rule, {}}),
                                  records_.lower_bound({rule + '\0', {}}));
