@@ -1,8 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_BACKLOG_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_BACKLOG_H_
 
-// The entries of `portcullis triggers list`: triggers that wait or have failed, and generated
-// objects that need a user's attention. They are only shown, and no controller acts on them.
+// The backlog is what `portcullis triggers list` shows: triggers for which a rule waits or has
+// failed, and generated objects that need a user's attention. The leader writes it to the journal
+// (the Secrets in which the controllers store their state), and the command reads it there. No
+// controller acts on it.
 
 #include <cstddef>
 #include <map>
@@ -15,15 +17,16 @@
 
 namespace portcullis::background {
 
-// The key under which the Secret of the checkpoint also stores the backlog.
+// The key of the backlog in the first Secret of the journal.
 inline constexpr const char* kBacklogKey = "backlog";
 
 // The shell commands with which a user can settle an entry. Each may be empty.
 struct Remedy {
   std::string command = {};
-  std::string keep_command = {};  // if `command` deletes the object, the one that keeps it instead
+  // If `command` deletes the object, this is the alternative that keeps it.
+  std::string keep_command = {};
 
-  // An indented line for each, with the one that keeps the object first.
+  // Returns the commands as indented lines for the terminal, with `keep_command` first.
   std::string Lines() const;
 };
 
@@ -34,28 +37,33 @@ class Backlog {
 
   struct Item {
     BacklogState state = BacklogState::kPending;
-    std::string rule;    // RuleId
-    std::string object;  // the trigger or the downstream: "Namespace shop"
+    // The rule's ID, such as "ClusterPolicy//defaults/add-quota".
+    std::string rule;
+    // The trigger or the generated object, such as "Namespace shop".
+    std::string object;
     std::string detail;
     Remedy remedy = {};
   };
 
-  // `rule` is a RuleId. An `object` without a resource is shown as "a deleted object".
+  // Adds an entry for the rule with the ID `rule`. An `object` without a resource is shown as "a
+  // deleted object".
   void Add(BacklogState state, const std::string& rule, const ObjectRef& object,
            std::string_view detail, const Remedy& remedy = {});
 
   const std::vector<Item>& items() const { return items_; }
   const BacklogCounts& totals() const { return totals_; }
-  // For the metrics. The journal does not store these counts, so a parsed backlog has none.
+  // Returns how many entries each policy has in each state, for the metrics. It covers only the
+  // entries from Add, and not those from Parse.
   std::map<PolicyKey, BacklogCounts> CountsByPolicy() const;
-  // A sentence for the status of each policy that has failed triggers. A parsed backlog has none.
+  // Returns a status message for each policy that has failed triggers. It covers only the entries
+  // from Add.
   std::map<PolicyKey, std::string> FailuresByPolicy() const;
 
-  // Empty if there is no backlog.
+  // Returns an empty string if there are no entries.
   std::string ToJson() const;
   static base::Result<Backlog> Parse(std::string_view text);
-  // What the leader has stored, and the recorded requests that it has not taken yet. `ns` and
-  // `name` are those of the Service. Blocks.
+  // Returns the stored backlog, plus the admission requests that still wait in the journal for the
+  // leader. `ns` and `name` identify the Service of Portcullis. It blocks on the API server.
   static base::Result<Backlog> Read(ClusterClient& client, const std::string& ns,
                                     const std::string& name);
 

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_JOURNAL_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_JOURNAL_H_
 
-// Reads and writes the journal: ten Secrets, called shards, whose keys hold what a new leader
-// cannot derive from the cluster (docs/controller-internals.md).
+// Reads and writes the journal, in which the controllers store what a new leader cannot derive from
+// the cluster, such as which user has created a Namespace. The journal consists of ten Secrets,
+// called *shards*, which are numbered from 0. An *entry* is one key in the data of a shard.
 
 #include <array>
 #include <cstddef>
@@ -18,37 +19,46 @@
 
 namespace portcullis::background {
 
+// This shard has the checkpoint, which says which rules and triggers the leader has handled.
 inline constexpr std::size_t kCheckpointShard = 0;
-// The shards for the state of synchronized rules, for new recorded requests, and for failed work.
-// The last of each list is for namespaced policies, so that tenants cannot fill the others.
+// In each of the following lists, the last shard is for namespaced policies, so that tenants cannot
+// use up the room of cluster-wide policies.
+//
+// These shards have what synchronized rules remember about each trigger.
 inline constexpr std::array<std::size_t, 4> kOriginShards = {1, 2, 3, 6};
+// These shards have the admission requests that the webhook has recorded for the leader.
 inline constexpr std::array<std::size_t, 3> kRequestShards = {4, 5, 7};
+// These shards have work that has failed, or that was waiting during a pause or a shutdown.
 inline constexpr std::array<std::size_t, 2> kKeptShards = {8, 9};
-// Every write sets this annotation, so a Secret that is empty without it was replaced.
+// Every write sets this annotation. If a Secret loses both its entries and the annotation, a tool
+// such as Helm has replaced it.
 inline constexpr std::string_view kJournalMark = "portcullis/journal";
 inline constexpr std::size_t kJournalShards = 10;
-// A little less than the 1 MiB of a Secret.
+// The capacity of a shard, which is a little less than the 1 MiB limit of a Secret.
 inline constexpr std::size_t kJournalShardBytes = std::size_t{1000} << 10;
 
-// Picks one of `shards` for a key with this hexadecimal digest. A tenant gets the last one.
+// Picks one of `shards` by the hexadecimal digest of a key. `is_tenant` says that the entry is for
+// a namespaced policy, which always gets the last shard.
 std::size_t ShardOf(std::span<const std::size_t> shards, std::string_view digest, bool is_tenant);
+// Returns the name of the shard's Secret, such as "portcullis-journal-3".
 std::string JournalName(const RuntimeOptions& options, std::size_t shard);
-// A value as the Secret holds it: gzip, then base64.
+// Returns `text` as the Secret stores it: compressed with gzip, then encoded in base64.
 std::string PackEntry(std::string_view text);
-// Whether an empty Secret has room for it.
+// Returns whether a result of PackEntry would fit into an empty shard.
 inline bool FitsJournal(std::string_view packed) {
   return packed.size() / 4 * 3 <= kJournalShardBytes;
 }
 
-// The entries whose keys start with `prefix`, unpacked; one that is damaged is empty. Blocks.
+// Returns the unpacked entries whose keys start with `prefix`. A damaged entry has an empty value.
+// It blocks on the API server, so call it from a job.
 base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& client,
                                                              const RuntimeOptions& options,
                                                              std::size_t shard,
                                                              std::string_view prefix = {});
 
-// Sets and removes keys with merge patches. Changes that arrive during one patch share the next. A
-// patch is limited to kMaxBatchBytes, so that an entry that does not fit makes few others fail.
-// Thread of the loop only.
+// Sets and removes entries with merge patches. Changes that arrive while a patch is under way are
+// sent together in the next one. Such a batch is limited to kMaxBatchBytes, so that an entry that
+// does not fit makes few others fail. Use it only on the thread of the event loop.
 class JournalWriter {
  public:
   static constexpr std::size_t kMaxBatchBytes = std::size_t{128} << 10;
@@ -59,12 +69,14 @@ class JournalWriter {
   JournalWriter(const JournalWriter&) = delete;
   JournalWriter& operator=(const JournalWriter&) = delete;
 
-  // `packed` is from PackEntry; empty removes the entry. `done` is never called from here.
+  // Sets the entry to `packed`, a result of PackEntry, or removes it if `packed` is empty. `done`
+  // runs later, never during this call. The caller must retry a failed write.
   void Set(std::size_t shard, const std::string& key, std::string packed, Done done);
   // Whether the API server has rejected the last write for its size.
   bool IsFull(std::size_t shard) const { return shards_[shard].is_full; }
 
  private:
+  // The changes of one patch, and the callbacks that wait for it.
   struct Batch {
     std::map<std::string, std::string> entries;
     std::vector<Done> waiting;
@@ -78,12 +90,16 @@ class JournalWriter {
     bool is_full = false;
   };
 
+  // Stops reporting earlier write failures as a current problem.
   void ForgetComplaints();
+  // Sends the shard's next batch, unless one is under way.
   void Flush(std::size_t shard);
+  // Sends Shard::sent as a patch or, if `creates` is true, as a new Secret.
   void Send(std::size_t shard, bool creates);
 
   Environment& env_;
   std::array<Shard, kJournalShards> shards_;
+  // Calls ForgetComplaints a minute after the last failure.
   net::Timer recovery_;
 };
 

@@ -1,8 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_JOURNAL_GUARD_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_JOURNAL_GUARD_H_
 
-// Writes the entries of a journal Secret back when a deployment tool replaces it with the chart's
-// empty one, as `helm upgrade --force` does. Runs in the leader. Thread of the loop only.
+// Protects the journal, the ten Secrets (*shards*) in which the controllers store their state.
+// `helm upgrade --force` replaces them with the chart's empty Secrets. The leader therefore watches
+// each Secret, keeps a copy of its data, and writes the data back when the Secret is replaced. Use
+// it only on the thread of the event loop.
 
 #include <array>
 #include <cstddef>
@@ -21,15 +23,16 @@ namespace portcullis::background {
 
 class JournalGuard {
  public:
-  using Entries = std::map<std::string, std::string>;  // packed, by key
-  // `before` is null for a Secret that the follower has not seen.
+  // The `data` of one Secret. The values are still compressed and encoded ("packed").
+  using Entries = std::map<std::string, std::string>;
+  // Receives the new and the previous data of a Secret. `before` is null the first time.
   using Follower =
       std::function<void(std::size_t shard, const Entries& now, const Entries* before)>;
 
   explicit JournalGuard(Environment& env);
 
-  // Calls `follower` with the entries of each Secret that is known, and then at each change. That
-  // saves a second set of watches. There can be only one follower.
+  // Calls `follower` for each Secret that has been read so far, and then at each change, so that
+  // the caller needs no watches of its own. There can be only one follower.
   void Follow(Follower follower);
 
  private:
@@ -38,6 +41,8 @@ class JournalGuard {
     Entries entries;
   };
 
+  // Handles a watch event, and schedules WriteBack if the Secret was replaced. Returns the new
+  // copy.
   Copy See(std::size_t shard, const doc::Value& secret, const Copy* before);
   void WriteBack();
   void OnWrittenBack(std::size_t shard, const std::string& key, const std::string& packed,
@@ -46,8 +51,11 @@ class JournalGuard {
   Environment& env_;
   JournalWriter journal_;
   Follower follower_;
-  std::map<std::size_t, Entries> lost_;                // by shard
-  std::array<std::size_t, kJournalShards> writing_{};  // entries on their way back
+  // The entries that must be written back, by shard.
+  std::map<std::size_t, Entries> lost_;
+  // How many entries are being written back to each shard.
+  std::array<std::size_t, kJournalShards> writing_{};
+  // This replica's writes that the watches have not shown yet. They take precedence over the copy.
   const std::shared_ptr<UnseenWrites> unseen_ = std::make_shared<UnseenWrites>();
   net::Timer write_back_;
   std::deque<kube::Informer<Copy>> shards_;

@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_KEPT_TRIGGERS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_KEPT_TRIGGERS_H_
 
-// Stores the triggers that have failed or wait during a pause or shutdown, so that the next leader
-// has them. They have Secrets of their own and take no room from new requests. Thread of the loop
-// only.
+// Keeps unfinished work in the journal (the Secrets in which the controllers store their state), so
+// that the next leader can resume it. An example is a Namespace whose Secret could not be generated
+// for lack of a permission. Work that waits during a pause or a shutdown is kept too. Two Secrets
+// are reserved for this. Use it only on the thread of the event loop.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,44 +18,56 @@
 
 namespace portcullis::background {
 
+// The unfinished work of one rule for one trigger.
 struct KeptTrigger {
-  std::string rule;  // RuleId
+  // The rule's ID, such as "ClusterPolicy//defaults/add-quota".
+  std::string rule;
   std::string policy_uid;
+  // The UID of the trigger.
   std::string uid;
   ObjectRef trigger;
+  // Why the rule must run, as a set of Cause bits such as kCreated.
   unsigned causes = 0;
   // The recorded AdmissionRequest as JSON, or empty if a watch has caused the work.
   std::string request = {};
-  // When it was queued, in microseconds. Requests for one object run in this order.
+  // When the work was queued, in microseconds. Requests for one object run in this order.
   std::int64_t order = 0;
-  std::vector<std::string> finished = {};  // UIDs of the targets that are mutated already
-  // A deleted trigger as the watch last showed it, as JSON, or empty.
+  // The UIDs of the targets that a mutate-existing rule has already dealt with.
+  std::vector<std::string> finished = {};
+  // If the trigger was deleted, this may have its last version from the watch, as JSON.
   std::string last_state = {};
 
   static base::Result<KeptTrigger> Parse(std::string_view text);
   std::string ToJson() const;
+  // Returns the key in the journal, which is a digest of the rule, policy, trigger and request.
   std::string Key() const;
 };
 
 class KeptTriggers {
  public:
-  // `loaded` runs after each attempt to read the journal, with the entries that it has found.
+  // Starts reading the journal, and retries until that succeeds. `loaded` runs after each attempt,
+  // with the entries that were not known before.
   KeptTriggers(Environment& env, std::function<void(std::vector<KeptTrigger>)> loaded);
 
   // Adds or replaces the entry. Returns false if there is no room. Otherwise `stored` runs later,
   // once the journal has the entry or it has been removed again.
   bool Keep(const KeptTrigger& trigger, std::function<void()> stored);
+  // Removes the entry with this KeptTrigger::Key, if there is one.
   void Remove(const std::string& key);
-  // Whether the journal still lacks a change.
+  // Returns whether some change has not reached the journal yet.
   bool IsSaving() const;
-  // How full the fuller of the two Secrets is, from 0 to 1.
+  // Returns how full the fuller of the two Secrets is, from 0 to 1.
   double usage() const;
 
  private:
   struct Entry {
+    // The number of the Secret that has the entry.
     std::size_t shard = 0;
-    std::string packed;        // empty: it is being removed
-    std::uint64_t serial = 0;  // of the write that it waits for; 0: none
+    // The compressed value. It is empty while the entry is being removed.
+    std::string packed;
+    // Identifies the entry's latest write. It is 0 once that write has succeeded.
+    std::uint64_t serial = 0;
+    // The `stored` callbacks of Keep that have not run yet.
     std::vector<std::function<void()>> waiting;
   };
 
@@ -66,7 +79,9 @@ class KeptTriggers {
   const std::function<void(std::vector<KeptTrigger>)> loaded_;
   JournalWriter journal_;
   std::map<std::string, Entry> entries_;
-  std::map<std::size_t, std::size_t> bytes_;  // by shard
+  // The bytes in use in each Secret.
+  std::map<std::size_t, std::size_t> bytes_;
+  // The keys whose write has failed. The timer `rewrite_` tries them again.
   std::set<std::string> unwritten_;
   std::uint64_t serial_ = 0;
   net::Timer load_, rewrite_;

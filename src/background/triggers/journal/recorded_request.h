@@ -1,9 +1,14 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_RECORDED_REQUEST_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_RECORDED_REQUEST_H_
 
-// Encodes admission requests for the journal, and later finds out whether the API server has stored
-// them. A webhook records a request if a rule needs what no watch shows, such as the user. Another
-// webhook may still reject it.
+// Some rules need facts that no watch shows. For example, a rule may generate a RoleBinding for the
+// user who creates a Namespace. The webhook therefore *records* the admission request in the
+// journal (the Secrets in which the controllers store their state), and the leader runs the rule
+// later.
+//
+// This file encodes and decodes such records. It also finds out a request's *fate*, which is
+// whether the API server has carried the request out: another webhook may have rejected it after it
+// was recorded, and then no rule may run.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,48 +20,65 @@
 
 namespace portcullis::background {
 
+// A recorded request that is ready to be written to the journal.
 struct JournalEntry {
+  // The number of the Secret that gets the entry.
   std::size_t shard = 0;
-  std::string key;  // OBJECT.TIME.REQUEST: those of one object sort by time
+  // The key has the form OBJECT_DIGEST.TIME.REQUEST_DIGEST, so one object's requests sort by time.
+  std::string key;
+  // The request and the IDs of its rules, as gzipped JSON in base64.
   std::string packed;
-  std::string description;  // "DELETE pods shop/web"; empty if it triggers nothing
+  // Names the request in the log, as in "DELETE pods shop/web". It is empty for an excluded user.
+  std::string description;
 };
 
-// True for a dry run, an update that changes nothing, and a repeated deletion.
+// Returns true for a dry run, an update that changes nothing, and a repeated deletion.
 bool HasNoEffect(const match::AdmissionRequest& request);
-// The entry for a request that matches `rules`, which are not empty. The request of an excluded
-// user triggers nothing. It is recorded so that its change is not credited to another user's
-// rejected request. If an update is too large, its old object is left out unless a rule reads it.
+// Returns the entry for a request that matches `rules`, which must not be empty. If an update is
+// too large, only the metadata of its old object is kept, unless a rule reads more.
+//
+// `is_excluded` says that the rules exclude the requesting user, so the entry runs no rule. It only
+// shows who made the change: if Ann's deletion is rejected and the excluded Bob then deletes the
+// object, Ann's request must not look successful.
 JournalEntry EntryFor(const match::AdmissionRequest& request,
                       std::span<const TriggerRule* const> rules, bool is_excluded);
-// Reads an entry of any format version, with its `request` complete.
+// Parses the JSON of an entry. The member `request` of the result is the AdmissionRequest. If its
+// `oldObject` was stored as a patch to save room, the function rebuilds it.
 base::Result<doc::Value> ParseEntry(const std::string& text, base::Arena& arena);
-// The part of a request that a synchronized rule stores in order to generate the same again, as
-// JSON. Empty for a deletion or a request to a subresource, which are never repeated.
+// Returns the JSON that a synchronized rule keeps in order to generate the same objects again. That
+// is `request` without `object` and `oldObject`, or all of it if the rule reads `oldObject`.
+// Returns "" for a DELETE, for a request to a subresource, and for a rule that does not
+// synchronize.
 std::string OriginOf(const std::string& request, const TriggerRule& rule);
 
-// Whether `after` has every change that leads from `from` to `to`.
+// Returns whether `after` contains the update from `from` to `to`: each field that the update
+// changes has its new value in `after`. Other fields do not matter.
 bool HasChanges(const doc::Value& after, const doc::Value& from, const doc::Value& to);
 
-// Whether `other` shows the object sooner after the update `request` than `later` does: its old
-// object is a version between the two. `later` is null if the object is gone.
+// Helps to find the earliest known version of an object after the update `request`, which shows
+// best whether that update succeeded. `later` is the earliest such version so far, or null. Returns
+// whether the old object of `other` is newer than that of `request`, and older than `later`.
 bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionRequest& request,
                    const doc::Value& later);
-// Whether both update the same version, and `other` makes the changes of `request` and more.
+// Returns whether both requests update the same resourceVersion, and `other` makes all changes of
+// `request` and more. If `other` has succeeded, `request` then looks successful too.
 bool ChangesMore(const match::AdmissionRequest& other, const match::AdmissionRequest& request);
 
-// What has become of an admitted request. `stored` is the object that it is about, as it was seen
-// afterwards; null if there is none. Blocks.
+// Returns whether the API server has carried out the request, has rejected it, or shows no result
+// yet. `admitted` is the time of admission, in Unix seconds. `stored` is the object `ref` as it was
+// seen after that, or null if it did not exist. It blocks on the API server, so call it from a job.
 base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
                           const match::AdmissionRequest& request, std::int64_t admitted,
                           const ObjectRef& ref, const doc::Value& stored);
-// For a request whose fate the object does not show: rejected if the current policies deny it, and
-// otherwise stored. Blocks.
+// Guesses the fate of a request when no object shows it. Returns kRejected if the current policies
+// deny the request, and otherwise kStored. It blocks on the API server, so call it from a job.
 base::Result<Fate> FateByOwnPolicies(ClusterClient& client, const PolicyView& view,
                                      const match::AdmissionRequest& request);
 
-// A request that was stored, as JSON. Like Kyverno, a classic generate rule sees the object with
-// the resourceVersion that storing gave it. `stored` is as for FateOf. Blocks.
+// Returns the successful request `recorded` as the JSON for which `rule` is evaluated. As in
+// Kyverno, a generate rule of a ClusterPolicy or Policy sees `object` with the resourceVersion that
+// the write gave it. `stored` is the object `ref` as it was seen after the request, or null. It
+// blocks on the API server, so call it from a job.
 base::Result<std::string> RequestAsSeenBy(const TriggerRule& rule, ClusterClient& client,
                                           const doc::Value& recorded, const ObjectRef& ref,
                                           const doc::Value& stored);

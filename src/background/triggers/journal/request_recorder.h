@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_REQUEST_RECORDER_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_REQUEST_RECORDER_H_
 
-// Writes recorded requests to the journal, on every replica. The entry of a request that is
-// admitted anyway is held in memory while the journal is full or unavailable. Thread of the loop
-// only.
+// Passes admission requests from the webhook of any replica to the leader, by writing them to the
+// journal (the Secrets in which the controllers store their state). A rule needs such a request if
+// it reads what no watch shows, such as the user who has created a Namespace. Use it only on the
+// thread of the event loop.
 
 #include <cstddef>
 #include <deque>
@@ -24,17 +25,20 @@ class RequestRecorder {
   RequestRecorder(const RequestRecorder&) = delete;
   RequestRecorder& operator=(const RequestRecorder&) = delete;
 
-  // Calls `done` once, now or later, with whether the entry is safe. With `may_hold`, an entry that
-  // the journal refuses is held in memory and retried, which counts as safe.
+  // Writes the entry, and calls `done` once, now or later, with whether the entry was kept. Set
+  // `may_hold` if the request is admitted even when the write fails. The entry then waits in memory
+  // while the journal is full or unavailable, which counts as kept.
   void Record(JournalEntry entry, bool may_hold, const std::function<void(bool is_kept)>& done);
-  // For a request that no rule depends on. Such entries get only half of a Secret: while no leader
-  // removes them, they must not cause the rejection of a request that has to be recorded.
+  // Records a request that is useful to a rule but not required. The entry is dropped if its Secret
+  // would become more than half full, so that room remains for the required ones.
   void RecordOptional(JournalEntry entry, const std::function<void(bool is_kept)>& done);
+  // Returns how many entries wait in memory.
   std::size_t held() const;
-  // Logs and counts the held entries as lost.
+  // Drops the entries that wait in memory, and logs and counts them as lost. Call it at shutdown.
   void Abandon();
 
  private:
+  // The entries that wait in memory for one Secret.
   struct Backlog {
     std::deque<JournalEntry> entries;  // oldest first
     std::size_t bytes = 0;
@@ -50,15 +54,19 @@ class RequestRecorder {
     kube::ApiClient::CallId call = 0;
   };
 
+  // Reads the size of each Secret whose Usage is unknown or may be out of date.
   void MeasureWhatIsDue();
+  // Keeps the entry in memory for a retry. Drops it and returns false if too many entries wait.
   bool Hold(JournalEntry entry);
+  // Logs and counts an entry that is dropped.
   void Lose(const JournalEntry& entry, const std::string& why);
   void Retry(Backlog& backlog);
   void OnRetried(Backlog& backlog, const std::string& key, bool is_stored);
 
   Environment& env_;
-  std::map<std::size_t, Backlog> backlogs_;  // by shard
-  std::map<std::size_t, Usage> usage_;       // by shard
+  // The key of both maps is the number of the Secret.
+  std::map<std::size_t, Backlog> backlogs_;
+  std::map<std::size_t, Usage> usage_;
   JournalWriter journal_;
   net::Timer retry_;
   net::Timer measure_;

@@ -1,7 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_STORED_STATE_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_STORED_STATE_H_
 
-// What a new leader finds in the journal, and the warnings about what the journal cannot tell it.
+// Loads what a new leader needs from the journal (the Secrets in which the controllers store their
+// state). It also warns when the journal cannot tell which triggers still need a rule, such as the
+// Namespaces that were created while Portcullis was uninstalled.
 
 #include <map>
 #include <set>
@@ -16,23 +18,28 @@ namespace portcullis::background {
 inline constexpr const char* kCheckpointKey = "checkpoint";
 
 struct StoredState {
+  // Says which rules and which changes of triggers the earlier leaders have handled.
   Checkpoint checkpoint;
+  // The JSON that the last leader has stored for `portcullis triggers list`, or empty.
   std::string backlog;
-  // The stored requests and marks of synchronized rules, by their journal key.
+  // What synchronized rules remember about each trigger, as JSON by the key in the Secret.
+  // SyncStateStore decodes it.
   std::map<std::string, std::string> origins;
 };
 
-// Blocks.
+// Reads the journal of the installation whose namespace and name are in `place`. Fails if the
+// checkpoint is damaged. It blocks on the API server, so call it from a job.
 base::Result<StoredState> ReadState(ClusterClient& client, const RuntimeOptions& place);
 
-// Says that earlier triggers of these policies do not run, for this reason.
+// Logs that `policies` will not run for triggers from before now. The message starts with `reason`.
 void WarnOfUnknownTriggers(Environment& env, std::string_view reason,
                            const std::set<std::string>& policies);
 // Warns that rules without `synchronize` miss their earlier triggers. The journal is new after a
 // first installation, but also after uninstalling or `helm upgrade --force`.
 void WarnOfNewJournal(Environment& env);
 
-// Completes a checkpoint that is new, or that version 0.2 or earlier has written last.
+// Fills in the fields that a checkpoint lacks if it is new, or if Portcullis 0.2 or earlier wrote
+// it last. It leaves any other checkpoint unchanged.
 void NoteUpgrade(const PolicyView& view, Checkpoint& checkpoint);
 
 }  // namespace portcullis::background

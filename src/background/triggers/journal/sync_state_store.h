@@ -1,8 +1,15 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_SYNC_STATE_STORE_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_SYNC_STATE_STORE_H_
 
-// Keeps the requests and marks of each TriggerState in the journal, in kOriginShards. Those fields
-// are changed only through this class. Thread of the loop only.
+// Saves what a synchronized generate rule must remember about each trigger in the journal (the
+// Secrets in which the controllers store their state), so that the next leader knows it too. Two
+// parts of a TriggerState are saved, and must be changed only through SyncStateStore:
+// - The admission request, if the rule needs it to generate the same objects again. For example, it
+//   names the user who has created a Namespace.
+// - The *marks*, which are facts such as "this clone must be created again" or "the update of this
+//   Secret is *held*", that is, it waits for the user's approval.
+//
+// An Owner is a rule's ID and a trigger's UID. Use the store only on the thread of the event loop.
 
 #include <functional>
 #include <map>
@@ -17,60 +24,69 @@
 
 namespace portcullis::background {
 
-// The key of an entry: "c" for a cluster-wide or "n" for a namespaced policy, a digest of the rule
-// and the part, ".", and the UID of the trigger.
+// Returns the key under which one part of the owner's state is stored. It consists of "c" for a
+// cluster-wide or "n" for a namespaced policy, a digest of the rule and the part, a dot, and the
+// UID of the trigger.
 std::string JournalKeyOf(const Owner& owner, JournalPart part);
-// The value of an entry; empty: the state has none.
+// Returns one part of `state` as JSON, or an empty string if that part has nothing to store.
 std::string EncodeJournalPart(const TriggerState& state, JournalPart part);
 void DecodeJournalPart(const std::string& text, JournalPart part, TriggerState& state);
 
 class SyncStateStore {
  public:
-  // `states` is borrowed. `stored` has the entries of kOriginShards.
+  // `states` must outlive the store. `stored` has the entries that were read from the journal.
   SyncStateStore(Environment& env, TriggerStates& states,
                  std::map<std::string, std::string> stored);
 
-  // Fills the records of a rule with its stored entries. A key has only a digest of the rule's ID.
+  // Decodes the stored entries of the rule with this ID into `states`. The constructor cannot do
+  // that, because the keys have only a digest of the ID.
   void Load(const std::string& rule);
 
   // Stores the request for which the rule has generated its objects. `done` runs once it is stored,
   // or once its Secret turns out to be full, because waiting for room would block new requests too.
   void SetRequest(const Owner& owner, const std::string& request, std::function<void()> done);
-  // Stores the request of another rule, whose objects `owner` may take over. Returns false until
-  // the journal has it. The takeover must wait, because it removes the labels that lead to that
-  // rule.
+  // Stores a provisional copy of another rule's request, before `owner` takes over that rule's
+  // objects, as when a policy is renamed. Returns whether the caller may go ahead, because the copy
+  // is stored or the journal is full. Once the objects are relabelled, nothing leads to the
+  // original.
   bool Offer(const Owner& owner, const std::string& request);
-  // The owner has downstreams, so an offered request is its own now.
+  // Makes the copy from Offer the owner's own request, unless it has one. Call it once the owner
+  // has generated objects.
   void AcceptOffer(const Owner& owner);
+  // Deletes the copy that Offer has stored.
   void WithdrawOffer(const Owner& owner);
   void SetMarks(const Owner& owner, SyncMarks marks);
-  // Adds the object to SyncMarks::applied, unless its update is held.
+  // Notes that a user has applied a manifest over the object with this UID, so that no rule updates
+  // or deletes it. It does nothing if the object's update is held.
   void MarkApplied(const Owner& owner, const std::string& uid);
-  // Ends the hold of an update under every rule and trigger that has had the object.
+  // Removes the hold of the object with this UID from the marks of all owners.
   void EndHold(const std::string& uid);
   // If `from` holds the update of the object with this UID, `to` does so too from now on.
   void CopyHold(const Owner& from, const Owner& to, const std::string& uid);
 
-  // The held updates of all rules and triggers, by the object's UID. The result is cached.
+  // Returns the held updates of all owners, by the object's UID. The result is cached.
   std::shared_ptr<const std::map<std::string, UpdateHold>> HeldUpdates();
-  // The UIDs in SyncMarks::applied of all rules and triggers. The result is cached.
+  // Returns the UIDs of all objects that are marked as applied by a user. The result is cached.
   std::shared_ptr<const std::set<std::string>> AppliedObjects();
 
   bool HasUnsavedMarks(const std::string& rule) const;
   // Whether a write of one of the owner's marks is under way.
   bool IsSavingMarks(const Owner& owner) const;
-  // For a leader that stops: repeats failed writes at once, a few times. True: none is under way.
+  // Call it repeatedly while the leader shuts down. It retries failed writes at once, up to three
+  // times, and returns true when no write is under way.
   bool Drain();
 
-  // Called about once a minute. Forgets the entries for which `is_needed` is false, and those of
-  // rules that were never loaded.
+  // Call it about once a minute. It deletes the entries of each owner for which `is_needed` is
+  // false in two calls in a row. From the second call on, it also deletes those that Load has not
+  // asked for.
   void Tidy(const std::function<bool(const Owner&)>& is_needed);
 
  private:
   using Entry = std::pair<Owner, JournalPart>;
   // An entry on its way to the journal.
   struct Pending {
-    unsigned writes = 0;  // under way; the last has the current value
+    // How many writes are under way. The latest has the current value.
+    unsigned writes = 0;
     std::vector<std::function<void()>> waiting;
   };
 
@@ -80,13 +96,14 @@ class SyncStateStore {
 
   TriggerStates& states_;
   JournalWriter journal_;
-  std::map<std::string, std::string> unloaded_;  // by key
+  // The stored entries that Load has not decoded, by their key.
+  std::map<std::string, std::string> unloaded_;
   std::map<Entry, Pending> pending_;
   std::set<Entry> failed_;
-  std::shared_ptr<const std::map<std::string, UpdateHold>> held_updates_;  // null: out of date
-  // Null while it is out of date.
+  // The cached results of HeldUpdates and AppliedObjects. Each is null while it is out of date.
+  std::shared_ptr<const std::map<std::string, UpdateHold>> held_updates_;
   std::shared_ptr<const std::set<std::string>> applied_;
-  // What the last Tidy found unneeded. It must be so twice in a row, since the watch may lag.
+  // The owners that the last Tidy found unneeded. One finding is not enough, since a watch may lag.
   std::set<Owner> unneeded_;
   unsigned drain_attempts_ = 0;
   bool has_tidied_ = false;

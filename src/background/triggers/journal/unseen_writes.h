@@ -1,8 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_UNSEEN_WRITES_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_UNSEEN_WRITES_H_
 
-// The leader's changes of the journal that its watches have not shown yet. JournalGuard needs them,
-// because its copy of a replaced Secret is older. Thread of the loop only.
+// Tracks the leader's writes to the journal until its watch shows them. The journal is ten Secrets
+// (*shards*) with the state of the controllers. If Helm empties one, JournalGuard restores it from
+// the last version that the watch showed, and needs these writes in order not to restore outdated
+// values. Use it only on the thread of the event loop.
 
 #include <array>
 #include <cstddef>
@@ -17,21 +19,24 @@ namespace portcullis::background {
 
 class UnseenWrites {
  public:
-  // Notes that a key is being written. An empty `packed` removes the key.
+  // Notes that `key` is being set to the encoded value `packed`, or removed if `packed` is empty.
   void Begin(std::size_t shard, const std::string& key, const std::string& packed);
-  // `version` is the resourceVersion after the write, or empty if it has failed.
+  // Notes that the write of `entries` has ended. `version` is the Secret's new resourceVersion, or
+  // empty if the write has failed.
   void End(std::size_t shard, const std::map<std::string, std::string>& entries,
            std::string_view version);
-  // The watch has shown this resourceVersion.
+  // Forgets the finished writes up to this resourceVersion, which the watch has now shown.
   void ForgetUpTo(std::size_t shard, std::string_view version);
-  // The value that was last set and has not failed, or else `seen`.
+  // Returns the value of the key's latest pending or successful write. If there is none, it returns
+  // `seen`, the value from the watch.
   std::string Newest(std::size_t shard, const std::string& key, const std::string& seen) const;
 
  private:
   struct Write {
     std::optional<std::string> pending;
     std::optional<std::string> stored;
-    std::string version;  // of `stored`
+    // The resourceVersion of the Secret after `stored` was written.
+    std::string version;
   };
 
   std::array<std::map<std::string, Write>, kJournalShards> shards_;
