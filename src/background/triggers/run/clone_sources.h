@@ -1,9 +1,13 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_CLONE_SOURCES_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_CLONE_SOURCES_H_
 
-// Finds the source of a clone, and tells whether an object is a source, which no rule may
-// overwrite. The answers come from the policies and the cluster, not from the leader's memory.
-// Functions that take a client or writer block.
+// A generate rule can clone an object, for example copy a registry Secret into each new Namespace.
+// The original is the clone's *source*. These functions find the source of a clone, and recognize
+// sources so that a rule does not overwrite one by mistake.
+//
+// `lookups` has the objects that the rule read while it was evaluated, `produced` is an object that
+// it has output, and `live` is the object of that name in the cluster. The functions that take a
+// client or a writer block on the API server, so call them from a job.
 
 #include <string_view>
 
@@ -14,33 +18,39 @@
 
 namespace portcullis::background {
 
-// The object that the rule has read and copies to `target` as `produced`, or null.
+// Returns the object in `lookups` of which `produced` is a copy, or null if it is no clone.
+// `target` says where the copy will be written.
 doc::Value SourceOf(const Catalog& catalog, const TriggerRule& rule, const RuleLookups& lookups,
                     const ObjectRef& target, const doc::Value& produced);
-// Whether a GeneratingPolicy copies `live` onto itself, as one does that copies a Secret to every
-// namespace. `produced` is what the policy has made, without our labels.
+// Returns whether a GeneratingPolicy would copy `live` onto itself. That happens if it copies a
+// Secret to every namespace, including the Secret's own. Pass `produced` before the
+// generate.kyverno.io labels are added.
 bool IsOwnSource(const Catalog& catalog, const TriggerRule& rule, const RuleLookups& lookups,
                  const doc::Value& live, const doc::Value& produced);
 
-// The clone without the kTrackingAnnotation of its source.
+// Returns `clone` without the Argo CD tracking annotation, if that was copied from `source`. Argo
+// CD would otherwise delete the clone with the Application of the source.
 doc::Value WithoutTracking(const doc::Value& clone, const doc::Value& source, base::Arena& arena);
-// Kyverno and earlier releases copied kTrackingAnnotation to clones. This returns `wanted` with
-// that annotation if leaving it out would by itself update `live`, or begin or end a hold.
+// Kyverno and earlier releases did copy the Argo CD tracking annotation to clones. That difference
+// alone must not cause an update of `live`, nor change whether an update waits for the user's
+// approval. Returns `wanted`, the clone that is about to be written, with the annotation added
+// where that is needed to prevent either.
 doc::Value WithEarlierTracking(const RuleTask& task, const Decision& decision,
                                const doc::Value& live, const doc::Value& wanted,
                                const doc::Value& source, base::Arena& arena);
 
-// Whether the `clone` or `cloneList` of a rule other than `asking` can select the object, or a
-// clone was made from it. `former_uid` is that of the deleted object whose name it has taken;
-// clones of that one count too.
+// Returns whether `live` is a source: the `clone` or `cloneList` of a rule other than `asking` can
+// select it, or a clone was made from it. `former_uid` identifies a deleted object that had the
+// same name, whose clones count too.
 base::Result<bool> IsCloneSource(ClusterClient& client, const Catalog& catalog,
                                  const TriggerRule& asking, const ObjectRef& ref,
                                  const doc::Value& live, std::string_view former_uid);
 
-// Whether the source that the labels of a clone name is gone.
+// Returns whether the source that the labels of `clone` name no longer exists.
 base::Result<bool> LacksSource(const Writer& writer, const ObjectRef& ref, const doc::Value& clone);
 
-// Whether an object that could be the clone's source has been written since the lookups.
+// Returns whether a possible source of `clone` has been written since the rule was evaluated. The
+// caller checks this just before it deletes a clone.
 base::Result<bool> HasSourceReturned(ClusterClient& client, const RuleLookups& lookups,
                                      const ObjectRef& clone);
 

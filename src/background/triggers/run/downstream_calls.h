@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_DOWNSTREAM_CALLS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_DOWNSTREAM_CALLS_H_
 
-// The API calls that update, delete and find generated objects. They block.
+// The API calls that update, delete and find generated objects, which Kyverno calls *downstreams*.
+// They block on the API server, so call them from a job.
 
 #include <string>
 #include <string_view>
@@ -12,31 +13,37 @@
 namespace portcullis::background {
 
 struct SyncOptions {
-  bool applies = false;  // server-side apply
+  // Write with server-side apply instead of a plain update.
+  bool applies = false;
   // Nothing is known to have changed. A difference is then probably the work of the API server,
   // which normalizes values and calls mutating webhooks, so a dry run comes first.
   bool is_resync = false;
-  // Fields that Kyverno has applied become ours first, so that they go if the rule has dropped
-  // them.
+  // Before a server-side apply, move the fields of Kyverno's field manager to ours. Otherwise the
+  // apply would not remove a field that the rule no longer generates.
   bool takes_kyverno_fields = false;
-  bool only_compares = false;  // nothing is written
+  // Only find out whether the object differs, and do not update it.
+  bool only_compares = false;
   // Why the object is updated, for the log.
   std::string_view reason = {};
 };
 struct Synchronized {
+  // Whether the object was changed or, with `only_compares`, would have been.
   bool has_differed = false;
+  // The object as it is in the cluster after the call.
   doc::Value stored = {};
 };
-// Updates `live` in place if it differs from `wanted`.
+// Updates `live`, the object in the cluster, if it differs from `wanted`, which the rule generates.
 base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref,
                                        const doc::Value& live, const doc::Value& wanted,
                                        const SyncOptions& options, base::Arena& arena);
 
-// Deletes a generated object and, in the background, its dependents.
+// Deletes a generated object, with background propagation. If it is a role or binding with a
+// finalizer, its rules or subjects are removed first, so that the access ends at once.
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref,
                                     const doc::Value& live, Reason reason);
 
-// The name of the object with this UID; empty: there is none.
+// Lists `resource` in `ns`, and returns the name of the object with this UID, or "" if there is
+// none.
 base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,
                                     std::string_view ns, std::string_view uid);
 

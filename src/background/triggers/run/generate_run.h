@@ -1,8 +1,18 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_GENERATE_RUN_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_GENERATE_RUN_H_
 
-// Creates, synchronizes and deletes the downstreams of a generate rule for one trigger. It
-// describes each object that exists to Decide, and does what that says.
+// Runs one generate rule for one trigger, for example to give the Namespace `shop` its Secret.
+// After the base class has evaluated the rule, this class goes through two groups of objects:
+// - The *wanted* objects are those that the rule generates now. They are created or updated.
+// - The *unwanted* objects were generated earlier, but are not now. They may be deleted.
+//
+// For each object that exists, it fills in a Situation, asks Decide what to do, and does that. The
+// answer can be to *hold* the change, which leaves it to the user because Kyverno would not make
+// it. A run blocks on the API server, so start it from a job.
+//
+// Among the parameters, `live` is the object in the cluster, `wanted` is what the rule generates,
+// `known` is what the leader remembers about the object, and `source` is what it is cloned from, or
+// null.
 
 #include <set>
 #include <string>
@@ -29,70 +39,117 @@ class GenerateRun final : public RuleEvaluation {
   using Source = Situation::Source;
   using Values = Situation::Values;
 
+  // Returns a Situation with the facts about the rule and the trigger, but none about an object. It
+  // disregards the reasons for the run (Cause bits) that are in `ignored_causes`.
   Situation Described(unsigned ignored_causes = 0) const;
   base::Result<void> OnTriggerRead(const ObjectRef& trigger, const Value& stored) override;
   base::Result<void> OnEvaluated() override;
+  // Returns whether the rule runs because the trigger was created.
   bool IsCreation() const;
+  // Returns whether the reason for this run justifies new random values, such as a new password.
   bool CallsForNewValues() const;
+  // Returns what the leader remembers about `live` under this rule and trigger, or null.
   const Downstream* Known(const Value& live) const;
+  // Returns whether Kyverno would have lost track of the object, and so would not delete it.
   bool IsUnknownToKyverno(const Value& live) const;
+  // Returns whether the run uses another rule's admission request although this rule already has
+  // objects for the trigger. The run must then leave those objects alone.
   bool HasBorrowedRequest() const;
+  // Returns whether `live` belongs to this rule and predates the rule's last edit. Such an object
+  // may pass to a trigger that is older than the rule.
   bool MayInherit(const Value& live) const;
+  // Returns the facts from which to predict whether Kyverno would have run the rule too.
   RunEvidence Evidence() const;
+  // Returns whether the previous rule of `live` would delete it unless this rule takes it over.
   bool WouldGoWithItsRule(const Value& live) const;
+  // Returns the rule and trigger that the object's labels name.
   Owner OwnerOf(const Value& object) const;
+  // Returns the helper that finds out whom an existing object belongs to.
   NameOwnership Names() const;
   base::Result<void> Write(const policy::ProducedObject& produced) override;
+  // Records a failed write: in `refusals_` if unwanted objects may still be deleted, and otherwise
+  // as the error of the run.
   void NoteIfRefused(const base::Result<void>& written);
+  // Returns true, and notes the fact, if a user has made the object theirs by applying a manifest.
   bool LeaveToUser(const ObjectRef& ref, const Value& live, const Value& source = {});
+  // Calls Store for a missing object, unless this run must not create it.
   base::Result<void> Create(const ObjectRef& ref, const Value& wanted, const Value& source);
+  // Creates the object and adds it to the outcome. `has_existed` says that it replaces a deleted
+  // one.
   base::Result<void> Store(const ObjectRef& ref, const Value& wanted, const Value& source,
                            bool has_existed);
+  // Deletes a binding whose immutable `roleRef` must change, after a dry run of its replacement.
+  // Returns false, and keeps the binding, if admission would give the replacement the old role.
   base::Result<bool> DeleteForNewRole(const ObjectRef& ref, const Value& live, const Value& wanted);
+  // Returns what the leader must remember about a wanted object.
   Downstream Remembered(const ObjectRef& ref, const Value& live, const Value& source) const;
+  // Decides about a wanted object that exists, and carries out the decision.
   base::Result<void> SettleWanted(const Situation& situation, const ObjectRef& ref, Value live,
                                   Value wanted, const Value& source);
   base::Result<Synchronized> Overwrite(const ObjectRef& ref, Value live, const Value& wanted,
                                        const SyncOptions& options);
+  // Puts back the rule's labels after somebody has changed them, unless the object is about to be
+  // overwritten anyway. Returns the object as it is stored afterwards.
   base::Result<Value> RestoreLabels(const Situation& situation, const Decision& decision,
                                     const ObjectRef& ref, const Value& live, const Value& wanted);
+  // *Marks* are facts, such as holds, that the leader stores for its successor. This returns a
+  // transient error until they are stored, so that a write which depends on them waits for a retry.
+  // `are_known` says whether the task already has the marks that the write needs.
   base::Result<void> AwaitMarks(bool are_known) const;
+  // Asks for the marks that must be stored before this rule puts its labels on `live`, and fails
+  // until they are. The new labels would hide that a user has edited the object.
   base::Result<void> MarkTakeover(const Value& live, bool keeps_edits);
+  // Fails if the policy in the cluster is no longer the version that this run evaluates.
   base::Result<void> CheckPolicyIsCurrent();
 
-  // In generate_run_unwanted.cc.
+  // The remaining methods deal with unwanted objects, and are in generate_run_unwanted.cc.
   base::Result<void> OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) override;
+  // Returns why the rule has not generated the unwanted objects, or kUnknown if the run cannot
+  // tell.
   Result ResultOfRun(bool has_evaluation_failed) const;
   Ownership OwnershipOfUnwanted(const Downstream& known, const Value& live) const;
   base::Result<Source> SourceOfUnwanted(const ObjectRef& ref, const Value& live,
                                         Situation::Event event) const;
+  // Reads the trigger again, and fails if it was edited during the run.
   base::Result<void> CheckTriggerIsCurrent();
+  // Calls SettleObject for each unwanted object. `of_run` has the facts that they all share.
   base::Result<void> SettleUnwanted(const Situation& of_run);
+  // Returns whether an object whose write has failed may be meant to replace an unwanted one.
   bool MayBeReplacedByRefused() const;
+  // Reads one unwanted object, decides about it, and carries out the decision.
   base::Result<void> SettleObject(const Situation& of_run, const Downstream& known);
+  // Records a hold for a user's edit that must be kept if the rule generates the object again.
   void NoteIfEdited(const Downstream& known, const Value& live);
+  // Records why an unwanted object stays, for `portcullis triggers list`.
   void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known);
+  // Returns whether the rule has read a Namespace that changed after the object was last written.
   bool HasNewerNamespace(const Value& downstream) const;
   base::Result<void> CarryOut(const Decision& decision, const Downstream& known, const Value& live);
 
+  // The rule and trigger of this run.
   const Owner owner_;
   ObjectRef trigger_;
-  Value stored_trigger_;  // null: it is gone, or the run has only a request
+  // The trigger as it was read. It is null if it is gone, or if the run is for a recorded request.
+  Value stored_trigger_;
   RuleLookups lookups_;
-  std::set<std::string> wanted_;  // ObjectRef::Key
+  // The ObjectRef::Key of each wanted object.
+  std::set<std::string> wanted_;
   // The writes that have failed. Unlike a failed read, they leave `wanted_` complete.
   std::vector<base::Error> refusals_;
-  // An obsolete object stays, because the write of its replacement was refused.
+  // An unwanted object stays, because the write of its replacement has failed.
   bool awaits_replacement_ = false;
   // This run has checked that the stored policy is the one that it evaluates.
   bool is_current_ = false;
   // Some object stays, because a user has applied a manifest over it.
   bool is_kept_for_user_ = false;
+  // What the rule makes of the trigger's UPDATE request, if the webhook has recorded one.
   RecordedUpdate update_;
-  bool draws_values_ = false;  // the objects get new random values, where Decide allows it
+  // The objects get new random values, where Decide allows that.
+  bool draws_values_ = false;
   // The objects have random values, and this run must not replace them.
   bool keeps_values_ = false;
-  // The trigger is gone, so only the objects that were paired with it may be deleted.
+  // The trigger is gone, so an object may be deleted only if a leader saw it while the trigger
+  // existed.
   bool needs_pairing_ = false;
 };
 

@@ -1,37 +1,48 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_NAME_OWNERSHIP_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_NAME_OWNERSHIP_H_
 
-// When a rule generates a name that exists already, this finds out who owns that object: this rule
-// and trigger, another one, or a user. Blocks.
+// Finds out whom an existing object belongs to when a rule generates one of the same name. Suppose
+// that a rule generates the Secret shop/pull for the Namespace `shop`, and that Secret exists. It
+// may belong to this rule and trigger, to another trigger, to another rule or to a user. The answer
+// decides whether the rule may overwrite it.
 
 #include "background/triggers/model/rule_task.h"
 
 namespace portcullis::background {
 
-// The references are borrowed.
+// The fields describe one run of the rule. What they refer to must outlive this struct.
 struct NameOwnership {
   const Writer& writer;
   const PolicyView& view;
   const RuleTask& task;
   const RuleLookups& lookups;
-  const Owner& claimant;  // the rule and trigger of the run
-  bool only_adopts;       // the trigger is older than the rule
-  bool is_creation;       // of the trigger
+  // The rule and trigger that want the name.
+  const Owner& claimant;
+  // The run may take existing objects over but creates none, for example because the trigger is
+  // older than the rule.
+  bool only_adopts;
+  // The rule runs because the trigger was created.
+  bool is_creation;
 
-  // `live` is the stored object, and `produced` is what the rule has generated for its name.
+  // Returns whom `live`, the object in the cluster, belongs to. `produced` is what the rule has
+  // generated under that name. It blocks on the API server, so call it from a job.
   base::Result<Situation::Owner> Of(const ObjectRef& ref, const doc::Value& live,
                                     const doc::Value& produced) const;
-  // Whether the object comes from a backup, and follows this trigger from now on. It is false for
-  // an object that may be held, and for one with random values, which is only relabelled.
+  // Returns whether `live` is an object of this rule that was restored from a backup, and may be
+  // synchronized with this trigger although its labels name another. It is false if an update might
+  // need the user's approval (docs/holds.md), or would replace random values.
   bool IsRestored(const doc::Value& live) const;
 
  private:
+  // Returns whether the leader remembers `live` as an object of `claimant`.
   bool IsKnown(const doc::Value& live) const;
+  // Returns whether `owner` names no trigger, or one that seems to be gone.
   bool HasLostTrigger(const Owner& owner) const;
-  // Whether only the labels of an object must change to make it this rule's, for this trigger.
+  // Returns whether `claimant` may take `live` over by changing only its labels, for example
+  // because the object's rule has just been removed.
   base::Result<bool> IsAdoptable(const ObjectRef& ref, const doc::Value& live) const;
-  // Whether somebody has deleted our object and created this one before the rule could restore it,
-  // as `kubectl replace --force` does.
+  // Returns whether somebody has deleted the generated object and created `live` before the rule
+  // could restore it, as `kubectl replace --force` does.
   base::Result<bool> ReplacesOurs(const ObjectRef& ref, const doc::Value& live) const;
 };
 

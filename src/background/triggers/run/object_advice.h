@@ -1,8 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_OBJECT_ADVICE_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_OBJECT_ADVICE_H_
 
-// What `portcullis triggers list` and the log say about a generated object that the controllers
-// leave alone, and the commands with which its user can decide.
+// Builds the messages about objects that the controllers leave alone, and the kubectl commands that
+// they suggest to the user. Both appear in the log and in the Backlog, which is what `portcullis
+// triggers list` shows. A Hold is an update or deletion that waits for the user, because Kyverno
+// might not have made it.
 
 #include <string>
 
@@ -11,18 +13,22 @@
 
 namespace portcullis::background {
 
-// "its source is missing; Kyverno would not delete it".
+// Returns the reason for a hold, such as "its source is missing; Kyverno would not delete it".
 std::string DetailOf(const Hold& hold);
-// How to keep or delete the object, or to let the controllers update it.
+// Returns the commands that end a hold, by approving the update or by keeping or deleting the
+// object.
 Remedy RemedyFor(const Hold& hold);
+// Returns a command that deletes a generated object, and one that detaches it from its policy.
 Remedy KeepOrDelete(const ObjectRef& object);
-// The command that makes an object of another rule one of this rule and trigger.
+// Returns the command that relabels `object` so that it belongs to this rule and trigger.
 std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
                             const std::string& trigger_uid);
-// Lists an object that its user has applied, with the command that keeps it.
+// Adds an entry to `out` for a generated object that is kept because a user has edited it or
+// applied a manifest over it. `rule` is the ID of the object's rule.
 void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out);
-// Lists the policy itself, for a failure that belongs to no trigger.
+// Adds an entry to `out` for a failure that concerns no single trigger. The entry names the policy.
 void ListFailureOfRule(const std::string& rule, const std::string& problem, Backlog& out);
+// Logs a warning that the object is held, with the reason and the commands that end the hold.
 void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold);
 
 }  // namespace portcullis::background

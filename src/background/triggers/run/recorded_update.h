@@ -1,8 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_RECORDED_UPDATE_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_RECORDED_UPDATE_H_
 
-// What a recorded update of a trigger means for a generate rule. A watch shows that the trigger has
-// changed, but only the request shows that this was no write to a subresource such as /scale.
+// Evaluates a generate rule for an UPDATE request that the webhook has recorded. For example, if
+// the request removes a label from a Namespace, the result can show that this very update has made
+// the Namespace's generated Secret obsolete. A watch event cannot prove that, because it looks the
+// same for a write to a subresource such as /scale.
 
 #include <cstdint>
 #include <set>
@@ -17,18 +19,23 @@ inline bool IsUpdateOfObject(const match::AdmissionRequest& request) {
 }
 
 struct RecordedUpdate {
-  // `request` is an AdmissionRequest as JSON. Blocks.
+  // Evaluates the rule for the new trigger in `request`, an AdmissionRequest as JSON, and if needed
+  // for the old one. It writes nothing. It blocks on the API server, so call it from a job.
   static base::Result<RecordedUpdate> Evaluate(ClusterClient& client, const PolicyView& view,
                                                const TriggerRule& rule, const std::string& request);
 
-  // Whether the rule generated the object before this update, and does not after it. It is known
-  // only with --kyverno-compat.
+  // Returns whether the rule generated `object` before the update, and does not after it. It is
+  // always false unless the controllers predict what Kyverno would delete (--kyverno-compat).
   bool Drops(const ObjectRef& object) const;
 
-  bool matches = false;               // the rule generates for this request
-  std::int64_t replaced_version = 0;  // the resourceVersion of the old trigger
-  bool ends_match = false;            // the rule matched the old trigger, and not the new one
-  std::set<std::string> dropped;      // kind, namespace and name of what only the old one generates
+  // The rule matches the request, and its conditions hold.
+  bool matches = false;
+  // The resourceVersion of the trigger before the update.
+  std::int64_t replaced_version = 0;
+  // The rule matched the old trigger, and does not match the new one.
+  bool ends_match = false;
+  // The "kind/namespace/name" of each object that the rule generates only for the old trigger.
+  std::set<std::string> dropped;
 };
 
 }  // namespace portcullis::background

@@ -1,8 +1,13 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_RULE_EVALUATION_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_RULE_EVALUATION_H_
 
-// What generate and mutate-existing rules share in RunRule: finding the request to evaluate, and
-// collecting the results. Blocks; one thread.
+// The base class for one run of a generate or mutate-existing rule for one trigger, such as a new
+// Namespace. The policy engine needs an admission request, so this class takes one that the webhook
+// has recorded, or makes one up from the trigger. It then evaluates the rule, and a subclass writes
+// the resulting objects. A run blocks on the API server, so use it within a single job.
+//
+// Some members ask what Kyverno would have done. During a migration, the controllers leave a change
+// to the user if Kyverno would not have made it (docs/holds.md).
 
 #include <memory>
 #include <string>
@@ -16,12 +21,14 @@ namespace portcullis::background {
 
 class RuleEvaluation {
  public:
-  // All are borrowed.
+  // Everything that these fields refer to must outlive the run.
   struct Inputs {
     const Writer& writer;
     const PolicyView& view;
     const RuleTask& task;
-    const std::string& uid;  // of the trigger
+    // The UID of the trigger.
+    const std::string& uid;
+    // Receives the results of the run.
     RuleOutcome& out;
   };
 
@@ -35,7 +42,10 @@ class RuleEvaluation {
         pages_(writer_.client, writer_.tenant, evaluator_.secrets()) {}
   virtual ~RuleEvaluation() = default;
 
+  // Evaluates the rule and writes its objects. `object` is the trigger as it is in the cluster. It
+  // is null if the trigger is gone, or if the task has a recorded request.
   base::Result<void> Run(const ObjectRef& trigger, const doc::Value& object);
+  // Returns `text` with the values of the Secrets that the run has read masked out.
   std::string Masked(std::string text) { return evaluator_.secrets().Masked(std::move(text)); }
 
  protected:
@@ -44,36 +54,49 @@ class RuleEvaluation {
                                            const doc::Value& /*stored*/) {
     return {};
   }
-  // Acts on `answer_`.
+  // Runs after the evaluation, to act on the engine's result in `answer_`.
   virtual base::Result<void> OnEvaluated() = 0;
-  // `stored` is the trigger while finalizers or its grace period still hold it, and else null.
+  // Runs instead of the evaluation if the trigger was deleted. `stored` is the trigger if it is
+  // still terminating, and otherwise null.
   virtual base::Result<void> OnTriggerDeleted(const ObjectRef& /*trigger*/,
                                               const doc::Value& /*stored*/) {
     return {};
   }
+  // Writes one object that the rule has generated or mutated.
   virtual base::Result<void> Write(const policy::ProducedObject& produced) = 0;
 
+  // Returns whether the rule runs for any of these Cause bits, such as kCreated.
   bool Has(unsigned causes) const { return task_.Has(causes); }
+  // Returns whether the rule runs for a request about the trigger, as opposed to a resync, say.
   bool IsFresh() const { return task_.IsFresh(); }
   const doc::Value& TriggerObject() const {
     return request_.object.is_null() ? request_.old_object : request_.object;
   }
+  // Returns the objects that a synchronized rule has generated for this trigger in earlier runs.
   const std::vector<Downstream>& downstreams() const { return task_.state.objects; }
   // Whether a watch has shown the deletion of the trigger, and Kyverno would have acted on it.
   base::Result<bool> SawDeletion(const ObjectRef& trigger, const doc::Value& stored,
                                  const std::string& uid);
-  // Whether Kyverno may ignore a request about the object; it is null if only its kind is known.
+  // Returns whether Kyverno may ignore a request about `object`, because of an excluded user or a
+  // filter. Pass null for `object` if only its resource is known.
   base::Result<bool> MayBeMissed(const ApiResource& resource, const doc::Value& object);
-  // Whether Kyverno may have ignored the request that edited the object or deleted its source.
+  // Returns whether Kyverno may have ignored an edit of the generated object `live`, or the
+  // deletion of the object from which it was cloned.
   base::Result<bool> MayMissObject(const ObjectRef& ref, const doc::Value& live);
-  // Whether nothing needs to be created in the namespace, because it is being deleted or went with
-  // the trigger.
+  // Returns whether nothing needs to be created in the namespace `ns`, because it is terminating,
+  // or because it contained the trigger and is gone.
   bool IsLeaving(const std::string& ns);
+  // Evaluates the rule for `request_`, and notes its results and errors in `out_`.
   base::Result<void> EvaluateRequest();
+  // Evaluates the rule for `request` into `answer_`, without changing `out_`.
   base::Result<void> RunEngine(const match::AdmissionRequest& request,
                                const policy::Reconciling& reconciling);
+  // Calls Write for each of the rule's objects in `answer_`, and goes on after a failure.
   void WriteProduced();
+  // Sets the run's error. Only a transient error replaces an earlier one, as it is retried for
+  // longer.
   void NoteFailure(const base::Error& error);
+  // Notes in `out_` that the run has written `object`.
   void Written(const doc::Value& object);
 
   const Writer& writer_;
@@ -86,28 +109,33 @@ class RuleEvaluation {
   Evaluator evaluator_;
   TargetPages pages_;
   match::AdmissionRequest request_;
-  // The trigger has changed since the watch reported it, so the causes may lack that change.
+  // The run has read a newer trigger than the watch has shown, so the task's causes may be
+  // incomplete.
   bool is_ahead_of_watch_ = false;
   engine::Answer answer_;
   // The rule has never applied to the trigger, for example because the trigger is older. The run
   // may then take existing objects over, but creates none.
   bool only_adopts_ = false;
+  // A PolicyException covers the trigger.
   bool is_excepted_ = false;
-  bool is_exempt_ = false;  // Kyverno's webhooks get no request about the trigger
+  // The trigger is exempt from admission, for example through a resource filter.
+  bool is_exempt_ = false;
   // The trigger's change may have come from a request that Kyverno ignores.
   bool may_miss_trigger_ = false;
 
  private:
   base::Result<void> OnTerminating(const ObjectRef& trigger, const doc::Value& object);
-  // Whether an exception covers the trigger.
+  // Returns whether the rule synchronizes and a PolicyException covers the trigger.
   base::Result<bool> IsExcepted(const match::AdmissionRequest& request);
   // Evaluates the rule into `answer_`. Returns false if it needs a request that is not known.
   base::Result<bool> Evaluate(const ObjectRef& trigger, const doc::Value& object);
-  // Picks the predecessor whose objects the rule generates, and fails so that the next attempt has
-  // its request. It succeeds if there is none. `object` is the stored trigger.
+  // A *predecessor* is a rule whose objects and recorded request this rule may take over, as when a
+  // policy is renamed. This picks the predecessor whose objects this rule generates too, and
+  // returns a transient error, so that the retry gets that request. It succeeds if none fits.
+  // `object` is the trigger.
   base::Result<void> ChoosePredecessor(const doc::Value& object);
   base::Result<bool> GeneratesObjectOf(const Predecessor& predecessor, const doc::Value& object);
-  // Whether `match` holds, whatever the conditions say.
+  // Returns whether the rule's `match` selects the request, whatever its preconditions say.
   base::Result<bool> Selects(const match::AdmissionRequest& request);
 };
 

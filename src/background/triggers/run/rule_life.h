@@ -1,8 +1,14 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RUN_RULE_LIFE_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RUN_RULE_LIFE_H_
 
-// Asks the API server when a rule was written and whether it is really gone, and deletes the
-// objects of a removed rule. Functions that take a client or writer block.
+// The API calls for the beginning and the end of a rule. They find out when the rule was written
+// and whether it has really been removed, and they delete what a removed rule has generated, such
+// as the Secrets of a deleted ClusterPolicy. That deletion follows a *grace period*, in which the
+// rule can come back or another rule can take the objects over.
+//
+// `id` names the rule, as in "ClusterPolicy//defaults/add-quota", and `record` is what the leader
+// has stored about it. The functions that take a client or a writer block on the API server, so
+// call them from a job.
 
 #include <cstdint>
 #include <map>
@@ -17,38 +23,47 @@
 
 namespace portcullis::background {
 
-// When the policy of the rule with this RuleId was last written; now, if it is from a file or gone.
+// Returns when the rule's policy was last written, or the current time if the policy is gone or was
+// loaded from a file.
 base::Result<Moment> WrittenAt(ClusterClient& client, const std::string& id,
                                const RuleRecord& record);
 
-// The resourceVersion of a list of all policies of the rule's kind. A later watch can start there.
+// Lists the policies of the rule's kind, and returns the resourceVersion of the list. A later watch
+// can start there.
 base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::string& id,
                                           const RuleRecord& record);
 
-// Whether the API server says that no policy has the rule now. False for a policy from a file.
+// Returns whether the API server confirms that the rule or its policy no longer exists. Returns
+// false after an error, and for a policy from a file.
 bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record);
 
-// The record of a rule that is no longer loaded, with the settings of its last version. Nullopt:
-// the policy still has the rule. Fails if the API server no longer knows that version, or if the
-// policy went with its CRD. `recent` is a resourceVersion from which on to look if `record` is too
-// old.
+// Returns `record` with the settings that a removed rule had last, because a user may have told it
+// to keep its objects just before deleting it. Returns nullopt if the rule still exists.
+//
+// It replays the policy's watch events from the resourceVersion in `record`, or from `recent` if
+// that fails. It returns an error if the events have expired, or if objects would be deleted only
+// because the policy's CRD was.
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
                                                      RuleRecord record, std::int64_t recent);
 
-// A downstream of a removed rule.
+// A generated object whose rule has been removed.
 struct Remnant : Downstream {
-  bool is_held = false;                // its deletion was held before
-  bool is_left_for_successor = false;  // another rule may want it, but has not been able to tell
+  // The object's deletion was already *held*: left to the user, because Kyverno might not make it.
+  bool is_held = false;
+  // The object must stay, because another rule may generate it but could not be evaluated for it.
+  bool is_left_for_successor = false;
 
   static Remnant Of(const Downstream& object, const TriggerState& state, const RuleRecord& record);
 };
 
-// Whether the object is deleted, held or left after the grace period, as far as the watch shows.
+// Returns whether the object will be deleted, held or left after the grace period. It calls no API,
+// so DeleteWithRule may still find a reason to keep the object.
 Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Remnant& remnant,
                        const PolicyView& view);
 
-// Deletes the downstreams of a removed rule. `known` has those that the watch shows, by UID. False:
-// the policy has the rule again. Fails with kNotFound if its CRD is gone.
+// Lists the resources in `generated`, and deletes the objects that must go with the removed rule.
+// `known` has what the leader knows about them, by UID. Returns true when it has finished, and
+// false if the rule exists again. Fails with kNotFound if the policy's CRD is gone.
 base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
                                   const std::string& id, const RuleRecord& record,
                                   std::span<const ResourcePtr> generated,
