@@ -1,8 +1,11 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_BACKLOG_PUBLISHER_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_BACKLOG_PUBLISHER_H_
 
-// Shows the backlog of the leader: in metrics, in the journal for `portcullis triggers list`, and
-// in the status of policies. Thread of the loop only.
+// Publishes the leader's *backlog*: the triggers for which a rule waits or has failed, and the
+// generated objects that need a user's attention. The counts go to the metrics, and failures go to
+// the status of their policies. The list itself goes to the journal (the Secrets in which the
+// controllers store their state), where `portcullis triggers list` reads it. Use it only on the
+// thread of the event loop.
 
 #include <map>
 #include <optional>
@@ -15,21 +18,22 @@ namespace portcullis::background {
 
 class BacklogPublisher {
  public:
-  // `stored` is what the journal has under kBacklogKey.
+  // `stored` is the backlog that the journal has now, as JSON.
   BacklogPublisher(Environment& env, std::string stored);
   ~BacklogPublisher() { env_.policy_metrics.SetBacklog({}); }
   BacklogPublisher(const BacklogPublisher&) = delete;
   BacklogPublisher& operator=(const BacklogPublisher&) = delete;
 
-  // Writes what has changed. `is_complete` is false while a new leader has not yet retried the work
-  // of the last one. The old failures then stay in the status of their policies.
+  // Writes what has changed. Pass false for `is_complete` while a new leader has not yet retried
+  // the previous leader's work. The old failures then stay in the status of their policies.
   void Publish(const Backlog& backlog, bool is_complete);
 
  private:
   struct Status {
     std::string policy_uid;
     std::string api_version;
-    std::string wanted;  // the message of the condition; empty: none
+    // The failure message that the policy's status should have, or empty if nothing has failed.
+    std::string wanted;
   };
 
   void WriteStatus(const std::string& id, const controllers::WorkQueue::Done& done);
@@ -38,13 +42,14 @@ class BacklogPublisher {
   JournalWriter journal_;
   std::string stored_;
   bool is_storing_ = false;
-  std::map<std::string, Status> statuses_;  // by the RuleId of a policy, without a rule
+  // The key is a rule ID without the rule's name, such as "ClusterPolicy//defaults/".
+  std::map<std::string, Status> statuses_;
   Jobs jobs_;
   controllers::WorkQueue queue_;
 };
 
-// The status of `policy` with the condition kTriggersCondition, or without it if `message` is
-// empty. Returns nullopt if the status needs no change.
+// Returns the status of `policy` with the condition TriggersSucceeded=False and this message, or
+// without that condition if `message` is empty. Returns nullopt if the status needs no change.
 std::optional<doc::Value> StatusWithFailure(const doc::Value& policy, const std::string& message,
                                             std::int64_t now_seconds, base::Arena& arena);
 

@@ -1,7 +1,19 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_GENERATED_OBJECTS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_GENERATED_OBJECTS_H_
 
-// Watches generated objects and the sources of clones. Thread of the loop only.
+// Watches generated objects and the objects from which they are cloned (*sources*), and tells the
+// leader when a synchronized rule must run again. For example, if a user deletes the Secret that
+// was generated for the Namespace `shop`, this class asks for the rule to run for `shop`. Use it
+// only on the thread of the event loop.
+//
+// Terms:
+// - A Downstream is what the leader remembers about one generated object.
+// - An Owner is the rule and the trigger that the object's labels name.
+// - An object is *paired* once a leader has seen it while its trigger existed. Only a paired object
+//   is deleted with its trigger, which protects objects that are restored from a backup.
+// - An owner *contests* an object that it would generate, but that belongs to somebody else.
+// - A RuleRecord is what is stored about a rule for the next leader. A string `rule` is a rule's
+//   ID.
 
 #include <cstdint>
 #include <deque>
@@ -24,94 +36,115 @@ namespace portcullis::background {
 class GeneratedObjects {
  public:
   struct Callbacks {
-    // The rule should look at the trigger. `former` is a downstream that is deleted or has lost its
-    // labels, or null.
+    // Asks for the owner's rule to run for the owner's trigger. If an object was deleted or has
+    // lost the owner's labels, `former` describes it. Otherwise `former` is null.
     std::function<void(const Owner& owner, Cause cause, const Downstream* former)> notify;
-    // The labels of the object with this UID name another rule or trigger now.
+    // Reports that the labels of the object with this UID now name another owner.
     std::function<void(const Owner& from, const Owner& to, const std::string& uid)> moved;
-    // is_synced() may have changed.
+    // Reports that the result of is_synced() may have changed.
     std::function<void()> synced;
   };
 
-  // The references are borrowed. This class maintains TriggerState::objects and
-  // TriggerState::contested in `states`. `records` are those of the checkpoint.
+  // The references must outlive this object. It keeps each owner's generated and contested objects
+  // up to date in `states`.
   GeneratedObjects(Environment& env, TriggerStates& states,
                    const std::map<std::string, RuleRecord>& records, Callbacks callbacks);
 
-  // Searches the cluster for the resources that have generated objects.
+  // Starts a job that finds the resources which have generated objects, and then watches those.
   void Search();
-  // Watches the resources in which a rule has had objects. Search misses one if the controllers may
-  // no longer delete its objects.
+  // Watches the resources in which the rule has had paired objects. Search skips a resource if the
+  // controllers have lost the permission to delete its objects.
   void WatchResourcesOf(const RuleRecord& record);
-  // Moves the watches of versions that are no longer served.
+  // Moves each watch whose API version is no longer served to a version that is.
   void FollowVersions();
-  // Whether the first list of each watched resource has succeeded or failed.
+  // Returns whether Search has finished, and the first list of each watched resource has either
+  // succeeded or failed.
   bool is_synced() const;
-  // Whether all those lists have succeeded.
+  // Returns whether Search has finished, and each watched resource was listed successfully.
   bool is_complete() const;
-  // Whether they have succeeded for the resources that the rule can generate, or has generated.
+  // Works like is_complete, but only for the resources that the rule can generate or has generated.
   bool IsCompleteFor(const TriggerRule& rule) const;
-  // Whether a search has begun, and may still find objects.
+  // Returns whether Search has been called, and is_synced() is still false.
   bool is_listing() const {
     return has_searched_ ? !is_synced() : is_searching_ || retry_.is_running();
   }
+  // Returns the resources that are watched for generated objects.
   std::vector<ResourcePtr> resources() const;
-  // The error for each resource that has objects of the rule but cannot be listed, by its name.
+  // Returns an error message for each resource that has paired objects of the rule but has not been
+  // listed. The key is the resource's name.
   std::map<std::string, std::string> ProblemsOf(const RuleRecord& record) const;
-  // Whether the labels of the object name a trigger of this kind, or do not name the kind.
+  // Returns false only if the labels of the generated object name a trigger of another kind.
   bool MayHaveTriggerOf(const ObjectRef& object, const ApiResource& kind) const;
-  // The objects of one rule and trigger, with those that the watch has yet to show.
+  // Returns the owner's objects, including new ones that the watch has not shown yet.
   std::vector<Downstream> Of(const Owner& owner) const;
-  // The object with what the watches know about its sources, clones and other triggers.
+  // Returns `object` with the fields filled in that are computed on demand, such as whether it is a
+  // clone, and which other trigger contests it.
   Downstream Completed(const Owner& owner, Downstream object) const;
-  // Whether the watch shows this very object, or is about to.
+  // Returns whether the watch shows the object with this UID, or is expected to show it for
+  // `owner`.
   bool Shows(const Owner& owner, const Downstream& object) const;
+  // Visits each object of the rule that the watch has shown.
   void ForEach(const std::string& rule,
                const std::function<void(const Owner&, const Downstream&)>& visit) const;
-  // The UIDs of the triggers that have downstreams of the rule.
+  // Returns the UIDs of the triggers for which the rule has generated objects.
   std::vector<std::string> TriggersOf(const std::string& rule) const;
 
-  // Notes what a rule has just generated for a trigger. If another trigger or rule has one of those
-  // names, this trigger is notified when that object is deleted.
+  // Records the outcome of running the owner's rule, and pairs and watches the generated objects.
+  // If the owner contests another generated object, it is notified when that object is deleted.
   void Learn(const Owner& owner, const RuleOutcome& outcome);
-  // Marks the rule's objects as unknown to Kyverno, until a request runs the rule for them.
+  // Notes that Kyverno would have lost track of the rule's objects. They are then not deleted
+  // automatically, until an admission request has run the rule for them again.
   void MarkUnknownToKyverno(const std::string& rule);
 
-  // Allows deleting the objects in `seen` with their trigger, which was read after them.
+  // Pairs the objects in `seen`. The caller must know that the trigger existed while they did.
   void Pair(const Owner& owner, const std::vector<Downstream>& seen);
+  // Makes all objects of the owner unpaired, so that they outlive the trigger.
   void Unpair(const Owner& owner);
   void ForEachUnpaired(const std::string& rule,
                        const std::function<void(const Owner&, const ObjectRef&)>& visit) const;
-  // Updates RuleRecord::paired, for the resources whose objects are known.
+  // Writes to `record` which of the rule's objects are paired, for each resource that has been
+  // listed.
   void NotePairing(const std::string& rule, RuleRecord& record) const;
-  // The entries of RuleRecord::paired for the resources that have not been listed yet.
+  // Returns what an earlier leader has stored about the rule's paired objects, for each resource
+  // that this leader has not listed yet.
   std::map<std::string, Pairing> UnlistedOf(const std::string& rule) const;
-  // Whether NotePairing may give another result than at the last call of TakePairingChange.
+  // Returns whether NotePairing may have something new to write. TakePairingChange resets the flag.
   bool has_pairing_changed() const { return has_pairing_changed_; }
   bool TakePairingChange() { return std::exchange(has_pairing_changed_, false); }
 
-  // Counts the changes of sources.
+  // Returns a counter that grows with each change of a possible source.
   std::uint64_t clock() const { return clock_; }
-  // Notifies `owner` of each change of the source. `read_at` is the value of clock() before the
-  // rule read it, so that a change during the run is not missed.
+  // Watches `source`, and notifies `owner` whenever it changes. `read_at` is the value that clock()
+  // had before the rule read the source, so that a change during the run is not missed.
   void Depend(const Owner& owner, const SourceRef& source, std::uint64_t read_at);
-  // Forgets the dependencies for which `keep` is false, and stops watching what is unused.
+  // Call it once a minute. It forgets the sources and contested objects of each owner for which
+  // `keep` is false, stops unused watches, and gives up on new objects that no watch ever showed.
   void Retain(const std::function<bool(const Owner&)>& keep);
 
  private:
+  // What an informer keeps of a generated object.
   struct Seen {
     Owner owner;
     std::string uid;
+    // A hash of the object's content.
     std::uint64_t content = 0;
-    Moment created;                 // with its current resourceVersion
-    std::size_t source = 0;         // SourceKey; 0: it is no clone
-    bool is_by_controller = false;  // its last write, which may be Kyverno's
+    // The creation time, together with the current resourceVersion.
+    Moment created;
+    // A hash of the rule's ID and the source's UID, or 0 if the object is no clone.
+    std::size_t source = 0;
+    // Portcullis or Kyverno has written the object last.
+    bool is_by_controller = false;
     FieldLayout layout;
-    bool is_applied = false;    // IsAppliedByOthers
-    bool has_manifest = false;  // HasManifestOfOthers
+    // A user has edited the object or applied a manifest over it, and no rule has undone that.
+    bool is_applied = false;
+    // Like `is_applied`, but a mere edit does not count.
+    bool has_manifest = false;
+    // Portcullis or Kyverno has written this very object, so it is not a copy or from a backup.
     bool is_original = false;
-    std::size_t trigger_kind = 0;  // TriggerKindKey
+    // A hash of the trigger's group and kind, or 0 if the labels name no kind.
+    std::size_t trigger_kind = 0;
   };
+  // The watch of the generated objects of one resource.
   struct Downstreams {
     ResourcePtr resource;
     std::optional<kube::Informer<Seen>> informer;
@@ -119,35 +152,46 @@ class GeneratedObjects {
   using Key = kube::Informer<Seen>::Key;
   // The labels of a possible source. They are kept only where a rule selects sources by label.
   struct Labels {
-    std::unique_ptr<const std::string> json;  // null: they are not known
+    // It is null if the labels were not kept. MayMatch then returns true.
+    std::unique_ptr<const std::string> json;
 
     bool MayMatch(const std::string& selector) const;
   };
+  // The watch of one resource from which rules clone.
   struct Sources {
     ResourcePtr resource;
     std::optional<kube::Informer<Labels>> informer;
-    // By key and SourceRef::selector. An empty name or namespace stands for all.
+    // The owners to notify, by the namespace, name and label selector that they have read. An empty
+    // name or namespace stands for all.
     std::map<std::pair<Key, std::string>, std::set<Owner>> dependents;
-    std::set<std::string, std::less<>> selected_namespaces;  // in which a selector is used
+    // The namespaces in which some rule selects sources by label.
+    std::set<std::string, std::less<>> selected_namespaces;
+    // The latest changes, each with its value of clock().
     std::deque<std::pair<std::uint64_t, Key>> recent;
-    std::uint64_t known_since = 0;  // `recent` has all later changes
+    // `recent` has every change after this value of clock().
+    std::uint64_t known_since = 0;
   };
 
   void Watch(const ResourcePtr& resource);
-  // Null: the checkpoint does not say that the object is paired.
+  // Returns the stored Pairing if it says that the object is paired, or else null. It applies only
+  // during the first list of the resource.
   const Pairing* StoredPairingOf(const ObjectRef& ref, const Seen& seen) const;
+  // Handles a watch event. `before` is null for a new object, and `after` for a deleted one.
   void OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after);
+  // Notifies the owner that the object's content has changed, unless this leader has changed it.
   void OnWritten(const ObjectRef& ref, const Seen& after);
+  // Notifies the owners of the changes in `unanswered_` that have not turned out to be our own.
   void CheckUnanswered();
   // Pairs the objects that the rule has created without getting an answer.
   void PairCreated(TriggerState& state);
-  // `former` is the same object under its last labels, or null.
+  // Adds a new or relabelled object to its owner. For a relabelled object, `former` is what the
+  // previous owner knew about it. Otherwise `former` is null.
   void OnAppeared(const ObjectRef& ref, const Seen& after, const Seen* before,
                   const Downstream* former);
   void OnSource(Sources& sources, const ObjectRef& ref, const Labels* before, const Labels* after);
   void NotifyOfSource(const Owner& owner, const ObjectRef& source) const;
   const Seen* Find(const ObjectRef& ref) const;
-  // Empties the owner's TriggerState::contested, and returns what it held.
+  // Makes the owner contest nothing, and returns the keys of the objects that it has contested.
   std::set<std::string> Withdraw(const Owner& owner);
 
   Environment& env_;
@@ -158,12 +202,14 @@ class GeneratedObjects {
   bool has_searched_ = false;
   bool has_pairing_changed_ = false;
   std::map<std::string, Downstreams> downstreams_;  // by ApiResource::name
-  std::map<std::size_t, std::size_t> clones_;       // their number, by SourceKey
-  // By ObjectRef::Key, the records that contest an object.
+  // The number of clones for each value of Seen::source.
+  std::map<std::size_t, std::size_t> clones_;
+  // The owners that contest each object, by ObjectRef::Key.
   std::map<std::string, std::set<Owner>> contenders_;
   std::map<std::string, Sources> sources_;
   std::uint64_t clock_ = 0;
-  // Changes that the watch has shown before the answer to our own write of that object.
+  // The changes that the watch has shown while our own write of the object awaited its response.
+  // Only that response tells whether the change is ours.
   std::vector<std::pair<ObjectRef, Seen>> unanswered_;
   net::Timer answers_{env_.loop(), [this] { CheckUnanswered(); }};
   net::Timer retry_;

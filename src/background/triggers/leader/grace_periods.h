@@ -1,8 +1,16 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_GRACE_PERIODS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_GRACE_PERIODS_H_
 
-// Delays the deletion of objects that their loaded rule no longer generates, for example clones
-// whose source is missing. RemovedRules does that for deleted rules. Thread of the loop only.
+// Times the *grace period*, the delay before the leader deletes an object that its rule no longer
+// generates. Suppose that a rule clones a Secret into each Namespace, and somebody deletes the
+// original. Each clone then gets a grace period, and stays if the original returns in time.
+//
+// This class deletes nothing. When a period is over, it asks for the rule to run again, and that
+// run deletes the object if it is still obsolete. The objects of a deleted rule are timed by
+// RemovedRules instead.
+//
+// A Downstream is a generated object, and its Owner is the rule and trigger that generated it. Use
+// the class only on the thread of the event loop.
 
 #include <functional>
 #include <string>
@@ -16,29 +24,38 @@ namespace portcullis::background {
 class GracePeriods {
  public:
   struct Callbacks {
-    // The rule should look at the trigger again, to delete an object.
+    // Asks for the owner's rule to run for the owner's trigger, because a period is over.
     std::function<void(const Owner&)> due;
-    // Why the object's period cannot end yet, or empty. `is_overdue`: it ran out a while ago.
+    // Is called when an object's time is up. Returns why the deletion must wait longer, for example
+    // because another rule may take the object over, or "" if it need not. `is_overdue` is true
+    // once the time has been up for a minute.
     std::function<std::string(const Owner&, const Downstream&, bool is_overdue)> obstacle;
   };
-  // `states` is borrowed.
+  // `states` has the generated objects, in which the periods are kept. It must outlive this object.
   GracePeriods(Environment& env, TriggerStates& states, Callbacks callbacks);
 
-  // Starts and announces the periods that the outcome asks for. If it `is_complete`, it also ends
-  // the owner's other periods.
+  // Takes the outcome of running the owner's rule. It starts a period for each newly obsolete
+  // object, with a log line and an Event, and cancels the period of each object that was generated
+  // again. `is_complete` says that the outcome names all obsolete objects, so the owner's other
+  // periods are cancelled too.
   void Learn(const PolicyEntry& policy, const Owner& owner, const RuleOutcome& outcome,
              bool is_complete);
-  // Ends the periods of the owners for which `keep` is false.
+  // Cancels the periods of the owners for which `keep` returns false. Their objects stay.
   void Retain(const std::function<bool(const Owner&)>& keep);
-  // Starts all periods again.
+  // Starts all periods again from the beginning. The leader calls it when a pause ends.
   void Restart();
+  // Adds each object that is in a grace period to `out`, for `portcullis triggers list`.
   void List(Backlog& out) const;
 
  private:
   void Begin(GracePeriod& period);
+  // Visits each object that has a grace period.
   void ForEach(const std::function<void(const Owner&, Downstream&)>& visit) const;
-  // Why a period that has run out goes on; empty if it does not.
+  // Returns the result of Callbacks::obstacle if the object's time is up and its period is not yet
+  // marked as over. Otherwise returns "".
   std::string ObstacleTo(const Owner& owner, const Downstream& object) const;
+  // Marks the periods that are over, calls Callbacks::due for them, and sets the timer for the
+  // rest.
   void Check();
 
   Environment& env_;
@@ -47,7 +64,7 @@ class GracePeriods {
   net::Timer timer_;
 };
 
-// When a grace period that starts now will end, as a timestamp.
+// Returns when a grace period that starts now will end, as an RFC 3339 timestamp.
 std::string EndOfGracePeriod(const Environment& env);
 
 }  // namespace portcullis::background

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_OUTCOME_REPORTS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_OUTCOME_REPORTS_H_
 
-// Turns what a generate or mutate-existing rule has done into events and report results. Thread of
-// the loop only.
+// Turns what a generate or mutate-existing rule has done into Kubernetes Events and PolicyReport
+// results. For example, a generated Secret gets a PolicyApplied Event. Use it only on the thread of
+// the event loop.
 
 #include <memory>
 #include <string>
@@ -12,12 +13,16 @@
 
 namespace portcullis::background {
 
+// One finished run of a rule for a trigger, which is the object that the rule matches.
 struct ReportedRun {
-  const std::shared_ptr<const Catalog>& catalog;  // that has the rule
+  // The loaded policies, which include the rule that has run.
+  const std::shared_ptr<const Catalog>& catalog;
   const ObjectRef& trigger;
+  // The UID of the trigger.
   const std::string& uid;
   const RuleTask& task;
   const RuleOutcome& outcome;
+  // An earlier attempt has failed, so this result must replace the error in the trigger's report.
   bool has_failed_before = false;
 };
 

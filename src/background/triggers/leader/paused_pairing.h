@@ -1,9 +1,13 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_PAUSED_PAIRING_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_PAUSED_PAIRING_H_
 
-// During a pause, checks that the trigger of each generated object exists. Only after that check
-// may the object be deleted with its trigger, and normally a run of the rule makes it. This matters
-// because a cut-over from Kyverno starts with a pause. Thread of the loop only.
+// Pairs generated objects with their triggers while the controllers are paused. An object is
+// *paired* once a leader has seen it while its trigger existed, and only a paired object is deleted
+// with its trigger.
+//
+// Normally, running the rule pairs its objects. But no rule runs during a pause, and a migration
+// from Kyverno starts with one. Without this class, a trigger that is deleted during that pause
+// would leave its generated Secret behind. Use it only on the thread of the event loop.
 
 #include <set>
 #include <string>
@@ -16,24 +20,30 @@ namespace portcullis::background {
 
 class PausedPairing {
  public:
-  // All are borrowed.
+  // Starts a timer that does all the work. The arguments must outlive this object.
   PausedPairing(Environment& env, const TriggerWatches& triggers, GeneratedObjects& generated);
 
  private:
+  // A generated object (`downstream`) that is not paired yet.
   struct Candidate {
     Owner owner;
     Downstream downstream;
     ObjectRef trigger;
+    // Whether the API server has confirmed that the trigger exists.
     bool exists = false;
   };
 
+  // Returns the next batch of unpaired objects whose trigger the watch shows.
   std::vector<Candidate> Candidates();
+  // Reads the trigger of each candidate in a job, as the watch may lag, and pairs the confirmed
+  // ones.
   void Check();
 
   Environment& env_;
   const TriggerWatches& triggers_;
   GeneratedObjects& generated_;
-  std::set<std::string> checked_;  // UIDs of downstreams that this pause could not pair
+  // The UIDs of the objects that are being checked, or whose check has failed during this pause.
+  std::set<std::string> checked_;
   net::Timer timer_;
   Jobs jobs_;
 };

@@ -1,8 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_WATCHES_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_WATCHES_H_
 
-// Turns watch events into the creations, updates and deletions that trigger rules. A change of an
-// object's status does not count as an update. Thread of the loop only.
+// Watches the *triggers* of generate and mutate-existing rules, which are the objects that those
+// rules match. For example, if a rule generates a Secret for each Namespace, TriggerWatches watches
+// Namespaces, and reports each creation, update and deletion to the leader. A write to the status
+// subresource does not count as an update. Use it only on the thread of the event loop.
 
 #include <cstdint>
 #include <functional>
@@ -18,23 +20,30 @@
 
 namespace portcullis::background {
 
-// What is kept of an object that may trigger rules.
+// What the informer keeps of a watched object, instead of the whole object.
 struct Trigger {
   std::string uid;
+  // A hash of the fields that an update can change. A new hash means that the object was updated.
   std::uint64_t content = 0;
-  Moment created;  // with its current resourceVersion
+  // The object's creation time, together with its current resourceVersion.
+  Moment created;
+  // When the object was last written, according to its managedFields.
   LastWrite written;
-  // Whether the controllers created it. Before the watch began, only its labels can tell.
+  // Whether one of our rules has created the object. An object that is older than the watch counts
+  // as ours if it has the labels of a generated object.
   mutable bool is_own = false;
   bool is_terminating = false;
 };
 
 Trigger TriggerOf(const ApiResource& resource, const doc::Value& object);
-// The causes kCreated and kUpdated, if the trigger's timestamps show such a change after `since`.
+// Finds the changes that a rule may have missed, for example while there was no leader. Returns a
+// set of Cause bits: kCreated if the trigger was created after `since`, and kUpdated if it was
+// updated after `since`. Returns 0 for a rule that needs admission requests instead of a watch.
 unsigned ChangesSince(const Trigger& trigger, const TriggerRule& rule, const Moment& since);
-// Why a synchronized rule that was written at `since` applies to the trigger in every run: it was
-// created or updated since, or the rule has `generateExisting`. 0 if the rule creates nothing for
-// it.
+// Returns the lasting reasons for which a synchronized rule, written at `since`, may create objects
+// for the trigger even if nothing has just changed. They are Cause bits: kOnceCreated or
+// kOnceUpdated if the trigger was created or updated after `since`, and kExisting if the rule has
+// `generateExisting`. Returns 0 if none applies, or if the rule does not synchronize.
 unsigned StandingCauses(const Trigger& trigger, const TriggerRule& rule, const Moment& since);
 
 class TriggerWatches {
@@ -44,24 +53,33 @@ class TriggerWatches {
     Type type = Type::kCreated;
     ObjectRef object;
     Trigger trigger;
+    // Whether one of our rules has made this creation or update.
     bool is_own = false;
-    // Of a deleted object, if the watch has shown it. Valid during the callback.
+    // For a deletion, the object as the watch event showed it, or null if there was no such event.
+    // It is valid only during the callback.
     doc::Value last_state = {};
   };
 
-  // `synced` runs when a resource has been listed. `changed` is not called for that first list.
+  // `synced` runs when a resource has been listed for the first time, and `changed` runs for each
+  // change after that.
   TriggerWatches(Environment& env, std::function<void(const Change&)> changed,
                  std::function<void()> synced);
 
-  // Watches exactly these resources, which are keyed by their API path.
+  // Starts and stops watches so that exactly these resources are watched. Each key is an API path
+  // such as "/api/v1/namespaces", which the other methods take as `path`.
   void Want(const std::map<std::string, ResourcePtr>& resources);
+  // Returns whether the first list of the resource has succeeded.
   bool IsSynced(const std::string& path) const;
+  // Returns whether the first list has failed so far, for example for lack of a permission.
   bool CannotList(const std::string& path) const;
+  // Visits each object of the resource, which must be watched.
   void ForEach(const std::string& path,
                const std::function<void(const ObjectRef&, const Trigger&)>& visit) const;
-  // Null: no watched object has the UID. Sets `ref` otherwise.
+  // Returns the watched object with this UID, or null. If it finds one and `ref` is not null, it
+  // stores the object's resource, namespace and name in `ref`.
   const Trigger* Find(const std::string& uid, ObjectRef* ref = nullptr) const;
-  // The moment up to which `changed` has got all changes of the resource, if that is known.
+  // Returns the time and resourceVersion up to which all changes of the resource have been
+  // reported, so that the next leader can resume there. Returns nullopt while that is not certain.
   std::optional<Moment> Progress(const std::string& path) const;
 
  private:
@@ -70,18 +88,23 @@ class TriggerWatches {
     ResourcePtr resource;
     std::optional<Informer> informer;
     std::unordered_map<std::string, Informer::Key> by_uid;
+    // The newest write time and resourceVersion that the watch has shown.
     Moment latest;
   };
 
   void OnEvent(Watched& watched, const Informer::Key& key, const Trigger* before,
                const Trigger* after);
+  // Sets `change.is_own` and reports the change, or puts it into `held_` if `is_own` is not known
+  // yet.
   void Tell(Change change);
 
   Environment& env_;
   const std::function<void(const Change&)> changed_;
   const std::function<void()> synced_;
   std::map<std::string, Watched> watched_;
-  std::vector<Change> held_;  // until the response to our own write has arrived
+  // The changes that arrived while our own write of the same object awaited its response. Only that
+  // response tells whether a change is ours. The timer `release_` tries them again.
+  std::vector<Change> held_;
   net::Timer release_;
 };
 

@@ -1,9 +1,11 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_UPDATE_REQUESTS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_UPDATE_REQUESTS_H_
 
-// Runs the UpdateRequests that Kyverno has left pending (--update-requests-from), oldest first, on
-// the leader. Each is deleted once its work is done or kept in the journal. One whose rule is not
-// loaded stays as it is. Thread of the loop only.
+// Finishes the work that Kyverno has left pending at a migration. Kyverno queues work, such as
+// "generate the Secret for the Namespace shop", as UpdateRequest objects. The leader reads them,
+// oldest first, from the namespace that --update-requests-from names. It deletes each once its work
+// is done or stored for a retry, and leaves one alone if its rule is not loaded. Use it only on the
+// thread of the event loop.
 
 #include <cstddef>
 #include <deque>
@@ -19,27 +21,34 @@ namespace portcullis::background {
 
 // What an UpdateRequest asks one rule to do for one trigger.
 struct RequestedWork {
-  std::string rule;  // RuleId
+  // The rule's ID, such as "ClusterPolicy//defaults/add-quota".
+  std::string rule;
   ObjectRef trigger;
+  // The UID of the trigger.
   std::string uid;
+  // Why the rule must run, as a set of Cause bits such as kCreated.
   unsigned causes = 0;
-  std::string request = {};  // as JSON, if the rule needs it
+  // The AdmissionRequest as JSON, or empty if the rule does not need it.
+  std::string request = {};
   bool is_deletion = false;  // Kyverno saw the request to delete the trigger
 };
 
 class UpdateRequests {
  public:
-  // Calls `done` once the work needs no further attempt, or is kept elsewhere.
+  // A handler queues the work. It must call `done` once the work needs no further attempt, or has
+  // been stored for a retry.
   using Handler = std::function<void(const RequestedWork& work, std::function<void()> done)>;
 
-  // Work is handed to `handler` only while `has_room` holds and the controllers are not paused.
+  // UpdateRequests are read only while `has_room` returns true and the controllers are not paused.
   UpdateRequests(Environment& env, std::function<bool()> has_room, Handler handler);
 
   // Looks again at the UpdateRequests that could not run, after policies or permissions change.
   void Reconsider();
+  // Returns how many UpdateRequests wait to be read or deleted.
   std::size_t size() const { return waiting_.size() + deletions_.size(); }
 
  private:
+  // The work that one UpdateRequest asks for, and whether the loaded rules can do it.
   struct Reading;
 
   static base::Result<Reading> Read(Environment& env, const PolicyView& view, const ObjectRef& ref);
@@ -55,9 +64,10 @@ class UpdateRequests {
   ResourcePtr resource_;
   // The names of the UpdateRequests that have not been read yet.
   std::deque<std::string> waiting_;
-  // The names of all that wait, run or were skipped.
+  // The names of all UpdateRequests that were listed and not yet deleted, so that none runs twice.
   std::set<std::string> known_;
-  // The names of those that were skipped, for example because their rule is not loaded.
+  // The names of the UpdateRequests that were skipped, for example because their rule is not
+  // loaded.
   std::set<std::string> left_;
   bool is_listing_ = false;
   bool is_reading_ = false;
