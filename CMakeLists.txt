@@ -28,7 +28,6 @@ option(PORTCULLIS_BENCH "Build the benchmarks" OFF)
 option(PORTCULLIS_UNITY "Compile the files of a library together" ON)
 option(PORTCULLIS_PCH "Precompile the standard headers" OFF)
 set(PORTCULLIS_HOT_OPTIONS "" CACHE STRING "Compiler options for the parsers and evaluators, such as -O1 in a debug build")
-set(PORTCULLIS_UNITY_BATCH 30 CACHE STRING "How many files are compiled together at most")
 
 include(PortcullisDependencies)
 include(PortcullisTargets)

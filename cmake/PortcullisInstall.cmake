@@ -36,6 +36,7 @@ while(pending)
       get_target_property(below ${library} LINK_LIBRARIES)
       list(APPEND objects $<TARGET_OBJECTS:${library}>)
     endif()
+    list(FILTER below EXCLUDE REGEX "^::@")  # CMake puts these around what another directory has added
     list(APPEND pending ${below})
   elseif(library MATCHES "^PkgConfig::(.*)")
     list(APPEND modules ${PC_MODULES_${CMAKE_MATCH_1}})

@@ -1,47 +1,61 @@
 # Unity builds: which sources are compiled together, and which alone.
 
 set(PORTCULLIS_EDITS "" CACHE PATH "The directory in which tools/note_edits lists the sources to compile alone")
-foreach(list changed added)
-  if(PORTCULLIS_EDITS AND EXISTS ${PORTCULLIS_EDITS}/${list})
-    file(STRINGS ${PORTCULLIS_EDITS}/${list} PC_SOURCES_${list})
-    list(TRANSFORM PC_SOURCES_${list} PREPEND ${PROJECT_SOURCE_DIR}/)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PORTCULLIS_EDITS}/${list})
-  endif()
-endforeach()
+if(PORTCULLIS_EDITS AND EXISTS ${PORTCULLIS_EDITS}/sources)
+  file(STRINGS ${PORTCULLIS_EDITS}/sources PC_EDITED_SOURCES)
+  list(TRANSFORM PC_EDITED_SOURCES PREPEND ${PROJECT_SOURCE_DIR}/)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PORTCULLIS_EDITS}/sources)
+endif()
 
-# Joins sources into files of at most `batch` each, which are compiled in their place: a library of
-# forty files then reads its headers twice and not forty times. The joined files name sources by their
-# path below src/, so that a compiler cache knows them again in another checkout.
-#
-# Edited sources stay alone. A changed one keeps its place in the count and an added one gets none,
-# so no other source moves to another group.
-function(pc_join out prefix batch)
-  if(NOT PORTCULLIS_UNITY)
-    set(${out} ${ARGN} PARENT_SCOPE)
-    return()
-  endif()
-  set(units)
-  set(groups)
-  set(count 0)
+# pc_join(target source...): adds the sources to the one file that the target compiles in their place.
+# Its headers are then read once, and each template is instantiated once. Edited sources stay alone.
+# That file names sources by their path below src/, so that a compiler cache knows it in another checkout.
+function(pc_join target)
+  get_target_property(was_joined ${target} PC_JOINED)
   foreach(source ${ARGN})
     cmake_path(ABSOLUTE_PATH source)
-    if(source IN_LIST PC_SOURCES_changed OR source IN_LIST PC_SOURCES_added)
-      list(APPEND units ${source})
+    if(NOT PORTCULLIS_UNITY OR source IN_LIST PC_EDITED_SOURCES)
+      target_sources(${target} PRIVATE ${source})
     else()
-      math(EXPR group "${count} / ${batch}")
-      list(APPEND groups ${group})
       file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR}/src ${source})
-      string(APPEND includes_${group} "#include \"${name}\"\n")
-    endif()
-    if(NOT source IN_LIST PC_SOURCES_added)
-      math(EXPR count "${count} + 1")
+      set_property(TARGET ${target} APPEND_STRING PROPERTY PC_JOINED "#include \"${name}\"\n")
     endif()
   endforeach()
-  list(REMOVE_DUPLICATES groups)
-  foreach(group ${groups})
-    set(unit ${CMAKE_CURRENT_BINARY_DIR}/${prefix}_${group}.cc)
-    file(CONFIGURE OUTPUT ${unit} CONTENT "${includes_${group}}" @ONLY)
-    list(APPEND units ${unit})
-  endforeach()
-  set(${out} ${units} PARENT_SCOPE)
+  get_target_property(is_joined ${target} PC_JOINED)
+  if(is_joined AND NOT was_joined)
+    set(unit ${CMAKE_CURRENT_BINARY_DIR}/${target}_joined.cc)
+    file(GENERATE OUTPUT ${unit} CONTENT "$<TARGET_PROPERTY:${target},PC_JOINED>")
+    target_sources(${target} PRIVATE ${unit})
+  endif()
 endfunction()
+
+# pc_group(name...): a Release build compiles these libraries of src/ as one, which is named after the
+# first. The other targets become aliases of it.
+function(pc_group first)
+  if(PORTCULLIS_UNITY AND build_type STREQUAL "RELEASE")
+    foreach(name ${ARGN})
+      set(PC_GROUP_OF_pc_${name} pc_${first} PARENT_SCOPE)
+    endforeach()
+  endif()
+endfunction()
+
+# Replaces each target in the named list with the one that is compiled for it.
+function(pc_resolve_groups list_name)
+  set(resolved)
+  foreach(target ${${list_name}})
+    if(DEFINED PC_GROUP_OF_${target})
+      set(target ${PC_GROUP_OF_${target}})
+    endif()
+    list(APPEND resolved ${target})
+  endforeach()
+  set(${list_name} ${resolved} PARENT_SCOPE)
+endfunction()
+
+# pip starts Ninja with more jobs than there are cores, whatever the memory.
+if(SKBUILD AND PORTCULLIS_UNITY)
+  execute_process(COMMAND ${PROJECT_SOURCE_DIR}/tools/count_jobs OUTPUT_VARIABLE jobs OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+  if(jobs)
+    set(CMAKE_JOB_POOLS compilers=${jobs})
+    set(CMAKE_JOB_POOL_COMPILE compilers)
+  endif()
+endif()

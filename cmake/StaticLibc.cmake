@@ -15,5 +15,6 @@ add_custom_command(OUTPUT ${directory}/libc.a DEPENDS ${PC_STATIC_LIBC} VERBATIM
 add_custom_target(static_libc DEPENDS ${directory}/libc.a)
 add_dependencies(portcullis static_libc)
 set_property(TARGET portcullis APPEND PROPERTY LINK_DEPENDS ${directory}/libc.a)
+set_target_properties(static_libc PROPERTIES PC_DIRECTORY ${directory})
 # A cross build names its own directory of libraries in these flags, and the first one wins.
 string(PREPEND CMAKE_EXE_LINKER_FLAGS "-L\"${directory}\" ")

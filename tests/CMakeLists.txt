@@ -2,8 +2,12 @@
 
 cmake_language(DEFER CALL pc_test_directory)
 
+add_library(library_test_main OBJECT harness/library_test_main.cc)
+target_link_libraries(library_test_main PRIVATE pc_warnings GTest::gtest)
+
 # What all runners share.
-add_library(conformance_shared STATIC conformance/reporter.cc conformance/differences.cc conformance/recorded.cc conformance/process.cc)
+add_library(conformance_shared STATIC)
+pc_join(conformance_shared conformance/reporter.cc conformance/differences.cc conformance/recorded.cc conformance/process.cc)
 target_include_directories(conformance_shared PUBLIC conformance)
 target_link_libraries(conformance_shared PUBLIC pc_yaml pc_json PRIVATE pc_warnings)
 
@@ -14,9 +18,8 @@ function(pc_conformance kind)
     return()
   endif()
   file(GLOB parts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/conformance/${kind}_part_*.cc)
-  pc_join(sources conformance_${kind} ${PORTCULLIS_UNITY_BATCH} ${CMAKE_CURRENT_SOURCE_DIR}/conformance/main.cc
-          ${CMAKE_CURRENT_SOURCE_DIR}/conformance/run_${kind}.cc ${parts})
-  add_executable(conformance_${kind} ${sources})
+  add_executable(conformance_${kind})
+  pc_join(conformance_${kind} conformance/main.cc conformance/run_${kind}.cc ${parts})
   target_link_libraries(conformance_${kind} PRIVATE conformance_shared pc_warnings ${ARGN})
   string(REPLACE "_" "-" name ${kind})
   target_compile_definitions(conformance_${kind} PRIVATE PORTCULLIS_KIND="${name}")
@@ -62,8 +65,8 @@ target_link_libraries(decision_comparison PRIVATE pc_background pc_warnings)
 add_test(NAME decision_comparison COMMAND decision_comparison)
 
 # From policies to webhooks and back; see chain/README.md.
-add_executable(chain_simulator chain/main.cc chain/housekeeping_check.cc chain/simulated_cluster.cc
-               chain/tenants_check.cc)
+add_executable(chain_simulator)
+pc_join(chain_simulator chain/main.cc chain/housekeeping_check.cc chain/simulated_cluster.cc chain/tenants_check.cc)
 target_link_libraries(chain_simulator PRIVATE pc_server pc_warnings pc_test_warnings)
 add_test(NAME chain COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/chain/run $<TARGET_FILE:chain_simulator>)
 
@@ -82,7 +85,7 @@ add_test(NAME pc_oracle_test COMMAND pc_oracle_test WORKING_DIRECTORY ${PROJECT_
 
 # Every function of CEL and JMESPath with extreme values; see extremes/README.md.
 file(GLOB sources CONFIGURE_DEPENDS extremes/*.cc)
-pc_join(sources extremes ${PORTCULLIS_UNITY_BATCH} ${sources})
-add_executable(pc_extremes_test ${sources})
+add_executable(pc_extremes_test)
+pc_join(pc_extremes_test ${sources})
 target_link_libraries(pc_extremes_test PRIVATE pc_cel pc_jmespath pc_json pc_warnings pc_test_warnings GTest::gtest_main)
 add_test(NAME pc_extremes_test COMMAND pc_extremes_test)

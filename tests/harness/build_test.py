@@ -11,9 +11,9 @@ project(a CXX)
 set(PORTCULLIS_UNITY ON)
 include("{ROOT}/cmake/PortcullisUnity.cmake")
 file(GLOB sources CONFIGURE_DEPENDS src/*.cc)
-pc_join(units group 2 ${{sources}})
-add_library(a ${{units}})
-target_include_directories(a PRIVATE src)
+add_library(all_files)
+pc_join(all_files ${{sources}})
+target_include_directories(all_files PRIVATE src)
 """
 
 
@@ -24,16 +24,16 @@ class Build(unit.Case):
             self.call("cmake", "-GNinja", "-Bbuild", f"-DPORTCULLIS_EDITS={self.directory}/build/edits")
         return sorted(re.findall(r"Building CXX object \S*/(\w+)\.cc\.o", self.call("ninja", "-Cbuild")))
 
-    def test_edited_files_stay_alone_and_move_no_other(self):
+    def test_edited_files_stay_alone(self):
         self.write("CMakeLists.txt", PROJECT)
         self.write(".gitignore", "build\n")
         for name in "bcde":
             self.write(f"src/{name}.cc", f"int {name};\n")
-        self.assertEqual(self.compiled(), ["group_0", "group_1"])
+        self.assertEqual(self.compiled(), ["all_files_joined"])
         self.call("git", "init", "-q")
         self.commit()
         self.write("src/b.cc", "int b = 1;\n")
-        self.assertEqual(self.compiled(), ["b", "group_0"])
+        self.assertEqual(self.compiled(), ["all_files_joined", "b"])
         self.write("src/a.cc", "int a;\n")
         self.assertEqual(self.compiled(), ["a"])
         self.commit()

@@ -5,11 +5,9 @@ set(simulated time uv_now uv_run uv_close uv_is_active uv_loop_init uv_loop_clos
               uv_timer_init uv_timer_start uv_timer_stop uv_timer_get_due_in)
 list(TRANSFORM simulated PREPEND "LINKER:--wrap=")
 
-set(sources api_server.cc causes.cc cluster.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc shrink.cc
-            change_history.cc change_invariants.cc team_history.cc team_invariants.cc verdict.cc)
-list(TRANSFORM sources PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
-pc_join(sources simulation ${PORTCULLIS_UNITY_BATCH} ${sources})
-add_library(simulation STATIC ${sources})
+add_library(simulation STATIC)
+pc_join(simulation api_server.cc causes.cc cluster.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc
+        shrink.cc change_history.cc change_invariants.cc team_history.cc team_invariants.cc verdict.cc)
 target_link_libraries(simulation PUBLIC pc_background PRIVATE pc_warnings pc_test_warnings)
 target_link_options(simulation INTERFACE ${simulated})
 
@@ -20,8 +18,9 @@ add_test(NAME team_simulation COMMAND controller_simulator --teams $<IF:$<CONFIG
 add_test(NAME change_simulation COMMAND controller_simulator --changes $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
-add_executable(hold_examples day_two_examples.cc deletion_examples.cc leader_change_examples.cc waiting_examples.cc
-                             hold_examples.cc)
+add_executable(hold_examples)
+pc_join(hold_examples day_two_examples.cc deletion_examples.cc leader_change_examples.cc
+        waiting_examples.cc hold_examples.cc)
 target_link_libraries(hold_examples PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME hold_examples COMMAND hold_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 
@@ -29,8 +28,10 @@ pc_test_code(hold_examples)
 if(build_type STREQUAL "RELEASE")
   # Unlike other tests, the seeds take longer to run than to compile.
   foreach(target simulation controller_simulator)
-    target_compile_options(${target} PRIVATE -O1 $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+    target_compile_options(${target} PRIVATE -O1 ${PC_NO_EXCEPTIONS} $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+    pc_precompile(${target} O1)
   endforeach()
+  pc_link_quickly(controller_simulator)
 else()
   pc_test_code(simulation controller_simulator)
 endif()

@@ -17,7 +17,7 @@ namespace portcullis::policy::kyverno {
 namespace {
 
 // What a policy finds to verify in a request.
-struct FoundImages {
+struct MatchedImages {
   doc::Value images;                 // the variable `images`: a map with one list for each category
   std::vector<ImageAtPath> matched;  // all images that the policy is about
   std::string error;                 // not empty: nothing else is set
@@ -42,9 +42,9 @@ void ExtractImages(const NamedExpression& extractor, Activation& activation,
   }
 }
 
-FoundImages FindImages(const ImageValidatingPolicy& policy, Activation& activation,
-                       RequestContext& context, const ImageSet& disregarded) {
-  FoundImages out;
+MatchedImages FindImages(const ImageValidatingPolicy& policy, Activation& activation,
+                         RequestContext& context, const ImageSet& disregarded) {
+  MatchedImages out;
   std::vector<ImageCategory> categories;
   if (policy.mode != Mode::kJson) categories = ContainerImages(context.request, out.error);
   for (const NamedExpression& extractor : policy.extractors) {
@@ -99,7 +99,7 @@ class ImageValidatingRun {
   void Evaluate() {
     if (context_.observer != nullptr) Show();
     if (!Applies()) return;
-    const FoundImages images = FindImages(policy_, activation_, context_, session_.disregarded());
+    const MatchedImages images = FindImages(policy_, activation_, context_, session_.disregarded());
     if (!images.error.empty()) return Error(images.error);
     if (!session_.disregarded().empty() && images.matched.empty()) return;
     if (policy_.verify_digest && !AllHaveDigests(images)) return;
@@ -205,7 +205,7 @@ class ImageValidatingRun {
     display.ShowCommon();
   }
 
-  bool AllHaveDigests(const FoundImages& images) {
+  bool AllHaveDigests(const MatchedImages& images) {
     for (const ImageAtPath& image : images.matched) {
       functions::ImageReference reference;
       if (!functions::ParseImageReference(image.image, reference)) {
@@ -261,7 +261,7 @@ class ImageValidatingRun {
     return true;
   }
 
-  void Validate(const FoundImages& images) {
+  void Validate(const MatchedImages& images) {
     Evaluation& out = out_.evaluation;
     const ValidationResult result = EvaluateValidations(
         policy_.validations, context_.first_validation, activation_, context_.arena, !policy_.fail);
