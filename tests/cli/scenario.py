@@ -16,6 +16,7 @@ from typing import Any
 import yaml
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
+import quick_yaml  # noqa: F401
 from checks import skip as skip
 from tally import BINARY, use_installed_programs
 from tally import ROOT as ROOT

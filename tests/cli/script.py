@@ -9,6 +9,7 @@ import sys
 import tempfile
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
+import quick_yaml  # noqa: F401
 from checks import check, check_equal, counts, finish, skip
 from finding import find_tests, run_test
 from tally import BINARY, ROOT

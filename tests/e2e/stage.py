@@ -25,6 +25,7 @@ sys.path.append(str(ROOT / "tests/harness"))
 sys.path.append(str(ROOT / "tests/e2e/framework"))  # scripts outside the checkout import `whole_cluster` and `plans`
 sys.dont_write_bytecode = True
 from framework import programs  # noqa: E402
+import quick_yaml  # noqa: E402, F401
 import server  # noqa: E402
 from audit_log import AuditReader  # noqa: E402, F401
 from checks import check, counts, finish, skip  # noqa: E402, F401
