@@ -89,8 +89,8 @@ std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy) {
   return out;
 }
 
-std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before, const doc::Value& after,
-                                                  bool may_be_unseen) {
+std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before,
+                                                  const doc::Value& after) {
   std::vector<base::Error> out;
   if (!AreVersionsOfOnePolicy(before, after)) return out;
   const std::vector<analysis::Rule> old_rules = analysis::RulesOf(before);
@@ -102,15 +102,19 @@ std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before, cons
       return !doc::DataEqual(parts_of(old->spec, IsClassicRule(rule), arena),
                              parts_of(rule.spec, IsClassicRule(rule), arena));
     };
-    const bool changes_objects = changes(analysis::PartsBehindValues);
-    if (!changes_objects && !(may_be_unseen && changes(analysis::WithoutSyncSettings))) continue;
-    out.push_back(ValueWarning(
-        PathOfRule(rule),
-        std::string(changes_objects ? "" : "if no Pod of the controllers is running, ") +
-            "this edit can replace the random values, such as passwords, in all objects that the "
-            "rule has generated",
-        "to keep them, apply the change in a renamed copy of the policy instead, and then delete "
-        "the old policy"));
+    if (changes(analysis::PartsBehindValues)) {
+      out.push_back(ValueWarning(PathOfRule(rule),
+                                 "this edit can replace the random values, such as passwords, in "
+                                 "all objects that the rule has generated",
+                                 "to keep them, apply the change in a renamed copy of the policy "
+                                 "instead, and then delete the old policy"));
+    } else if (changes(analysis::WithoutSyncSettings)) {
+      out.push_back(ValueWarning(
+          PathOfRule(rule),
+          "this edit keeps the generated values only if the controllers are running when you apply "
+          "it",
+          "during an outage or rollout of Portcullis, use a renamed copy of the policy instead"));
+    }
   }
   return out;
 }

@@ -16,10 +16,10 @@ namespace portcullis::mistakes {
 std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy);
 
 // A warning for each rule whose random values can be replaced when `before` is edited into `after`.
-// There is none if they are different policies. `may_be_unseen`: the controllers may be down during
-// the edit, and then cannot tell which part of a CEL policy has changed.
-std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before, const doc::Value& after,
-                                                  bool may_be_unseen = false);
+// There is none if they are different policies. An edit of a CEL policy outside `variables` and
+// `generate` gets a milder one, because only a replica that has loaded both versions can tell that.
+std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before,
+                                                  const doc::Value& after);
 
 }  // namespace portcullis::mistakes
 

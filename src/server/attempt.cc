@@ -119,9 +119,7 @@ void Attempt::Comment(const match::AdmissionRequest& request, const engine::Opti
     return CheckLabels(request, endpoint->protects_namespaced_labels(), answer);
   if (const auto* endpoint = in_.endpoint.kyverno();
       endpoint != nullptr && endpoint->is_detailed() && in_.state.permissions)
-    webhooks::AddWarnings(EditWarnings(request.old_object, request.object,
-                                       in_.state.permissions->tuning.controllers_account.empty()),
-                          answer, in_.arena);
+    webhooks::AddWarnings(EditWarnings(request.old_object, request.object), answer, in_.arena);
   if (answer.allowed) return CheckTtl(request, answer);
   // The heavy tier has no memory to spare.
   if (in_.review.tier != Tier::kHeavy && !WillBeRepeated(request, answer))

@@ -132,11 +132,9 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
   return out;
 }
 
-std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after,
-                                      bool runs_controllers) {
+std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after) {
   std::vector<std::string> out;
-  for (const base::Error& one :
-       mistakes::FindValuesReplacedByEdit(before, after, /*may_be_unseen=*/!runs_controllers))
+  for (const base::Error& one : mistakes::FindValuesReplacedByEdit(before, after))
     out.push_back(WarningOfMistake(one));
   return out;
 }

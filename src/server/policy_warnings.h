@@ -18,9 +18,7 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
                                         const world::ExceptionSettings& exceptions);
 
 // The random values that an update of a policy can replace. `before` is null for a new policy.
-// `runs_controllers`: this replica can become their leader.
-std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after,
-                                      bool runs_controllers);
+std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after);
 
 }  // namespace portcullis::server
 

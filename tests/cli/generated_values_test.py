@@ -64,8 +64,12 @@ class GeneratedValues(Scenario):
         for make in (rule, cel):
             self.diff(make(RANDOM), make(RANDOM + " "), AT_EDIT, "renamed copy")
 
+    def test_diff_says_when_a_new_match_keeps_values(self):
+        narrower = cel(RANDOM, ["CREATE"], **only_if("object.metadata.name != 'x'"))
+        self.diff(cel(RANDOM), narrower, "only if the controllers are running", absent=AT_EDIT)
+        self.diff(cel(RANDOM, synchronize=False), cel(RANDOM), absent="only if the controllers are running")
+
     def test_diff_accepts_edits_that_keep_values(self):
-        self.diff(cel(RANDOM), cel(RANDOM, ["CREATE"], **only_if("object.metadata.name != 'x'")), absent=AT_EDIT)
         for make in (rule, cel):
             self.diff(make(RANDOM, synchronize=False), make(RANDOM), absent=AT_EDIT)
             self.diff(make(RANDOM), make(RANDOM + " ", synchronize=False), absent=AT_EDIT)
