@@ -273,6 +273,12 @@ class MigrateCheck(Scenario):
             ["MutatingPolicy blind"],
         )
 
+    def test_a_patch_of_targets_does_not_repeat(self):
+        patch = {"patchesJson6902": '[{"op": "add", "path": "/spec/tolerations/-", "value": {"key": "a"}}]'}
+        targets = {"targets": [{"apiVersion": "v1", "kind": "Pod"}]}
+        policies = classic("request", mutate=patch), classic("targets", mutate=patch | targets)
+        self.assertEqual(list(self.subjects("not-idempotent", *policies)), ["ClusterPolicy request"])
+
     def judge(self, documents, direction, item, operation="CREATE", status=None, flags="", **more):
         line = {
             "documents": documents,

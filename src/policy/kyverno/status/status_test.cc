@@ -81,6 +81,14 @@ TEST_F(PolicyStatusTest, UnmetRequirementsStayWhileAReviewHasNoAnswer) {
   }
 }
 
+TEST_F(PolicyStatusTest, ScansNeedNoPermissionOnSubresources) {
+  const doc::Value policy = *json::Parse(R"({"apiVersion": "policies.kyverno.io/v1",
+      "kind": "ValidatingPolicy", "spec": {"matchConstraints": {"resourceRules": [
+        {"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods", "pods/exec"]}]}}})",
+                                         arena_);
+  EXPECT_EQ(ReportedResources(policy), (std::vector<ReportedResource>{{"", "v1", "pods"}}));
+}
+
 TEST_F(PolicyStatusTest, MissingPermissionsMatterOnlyForBackgroundScans) {
   const ReportedResource pods{"", "v1", "pods"};
   const StatusFacts facts{.missing = {{"watch", pods}, {"get", pods}}};
