@@ -90,6 +90,7 @@ struct TriggerRule : policy::FollowUpRule {
   std::vector<match::Rule> resources;
   std::vector<GeneratedKind> generated_kinds;  // resolved only in a Catalog
   std::vector<SourcePattern> source_patterns;  // of a classic rule
+  std::vector<std::string> name_patterns;      // of what a classic rule generates, with wildcards
   // The selector of its cloneList as JSON, if that is constant and the rule lists nothing else.
   std::string source_selector;
   Deletes with_trigger = Deletes::kAlways;
@@ -143,6 +144,8 @@ struct TriggerRule : policy::FollowUpRule {
   bool WantsRecord(match::Operation operation, std::string_view subresource) const;
   // Whether an object of this kind can be its own. On other kinds, anybody may write its labels.
   bool CanGenerate(std::string_view group, std::string_view kind_name) const;
+  // False if the rule's text shows that it never generates an object of this name.
+  bool CanGenerateName(std::string_view object_name) const;
   // Whether a result's rule is this one, or made of it for a Pod controller.
   bool Owns(std::string_view rule) const;
   bool IsEnabled(const controllers::Selection& enabled) const {

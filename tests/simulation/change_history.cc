@@ -38,7 +38,7 @@ PartText TextOfPart(std::string_view part, std::string_view revision) {
 
 std::string RuleForPart(const ChangeActor::Policy& policy, std::string_view part) {
   const PartText text = TextOfPart(part, policy.revision);
-  const bool is_shared = part == "shared" || part == "access";
+  const bool is_shared = part == "shared" || part == "access" || part == "lead";
   if (policy.is_cel)
     return Fill(R"x({"expression":"generator.Apply(object.metadata.namespace, [{'apiVersion': )x"
                 R"x(dyn('%1'), 'kind': dyn('%2'), 'metadata': dyn({'name': '%3'%4}), %5}])"})x",
@@ -56,6 +56,25 @@ std::string RuleForPart(const ChangeActor::Policy& policy, std::string_view part
 }
 
 }  // namespace
+
+void ServeRoleBindings(ApiServer& server) {
+  server.AddResource({.group = "rbac.authorization.k8s.io",
+                      .version = "v1",
+                      .plural = "rolebindings",
+                      .kind = "RoleBinding",
+                      .namespaced = true});
+}
+
+void PrepareTeams(Cluster& cluster) {
+  ServeRoleBindings(cluster.server());
+  for (const char* ns : {"team-0", "team-1"})
+    cluster.Create(Fill(R"({"kind":"Namespace","metadata":{"name":"%1"}})", {ns}));
+}
+
+std::string_view BoundUser(const doc::Value& binding) {
+  const auto subjects = doc::Items(binding, "subjects");
+  return subjects.empty() ? "" : subjects.front().StringAt("name");
+}
 
 std::string ChangeStep::Describe() const {
   constexpr std::array kChanges = {"keep",  "rename", "recreate",  "convert",
@@ -117,13 +136,7 @@ std::string ChangeActor::Policy::Json() const {
 
 ChangeActor::ChangeActor(Cluster& cluster, const ChangeHistory& history) : cluster_(cluster) {
   constexpr std::uint64_t kUntilSettled = 5000;
-  cluster.server().AddResource({.group = "rbac.authorization.k8s.io",
-                                .version = "v1",
-                                .plural = "rolebindings",
-                                .kind = "RoleBinding",
-                                .namespaced = true});
-  for (const char* ns : {"team-0", "team-1"})
-    cluster.Create(Fill(R"({"kind":"Namespace","metadata":{"name":"%1"}})", {ns}));
+  PrepareTeams(cluster);
   Apply({Next("policy"), {"claim", "shared", "access"}, history.begins_with_cel});
   for (const char* part : {"password", "owner", "editor"})
     Apply({Next("policy"), {part}, history.begins_with_cel});

@@ -11,6 +11,9 @@
 //   owner-APP      a RoleBinding for the user who has created it
 //   editor-APP     a RoleBinding for the user who has last written it
 //
+// Only change_examples.cc uses the part `lead`: one RoleBinding for the user who has last written
+// any Deployment of the namespace.
+//
 // The Deployments are in the namespaces team-0 and team-1. All rules synchronize.
 
 #include <cstdint>
@@ -26,6 +29,12 @@ namespace portcullis::simulation {
 
 // A tenant's policy in team-0, which generates `shared` and `access` too.
 inline constexpr std::string_view kRivalPolicy = "rival";
+
+void ServeRoleBindings(ApiServer& server);
+// Creates the two namespaces, and lets the API server serve RoleBindings.
+void PrepareTeams(Cluster& cluster);
+// The name of the RoleBinding's first subject, or empty.
+std::string_view BoundUser(const doc::Value& binding);
 
 enum class PolicyChange : std::uint8_t {
   kNone,

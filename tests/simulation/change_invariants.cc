@@ -76,10 +76,6 @@ class ChangeJudge {
     return Fill("%1 %2/%3", {object.StringAt("kind"), MetadataField(object, "namespace"),
                              MetadataField(object, "name")});
   }
-  static std::string_view UserOf(const Value& binding) {
-    const auto subjects = doc::Items(binding, "subjects");
-    return subjects.empty() ? "" : subjects.front().StringAt("name");
-  }
   bool Allow(const std::string& outcome, bool applies) {
     if (applies) ++verdict.allowances[outcome];
     return applies;
@@ -134,10 +130,10 @@ class ChangeJudge {
 
   void CheckUser(const Write& write) {
     const std::vector<std::string>& writers = apps_.at(TriggerUidOf(write.after)).writers;
-    const std::string_view user = UserOf(write.after);
+    const std::string_view user = BoundUser(write.after);
     const std::string part = RuleOf(write.after);
     const bool is_later_writer =
-        std::ranges::count(writers, user) != 0 && user >= UserOf(write.before);
+        std::ranges::count(writers, user) != 0 && user >= BoundUser(write.before);
     if ((part == "owner" && user != writers.front()) || (part == "editor" && !is_later_writer))
       verdict.Break(13, write.Key() + " binds the wrong user");
   }

@@ -223,6 +223,19 @@ def test_a_secret_holds_one_mebibyte(api):
     assert (status, answer["details"]["causes"][0]["reason"]) == (422, "FieldValueTooLong")
 
 
+def test_a_role_binding_gets_another_user_in_place(api):
+    group = "rbac.authorization.k8s.io"
+    path = f"/apis/{group}/v1/namespaces/{NS}/rolebindings"
+    ann, bob = ([{"apiGroup": group, "kind": "User", "name": name}] for name in ("ann", "bob"))
+    made = api.create(path, "owner", roleRef={"apiGroup": group, "kind": "Role", "name": "r"}, subjects=ann)
+    changed = api.must("PUT", path + "/owner?fieldManager=second", made | {"subjects": bob})
+    assert (changed["subjects"], changed["metadata"]["uid"]) == (bob, made["metadata"]["uid"])
+    owned = {entry["manager"]: list(entry["fieldsV1"]) for entry in changed["metadata"]["managedFields"]}
+    assert owned == {"first": ["f:roleRef"], "second": ["f:subjects"]}
+    api.must("DELETE", path + "/owner")
+    assert api.find(path + "/owner") is None
+
+
 def results(api):
     """Yields the name of each check, and what is wrong; an empty text if nothing is."""
     api.create("/api/v1/namespaces", NS)

@@ -108,6 +108,7 @@ class Example {
   std::optional<Actor> actor_;
 };
 
+void RunChangeExamples();
 void RunDayTwoExamples();
 void RunDeletionExamples();
 void RunLeaderChangeExamples();

@@ -374,6 +374,7 @@ int RunExamples() {
     Example example;
     run(example);
   }
+  RunChangeExamples();
   RunDayTwoExamples();
   RunDeletionExamples();
   RunLeaderChangeExamples();

@@ -30,6 +30,7 @@ constexpr const char* kUsage =
 // Answers one request on each line of the input: {"method", "target", "body", "accept"}.
 int Serve() {
   ApiServer server;
+  ServeRoleBindings(server);
   ControllerManager manager(server);
   for (std::string line; std::getline(std::cin, line);) {
     const doc::Value given = server.Parse(line);

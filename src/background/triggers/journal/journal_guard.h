@@ -34,6 +34,8 @@ class JournalGuard {
   // Calls `follower` for each Secret that has been read so far, and then at each change, so that
   // the caller needs no watches of its own. There can be only one follower.
   void Follow(Follower follower);
+  // Whether the watch has shown the entries of this Secret, or that it does not exist.
+  bool HasRead(std::size_t shard) const { return shards_[shard].is_synced(); }
 
  private:
   struct Copy {

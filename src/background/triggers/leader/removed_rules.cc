@@ -39,7 +39,7 @@ RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& 
 void RemovedRules::OnUnloaded(const std::string& id) {
   if (records_.at(id).has_ended) return;
   if (!removals_.try_emplace(id, std::make_shared<Removal>()).second) return;
-  if (PolicyKey::OfRule(id).ns.empty() && env_.grace() != 0) reserved_.insert(id);
+  if (PolicyKey::OfRule(id).ns.empty() && env_.grace() != 0) reserved_[id] = nullptr;
   queue_.Hurry(id);
 }
 
@@ -95,6 +95,7 @@ void RemovedRules::Restart() {
     if (!removal->since) continue;
     removal->since = uv_now(env_.loop());
     removal->end = EndOfGracePeriod(env_);
+    if (reserved_.contains(id)) reserved_[id] = nullptr;
     queue_.Hurry(id);
   }
 }
@@ -131,12 +132,12 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   removal.is_busy = left == 0 && !env_.paused && removal.attempts < Failures::kQuickAttempts;
   if (env_.paused) return done({});  // until Restart
   const std::uint64_t last_tenth = env_.grace() / 10;
-  if (left <= last_tenth && reserved_.erase(id) != 0) callbacks_.unreserved();
+  const bool is_overdue = IsOverdue(*removal.since, env_.grace(), now);
+  if (left <= last_tenth && reserved_.contains(id)) NarrowReservation(id, is_overdue);
   if (left != 0) {
     done({});
-    return queue_.Add(id, reserved_.contains(id) ? left - last_tenth : left);
+    return queue_.Add(id, left > last_tenth ? left - last_tenth : left);
   }
-  const bool is_overdue = IsOverdue(*removal.since, env_.grace(), now);
   Obstacles obstacles = callbacks_.obstacles(id, is_overdue);
   Waits& waits = obstacles.by_object;
   if (record.deletes) waits.merge(generated_.ProblemsOf(record));
@@ -162,6 +163,13 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   End(id, /*is_gone=*/true);
   callbacks_.changed();
   done({});
+}
+
+void RemovedRules::NarrowReservation(const std::string& id, bool is_overdue) {
+  const auto now = std::make_shared<const std::set<std::string>>(
+      callbacks_.obstacles(id, is_overdue).awaiting_successor);
+  const auto before = std::exchange(reserved_.at(id), now);
+  if (before == nullptr || !std::ranges::includes(*now, *before)) callbacks_.unreserved();
 }
 
 void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, const Done& done) {
@@ -220,13 +228,17 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
                  {{"rule", id}, {"objects", count}, {"after", removal.end}});
 }
 
+bool RemovedRules::IsNewer(const TriggerRule& rule, const std::string& id) const {
+  const auto record = records_.find(rule.id);
+  return record == records_.end() || record->second.since > records_.at(id).since;
+}
+
 std::vector<std::pair<const TriggerRule*, ResourcePtr>> RemovedRules::SuccessorsOf(
     const std::string& id) const {
   std::vector<std::pair<const TriggerRule*, ResourcePtr>> out;
   for (const TriggerRule& rule : env_.view->catalog->rules()) {
-    const auto record = records_.find(rule.id);
-    const bool is_newer = record == records_.end() || record->second.since > records_.at(id).since;
-    if (!rule.generates || !is_newer || !HasScopeOf(rule, id)) continue;
+    if (!rule.generates || !HasScopeOf(rule, id)) continue;
+    if (!IsNewer(rule, id) && !MayHaveGainedObjects(rule)) continue;
     for (const ResourcePtr& resource : env_.client.resources()->Matching(rule.resources))
       out.emplace_back(&rule, resource);
   }
@@ -240,13 +252,13 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
   if (record.deletes) successors = SuccessorsOf(id);
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
     const auto may_want_it = [&](const auto& successor) {
-      // A merge can also put the object into a CEL policy whose other objects need a request.
+      const TriggerRule& rule = *successor.first;
+      // The successor may need a request that the removed rule had no reason to record.
+      const bool lacks_request = DependsOnRequest(rule) && rule.CanGenerateName(one.ref.name) &&
+                                 states_.Of({rule.id, owner.trigger_uid}).request.empty();
       const bool cannot_tell =
-          record.is_recorded ||
-          (successor.first->is_cel() && DependsOnRequest(*successor.first) && !GrantsAccess(one) &&
-           states_.Of({successor.first->id, owner.trigger_uid}).request.empty());
-      return cannot_tell &&
-             successor.first->CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
+          (record.is_recorded && IsNewer(rule, id)) || (lacks_request && !GrantsAccess(one));
+      return cannot_tell && rule.CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
              generated_.MayHaveTriggerOf(one.ref, *successor.second);
     };
     Remnant& remnant = out[one.uid] = Remnant::Of(one, states_.Of(owner), record);

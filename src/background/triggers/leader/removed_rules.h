@@ -33,13 +33,15 @@ class RemovedRules {
   struct Obstacles {
     std::string for_all;
     std::map<std::string, std::string> by_object;  // by UID
+    // The UIDs of the objects that a rule of the same scope or a wider one may still take over.
+    std::set<std::string> awaiting_successor;
   };
   struct Callbacks {
     // `is_overdue`: the grace period ended a while ago.
     std::function<Obstacles(const std::string& id, bool is_overdue)> obstacles;
     // A record or confirmed() has changed.
     std::function<void()> changed;
-    // A rule has left reserved(), so namespaced policies may take its objects over.
+    // Objects have left reserved(), so namespaced policies may take them over.
     std::function<void()> unreserved;
   };
 
@@ -64,9 +66,10 @@ class RemovedRules {
   bool IsUnderWay(const std::string& id) const { return removals_.contains(id); }
   // The removed rules that are in their grace period. Never null.
   const std::shared_ptr<const RemovedRuleSet>& confirmed() const { return confirmed_; }
-  // The RuleIds of the cluster-wide rules whose objects no namespaced policy may take over yet. For
-  // nine tenths of the grace period, those objects wait for a cluster-wide successor.
-  const std::set<std::string>& reserved() const { return reserved_; }
+  // A cluster-wide successor goes before a tenant's policy. So all objects of a cluster-wide rule
+  // are reserved for nine tenths of the grace period, and then those that such a successor may
+  // still want.
+  const ReservedObjects& reserved() const { return reserved_; }
   // How many removed rules have work to do now, as opposed to waiting for a timer.
   std::size_t busy() const;
   void List(Backlog& out) const;
@@ -91,7 +94,13 @@ class RemovedRules {
   void BeginGracePeriod(const std::string& id, const RuleRecord& record, Removal& removal);
   void Delete(const std::string& id, const RuleRecord& record, const Waits& waits,
               const Done& done);
-  // The generate rules that are newer than the removed one, each with a kind of its triggers.
+  // Keeps only those objects of the rule in reserved() that a cluster-wide successor may still
+  // want.
+  void NarrowReservation(const std::string& id, bool is_overdue);
+  // Whether `rule` began to match its triggers later than the removed rule `id` did.
+  bool IsNewer(const TriggerRule& rule, const std::string& id) const;
+  // The generate rules that may be meant to replace the removed one, each with a kind of its
+  // triggers.
   std::vector<std::pair<const TriggerRule*, ResourcePtr>> SuccessorsOf(const std::string& id) const;
   // The downstreams that the watch shows, by UID.
   std::map<std::string, Remnant> RemnantsOf(const std::string& id) const;
@@ -112,7 +121,7 @@ class RemovedRules {
   // A job may end after its rule has come back, so it holds its entry weakly.
   std::map<std::string, std::shared_ptr<Removal>> removals_;
   std::shared_ptr<const RemovedRuleSet> confirmed_;
-  std::set<std::string> reserved_;
+  ReservedObjects reserved_;
   // By policy kind: resourceVersions from the last two calls of NoteVersions, the older first.
   std::map<std::string, std::array<std::int64_t, 2>> policy_versions_;
   Jobs jobs_;

@@ -107,6 +107,7 @@ RequestInbox::RequestInbox(Environment& env, JournalGuard& guard,
                            const std::shared_ptr<const RemovedRuleSet>& removed_rules,
                            Handler handler)
     : env_(env),
+      guard_(guard),
       removed_rules_(removed_rules),
       handler_(std::move(handler)),
       journal_(env),
@@ -119,10 +120,19 @@ RequestInbox::RequestInbox(Environment& env, JournalGuard& guard,
     bytes_[shard] = 0;
     for (const auto& [key, packed] : now) {
       bytes_[shard] += packed.size() / 4 * 3;
-      if (before == nullptr || !before->contains(key))
-        queue_.Hurry(std::to_string(shard) + key.substr(0, key.find('.')), kUntilStored);
+      if (before != nullptr && before->contains(key)) continue;
+      const std::string object = std::to_string(shard) + key.substr(0, key.find('.'));
+      if (before == nullptr) found_at_start_.insert(object);
+      queue_.Hurry(object, kUntilStored);
     }
   });
+}
+
+bool RequestInbox::IsCatchingUp() const {
+  constexpr std::uint64_t kLongestCatchUp = 30'000;
+  const auto is_known = [this](std::size_t shard) { return guard_.HasRead(shard); };
+  return uv_now(env_.loop()) - began_ < kLongestCatchUp &&
+         (!found_at_start_.empty() || !std::ranges::all_of(kRequestShards, is_known));
 }
 
 double RequestInbox::usage() const {
@@ -259,6 +269,7 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
       [key, object, done_before, view = env_.view, removed = removed_rules_](Environment& env) {
         auto batch = std::make_shared<Batch>();
         batch->shard = static_cast<std::size_t>(key.front() - '0');
+        batch->is_read = true;
         if (const base::Result<void> read = Read(env, *view, *removed, object, done_before, *batch);
             !read.ok()) {
           env.Fail(Controller::kGenerate, "a recorded request", read.error());
@@ -267,6 +278,7 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
         return batch;
       },
       [this, key, done](const std::shared_ptr<Batch>& batch) {
+        if (batch->is_read && batch->accepted.empty()) found_at_start_.erase(key);
         if (batch->decided.empty() || is_stopped_) return done({batch->waits});
         open_[key] = batch;
         done({});
@@ -276,7 +288,10 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
 
 void RequestInbox::Handle(const std::string& key) {
   const std::shared_ptr<Batch> batch = open_.at(key);
-  if (batch->accepted.empty()) return queue_.Add(key);
+  if (batch->accepted.empty()) {
+    found_at_start_.erase(key);
+    return queue_.Add(key);
+  }
   handler_(AcceptedRequest(batch->accepted.front()), [this, key, batch] {
     batch->accepted.pop_front();
     Handle(key);

@@ -44,6 +44,9 @@ class RequestInbox {
   void Stop() { is_stopped_ = true; }
   // Whether a request has been handed over, and is still in the journal.
   bool IsHandling() const { return !open_.empty(); }
+  // Whether it has not handled all the requests yet that it found at its start. That ends after
+  // half a minute, so that one unreadable object cannot hold up other work.
+  bool IsCatchingUp() const;
   // How full the fullest Secret for requests is, from 0 to 1.
   double usage() const;
 
@@ -53,7 +56,8 @@ class RequestInbox {
     std::size_t shard = 0;
     std::deque<AcceptedRequest> accepted;
     std::vector<std::string> decided;  // keys
-    bool waits = false;
+    bool waits = false;                // some entry must be read again later
+    bool is_read = false;              // false after an error
   };
 
   static base::Result<void> Read(Environment& env, const PolicyView& view,
@@ -65,6 +69,9 @@ class RequestInbox {
   void Remove(const std::string& key, const controllers::WorkQueue::Done& done);
 
   Environment& env_;
+  const JournalGuard& guard_;
+  const std::uint64_t began_ = uv_now(env_.loop());
+  std::set<std::string> found_at_start_;  // the keys of `queue_` that IsCatchingUp waits for
   const std::shared_ptr<const RemovedRuleSet>& removed_rules_;
   const Handler handler_;
   JournalWriter journal_;

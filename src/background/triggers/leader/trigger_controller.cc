@@ -91,7 +91,8 @@ void TriggerController::Load() {
                                     held_,
                                     removed_.confirmed(),
                                     removed_.reserved(),
-                                    offered_};
+                                    offered_,
+                                    [this] { return !inbox_ || inbox_->IsCatchingUp(); }};
     queue_.emplace(env_, parts);
     unattended_.emplace(env_, parts, *queue_);
     Update();
@@ -384,7 +385,9 @@ void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downs
 
 // A hold belongs to the object, so neither a new trigger nor a new name of the rule ends it.
 void TriggerController::OnMoved(const Owner& from, const Owner& to, const std::string& uid) {
-  if (rules_.contains(to.rule)) store_->CopyHold(from, to, uid);
+  if (!rules_.contains(to.rule)) return;
+  store_->CopyHold(from, to, uid);
+  OfferRequests(rules_.at(to.rule), from.rule);
 }
 
 void TriggerController::OnRequest(const AcceptedRequest& request, std::function<void()> done) {

@@ -91,6 +91,9 @@ class TriggerController {
   // Lets the rule look at the triggers that have downstreams of removed rules.
   void OfferInheritance(const std::shared_ptr<RuleState>& state);
   void OfferTrigger(const std::shared_ptr<RuleState>& state, const std::string& uid);
+  // Call it when `state` turns out to replace the rule `id`. It then runs for each trigger for
+  // which that rule has stored a request, and so finds those that share an object.
+  void OfferRequests(const std::shared_ptr<RuleState>& state, const std::string& id);
   void OfferToTenants();
   // Lets each synchronized rule find out whether it wants the objects that others have given up.
   void OfferObjects();

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "background/triggers/leader/trigger_controller.h"
+#include "background/triggers/model/inherited_request.h"
 
 namespace portcullis::background {
 
@@ -55,6 +56,18 @@ void TriggerController::OfferInheritance(const std::shared_ptr<RuleState>& state
   if (!state->rule->generates) return;
   for (const auto& [removed, record] : *removed_.confirmed()) {
     for (const std::string& uid : generated_.TriggersOf(removed)) OfferTrigger(state, uid);
+    // An earlier leader may have done the takeover.
+    if (IsTwin(*state->rule, removed, record)) OfferRequests(state, removed);
+  }
+}
+
+void TriggerController::OfferRequests(const std::shared_ptr<RuleState>& state,
+                                      const std::string& id) {
+  if (!DependsOnRequest(*state->rule) || !MaySucceed(*state->rule, id) || !state->IsSwept() ||
+      !state->replaced_rules.insert(id).second)
+    return;
+  for (const auto& [owner, known] : states_.OfRule(id)) {
+    if (!known.request.empty()) OfferTrigger(state, owner.trigger_uid);
   }
 }
 
@@ -133,7 +146,8 @@ std::string TriggerController::ObstacleToDeletion(const Owner& owner, const Down
   const bool is_held = !IsOnOffer(states_.Of(owner), object);
   for (const auto& [id, state] : rules_) {
     if (!is_held && IsUndecided(*state, owner.rule, object, is_overdue)) return WaitsFor(id);
-    if (GrantsAccess(object) || state->since <= own->second->since ||
+    const bool is_newer = state->since > own->second->since || MayHaveGainedObjects(*state->rule);
+    if (GrantsAccess(object) || !is_newer || !state->rule->CanGenerateName(object.ref.name) ||
         !CanGenerateKindOf(*state->rule, object) || !MaySucceed(*state->rule, owner.rule))
       continue;
     if (is_held)
@@ -164,8 +178,9 @@ RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string
   }
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& object) {
     for (const RuleState* state : successors) {
-      if (IsUndecided(*state, id, object, is_overdue))
-        out.by_object[object.uid] = WaitsFor(state->id);
+      if (!IsUndecided(*state, id, object, is_overdue)) continue;
+      out.by_object[object.uid] = WaitsFor(state->id);
+      out.awaiting_successor.insert(object.uid);
     }
     kinds.emplace(object.ref.resource->name(), object.ref.resource);
     if (ObjectRef ref; triggers_.Find(owner.trigger_uid, &ref) != nullptr)
@@ -189,9 +204,9 @@ RemovedRules::Obstacles TriggerController::ObstaclesToDeletion(const std::string
     // A rule that is older than the removed one is not its new name.
     if ((item.causes & kInherits) == 0 || (is_broken && item.rule->since <= since)) return;
     for (auto [at, end] = objects.equal_range(trigger.Key()); at != end; ++at) {
-      if (can_take(*item.rule, *at->second.ref.resource))
-        (item.failures.since ? out.by_object[at->second.uid] : out.for_all) =
-            WaitsFor(item.rule->id);
+      if (!can_take(*item.rule, *at->second.ref.resource)) continue;
+      if (HasScopeOf(*item.rule->rule, id)) out.awaiting_successor.insert(at->second.uid);
+      (item.failures.since ? out.by_object[at->second.uid] : out.for_all) = WaitsFor(item.rule->id);
     }
   });
   return out;

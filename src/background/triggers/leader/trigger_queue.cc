@@ -273,7 +273,11 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     // Such evidence counts once, so the objects that it is about must be known.
     const bool awaits_objects = (!task.update.empty() || !task.migration.last_state.empty()) &&
                                 (!parts_.generated.is_synced() || active.followed_since == 0);
-    if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
+    // The last leader may have acted on a newer request than the stored one, which would undo that.
+    const bool awaits_requests = known != nullptr && task.request.empty() &&
+                                 !task.state.request.empty() && parts_.has_older_requests();
+    if (awaits_offer || awaits_run || awaits_objects || awaits_requests ||
+        parts_.store.IsSavingMarks(owner)) {
       run->has_postponed = run->has_postponed || !awaits_run;
       work.waiting.push_back(std::move(item));
       continue;
@@ -312,6 +316,9 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
     // What it contests may have lost its trigger during the run.
     if (!outcome.contested.empty() && run.tasks[number].lost_triggers != item.rule->lost_triggers)
       Add(run.uid, run.trigger, {item.rule, kResync});
+    // The request is now the rule's own, so it can take over the objects of its other predecessors.
+    if (run.tasks[number].is_request_inherited && outcome.has_taken_over)
+      Add(run.uid, run.trigger, {item.rule, kInherits});
     if (!outcome.why_discarded.empty()) {
       NoteDiscarded(env_, item.rule->id, run.trigger, run.uid, outcome.why_discarded);
       Release(item);
@@ -359,7 +366,10 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
                              !outcome.is_cut_short && task.request.empty());
   if (!task.is_request_inherited) return;
   const auto withdraw = [&store = parts_.store, owner] { store.WithdrawOffer(owner); };
-  if (outcome.has_taken_over) return parts_.store.SetRequest(owner, task.state.request, withdraw);
+  // A trigger that shares an object needs its request too, to inherit that object later.
+  const bool shares_object = task.replaces_predecessor && !outcome.contested.empty();
+  if (outcome.has_taken_over || shares_object)
+    return parts_.store.SetRequest(owner, task.state.request, withdraw);
   if (!outcome.error && outcome.objects.empty()) withdraw();
 }
 

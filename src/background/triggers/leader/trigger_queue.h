@@ -65,6 +65,8 @@ struct ActiveRule {
   unsigned incarnation = 0;                      // a rule that comes back gets a new number
   // The record of the deleted rule with the same ID, if this leader has seen it go.
   std::optional<RuleRecord> predecessor;
+  // The RuleIds of the rules that it is known to replace, so that it may use their stored requests.
+  std::set<std::string> replaced_rules;
   // The UIDs of triggers that the labels of its objects name, but that seem to be gone.
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
   // The rule mutates the same targets for every trigger, and has done so in the current sweep.
@@ -125,8 +127,10 @@ class TriggerQueue {
     HeldObjects& held;
     // RemovedRules::confirmed
     const std::shared_ptr<const RemovedRuleSet>& removed_rules;
-    const std::set<std::string>& reserved_rules;           // RemovedRules::reserved
+    const ReservedObjects& reserved;                       // RemovedRules::reserved
     const std::shared_ptr<const OfferedObjects>& offered;  // never null
+    // Whether the journal may still have requests that the last leader did not finish.
+    std::function<bool()> has_older_requests;
   };
 
   TriggerQueue(Environment& env, const Parts& parts);
@@ -183,7 +187,8 @@ class TriggerQueue {
   void Retry(const std::string& uid, const controllers::WorkQueue::Done& done);
   void Reconcile(const std::string& uid, const controllers::WorkQueue::Done& done);
   RuleTask TaskFor(const std::string& uid, const Item& item, const Trigger* known) const;
-  std::vector<Predecessor> PredecessorsOf(const RuleTask& task, const std::string& uid) const;
+  std::vector<Predecessor> PredecessorsOf(const ActiveRule& active, const RuleTask& task,
+                                          const std::string& uid) const;
   void AwaitHeirs(const RuleTask& task, Item& item);
   // The rule's item for this trigger that a search waits for, or null.
   const Item* SearchedItem(const ActiveRule& rule, const std::string& uid) const;

@@ -1,5 +1,6 @@
 // What TriggerQueue tells a job about its rule and trigger.
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -29,7 +30,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   if (item.failures.attempts != 0 || !item.kept_key.empty()) task.overdue_since = task.queued_at;
   if (!prediction.FindsHoldsAgain()) parts_.held.RecallTargets(task);
   task.applied = parts_.store.AppliedObjects();
-  if (!active.rule->policy->info->ns.empty()) task.barred_rules = parts_.reserved_rules;
+  if (!active.rule->policy->info->ns.empty()) task.reserved = parts_.reserved;
   if (!active.rule->synchronizes) return task;
   if (item.is_searched) task.causes |= kInherits;
   task.offered = parts_.offered;
@@ -74,7 +75,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   }
   if (task.state.marks.must_recreate) task.causes |= kOnceCreated | kOnceUpdated;
   if (active.rule->follows_watch()) return task;
-  const std::vector<Predecessor> predecessors = PredecessorsOf(task, uid);
+  const std::vector<Predecessor> predecessors = PredecessorsOf(active, task, uid);
   if (task.state.request.empty() && task.Has(kInherits))
     InheritRequest(predecessors, item.predecessor, task);
   // A request that the rule has recorded itself is no guess, whatever its predecessors have.
@@ -85,7 +86,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   return task;
 }
 
-std::vector<Predecessor> TriggerQueue::PredecessorsOf(const RuleTask& task,
+std::vector<Predecessor> TriggerQueue::PredecessorsOf(const ActiveRule& active,
+                                                      const RuleTask& task,
                                                       const std::string& uid) const {
   std::vector<Predecessor> out;
   // `removed` is null for a rule that is still loaded.
@@ -95,13 +97,17 @@ std::vector<Predecessor> TriggerQueue::PredecessorsOf(const RuleTask& task,
     for (const Downstream& object : state.objects) {
       if (removed != nullptr || task.IsOffered(id, object.uid)) one.objects.push_back(object.ref);
     }
-    if (one.objects.empty()) return;
+    one.is_replaced = active.replaced_rules.contains(id) && !state.request.empty();
+    if (one.objects.empty() && !one.is_replaced) return;
     one.is_identical = removed != nullptr && IsTwin(*task.rule, id, *removed);
     one.needs_request = removed != nullptr && removed->is_recorded;
     out.push_back(std::move(one));
   };
   for (const auto& [id, record] : *parts_.removed_rules) add(id, &record);
   for (const auto& [id, objects] : *parts_.offered) add(id, nullptr);
+  for (const std::string& id : active.replaced_rules) {
+    if (std::ranges::count(out, id, &Predecessor::rule) == 0) add(id, nullptr);
+  }
   return out;
 }
 

@@ -48,9 +48,21 @@ void InheritRequest(std::vector<Predecessor> predecessors, const std::string& ch
   if (predecessors.size() == 1) {
     task.state.request = predecessors.front().request;
     task.is_request_inherited = true;
+    task.replaces_predecessor = predecessors.front().is_replaced;
   } else {
     task.predecessors = std::move(predecessors);
   }
+}
+
+const Predecessor* UndisputedPredecessor(const TriggerRule& rule,
+                                         const std::vector<Predecessor>& predecessors) {
+  const Predecessor* out = nullptr;
+  for (const Predecessor& one : predecessors) {
+    if (!one.is_replaced) continue;
+    if (out != nullptr && !RequestsAgree(rule, out->request, one.request)) return nullptr;
+    out = &one;
+  }
+  return out;
 }
 
 void BarOtherRequests(const std::vector<Predecessor>& predecessors, RuleTask& task) {

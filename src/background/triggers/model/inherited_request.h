@@ -26,6 +26,11 @@ bool RequestsAgree(const TriggerRule& rule, const std::string& a, const std::str
 void InheritRequest(std::vector<Predecessor> predecessors, const std::string& chosen,
                     RuleTask& task);
 
+// Returns one of the predecessors that `rule` is known to replace, or null if their requests
+// disagree.
+const Predecessor* UndisputedPredecessor(const TriggerRule& rule,
+                                         const std::vector<Predecessor>& predecessors);
+
 // Keeps the task from taking over objects that were generated for another request than its own.
 void BarOtherRequests(const std::vector<Predecessor>& predecessors, RuleTask& task);
 

@@ -56,12 +56,22 @@ inline bool DependsOnRequest(const TriggerRule& rule) {
   return rule.FollowsStoredTriggers() && (rule.reads_requester || rule.reads_old_object);
 }
 
+// Whether an edit may have moved the objects of another policy into this one. In a classic policy,
+// they would get a new rule instead.
+inline bool MayHaveGainedObjects(const TriggerRule& rule) {
+  return rule.is_cel() && rule.policy->generation > 1;
+}
+
 // The rules that are in their grace period, by RuleId.
 using RemovedRuleSet = std::map<std::string, RuleRecord>;
 
 // The objects in their grace period that other synchronized rules may take over, because their own
 // rule is still loaded but no longer generates them: their UIDs, by that rule's RuleId.
 using OfferedObjects = std::map<std::string, std::set<std::string>>;
+
+// The objects of removed cluster-wide rules that no namespaced policy may take over yet: their
+// UIDs, by RuleId. Null stands for all objects of the rule.
+using ReservedObjects = std::map<std::string, std::shared_ptr<const std::set<std::string>>>;
 
 // A rule that has given up objects of a trigger, which another rule may now take over.
 struct Predecessor {
@@ -70,6 +80,9 @@ struct Predecessor {
   std::vector<ObjectRef> objects = {};
   bool is_identical = false;   // to the rule that may take them over, apart from the policy's name
   bool needs_request = false;  // it could not generate them again without that request
+  // The other rule is known to replace it. `objects` may then be empty, because the trigger may
+  // share an object whose labels name another trigger.
+  bool is_replaced = false;
 };
 
 // The part of a task that matters only during and after a migration from Kyverno: the evidence for
@@ -110,6 +123,7 @@ struct RuleTask {
   // By ApiResource::name: what the checkpoint says about objects that no watch could list yet.
   std::map<std::string, Pairing> unlisted = {};
   bool is_request_inherited = false;     // state.request is that of a removed rule
+  bool replaces_predecessor = false;     // and this rule is known to replace that one
   std::vector<Downstream> mutated = {};  // targets that an earlier attempt has finished
   // UIDs of triggers that seem to be gone. Others may take their downstreams over.
   std::shared_ptr<const std::set<std::string>> lost_triggers = {};
@@ -118,6 +132,7 @@ struct RuleTask {
   std::shared_ptr<const OfferedObjects> offered = {};
   // The RuleIds of rules whose objects this run must not take over, even if they are removed.
   std::set<std::string> barred_rules = {};
+  ReservedObjects reserved = {};  // set only for the rule of a namespaced policy
   // Set if the rule could inherit the request of several others. The run then only chooses one.
   std::vector<Predecessor> predecessors = {};
   std::int64_t rule_written = 0;  // in seconds; objects up to this time are older than the rule
@@ -145,6 +160,13 @@ struct RuleTask {
   bool IsOffered(const std::string& owner, std::string_view uid) const {
     return offered != nullptr && owner != rule->id && offered->contains(owner) &&
            offered->at(owner).contains(std::string(uid)) && HasScopeOf(*rule, owner);
+  }
+  // Whether this run must leave the object with this UID to the rule with the RuleId `owner`.
+  bool IsBarredFrom(const std::string& owner, std::string_view uid) const {
+    const auto found = reserved.find(owner);
+    return barred_rules.contains(owner) ||
+           (found != reserved.end() &&
+            (found->second == nullptr || found->second->contains(std::string(uid))));
   }
   // The hold that any rule has stored for the object with this UID, or null.
   const UpdateHold* StoredHoldOf(const std::string& uid) const {

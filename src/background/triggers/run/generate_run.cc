@@ -115,7 +115,7 @@ bool GenerateRun::HasBorrowedRequest() const {
 
 // Whether a trigger that is older than the rule may get this object from another trigger.
 bool GenerateRun::MayInherit(const Value& live) const {
-  return OwnerOf(live).rule == rule_.id && CreationOf(live).seconds <= task_.rule_written;
+  return CreationOf(live).seconds <= task_.rule_written;
 }
 
 RunEvidence GenerateRun::Evidence() const {

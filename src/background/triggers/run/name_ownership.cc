@@ -62,12 +62,21 @@ base::Result<Situation::Owner> NameOwnership::Of(const ObjectRef& ref, const Val
                                                  const Value& produced) const {
   using Ownership = Situation::Owner;
   const Owner owner = Owner::Of(live, *view.catalog);
-  if (task.barred_rules.contains(owner.rule) && !IsKnown(live)) return Ownership::kForeign;
+  if (task.IsBarredFrom(owner.rule, MetadataField(live, "uid")) && !IsKnown(live))
+    return Ownership::kForeign;
   PC_ASSIGN(const bool is_adoptable, IsAdoptable(ref, live));
   // Without `synchronize`, the rule would never correct what such an object grants.
   if (is_adoptable && !task.rule->synchronizes && IsRbac(*ref.resource) &&
       (ChangesRole(ref, live, produced) || !HasScopeOf(*task.rule, owner.rule)))
     return Ownership::kForeign;
+  // A shared binding for the requester must move with its own trigger, or it would change its user.
+  if (is_adoptable && DependsOnRequest(*task.rule) && task.request.empty() &&
+      IsRbac(*ref.resource) && owner.rule != claimant.rule &&
+      owner.trigger_uid != claimant.trigger_uid) {
+    PC_ASSIGN(const std::optional<ObjectRef> trigger,
+              LocateTrigger(writer.client, {ref, {}}, owner.trigger_uid));
+    if (trigger && !trigger->name.empty()) return Ownership::kOtherTrigger;
+  }
   if (is_adoptable) return Ownership::kAdoptable;
   if (IsOwnSource(*view.catalog, *task.rule, lookups, live, produced)) return Ownership::kSource;
   // An edit may have removed or changed its labels.

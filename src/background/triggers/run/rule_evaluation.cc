@@ -158,6 +158,7 @@ base::Result<void> RuleEvaluation::ChoosePredecessor(const Value& object) {
                              "in separate rules or policies");
     chosen = &one;
   }
+  if (chosen == nullptr) chosen = UndisputedPredecessor(rule_, task_.predecessors);
   if (chosen == nullptr) return {};
   out_.predecessor = chosen->rule;
   return Transient("it waits for the request of " + PolicyKey::OfRule(chosen->rule).Describe());

@@ -151,6 +151,25 @@ def test_heirs_after_a_hand_over_by_label(site, ns):
     remove_triggers_in_turn(site, ns, [BINDING])
 
 
+def test_a_shared_object_of_a_rule_that_reads_the_requester(site, ns):
+    parts = [BINDING | access("view", "{{request.userInfo.username}}")]
+    site.put(*BINDINGS)
+    replica = start(site, GRACE + "60s")
+    site.enact(classic("old", ns, *parts))
+    site.put(account("a", ns), account("b", ns))
+    becomes("the binding exists", lambda: bool(found(site, ns, BINDING)), True)
+    settle(replica)
+    last = label_of(site, ns, BINDING, "trigger-uid")
+    site.enact(cel("new", ns, *parts))
+    site.remove(classic("old", ns))
+    becomes("the new rule takes it over", lambda: label_of(site, ns, BINDING), "new")
+    settle(replica, timers=1)
+    check("for the same trigger", label_of(site, ns, BINDING, "trigger-uid") == last)
+    stop(replica)
+    start(site)
+    remove_triggers_in_turn(site, ns, parts)
+
+
 def test_a_tenant_gets_only_what_no_successor_wants(site, ns):
     site.put(*BINDINGS)
     replica = start(site, GRACE + "10s")
@@ -208,7 +227,7 @@ def test_edits_of_a_password_policy(site, ns):
     settle(replica)
     before = data_of(site, "db-a", ns)
     policy["spec"]["matchConditions"].append({"name": "not-b", "expression": "object.metadata.name != 'b'"})
-    check("a narrower match gets no warning", not edit(site, policy).warnings)
+    check("a narrower match is said to keep the values", "this edit keeps" in str(edit(site, policy).warnings))
     becomes("it deletes the excluded object", lambda: data_of(site, "db-b", ns), None)
     pause(site, replica)
     policy["spec"]["webhookConfiguration"] = {"timeoutSeconds": 7}

@@ -1,0 +1,160 @@
+// Changes of policies that the seeds of `--changes` reach seldom or never.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "change_history.h"
+#include "example.h"
+#include "model.h"
+
+namespace portcullis::simulation {
+namespace {
+
+using Policy = ChangeActor::Policy;
+
+// A running cluster with the namespace team-0.
+class TeamCluster : public Cluster {
+ public:
+  explicit TeamCluster(std::uint64_t seed) : Cluster(seed, {}, QuietLog()) {
+    PrepareTeams(*this);
+    StartReplicas();
+  }
+  void Apply(const Policy& policy) {
+    Expect(Patch(policy.Key(), policy.Json()).ok() || Create(policy.Json()).ok());
+    RunFor(kUntilListed);
+  }
+  // The Deployment has the name of the user who creates it.
+  void Deploy(const std::string& user) {
+    Create(Fill(R"({"kind":"Deployment","metadata":{"namespace":"team-0","name":"%1"}})", {user}),
+           user);
+    RunFor(2000);
+  }
+  void Undeploy(const std::string& user) {
+    Delete("deployments/team-0/" + user);
+    RunFor(kUntilListed);
+  }
+  void Remove(const Policy& policy) {
+    Delete(policy.Key());
+    RunFor(2 * kGracePeriod);
+  }
+};
+
+// The content of a ConfigMap that names the requester.
+std::string RequesterAsRevision(bool is_cel) {
+  return is_cel ? "' + request.userInfo.username + '" : "{{request.userInfo.username}}";
+}
+
+void ASharedBindingForTheRequesterStaysUntilItsLastTrigger(PolicyChange change, bool is_cel,
+                                                           std::uint64_t seed) {
+  TeamCluster c(seed);
+  const auto binding = [&] { return c.server().Find("rolebindings/team-0/lead"); };
+  const Policy old{"old", {"lead", "claim"}, is_cel};
+  c.Apply(old);
+  c.Deploy("ann");
+  c.Deploy("bob");
+  const std::string uid = UidOf(binding());
+  if (change == PolicyChange::kSplit) {
+    c.Apply({"new", {"lead"}, is_cel});
+    c.Apply({"old", {"claim"}, is_cel});
+  } else {
+    c.Apply({"new", old.parts, is_cel != (change == PolicyChange::kConvert)});
+    c.Remove(old);
+  }
+  Expect(UidOf(binding()) == uid && PolicyOf(binding()) == "new" && BoundUser(binding()) == "bob");
+  PlayFault(c, kRestart);
+  c.RunFor(kResyncPeriod);
+  c.Undeploy("bob");
+  Expect(UidOf(binding()) == uid && BoundUser(binding()) == "ann");
+  c.Undeploy("ann");
+  Expect(binding().is_null());
+}
+
+void AnObjectStaysIfItsSuccessorLacksTheRequest(bool is_cel, bool is_merged) {
+  TeamCluster c(1);
+  const Policy old{"old", {"claim", "access"}};
+  Policy next{.name = "new",
+              .parts = {"shared"},
+              .is_cel = is_cel,
+              .revision = RequesterAsRevision(is_cel)};
+  c.Deploy("ann");
+  if (is_merged) c.Apply(next);
+  c.Apply({.name = old.name, .parts = old.parts, .generates_existing = true});
+  next.parts.emplace_back("claim");
+  c.Apply(next);
+  c.Remove(old);
+  Expect(ListedNames(c, background::BacklogState::kUnclaimed) == Names{"claim-ann"});
+  Expect(!c.server().Find("configmaps/team-0/claim-ann").is_null());
+  Expect(c.server().Find("rolebindings/team-0/access").is_null());
+}
+
+void ARuleForOtherNamesKeepsNothing() {
+  TeamCluster c(1);
+  const Policy old{"old", {"claim"}};
+  c.Apply(old);
+  c.Deploy("ann");
+  c.Apply({.name = "new", .parts = {"shared"}, .revision = RequesterAsRevision(false)});
+  Expect(!c.server().Find("configmaps/team-0/claim-ann").is_null());
+  c.Remove(old);
+  Expect(c.server().Find("configmaps/team-0/claim-ann").is_null());
+}
+
+void ATenantWaitsForAFailingSuccessor() {
+  TeamCluster c(1);
+  const auto owner = [&](const std::string& key) { return PolicyOf(c.server().Find(key)); };
+  const Policy old{"old", {"shared", "access"}, /*is_cel=*/true};
+  c.Apply(old);
+  c.Deploy("ann");
+  c.Apply({.name = "rival", .parts = old.parts, .generates_existing = true, .ns = "team-0"});
+  c.Apply({"new", {"access"}});
+  c.Refuse(
+      [](const match::AdmissionRequest& request) { return PolicyOf(request.object) == "new"; });
+  c.Remove(old);
+  Expect(owner("rolebindings/team-0/access") == "old" &&
+         owner("configmaps/team-0/shared") == "rival");
+  c.Refuse([](const match::AdmissionRequest&) { return false; });
+  c.RetryFailed();
+  c.RunFor(kResyncPeriod);
+  Expect(owner("rolebindings/team-0/access") == "new");
+}
+
+void ACrashDoesNotBringBackAnEarlierUser(std::uint64_t seed) {
+  TeamCluster c(seed);
+  const std::string key = "rolebindings/team-0/editor-ann";
+  c.Apply({"editors", {"editor"}});
+  c.Deploy("ann");
+  c.Patch("deployments/team-0/ann", R"({"metadata":{"labels":{"a":"b"}}})", {}, "bob");
+  const std::uint64_t end = c.now() + kUntilListed;
+  while (BoundUser(c.server().Find(key)) != "bob" && c.now() < end) c.RunFor(1);
+  const std::uint64_t crash = c.now();
+  PlayFault(c, kCrash);
+  PlayFault(c, kErrors);  // so that the request can come after the first pass over the triggers
+  c.RunFor(3 * kResyncPeriod);
+  Names users = {std::string(BoundUser(c.server().Find(key)))};
+  for (const Write& write : c.server().log()) {
+    if (write.time > crash && write.Key() == key) users.emplace(BoundUser(write.after));
+  }
+  Expect(users == Names{"bob"});
+}
+
+}  // namespace
+
+void RunChangeExamples() {
+  for (const std::uint64_t seed : {1U, 2U, 3U}) {
+    for (const bool is_cel : {false, true}) {
+      ASharedBindingForTheRequesterStaysUntilItsLastTrigger(PolicyChange::kRename, is_cel, seed);
+      ASharedBindingForTheRequesterStaysUntilItsLastTrigger(PolicyChange::kConvert, is_cel, seed);
+    }
+    ASharedBindingForTheRequesterStaysUntilItsLastTrigger(PolicyChange::kSplit, /*is_cel=*/true,
+                                                          seed);
+  }
+  for (const bool is_cel : {false, true}) {
+    for (const bool is_merged : {false, true})
+      AnObjectStaysIfItsSuccessorLacksTheRequest(is_cel, is_merged);
+  }
+  ARuleForOtherNamesKeepsNothing();
+  ATenantWaitsForAFailingSuccessor();
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) ACrashDoesNotBringBackAnEarlierUser(seed);
+}
+
+}  // namespace portcullis::simulation
