@@ -1,10 +1,13 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_REMOVED_RULES_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_REMOVED_RULES_H_
 
-// Deletes the objects of rules that have been removed. Once the API server confirms that a rule is
-// gone, its objects wait for the grace period, during which other rules can take them over. The
-// rest are deleted if the rule's last version asked for that. Any that cannot be deleted safely are
-// listed for as long as they exist. Thread of the loop only.
+// Deletes the generated objects of rules that have been removed. Once the API server confirms that
+// a rule is gone, its objects stay for a delay, the *grace period*. During that time a *successor*,
+// such as the same rule in a renamed policy, can take them over by putting its labels on them.
+//
+// The remaining objects are deleted if the rule's last version asked for that, and the rule has
+// then *ended*. Objects that cannot be deleted safely appear in `portcullis triggers list` for as
+// long as they exist. Use the class only on the thread of the event loop.
 
 #include <array>
 #include <cstddef>
@@ -29,46 +32,53 @@ namespace portcullis::background {
 
 class RemovedRules {
  public:
-  // Why downstreams cannot be deleted yet.
+  // The reasons why all or some objects of a removed rule cannot be deleted yet.
   struct Obstacles {
     std::string for_all;
-    std::map<std::string, std::string> by_object;  // by UID
-    // The UIDs of the objects that a rule of the same scope or a wider one may still take over.
+    // The key is the object's UID.
+    std::map<std::string, std::string> by_object;
+    // The UIDs of the objects that may still be taken over by a cluster-wide rule, or by one in the
+    // removed rule's namespace.
     std::set<std::string> awaiting_successor;
   };
   struct Callbacks {
-    // `is_overdue`: the grace period ended a while ago.
+    // Returns the obstacles for the rule `id`. `is_overdue` is true once its grace period has been
+    // over for a minute.
     std::function<Obstacles(const std::string& id, bool is_overdue)> obstacles;
-    // A record or confirmed() has changed.
+    // Is called when a RuleRecord or confirmed() has changed.
     std::function<void()> changed;
-    // Objects have left reserved(), so namespaced policies may take them over.
+    // Is called when objects have left reserved(), so that namespaced policies may take them over.
     std::function<void()> unreserved;
   };
 
-  // The references are borrowed. `records` are those of the checkpoint.
+  // All references must outlive this object. `records` is Checkpoint::rules, which the leader saves
+  // for the next one. This class edits it.
   RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
                const GeneratedObjects& generated, const HeldObjects& held, TriggerStates& states,
                Callbacks callbacks);
 
   void OnUnloaded(const std::string& id);
   void OnLoaded(const std::string& id);
-  // Marks the objects over which somebody has applied a manifest, before a rule takes them over.
+  // Records in `store` over which objects of removed rules a user has applied a manifest. Call it
+  // before another rule can take them over.
   void MarkApplied(SyncStateStore& store) const;
-  // Starts all grace periods again.
+  // Starts all grace periods again from the beginning. The leader calls it when a pause ends.
   void Restart();
   void RetryFailed();
-  // Called about once a minute, so that the history of a policy can be read when it is deleted.
+  // Notes a recent resourceVersion for each kind of policy, from which a watch can later find the
+  // last version of a deleted policy. Call it about once a minute.
   void NoteVersions();
-  // Called as often. Forgets the oldest of the ended rules that have no object left to list.
+  // Forgets the ended rules that have no object left to list, except for the newest hundred. Call
+  // it about once a minute.
   void ForgetEnded();
 
   // Whether the rule is not loaded, and has not ended yet.
   bool IsUnderWay(const std::string& id) const { return removals_.contains(id); }
-  // The removed rules that are in their grace period. Never null.
+  // Returns the removed rules that are in their grace period. The pointer is never null.
   const std::shared_ptr<const RemovedRuleSet>& confirmed() const { return confirmed_; }
-  // A cluster-wide successor goes before a tenant's policy. So all objects of a cluster-wide rule
-  // are reserved for nine tenths of the grace period, and then those that such a successor may
-  // still want.
+  // Returns the objects that no namespaced policy may take over yet, because cluster-wide
+  // successors have priority. All objects of a cluster-wide rule are reserved for nine tenths of
+  // the grace period. After that, only those are reserved that such a successor may still want.
   const ReservedObjects& reserved() const { return reserved_; }
   // How many removed rules have work to do now, as opposed to waiting for a timer.
   std::size_t busy() const;
@@ -78,12 +88,15 @@ class RemovedRules {
   // Why deletions wait, by the UID of one object or by the ApiResource::name of a whole resource.
   using Waits = std::map<std::string, std::string>;
   struct Removal {
-    std::optional<std::uint64_t> since;  // of the grace period
-    std::string end;                     // as a timestamp, for people
+    // When the grace period began, by the event loop's clock.
+    std::optional<std::uint64_t> since;
+    // When the grace period ends, as a timestamp for messages.
+    std::string end;
     std::string problem;
     unsigned attempts = 0;
-    unsigned errors = 0;  // in a row, with the transient ones
-    // What the last pass had to skip. It has dealt with all other objects.
+    // How many attempts in a row have failed. Unlike `attempts`, it counts transient errors.
+    unsigned errors = 0;
+    // What the last call of Delete had to skip. That call has dealt with all other objects.
     Waits left_out;
     bool is_busy = true;
   };
@@ -94,22 +107,24 @@ class RemovedRules {
   void BeginGracePeriod(const std::string& id, const RuleRecord& record, Removal& removal);
   void Delete(const std::string& id, const RuleRecord& record, const Waits& waits,
               const Done& done);
-  // Keeps only those objects of the rule in reserved() that a cluster-wide successor may still
-  // want.
+  // Reduces the rule's reserved objects to those that a cluster-wide successor may still want.
   void NarrowReservation(const std::string& id, bool is_overdue);
-  // Whether `rule` began to match its triggers later than the removed rule `id` did.
+  // Whether `rule` began to match objects later than the removed rule `id` did.
   bool IsNewer(const TriggerRule& rule, const std::string& id) const;
-  // The generate rules that may be meant to replace the removed one, each with a kind of its
-  // triggers.
+  // Returns the generate rules that may be meant to replace the rule `id`. Each appears once for
+  // every resource that it matches.
   std::vector<std::pair<const TriggerRule*, ResourcePtr>> SuccessorsOf(const std::string& id) const;
-  // The downstreams that the watch shows, by UID.
+  // Returns the generated objects that the watch still shows with the rule's labels, by UID.
   std::map<std::string, Remnant> RemnantsOf(const std::string& id) const;
-  // Of a removed rule: the downstreams that were meant to go with it, and why they stay.
+  // Returns the objects that were meant to be deleted with the rule, each with the decision about
+  // it.
   std::vector<Hold> LeftoversOf(const std::string& id, RuleRecord record) const;
   void ListFailure(const std::string& id, const Removal& removal, Backlog& out) const;
-  // Returns whether the quick attempts are used up.
+  // Logs and counts an error. Returns true if it is not transient and the quick retries are used
+  // up.
   bool NoteFailure(const std::string& id, const base::Error& error);
-  // Ends the rule if it `is_gone`, or else forgets that it seemed to be.
+  // Stops tracking the removal. With `is_gone` the rule has ended, and otherwise it exists after
+  // all.
   void End(const std::string& id, bool is_gone);
 
   Environment& env_;
@@ -118,11 +133,12 @@ class RemovedRules {
   const HeldObjects& held_;
   TriggerStates& states_;
   const Callbacks callbacks_;
-  // A job may end after its rule has come back, so it holds its entry weakly.
+  // The key is the rule's ID. Jobs hold weak pointers, because a rule may come back while they run.
   std::map<std::string, std::shared_ptr<Removal>> removals_;
   std::shared_ptr<const RemovedRuleSet> confirmed_;
   ReservedObjects reserved_;
-  // By policy kind: resourceVersions from the last two calls of NoteVersions, the older first.
+  // Maps a policy kind to the resourceVersions from the last two calls of NoteVersions, older
+  // first.
   std::map<std::string, std::array<std::int64_t, 2>> policy_versions_;
   Jobs jobs_;
   controllers::WorkQueue queue_;

@@ -1,8 +1,13 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_REQUEST_INBOX_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_REQUEST_INBOX_H_
 
-// Takes recorded requests from the journal, on the leader: in order for each object, and only those
-// that were not rejected. An entry is removed after it has been handled. Thread of the loop only.
+// Delivers recorded admission requests to the leader. Some rules need more than a watch can show,
+// such as who created a Namespace. The webhook writes their requests to the *journal*, a set of
+// Secrets (*shards*), before the API server has decided whether to accept them.
+//
+// The inbox drops the requests that were rejected, and passes the others to a handler, in order for
+// each object. It removes an entry from the journal only after it has been handled. Use the class
+// only on the thread of the event loop.
 
 #include <cstddef>
 #include <cstdint>
@@ -26,38 +31,46 @@ struct AcceptedRequest {
   ObjectRef trigger;
   std::string uid;
   std::string rule;
-  std::string request;     // JSON
-  bool is_own = false;     // a generate or mutate-existing rule sent it
-  bool is_update = false;  // of the whole object
+  // The AdmissionRequest as JSON.
+  std::string request;
+  // Whether a generate or mutate-existing rule sent the request.
+  bool is_own = false;
+  // Whether the request updates the object itself, as opposed to a subresource.
+  bool is_update = false;
 };
 
 class RequestInbox {
  public:
-  // Calls `done` once the request needs no further attempt, or is kept elsewhere.
+  // The handler must call `done` once the request needs no further attempt, or is stored elsewhere.
   using Handler = std::function<void(const AcceptedRequest& request, std::function<void()> done)>;
 
-  // `guard` must be destroyed together with the inbox. `removed_rules` is borrowed.
+  // `guard` keeps a callback to the inbox, so the two must be destroyed together. The pointer
+  // `removed_rules` is held by reference, and must outlive the inbox.
   RequestInbox(Environment& env, JournalGuard& guard,
                const std::shared_ptr<const RemovedRuleSet>& removed_rules, Handler handler);
   std::size_t size() const { return queue_.size(); }
-  // Starts on no further object. The requests that it has read already still go to the handler.
+  // Stops delivering the requests of further objects. An object whose delivery has begun is
+  // finished.
   void Stop() { is_stopped_ = true; }
-  // Whether a request has been handed over, and is still in the journal.
+  // Whether some request is with the handler, or waits to be removed from the journal.
   bool IsHandling() const { return !open_.empty(); }
-  // Whether it has not handled all the requests yet that it found at its start. That ends after
-  // half a minute, so that one unreadable object cannot hold up other work.
+  // Whether requests that were in the journal at the inbox's start may still be unhandled. It is
+  // false after 30 seconds, so that one unreadable object cannot hold up other work.
   bool IsCatchingUp() const;
   // How full the fullest Secret for requests is, from 0 to 1.
   double usage() const;
 
  private:
-  // The entries of one object.
+  // The result of reading the journal's entries about one object.
   struct Batch {
     std::size_t shard = 0;
     std::deque<AcceptedRequest> accepted;
-    std::vector<std::string> decided;  // keys
-    bool waits = false;                // some entry must be read again later
-    bool is_read = false;              // false after an error
+    // The keys of the entries to remove once `accepted` has been handled.
+    std::vector<std::string> decided;
+    // Whether some entry must be read again later.
+    bool waits = false;
+    // It is false if the read has failed, or if a newly recorded request has made it out of date.
+    bool is_read = false;
   };
 
   static base::Result<void> Read(Environment& env, const PolicyView& view,
@@ -71,19 +84,23 @@ class RequestInbox {
   Environment& env_;
   const JournalGuard& guard_;
   const std::uint64_t began_ = uv_now(env_.loop());
-  std::set<std::string> found_at_start_;  // the keys of `queue_` that IsCatchingUp waits for
+  // The keys of `queue_` that IsCatchingUp waits for.
+  std::set<std::string> found_at_start_;
   const std::shared_ptr<const RemovedRuleSet>& removed_rules_;
   const Handler handler_;
   JournalWriter journal_;
-  std::map<std::size_t, std::size_t> bytes_;            // by shard
-  std::map<std::string, std::shared_ptr<Batch>> open_;  // being handled or removed
+  // The size of each shard's entries.
+  std::map<std::size_t, std::size_t> bytes_;
+  // The batches that are being handled or removed, by their key in `queue_`.
+  std::map<std::string, std::shared_ptr<Batch>> open_;
   // The keys of the last entries that were removed. A replica that gets no answer to its write
   // stores the entry again, and it must not run twice.
   std::set<std::string> removed_;
   std::deque<std::string> removed_in_order_;
   bool is_stopped_ = false;
   Jobs jobs_;
-  controllers::WorkQueue queue_;  // by shard and object
+  // A key is the shard's digit, followed by a hash that identifies the object.
+  controllers::WorkQueue queue_;
 };
 
 }  // namespace portcullis::background

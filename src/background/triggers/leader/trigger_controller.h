@@ -1,8 +1,17 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_CONTROLLER_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_CONTROLLER_H_
 
-// Decides which generate and mutate-existing rule must look at which trigger, on the leader
-// (docs/controller-internals.md). Thread of the loop only.
+// Decides when each generate or mutate-existing rule must run for which *trigger*, which is an
+// object that the rule matches. For example, when the watch shows a new Namespace, this class adds
+// work for it to TriggerQueue. It also queues *sweeps*, which are passes over all triggers of a
+// rule, and offers the objects that one rule no longer generates to other rules.
+//
+// It saves its progress for the next leader in the *checkpoint*, an entry of the *journal* (the
+// Secrets in which the controllers store their state). The *prediction* is the part of
+// --kyverno-compat that *holds*, or leaves to the user, each update or deletion that Kyverno would
+// not make. See docs/controller-internals.md.
+//
+// Only the leader has an instance. Use it only on the thread of the event loop.
 
 #include <cstddef>
 #include <cstdint>
@@ -29,48 +38,59 @@ namespace portcullis::background {
 
 class TriggerController {
  public:
-  // Both are borrowed.
+  // `env` and `reports` must outlive this object.
   TriggerController(Environment& env, ReportQueue& reports);
   ~TriggerController() { env_.journal_usage = 0; }
   TriggerController(const TriggerController&) = delete;
   TriggerController& operator=(const TriggerController&) = delete;
 
-  // Must be called whenever the catalog of the environment's view has changed.
+  // Starts and stops following rules. Call it whenever the loaded policies have changed.
   void Update();
   void Resync();
-  // Environment::paused has changed.
+  // Call it when Environment::paused has changed.
   void OnPauseToggled();
   void RetryFailed();
-  // Starts no more work. True once the checkpoint says what has been done.
+  // Stops starting work, for a shutdown. Call it repeatedly until it returns true, which means that
+  // the running jobs and the writes to the journal have ended.
   bool Drain();
-  // Whether the leader has just started, and does not watch all triggers yet. While Kyverno is
-  // predicted, deleting a trigger now would leave its objects held. It ends within half a minute.
+  // Whether the prediction is on and this leader does not watch all triggers yet. If a trigger were
+  // deleted now, the deletion of its objects would be held. It is false after the first 30 seconds.
   bool WouldMissDeletions() const;
   std::size_t queued() const;
 
  private:
-  // How far a rule has come with an object that another rule has given up.
+  // How far a rule is in deciding whether to take over an object. Another rule has *given up* that
+  // object, which means that it was removed or no longer generates the object.
   enum class OfferStage : std::uint8_t {
-    kOffered,    // it runs for the trigger that the object's labels name
-    kSearching,  // it runs for its other triggers
+    // The rule runs for the trigger that the object's labels name.
+    kOffered,
+    // The rule runs for its other triggers.
+    kSearching,
     kDeclined,
   };
-  // By the RuleId of their rule, the objects that it has given up, each with its trigger's UID.
+  // Maps a rule's ID to the objects that the rule has given up, each with its trigger's UID.
   using GivenUp = std::map<std::string, std::vector<std::pair<std::string, const Downstream*>>>;
 
   struct RuleState : ActiveRule {
-    std::int64_t digest = 0;  // of the version that `written` belongs to; 0: not known yet
+    // The hash of the rule's version that `written` belongs to, or 0 if that is not known yet.
+    std::int64_t digest = 0;
     // The TriggerRule::content_digest of that version.
     std::int64_t content_digest = 0;
     std::uint64_t exceptions_digest = 0;
-    bool is_new = false;  // existing triggers have not seen this version
-    // The triggers have seen an earlier version, so this one is an edit.
+    // Whether this version had yet to run for the existing triggers when it was loaded.
+    bool is_new = false;
+    // Whether this version is new and replaces an earlier one, which makes it an edit.
     bool is_redefined = false;
-    Cause cause_of_edit = kRuleChanged;        // with which the triggers that have seen another run
-    bool has_queued_lost_triggers = false;     // FindLostTriggers has queued its work
-    std::set<std::string> swept;               // paths whose existing objects this version has seen
-    std::set<std::string> followed;            // paths whose changes reach the rule
-    std::map<std::string, OfferStage> offers;  // by the UID of the object
+    // The cause with which the sweep after an edit queues the triggers.
+    Cause cause_of_edit = kRuleChanged;
+    // Whether FindLostTriggers has queued the triggers that have objects but seem to be gone.
+    bool has_queued_lost_triggers = false;
+    // The API paths of the trigger resources for which this version's sweep has been queued.
+    std::set<std::string> swept;
+    // The API paths of the trigger resources whose watch events are passed to the rule.
+    std::set<std::string> followed;
+    // The key is the UID of the offered object.
+    std::map<std::string, OfferStage> offers;
 
     // Whether the loaded version of the rule has been queued for all its triggers.
     bool IsSwept() const { return digest == rule->digest && swept.size() == resources.size(); }
@@ -88,25 +108,28 @@ class TriggerController {
   // TriggerRule::content_digest of the version that this leader had before.
   void NoteEditOfValues(RuleState& state, std::int64_t loaded, RuleRecord& record) const;
   void OnKeptLoaded(const std::vector<KeptTrigger>& all);
-  // Lets the rule look at the triggers that have downstreams of removed rules.
+  // Queues the rule for each trigger that has objects of a removed rule, so it can take them over.
   void OfferInheritance(const std::shared_ptr<RuleState>& state);
   void OfferTrigger(const std::shared_ptr<RuleState>& state, const std::string& uid);
-  // Call it when `state` turns out to replace the rule `id`. It then runs for each trigger for
-  // which that rule has stored a request, and so finds those that share an object.
+  // Call it when the rule `state` turns out to replace the rule `id`. It queues `state` for each
+  // trigger for which `id` has stored an admission request. This finds the triggers that generate
+  // an object whose labels name another trigger.
   void OfferRequests(const std::shared_ptr<RuleState>& state, const std::string& id);
   void OfferToTenants();
   // Lets each synchronized rule find out whether it wants the objects that others have given up.
   void OfferObjects();
-  // Returns whether the rule has declined them all.
+  // Updates the rule's OfferStage for each object. Returns whether the rule has declined them all.
   bool AdvanceOffers(const std::shared_ptr<RuleState>& state, const GivenUp& given_up);
-  // Why an object that its loaded rule no longer generates cannot be deleted yet, or empty.
+  // Takes an object whose rule is still loaded but no longer generates it. Returns why its deletion
+  // must wait, or "" if it need not.
   std::string ObstacleToDeletion(const Owner& owner, const Downstream& object,
                                  bool is_overdue) const;
   // Whether `state` may still take over an object that the rule `id` has given up.
   static bool IsUndecided(const RuleState& state, const std::string& id, const Downstream& object,
                           bool is_overdue);
   RemovedRules::Obstacles ObstaclesToDeletion(const std::string& id, bool is_overdue) const;
-  // The UIDs of the triggers for which rules that have ended have left clones of its kinds.
+  // Returns the UIDs of the triggers for which removed rules have left clones behind, of a kind
+  // that `rule` can generate.
   std::set<std::string> TriggersWithOldClones(const TriggerRule& rule);
   void SweepNew();
   void SweepAfterExceptions();
@@ -123,9 +146,11 @@ class TriggerController {
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
-  // Lets a rule delete again once the journal holds each deletion that was due at the switch.
+  // After the prediction is turned off, lets each rule delete again once the journal has a hold for
+  // every deletion that was already due.
   void NoteEndOfPrediction();
-  // `paths` are those whose mark in the checkpoint has just been set.
+  // Lists recently handled triggers in the checkpoint, so that the next leader does not repeat
+  // them. `paths` are the resources whose progress has just been noted there.
   void NoteRecentTriggers(const std::set<std::string>& paths);
   Checkpoint StorableCheckpoint() const;
   void Save();
@@ -140,10 +165,12 @@ class TriggerController {
   Checkpoint saved_;
   bool is_saving_ = false;
   bool has_searched_ = false;
-  // Update has run, so a rule that disappears from now on was removed under this leader.
+  // Whether Update has run. A rule that disappears after that was removed under this leader.
   bool has_had_rules_ = false;
-  unsigned last_incarnation_ = 0;                            // the last ActiveRule::incarnation
-  std::map<std::string, std::shared_ptr<RuleState>> rules_;  // by RuleId
+  // The last number that was assigned to an ActiveRule::incarnation.
+  unsigned last_incarnation_ = 0;
+  // The key is the rule's ID.
+  std::map<std::string, std::shared_ptr<RuleState>> rules_;
   // The KeptTrigger::Key of each request that the last leader has left as unfinished work. The
   // inbox may have them too, and they must not run twice.
   std::set<std::string> inherited_requests_;
@@ -163,12 +190,14 @@ class TriggerController {
   std::optional<BacklogPublisher> publisher_;
   std::optional<TriggerQueue> queue_;
   std::optional<UnattendedObjects> unattended_;
-  std::optional<RequestInbox> inbox_;  // after `kept_`, which has the older requests
+  // The inbox is created only after `kept_` has loaded its requests, because those are older.
+  std::optional<RequestInbox> inbox_;
   std::optional<UpdateRequests> update_requests_;
   net::Timer load_, save_, publish_, tidy_;
   net::Timer offer_{env_.loop(), [this] { OfferObjects(); }};
   Jobs jobs_;
-  controllers::WorkQueue lifecycle_;  // rules that have come or changed
+  // Queues the IDs of new and edited rules for ReconcileRule.
+  controllers::WorkQueue lifecycle_;
 };
 
 }  // namespace portcullis::background

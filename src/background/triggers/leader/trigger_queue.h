@@ -1,9 +1,14 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_QUEUE_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_LEADER_TRIGGER_QUEUE_H_
 
-// The work of generate and mutate-existing rules, keyed by trigger. Each rule is retried on its
-// own. Work that keeps failing waits aside, and only a little of it is tried at a time. Thread of
-// the loop only.
+// The work queue of generate and mutate-existing rules. Its key is the UID of a *trigger*, which is
+// an object that a rule matches, such as a Namespace. One job in the thread pool runs the rules
+// that wait for a trigger, but each rule is retried separately. Work that still fails after a few
+// quick attempts is set aside, and is retried for only two triggers at a time.
+//
+// Unfinished work that the next leader could not find by itself is *kept* in the journal (the
+// Secrets in which the controllers store their state). Use the class only on the thread of the
+// event loop.
 
 #include <algorithm>
 #include <cstddef>
@@ -28,62 +33,75 @@
 
 namespace portcullis::background {
 
-// One pass that runs a rule for every trigger that may want an existing object without the leader
-// knowing it: those that are older than the rule, and those with unfinished work. The deletion of
-// that object waits for the pass.
+// A pass that finds out whether any trigger still needs an object that is about to be deleted. It
+// runs a rule for the triggers whose results the leader does not know: those that are older than
+// the rule, and those with unfinished work.
 struct TriggerSearch {
-  // UIDs of triggers. Only a few are queued at a time, because a rule for Pods can have very many.
+  // Both have UIDs of triggers. They are queued in portions, because a rule can match every Pod.
   std::vector<std::string> unqueued;
   std::set<std::string> queued;
-  bool is_running = false;  // some trigger has not had its first few attempts
+  // Whether some trigger has neither finished nor used up its first few attempts.
+  bool is_running = false;
 
-  // A failing trigger must not keep access alive, but other objects wait out transient errors.
+  // Whether the object's deletion must wait for this search. Only objects that grant no access also
+  // wait for transient errors to end, because a failing trigger must not delay a revocation.
   bool Delays(const Downstream& object) const {
     return is_running || (!queued.empty() && !GrantsAccess(object));
   }
 };
 
-// A rule that is loaded and whose age is known.
+// What the leader knows about a loaded rule. All queued items of the rule share this record.
 struct ActiveRule {
   std::string id;
   std::string policy_uid;
-  const TriggerRule* rule = nullptr;  // of the environment's view; null: it is gone
+  // Points into Environment::view. It is null once the rule is no longer loaded.
+  const TriggerRule* rule = nullptr;
   // When the rule began to match its triggers.
   Moment since;
   // When the version that this leader has loaded was written.
   Moment written;
-  // When Portcullis first had the rule, in seconds.
+  // When Portcullis first loaded the rule, in Unix seconds.
   std::int64_t followed_since = 0;
-  // All its objects have been compared with it since then.
+  // Whether all of the rule's objects have been compared with the rule since then.
   bool is_compared = false;
   // When the journal was upgraded from version 0.2 or earlier, in seconds, or 0.
   std::int64_t upgraded_at = 0;
-  // The prediction has just ended, so deletions that were already due are held.
+  // Whether the prediction of Kyverno (docs/holds.md) has just been turned off. Deletions that were
+  // already due are then left to the user.
   bool holds_due_deletions = false;
-  bool saw_edit = false;                         // this leader has had an earlier version
-  std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
-  unsigned incarnation = 0;                      // a rule that comes back gets a new number
+  // Whether this leader has loaded an earlier version of the rule.
+  bool saw_edit = false;
+  // The resources of the rule's triggers, by API path.
+  std::map<std::string, ResourcePtr> resources;
+  // A rule that is deleted and created again gets a new number.
+  unsigned incarnation = 0;
   // The record of the deleted rule with the same ID, if this leader has seen it go.
   std::optional<RuleRecord> predecessor;
-  // The RuleIds of the rules that it is known to replace, so that it may use their stored requests.
+  // The IDs of the rules that this one is known to replace. It may use their stored requests.
   std::set<std::string> replaced_rules;
-  // The UIDs of triggers that the labels of its objects name, but that seem to be gone.
+  // The UIDs of triggers that seem to be gone, although the labels of the rule's objects name them.
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
-  // The rule mutates the same targets for every trigger, and has done so in the current sweep.
+  // Whether the rest of the current pass over all triggers can be skipped, because the rule mutates
+  // the same objects for every trigger and has done so once.
   mutable bool is_sweep_done = false;
-  mutable std::int64_t checked_source = 0;  // what the next job gets as RuleTask::checked_source
-  mutable TriggerSearch heir_search;        // for triggers that can inherit the rule's own objects
-  mutable std::set<std::string> searched_objects;  // the UIDs of the objects that it covers
-  mutable TriggerSearch takeover_search;  // for triggers that want the objects of other rules
+  // The next job gets this as RuleTask::checked_source.
+  mutable std::int64_t checked_source = 0;
+  // Looks for *heirs*: other triggers for which this rule generates an object that it would delete.
+  mutable TriggerSearch heir_search;
+  // The UIDs of the objects for which `heir_search` has been started.
+  mutable std::set<std::string> searched_objects;
+  // Looks for triggers for which this rule generates an object that another rule would delete.
+  mutable TriggerSearch takeover_search;
 
-  // When its policy was last written, in seconds. For a file, that is when the rule first appeared.
+  // Returns when the policy was last written, in Unix seconds. For a policy from a file, it returns
+  // when the rule first appeared.
   std::int64_t WrittenAt() const {
     return policy_uid.empty() ? since.seconds : std::max(since.seconds, written.seconds);
   }
   bool IsNewerThan(const Downstream& object) const { return object.created <= WrittenAt(); }
 };
 
-// Logs that a trigger which has failed, or was recorded, will never run. `rule` is a RuleId.
+// Logs that failed work or a recorded admission request will never run. `rule` is the rule's ID.
 void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& trigger,
                    const std::string& uid, std::string_view why = "its rule is gone");
 
@@ -93,29 +111,43 @@ class TriggerQueue {
   struct Item {
     std::shared_ptr<const ActiveRule> rule;
     unsigned causes = 0;
-    Moment event = {};                     // the earliest change that it stands for, if any
-    std::vector<Downstream> objects = {};  // former downstreams, or finished targets
-    std::string request = {};              // RuleTask::request, or RuleTask::update
-    std::int64_t order = 0;                // when it was queued, in microseconds; may be 0
-    std::function<void()> done = {};       // lets the journal forget the recorded request
-    bool is_sweep = false;                 // part of a rule's first pass over its triggers
+    // The earliest change of the trigger that this item handles, if there is one.
+    Moment event = {};
+    // For a generate rule, these objects were deleted or lost their labels. For a mutate-existing
+    // rule, an earlier attempt has already mutated them.
+    std::vector<Downstream> objects = {};
+    // An admission request as JSON, or empty. It becomes RuleTask::request or RuleTask::update.
+    std::string request = {};
+    // When a request or mutate-existing work was queued, in microseconds. Other items have 0.
+    std::int64_t order = 0;
+    // Is called once `request` is finished or kept, so that its original record can be removed.
+    std::function<void()> done = {};
+    // Whether the item belongs to the rule's first pass over its triggers.
+    bool is_sweep = false;
     // A deleted trigger as the watch last showed it, as JSON, or empty.
     std::string last_state = {};
-    // Those of `causes` that an earlier attempt has handled, apart from a refused write.
+    // The bits of `causes` that an earlier attempt has handled, apart from a refused write.
     unsigned settled_causes = 0;
-    bool is_searched = false;       // a TriggerSearch waits for it
-    unsigned errors_in_search = 0;  // its failed attempts since that search has queued it
-    bool awaits_heirs = false;      // it waits for ActiveRule::heir_search
-    std::string predecessor = {};   // the RuleId whose request an earlier attempt has chosen
+    // Whether a TriggerSearch waits for this item.
+    bool is_searched = false;
+    // How many attempts have failed since that search queued the item.
+    unsigned errors_in_search = 0;
+    // Whether the item waits for ActiveRule::heir_search before it deletes an object.
+    bool awaits_heirs = false;
+    // The ID of the rule whose stored request an earlier attempt has chosen to use, or empty.
+    std::string predecessor = {};
     Failures failures = {};
     std::string problem = {};
-    std::string kept_key = {};  // of its entry in KeptTriggers, if it may have one
-    // Becomes true once the next leader would find it without the checkpoint.
+    // The key of the item's entry in KeptTriggers. It is empty if there can be no such entry.
+    std::string kept_key = {};
+    // Becomes true once the next leader would find this work anyway. The saved progress of the
+    // watch may then move past `event`.
     std::shared_ptr<bool> is_kept = {};
-    std::size_t unkept_bytes = 0;  // of a failed request that only this process has
+    // The size of a failed request that is only in memory, because the journal had no room.
+    std::size_t unkept_bytes = 0;
   };
 
-  // What the queue works with. All outlive it.
+  // The other parts of the controller that the queue uses. They must outlive it.
   struct Parts {
     const TriggerWatches& triggers;
     GeneratedObjects& generated;
@@ -125,37 +157,40 @@ class TriggerQueue {
     KeptTriggers& kept;
     GracePeriods& grace_periods;
     HeldObjects& held;
-    // RemovedRules::confirmed
+    // These two refer to RemovedRules::confirmed() and RemovedRules::reserved().
     const std::shared_ptr<const RemovedRuleSet>& removed_rules;
-    const ReservedObjects& reserved;                       // RemovedRules::reserved
-    const std::shared_ptr<const OfferedObjects>& offered;  // never null
+    const ReservedObjects& reserved;
+    // The pointer is never null.
+    const std::shared_ptr<const OfferedObjects>& offered;
     // Whether the journal may still have requests that the last leader did not finish.
     std::function<bool()> has_older_requests;
   };
 
   TriggerQueue(Environment& env, const Parts& parts);
 
-  // Without a resource in `trigger`, it is looked up by its UID.
+  // Queues `item` for the trigger with this UID. If `trigger` has no resource, the queue looks the
+  // trigger up.
   void Add(const std::string& uid, const ObjectRef& trigger, Item item);
-  // Starts one of the rule's searches. Unless `includes_older`, it covers only the triggers with
-  // unfinished work. False: it is still running, or the triggers have not been listed yet.
+  // Starts one of the rule's searches. Without `includes_older`, it covers only the triggers with
+  // unfinished work. Returns false if it is already running, or the triggers are not listed yet.
   bool Search(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search,
               bool includes_older);
   // Tries the failed work again now: all of it, or that of one trigger.
   void RetryFailed();
   void RetryFailed(const std::string& uid);
-  // Retries the failed work of the rule with this RuleId, and drops that of all removed rules.
+  // Retries the failed work of the rule with this ID, and drops that of all removed rules.
   void OnRuleChanged(const std::string& id);
   // If the watch shows that the trigger is gone, drops the work that would find nothing to do.
   void ForgetDeleted(const std::string& uid);
-  // Environment::paused has changed.
+  // Call it when Environment::paused has changed.
   void OnPauseToggled();
   // Starts no more work, and leaves the requests that wait to the next leader.
   void Stop();
-  // Called about once a minute.
+  // Resets the counts of writes and errors that throttle work. During a pause, it also calls
+  // ForgetDeleted for each trigger. Call it about once a minute.
   void Tidy();
 
-  // Whether the rule with this RuleId has unfinished work for the trigger.
+  // Whether the rule with this ID has unfinished work for the trigger.
   bool Has(const std::string& uid, const std::string& rule) const;
   // Whether any rule has waiting or running work for the trigger. Failed work does not count.
   bool IsWorkingOn(const std::string& uid) const {
@@ -173,14 +208,15 @@ class TriggerQueue {
     std::vector<Item> waiting;
     std::vector<Item> running;
     std::vector<Item> failed;
-    controllers::WorkQueue::Done retried;  // of `retries_`, until the next run has ended
-    bool is_running = false;               // a job has it, even one without items
+    // Frees the trigger's slot in `retries_`. It is called when the next run has ended.
+    controllers::WorkQueue::Done retried;
+    // Whether a job runs for the trigger. That can be so even if `running` is empty.
+    bool is_running = false;
   };
   struct Run;
 
   static void Merge(std::vector<Item>& items, Item item);
-  // Moves the failed items for which `which` holds to those that wait. Returns whether there were
-  // any.
+  // Moves the failed items that `which` selects to `work.waiting`. Returns whether there were any.
   bool Revive(Work& work, const std::function<bool(const Item&)>& which);
   bool OutlivesTrigger(const std::string& uid, const Item& item) const;
   void Schedule(const std::string& uid, const Work& work);
@@ -190,7 +226,7 @@ class TriggerQueue {
   std::vector<Predecessor> PredecessorsOf(const ActiveRule& active, const RuleTask& task,
                                           const std::string& uid) const;
   void AwaitHeirs(const RuleTask& task, Item& item);
-  // The rule's item for this trigger that a search waits for, or null.
+  // Returns the rule's item for this trigger that a search waits for, or null.
   const Item* SearchedItem(const ActiveRule& rule, const std::string& uid) const;
   void Advance(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search);
   void AdvanceSearches();
@@ -200,28 +236,32 @@ class TriggerQueue {
   bool OnFailure(const Run& run, std::size_t number, Item& item, Work& work);
   void OnSuccess(const Run& run, std::size_t number, Item& item, Work& work);
   void SetAside(const std::string& uid, Work& work, Item item, std::uint64_t delay);
-  // False: the journal has no room for it.
+  // Starts writing the item to the journal. Returns false if there is no room for it.
   bool Keep(const std::string& uid, const ObjectRef& trigger, Item& item);
   void KeepRequests(const std::string& uid, Work& work);
-  // The item needs no further attempt.
+  // Removes the journal's records of an item that needs no further attempt.
   void Release(Item& item);
 
   Environment& env_;
   const Parts parts_;
-  std::map<std::string, Work> work_;  // by the UID of the trigger
+  // The key is the UID of the trigger.
+  std::map<std::string, Work> work_;
   // How many runs have written something since Tidy, by the UID of the trigger.
   std::map<std::string, unsigned> writes_;
-  std::map<std::string, unsigned> errors_;  // by RuleId, since Tidy
+  // How many runs have failed since Tidy, by the ID of the rule.
+  std::map<std::string, unsigned> errors_;
   std::uint64_t last_failure_ = 0;
   std::int64_t last_order_ = 0;
   std::size_t unkept_bytes_ = 0;
   std::size_t running_ = 0;
   bool is_stopped_ = false;
-  std::map<std::string, std::shared_ptr<const ActiveRule>> searching_;  // by RuleId
+  // The rules that have an unfinished TriggerSearch, by ID.
+  std::map<std::string, std::shared_ptr<const ActiveRule>> searching_;
   net::Timer searches_{env_.loop(), [this] { AdvanceSearches(); }};
   Jobs jobs_;
   controllers::WorkQueue queue_;
-  controllers::WorkQueue retries_;  // feeds failed work into `queue_`
+  // Feeds failed work back into `queue_`.
+  controllers::WorkQueue retries_;
 };
 
 }  // namespace portcullis::background

@@ -1,8 +1,12 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_INHERITED_REQUEST_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_INHERITED_REQUEST_H_
 
-// Which recorded request a rule may use for the objects that it takes over from other rules. With a
-// wrong one, a RoleBinding for the creator of a Namespace would name another user. Pure functions.
+// Decides which stored admission request a rule may use for the objects that it takes over from
+// other rules, its *predecessors*. Suppose that a rule generates a RoleBinding for the creator of
+// each Namespace, and its policy is renamed. The new rule never saw those creations, so it needs
+// the old rule's requests. With a wrong request, the RoleBinding would name another user.
+//
+// These functions make no API calls and keep no state.
 
 #include <string>
 #include <vector>
@@ -11,27 +15,30 @@
 
 namespace portcullis::background {
 
-// Whether `rule` is the removed rule `id` under the name of another policy. If it has random
-// values, settings such as `synchronize` may differ, because `record` may lack their last edit.
+// Whether `rule` is the same as the removed rule `id`, apart from the policy's name. If it has
+// random values, settings such as `synchronize` may differ, because the removed rule's `record` may
+// lack their last edit.
 bool IsTwin(const TriggerRule& rule, const std::string& id, const RuleRecord& record);
-// The first such rule of the catalog, or null.
+// Returns the first rule of the catalog for which IsTwin is true, or null.
 const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const RuleRecord& record);
 
-// Whether two requests, as JSON, have the same user and old object, as far as the rule reads those.
+// Whether the JSON requests `a` and `b` have the same user and the same old object. Each of those
+// is compared only if the rule reads it.
 bool RequestsAgree(const TriggerRule& rule, const std::string& a, const std::string& b);
 
-// Gives a task without a request that of the identical rule, or of the only predecessor that has
-// one. If there are several, it sets RuleTask::predecessors. `chosen` is the RuleId that an earlier
-// attempt has picked among those, or empty.
+// Copies a predecessor's request into a task that has none. It prefers identical rules, and then
+// `chosen`, the ID of the rule that an earlier attempt has picked, if any. If several candidates
+// with a request remain, it puts them into RuleTask::predecessors for the run to choose from.
 void InheritRequest(std::vector<Predecessor> predecessors, const std::string& chosen,
                     RuleTask& task);
 
-// Returns one of the predecessors that `rule` is known to replace, or null if their requests
-// disagree.
+// Returns one of the predecessors that `rule` is known to replace. Returns null if there is none,
+// or if their requests disagree.
 const Predecessor* UndisputedPredecessor(const TriggerRule& rule,
                                          const std::vector<Predecessor>& predecessors);
 
-// Keeps the task from taking over objects that were generated for another request than its own.
+// Adds to RuleTask::barred_rules the predecessors whose objects were generated for a different
+// request than the task's, so that the run does not take those objects over.
 void BarOtherRequests(const std::vector<Predecessor>& predecessors, RuleTask& task);
 
 }  // namespace portcullis::background

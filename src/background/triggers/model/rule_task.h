@@ -1,8 +1,16 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_TASK_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_TASK_H_
 
-// What the leader gives a job that runs one rule for one trigger, and what the job returns. Both
-// are copies, so a job shares no mutable state with the loop.
+// The input (RuleTask) and result (RuleOutcome) of running one rule for one *trigger*, which is an
+// object that the rule matches. Both are copies, so the job shares no mutable state with the event
+// loop. The comments use these terms from docs/controller-internals.md:
+//
+// A Downstream is a generated object, a *source* is an object that a rule clones, and a *target* is
+// one that it mutates. A rule *gives up* an object when the rule is removed or no longer generates
+// it. Another rule can *take it over* during the *grace period*, the delay before its deletion. The
+// *journal* is the set of Secrets in which the controllers store their state. With
+// --kyverno-compat, the *prediction* of Kyverno *holds* each update or deletion that Kyverno would
+// not make, which leaves it to the user.
 
 #include <algorithm>
 #include <cstdint>
@@ -25,29 +33,37 @@
 
 namespace portcullis::background {
 
-// Why a rule looks at a trigger; a set of bits. The journal stores them.
+// Why a rule runs for a trigger. The values are bits that can be combined. The journal stores them.
 enum Cause : unsigned {
   kCreated = 1,
   kUpdated = 2,
-  kExisting = 4,  // generateExisting, mutateExistingOnPolicyUpdate
-  // The rest are for synchronized rules.
-  kResync = 8,  // nothing is known to have changed
+  // The rule runs because of generateExisting or mutateExistingOnPolicyUpdate.
+  kExisting = 4,
+  // Nothing is known to have changed. This cause and those below are for rules with `synchronize`.
+  kResync = 8,
   kSourceChanged = 16,
   kRuleChanged = 32,
   // The trigger was created or updated at some time since the rule exists.
   kOnceCreated = 64,
   kOnceUpdated = 128,
-  kTriggerChanged = 256,  // a watch shows it, and the rule needs the request
-  // For any generate rule: the trigger may get an object that another rule or trigger gives up.
+  // A watch shows that the trigger was deleted, or a change that the rule cannot treat as a
+  // request.
+  kTriggerChanged = 256,
+  // The trigger may get an object from another rule or trigger. Any generate rule can have this
+  // cause.
   kInherits = 512,
-  kIntroduced = 1024,           // a synchronized rule sees the trigger for the first time
-  kDeletedUnderKyverno = 2048,  // an UpdateRequest says so
-  kObjectEdited = 4096,         // somebody else has written a generated object
-  // The item's request is not evaluated. It proves that a change of the trigger was an update of
-  // the whole object, which a watch cannot tell from a write to a subresource.
+  // The rule is new, and runs for the trigger for the first time.
+  kIntroduced = 1024,
+  // One of Kyverno's UpdateRequests says that the trigger was deleted.
+  kDeletedUnderKyverno = 2048,
+  // Somebody else has written a generated object.
+  kObjectEdited = 4096,
+  // The webhook has recorded an update of the trigger (RuleTask::update). Nothing is generated from
+  // it. It proves that the object itself was updated, which a watch cannot tell from a write to a
+  // subresource.
   kUpdateRecorded = 8192,
   // A rule with random values was edited, but not in what it generates. Its values stay, and the
-  // objects of triggers that no longer match go. This bit is never stored.
+  // objects of triggers that no longer match are deleted. This bit is never stored.
   kMatchChanged = 16384,
 };
 
@@ -62,26 +78,30 @@ inline bool MayHaveGainedObjects(const TriggerRule& rule) {
   return rule.is_cel() && rule.policy->generation > 1;
 }
 
-// The rules that are in their grace period, by RuleId.
+// The removed rules that are in their grace period, by ID.
 using RemovedRuleSet = std::map<std::string, RuleRecord>;
 
-// The objects in their grace period that other synchronized rules may take over, because their own
-// rule is still loaded but no longer generates them: their UIDs, by that rule's RuleId.
+// Maps the ID of a rule that is still loaded to the UIDs of the objects that it has given up. Other
+// synchronized rules may take those over.
 using OfferedObjects = std::map<std::string, std::set<std::string>>;
 
-// The objects of removed cluster-wide rules that no namespaced policy may take over yet: their
-// UIDs, by RuleId. Null stands for all objects of the rule.
+// Maps the ID of a removed cluster-wide rule to the UIDs of its objects that no namespaced policy
+// may take over yet. A null pointer stands for all of its objects.
 using ReservedObjects = std::map<std::string, std::shared_ptr<const std::set<std::string>>>;
 
-// A rule that has given up objects of a trigger, which another rule may now take over.
+// A rule that has given up objects of a trigger. Another rule, the *successor*, may take them over.
 struct Predecessor {
-  std::string rule;     // RuleId
-  std::string request;  // for which it generated them, as JSON; empty if none is stored
+  // The predecessor's ID.
+  std::string rule;
+  // The AdmissionRequest for which it generated the objects, as JSON, or empty if none is stored.
+  std::string request;
   std::vector<ObjectRef> objects = {};
-  bool is_identical = false;   // to the rule that may take them over, apart from the policy's name
-  bool needs_request = false;  // it could not generate them again without that request
-  // The other rule is known to replace it. `objects` may then be empty, because the trigger may
-  // share an object whose labels name another trigger.
+  // Whether the successor is the same rule, apart from the policy's name.
+  bool is_identical = false;
+  // Whether the predecessor needed that request to generate the objects again.
+  bool needs_request = false;
+  // Whether the successor is known to replace this rule. `objects` may then be empty, because the
+  // trigger may share an object whose labels name another trigger.
   bool is_replaced = false;
 };
 
@@ -94,16 +114,18 @@ struct MigrationFacts {
   std::int64_t followed_since = 0;
   // When the journal was upgraded from version 0.2 or earlier, in seconds; 0 if it never was.
   std::int64_t upgraded_at = 0;
-  unsigned incarnation = 0;    // changes when the rule is deleted and created again
-  bool saw_rule_edit = false;  // this leader has had an earlier version of the rule
+  // This number changes when the rule is deleted and created again.
+  unsigned incarnation = 0;
+  // Whether this leader has loaded an earlier version of the rule.
+  bool saw_rule_edit = false;
   // The deleted trigger as the watch last showed it, as JSON. Empty if no watch has shown it.
   std::string last_state = {};
   // The held updates of all rules, by the UID of the object. While the prediction is on, it is set
   // only for a trigger that has no objects yet.
   std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};
-  // Once the prediction is off: the UIDs of the targets that it has held.
+  // The UIDs of the targets whose update was held. It is set only once the prediction is off.
   std::set<std::string> held_targets = {};
-  // Targets that were created up to this second count as held too. 0 if `held_targets` has all.
+  // Targets created up to this second count as held too. It is 0 if `held_targets` is complete.
   std::int64_t holds_targets_until = 0;
   // The prediction has just ended, so only what this leader has seen generated may be deleted.
   bool holds_due_deletions = false;
@@ -112,48 +134,64 @@ struct MigrationFacts {
 struct RuleTask {
   const TriggerRule* rule = nullptr;
   unsigned causes = 0;
-  // Those of `causes` that an earlier attempt has handled, apart from a refused write. They do not
-  // explain why an object is obsolete now.
+  // The bits of `causes` that an earlier attempt has handled, apart from a refused write. They do
+  // not explain why an object is obsolete now.
   unsigned settled_causes = 0;
-  std::string request = {};  // a recorded AdmissionRequest that triggers the rule now, as JSON
-  // With kUpdateRecorded: the recorded update of the trigger, as JSON.
+  // The recorded AdmissionRequest that triggers the rule now, as JSON, or empty.
+  std::string request = {};
+  // The recorded update of the trigger, as JSON. It is set only with kUpdateRecorded.
   std::string update = {};
-  // For a synchronized rule. Its objects include those that were just deleted or lost their labels.
+  // It is set only for a synchronized rule. Its objects include those that were just deleted or
+  // lost their labels.
   TriggerState state = {};
-  // By ApiResource::name: what the checkpoint says about objects that no watch could list yet.
+  // For each resource that no watch could list yet, this says which objects an earlier leader saw
+  // while their trigger existed. The key is ApiResource::name.
   std::map<std::string, Pairing> unlisted = {};
-  bool is_request_inherited = false;     // state.request is that of a removed rule
-  bool replaces_predecessor = false;     // and this rule is known to replace that one
-  std::vector<Downstream> mutated = {};  // targets that an earlier attempt has finished
-  // UIDs of triggers that seem to be gone. Others may take their downstreams over.
+  // Whether `state.request` comes from a Predecessor.
+  bool is_request_inherited = false;
+  // Whether this rule is known to replace that Predecessor.
+  bool replaces_predecessor = false;
+  // The targets that an earlier attempt has finished.
+  std::vector<Downstream> mutated = {};
+  // The UIDs of triggers that seem to be gone. Other triggers may take their objects over.
   std::shared_ptr<const std::set<std::string>> lost_triggers = {};
   // The removed rules whose objects this rule may take over.
   std::shared_ptr<const RemovedRuleSet> removed_rules = {};
   std::shared_ptr<const OfferedObjects> offered = {};
-  // The RuleIds of rules whose objects this run must not take over, even if they are removed.
+  // The IDs of the rules whose objects this run must not take over, even if those rules are
+  // removed.
   std::set<std::string> barred_rules = {};
-  ReservedObjects reserved = {};  // set only for the rule of a namespaced policy
-  // Set if the rule could inherit the request of several others. The run then only chooses one.
+  // It is set only for the rule of a namespaced policy.
+  ReservedObjects reserved = {};
+  // It is set if the rule could use the requests of several predecessors. The run then only chooses
+  // one of them, and writes nothing.
   std::vector<Predecessor> predecessors = {};
-  std::int64_t rule_written = 0;  // in seconds; objects up to this time are older than the rule
+  // When the policy was last written, in Unix seconds. Objects created up to then count as older.
+  std::int64_t rule_written = 0;
   bool has_grace_period = false;
-  bool quick_retries_exhausted = false;  // the quick attempts did not help
+  // Whether the first few attempts, which follow each other quickly, have all failed.
+  bool quick_retries_exhausted = false;
   bool is_last_quick_attempt = false;
   // False while the queue may have another trigger that generates the same object. A deletion then
   // waits for the next attempt.
   bool other_triggers_evaluated = true;
   // The resourceVersion in which the watch shows the trigger, if it does.
   std::optional<std::int64_t> watched_version = {};
-  std::int64_t queued_at = 0;  // of a request, in seconds
-  // When work that has failed or was kept should have run, in seconds. Otherwise 0.
+  // When the request or the mutate-existing work was queued, in Unix seconds.
+  std::int64_t queued_at = 0;
+  // It equals `queued_at` if the work has failed before or was put off in the journal, and is 0
+  // otherwise.
   std::int64_t overdue_since = 0;
   // The resourceVersion of a source after whose change some job has confirmed that the policy is
   // still current. The jobs for its other clones need not read the policy again.
   std::int64_t checked_source = 0;
-  bool stores_marks = false;  // false in a plan, which has no journal
-  std::shared_ptr<const std::set<std::string>> applied = {};  // SyncMarks::applied of all rules
+  // Whether SyncMarks can be stored. It is false for `scan --plan`, which has no journal.
+  bool stores_marks = false;
+  // The union of SyncMarks::applied over all rules and triggers.
+  std::shared_ptr<const std::set<std::string>> applied = {};
 
-  std::int64_t rule_version = 0;  // a resourceVersion of the policy since its last edit
+  // A resourceVersion that the policy has had since its last edit.
+  std::int64_t rule_version = 0;
   MigrationFacts migration = {};
 
   // Whether the loaded rule with the RuleId `owner` offers the object with this UID to this rule.
@@ -189,7 +227,7 @@ struct RuleTask {
   }
   bool Has(unsigned any_of) const { return (causes & any_of) != 0; }
   bool HasUnsettled(unsigned any_of) const { return Has(any_of & ~settled_causes); }
-  // Whether it runs for a request about the trigger.
+  // Whether the run handles a creation, an update or a recorded request, as opposed to a recheck.
   bool IsFresh() const { return Has(kCreated | kUpdated) || !request.empty(); }
 };
 
@@ -197,55 +235,73 @@ struct RuleOutcome {
   std::optional<base::Error> error;
   bool matched = false;
   bool has_written = false;
-  bool has_listed = false;                 // it got as far as listing targets
-  bool has_trigger = false;                // it was read, and exists
-  bool takes_trigger_for_deleted = false;  // even if the run has failed afterwards
-  bool is_update = false;                  // the task's request updates the whole trigger
-  bool awaits_heirs = false;  // a deletion waits until older triggers have been evaluated
-  std::string predecessor;    // the RuleId that the run has chosen among RuleTask::predecessors
+  // Whether the run got as far as listing targets.
+  bool has_listed = false;
+  // Whether the run has read the trigger and found that it exists.
+  bool has_trigger = false;
+  // Whether the run has treated the trigger as deleted, even if it failed afterwards.
+  bool takes_trigger_for_deleted = false;
+  // Whether the task's request updates the trigger itself, as opposed to a subresource.
+  bool is_update = false;
+  // Whether a deletion must wait until the rule has run for older triggers, which may need the
+  // object.
+  bool awaits_heirs = false;
+  // The ID of the rule that the run has chosen among RuleTask::predecessors.
+  std::string predecessor;
   bool has_taken_over = false;
-  bool wants_takeover = false;     // it has taken an object over, or waits for the journal to do so
-  bool unpairs = false;            // the downstreams must outlive the trigger
-  std::string_view why_discarded;  // a literal; if it is set, the request is not tried again
-  // An object goes that must come back: a clone with its source, or a binding with its new role.
+  // Whether the run takes an object over, or waits for the journal first. Only the prediction sets
+  // it.
+  bool wants_takeover = false;
+  // Whether the generated objects must stay when the trigger is deleted.
+  bool unpairs = false;
+  // If this reason is set, the request is not tried again. It must be a string literal.
+  std::string_view why_discarded;
+  // Whether the rule must later recreate an object that it deletes, such as a clone whose source is
+  // missing or a binding whose role changes.
   bool must_recreate = false;
   // The run has stopped early, so `obsolete` may be incomplete.
   bool is_cut_short = false;
-  bool only_refusals_remain =
-      false;  // all that is left to do is to repeat the writes that were refused
+  // Whether a retry only needs to repeat the writes that were refused.
+  bool only_refusals_remain = false;
   // The run has decided about every object, so a hold that is not in `held` has ended.
   bool has_decided_all = false;
-  bool falls_behind = false;  // the downstreams stay, but were not brought up to date
-  // The resourceVersion of the trigger for which all random values were drawn; 0: they were not.
+  // Whether the generated objects stay without having been brought up to date.
+  bool falls_behind = false;
+  // The trigger's resourceVersion if the run has generated all random values anew, and otherwise 0.
   std::int64_t drawn_version = 0;
   std::vector<Hold> held;
-  std::map<std::string, UpdateHold> held_updates;  // by UID, for SyncMarks
-  // By UID: whether to add the object to SyncMarks::unknown_to_kyverno, or to remove it.
+  // The entries for SyncMarks::held_updates, by the UID of the object.
+  std::map<std::string, UpdateHold> held_updates;
+  // Maps a UID to true to add it to SyncMarks::unknown_to_kyverno, or to false to remove it.
   std::map<std::string, bool> unknown_to_kyverno;
   // The UIDs of the objects over which a user has applied a manifest.
   std::set<std::string> applied;
-  // By UID: the trigger that must get the object's hold before it can get the object.
+  // Maps the UID of a held object to its next trigger, which must get the hold before the object.
   std::map<std::string, std::string> passing_holds;
-  // Downstreams whose deletion must wait, each with the reason why it is due.
+  // The objects to delete after a grace period, each with the reason.
   std::vector<std::pair<Downstream, Reason>> obsolete;
-  // By UID: why an object stays although the rule no longer generates it.
+  // Maps an object's UID to the reason why it stays although the rule no longer generates it.
   std::map<std::string, Reason> left_behind;
-  std::string exception;  // "namespace/name" of a PolicyException that covers the trigger
+  // The "namespace/name" of a PolicyException that covers the trigger, or empty.
+  std::string exception;
   Subject trigger;
   std::vector<Finding> findings;
   // The objects that the rule generates or mutates. Those that agree with it have a fingerprint.
   std::vector<Downstream> objects;
-  std::set<std::string> vanished;  // UIDs of the task's objects that are gone or unlabelled
-  std::set<std::string>
-      maybe_updated;  // UIDs of unedited objects whose update may have been stored
+  // The UIDs of the task's objects that are gone or have lost their labels.
+  std::set<std::string> vanished;
+  // The UIDs of unedited objects whose update has failed, but may still have been stored.
+  std::set<std::string> maybe_updated;
   // The ObjectRef::Key of each creation that got no answer.
   std::set<std::string> maybe_created;
-  std::vector<ObjectRef> contested;  // that it would generate, but another trigger or rule has
-  // By UID: the owners of other objects that have the names of this rule's clones.
+  // The objects that the rule would generate, but that belong to another trigger, rule or user.
+  std::vector<ObjectRef> contested;
+  // Maps the UID of each object that occupies the name of one of this rule's clones to its owner.
   std::map<std::string, Owner> stale_clones;
   std::vector<Subject> written;
   std::vector<SourceRef> sources;
-  std::int64_t checked_source = 0;  // the next RuleTask::checked_source, or 0
+  // The value for the next RuleTask::checked_source, or 0.
+  std::int64_t checked_source = 0;
 };
 
 }  // namespace portcullis::background

@@ -1,9 +1,12 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_VERSIONS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_VERSIONS_H_
 
-// Remembers which versions of a rule generate the same objects, so that an edit of what the rule
-// matches keeps its passwords. The checkpoint cannot tell that, because it has one digest for both
-// parts. Every replica keeps this, since any may be the next leader. Thread of the loop only.
+// Remembers which versions of a rule generate the same objects, so that an edit of only what the
+// rule matches does not replace random values, such as passwords. The leader's stored state cannot
+// tell that, because it has a single hash of what a rule matches and what it generates.
+//
+// Every replica has an instance, because any of them may become the leader. Use it only on the
+// thread of the event loop.
 
 #include <cstdint>
 #include <map>
@@ -16,19 +19,21 @@ namespace portcullis::background {
 
 class RuleVersions {
  public:
-  // Call it with each catalog that the replica loads.
+  // Notes the current version of each rule. Call it whenever the replica has loaded its policies.
   void Follow(const Catalog& catalog);
 
-  // Whether `rule` has random values, and they stay when it replaces the version that had this
-  // TriggerRule::content_digest. False if this replica has never loaded that version.
+  // Whether `rule` has random values, and keeps them when it replaces the version that had this
+  // TriggerRule::content_digest. Returns false if this replica has never loaded that version.
   bool KeepsValuesOf(const TriggerRule& rule, std::int64_t content_digest) const;
 
  private:
   struct Versions {
     std::uint64_t values_digest = 0;
-    std::set<std::int64_t> content_digests;  // of the latest versions, which all have that digest
+    // The TriggerRule::content_digest of each version since `values_digest` last changed.
+    std::set<std::int64_t> content_digests;
   };
-  std::map<std::string, Versions> rules_;  // by RuleId
+  // The key is the rule's ID.
+  std::map<std::string, Versions> rules_;
 };
 
 }  // namespace portcullis::background
