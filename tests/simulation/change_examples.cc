@@ -70,6 +70,38 @@ void ASharedBindingForTheRequesterStaysUntilItsLastTrigger(PolicyChange change, 
   Expect(binding().is_null());
 }
 
+void ASharedBindingOutlastsACrashJustAfterItsTakeover(std::uint64_t seed) {
+  TeamCluster c(seed);
+  const auto binding = [&] { return c.server().Find("rolebindings/team-0/lead"); };
+  const Policy old{"old", {"lead"}};
+  c.Apply(old);
+  c.Deploy("ann");
+  c.Deploy("bob");
+  const std::string uid = UidOf(binding());
+  c.Apply({"new", old.parts, /*is_cel=*/true});
+  c.Delete(old.Key());
+  const std::uint64_t end = c.now() + kUntilListed;
+  while (PolicyOf(binding()) != "new" && c.now() < end) c.RunFor(1);
+  PlayFault(c, kCrash);
+  c.RunFor(2 * kResyncPeriod);
+  Expect(BoundUser(binding()) == "bob");
+  c.Undeploy("bob");
+  Expect(UidOf(binding()) == uid && BoundUser(binding()) == "ann");
+}
+
+void ASharedBindingPassesOnIfTheNewRuleExcludesItsTrigger() {
+  TeamCluster c(1);
+  const auto binding = [&] { return c.server().Find("rolebindings/team-0/lead"); };
+  const Policy old{"old", {"lead", "claim"}, /*is_cel=*/true};
+  c.Apply(old);
+  c.Deploy("ann");
+  c.Deploy("bob");
+  const std::string uid = UidOf(binding());
+  c.Apply({.name = "new", .parts = old.parts, .is_cel = true, .excluded = "bob"});
+  c.Remove(old);
+  Expect(UidOf(binding()) == uid && BoundUser(binding()) == "ann");
+}
+
 void AnObjectStaysIfItsSuccessorLacksTheRequest(bool is_cel, bool is_merged) {
   TeamCluster c(1);
   const Policy old{"old", {"claim", "access"}};
@@ -141,6 +173,7 @@ void ACrashDoesNotBringBackAnEarlierUser(std::uint64_t seed) {
 
 void RunChangeExamples() {
   for (const std::uint64_t seed : {1U, 2U, 3U}) {
+    ASharedBindingOutlastsACrashJustAfterItsTakeover(seed);
     for (const bool is_cel : {false, true}) {
       ASharedBindingForTheRequesterStaysUntilItsLastTrigger(PolicyChange::kRename, is_cel, seed);
       ASharedBindingForTheRequesterStaysUntilItsLastTrigger(PolicyChange::kConvert, is_cel, seed);
@@ -152,6 +185,7 @@ void RunChangeExamples() {
     for (const bool is_merged : {false, true})
       AnObjectStaysIfItsSuccessorLacksTheRequest(is_cel, is_merged);
   }
+  ASharedBindingPassesOnIfTheNewRuleExcludesItsTrigger();
   ARuleForOtherNamesKeepsNothing();
   ATenantWaitsForAFailingSuccessor();
   for (std::uint64_t seed = 1; seed <= 20; ++seed) ACrashDoesNotBringBackAnEarlierUser(seed);

@@ -238,7 +238,10 @@ std::vector<std::pair<const TriggerRule*, ResourcePtr>> RemovedRules::Successors
   std::vector<std::pair<const TriggerRule*, ResourcePtr>> out;
   for (const TriggerRule& rule : env_.view->catalog->rules()) {
     if (!rule.generates || !HasScopeOf(rule, id)) continue;
-    if (!IsNewer(rule, id) && !MayHaveGainedObjects(rule)) continue;
+    const bool is_later =
+        IsNewer(rule, id) || (MayHaveGainedObjects(rule) &&
+                              records_.at(rule.id).version > records_.at(id).since.version);
+    if (!is_later) continue;
     for (const ResourcePtr& resource : env_.client.resources()->Matching(rule.resources))
       out.emplace_back(&rule, resource);
   }

@@ -91,8 +91,7 @@ void TriggerController::Load() {
                                     held_,
                                     removed_.confirmed(),
                                     removed_.reserved(),
-                                    offered_,
-                                    [this] { return !inbox_ || inbox_->IsCatchingUp(); }};
+                                    offered_};
     queue_.emplace(env_, parts);
     unattended_.emplace(env_, parts, *queue_);
     Update();

@@ -195,6 +195,7 @@ class TriggerController {
   std::optional<UpdateRequests> update_requests_;
   net::Timer load_, save_, publish_, tidy_;
   net::Timer offer_{env_.loop(), [this] { OfferObjects(); }};
+  net::Timer sweep_{env_.loop(), [this] { SweepNew(); }};
   Jobs jobs_;
   // Queues the IDs of new and edited rules for ReconcileRule.
   controllers::WorkQueue lifecycle_;

@@ -35,6 +35,17 @@ bool CanGenerateKindOf(const TriggerRule& rule, const Downstream& object) {
   return rule.CanGenerate(object.ref.resource->group, object.ref.resource->kind);
 }
 
+// Whether some request now has objects under the rule `id`, and no longer under the rule `removed`.
+bool HasTakenOver(TriggerStates& states, const std::string& id, const std::string& removed) {
+  return std::ranges::any_of(states.OfRule(removed), [&](const auto& item) {
+    const TriggerState& old = item.second;
+    if (old.request.empty() || !old.objects.empty()) return false;
+    const TriggerState& now = states.Of({id, item.first.trigger_uid});
+    return !now.objects.empty() &&
+           (now.request == old.request || now.offered_request == old.request);
+  });
+}
+
 std::string WaitsFor(const std::string& rule) {
   return "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";
 }
@@ -57,7 +68,9 @@ void TriggerController::OfferInheritance(const std::shared_ptr<RuleState>& state
   for (const auto& [removed, record] : *removed_.confirmed()) {
     for (const std::string& uid : generated_.TriggersOf(removed)) OfferTrigger(state, uid);
     // An earlier leader may have done the takeover.
-    if (IsTwin(*state->rule, removed, record)) OfferRequests(state, removed);
+    if (IsTwin(*state->rule, removed, record) ||
+        (state->since > record.since && HasTakenOver(states_, state->id, removed)))
+      OfferRequests(state, removed);
   }
 }
 
@@ -106,6 +119,7 @@ bool TriggerController::AdvanceOffers(const std::shared_ptr<RuleState>& state,
   const std::map<std::string, OfferStage> before = std::exchange(state->offers, {});
   std::vector<OfferStage*> unsearched;
   bool has_older_object = false;
+  bool is_first_turn = false;  // some object may still move with the trigger in its labels
   for (const auto& [id, objects] : given_up) {
     if (!MaySucceed(*state->rule, id)) continue;
     for (const auto& [trigger_uid, object] : objects) {
@@ -122,9 +136,12 @@ bool TriggerController::AdvanceOffers(const std::shared_ptr<RuleState>& state,
       } else if (!state->takeover_search.Delays(*object)) {
         stage = OfferStage::kDeclined;
       }
+      if (DependsOnRequest(*state->rule) && queue_->IsInheriting(trigger_uid, *state))
+        is_first_turn = true;
     }
   }
-  if (!unsearched.empty() && queue_->Search(state, state->takeover_search, has_older_object)) {
+  if (!unsearched.empty() && !is_first_turn &&
+      queue_->Search(state, state->takeover_search, has_older_object)) {
     for (OfferStage* stage : unsearched) *stage = OfferStage::kSearching;
   }
   return std::ranges::all_of(state->offers,
@@ -146,7 +163,9 @@ std::string TriggerController::ObstacleToDeletion(const Owner& owner, const Down
   const bool is_held = !IsOnOffer(states_.Of(owner), object);
   for (const auto& [id, state] : rules_) {
     if (!is_held && IsUndecided(*state, owner.rule, object, is_overdue)) return WaitsFor(id);
-    const bool is_newer = state->since > own->second->since || MayHaveGainedObjects(*state->rule);
+    const bool is_newer =
+        state->since > own->second->since ||
+        (MayHaveGainedObjects(*state->rule) && state->written > own->second->since);
     if (GrantsAccess(object) || !is_newer || !state->rule->CanGenerateName(object.ref.name) ||
         !CanGenerateKindOf(*state->rule, object) || !MaySucceed(*state->rule, owner.rule))
       continue;

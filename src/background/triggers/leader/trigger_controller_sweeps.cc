@@ -27,6 +27,7 @@ unsigned HandledChanges(const Checkpoint& checkpoint, const std::string& path,
 
 void TriggerController::SweepNew() {
   constexpr std::uint64_t kUntilSwept = 200;  // for few triggers; Publish offers the rest
+  constexpr std::uint64_t kWhileCatchingUp = 100;
   removed_.MarkApplied(*store_);
   for (const auto& [id, state] : rules_) {
     if (state->digest != state->rule->digest ||
@@ -34,6 +35,11 @@ void TriggerController::SweepNew() {
       continue;
     ReplaceLostMarks(*state);
     if (state->swept.size() == state->resources.size()) continue;
+    // The last leader may have acted on a newer request than the stored one, which would undo that.
+    if (DependsOnRequest(*state->rule) && (!inbox_ || inbox_->IsCatchingUp())) {
+      sweep_.StartWithin(kWhileCatchingUp);
+      continue;
+    }
     NoteTarget(*state->rule);
     if (state->rule->synchronizes && state->is_new && !state->is_redefined &&
         state->followed.empty())

@@ -273,11 +273,7 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     // Such evidence counts once, so the objects that it is about must be known.
     const bool awaits_objects = (!task.update.empty() || !task.migration.last_state.empty()) &&
                                 (!parts_.generated.is_synced() || active.followed_since == 0);
-    // The last leader may have acted on a newer request than the stored one, which would undo that.
-    const bool awaits_requests = known != nullptr && task.request.empty() &&
-                                 !task.state.request.empty() && parts_.has_older_requests();
-    if (awaits_offer || awaits_run || awaits_objects || awaits_requests ||
-        parts_.store.IsSavingMarks(owner)) {
+    if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
       run->has_postponed = run->has_postponed || !awaits_run;
       work.waiting.push_back(std::move(item));
       continue;

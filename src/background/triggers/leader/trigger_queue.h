@@ -162,8 +162,6 @@ class TriggerQueue {
     const ReservedObjects& reserved;
     // The pointer is never null.
     const std::shared_ptr<const OfferedObjects>& offered;
-    // Whether the journal may still have requests that the last leader did not finish.
-    std::function<bool()> has_older_requests;
   };
 
   TriggerQueue(Environment& env, const Parts& parts);
@@ -192,6 +190,8 @@ class TriggerQueue {
 
   // Whether the rule with this ID has unfinished work for the trigger.
   bool Has(const std::string& uid, const std::string& rule) const;
+  // Whether the rule is about to take objects over for the trigger. Failed work does not count.
+  bool IsInheriting(const std::string& uid, const ActiveRule& rule) const;
   // Whether any rule has waiting or running work for the trigger. Failed work does not count.
   bool IsWorkingOn(const std::string& uid) const {
     return work_.contains(uid) && !(work_.at(uid).waiting.empty() && work_.at(uid).running.empty());

@@ -19,10 +19,12 @@ bool TriggerQueue::Search(const std::shared_ptr<const ActiveRule>& rule, Trigger
   for (const auto& [path, resource] : rule->resources) {
     parts_.triggers.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
       if (!tenant.empty() && tenant != ref.ns) return;
+      const TriggerState& state = parts_.states.Of({rule->id, trigger.uid});
       const bool is_older =
           (StandingCauses(trigger, *rule->rule, rule->since) & (kOnceCreated | kExisting)) == 0 &&
-          parts_.states.Of({rule->id, trigger.uid}).objects.empty();
-      if ((includes_older && is_older) || Has(trigger.uid, rule->id))
+          state.objects.empty();
+      const bool awaits_turn = DependsOnRequest(*rule->rule) && !state.contested.empty();
+      if ((includes_older && is_older) || awaits_turn || Has(trigger.uid, rule->id))
         search.unqueued.push_back(trigger.uid);
     });
   }
@@ -30,6 +32,16 @@ bool TriggerQueue::Search(const std::shared_ptr<const ActiveRule>& rule, Trigger
   searching_[rule->id] = rule;
   searches_.StartWithin(0);
   return true;
+}
+
+bool TriggerQueue::IsInheriting(const std::string& uid, const ActiveRule& rule) const {
+  const auto found = work_.find(uid);
+  const auto inherits = [&rule](const Item& item) {
+    return item.rule.get() == &rule && (item.causes & kInherits) != 0 &&
+           !item.failures.quick_retries_exhausted;
+  };
+  return found != work_.end() && (std::ranges::any_of(found->second.waiting, inherits) ||
+                                  std::ranges::any_of(found->second.running, inherits));
 }
 
 void TriggerQueue::AwaitHeirs(const RuleTask& task, Item& item) {

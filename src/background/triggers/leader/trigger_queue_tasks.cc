@@ -32,6 +32,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.applied = parts_.store.AppliedObjects();
   if (!active.rule->policy->info->ns.empty()) task.reserved = parts_.reserved;
   if (!active.rule->synchronizes) return task;
+  task.is_searched = item.is_searched;
   if (item.is_searched) task.causes |= kInherits;
   task.offered = parts_.offered;
   task.rule_written = active.WrittenAt();
@@ -108,6 +109,16 @@ std::vector<Predecessor> TriggerQueue::PredecessorsOf(const ActiveRule& active,
   for (const std::string& id : active.replaced_rules) {
     if (std::ranges::count(out, id, &Predecessor::rule) == 0) add(id, nullptr);
   }
+  // In a merge, the trigger may also share an object of a rule that has not been replaced yet.
+  std::erase_if(out, [&](const Predecessor& one) {
+    const auto disagrees = [&](const auto& removed) {
+      const TriggerState& state = parts_.states.Of({removed.first, uid});
+      return !state.contested.empty() && !state.request.empty() &&
+             !RequestsAgree(*task.rule, one.request, state.request);
+    };
+    return one.objects.empty() && !one.is_identical &&
+           std::ranges::any_of(*parts_.removed_rules, disagrees);
+  });
   return out;
 }
 

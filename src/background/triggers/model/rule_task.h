@@ -151,6 +151,8 @@ struct RuleTask {
   bool is_request_inherited = false;
   // Whether this rule is known to replace that Predecessor.
   bool replaces_predecessor = false;
+  // Whether the run is part of a search among all triggers for one that wants an object.
+  bool is_searched = false;
   // The targets that an earlier attempt has finished.
   std::vector<Downstream> mutated = {};
   // The UIDs of triggers that seem to be gone. Other triggers may take their objects over.

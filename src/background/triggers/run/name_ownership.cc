@@ -69,14 +69,10 @@ base::Result<Situation::Owner> NameOwnership::Of(const ObjectRef& ref, const Val
   if (is_adoptable && !task.rule->synchronizes && IsRbac(*ref.resource) &&
       (ChangesRole(ref, live, produced) || !HasScopeOf(*task.rule, owner.rule)))
     return Ownership::kForeign;
-  // A shared binding for the requester must move with its own trigger, or it would change its user.
-  if (is_adoptable && DependsOnRequest(*task.rule) && task.request.empty() &&
-      IsRbac(*ref.resource) && owner.rule != claimant.rule &&
-      owner.trigger_uid != claimant.trigger_uid) {
-    PC_ASSIGN(const std::optional<ObjectRef> trigger,
-              LocateTrigger(writer.client, {ref, {}}, owner.trigger_uid));
-    if (trigger && !trigger->name.empty()) return Ownership::kOtherTrigger;
-  }
+  // A shared object would name another requester, so the trigger in its labels gets the first turn.
+  if (is_adoptable && DependsOnRequest(*task.rule) && task.request.empty() && !task.is_searched &&
+      owner.rule != claimant.rule && owner.trigger_uid != claimant.trigger_uid)
+    return Ownership::kOtherTrigger;
   if (is_adoptable) return Ownership::kAdoptable;
   if (IsOwnSource(*view.catalog, *task.rule, lookups, live, produced)) return Ownership::kSource;
   // An edit may have removed or changed its labels.
