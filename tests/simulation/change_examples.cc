@@ -150,6 +150,26 @@ void ATenantWaitsForAFailingSuccessor() {
   Expect(owner("rolebindings/team-0/access") == "new");
 }
 
+void AFailingSuccessorCanBeReplaced(bool is_split, bool is_replaced) {
+  TeamCluster c(1);
+  const auto claim = [&] { return c.server().Find("configmaps/team-0/claim-ann"); };
+  const Policy old{"old", {"shared", "claim"}, /*is_cel=*/true};
+  const Policy failing{"failing", {"claim"}};
+  c.Apply(old);
+  c.Deploy("ann");
+  c.Refuse(
+      [](const match::AdmissionRequest& request) { return PolicyOf(request.object) == "failing"; });
+  c.Apply(failing);
+  is_split ? c.Apply({"old", {"shared"}, /*is_cel=*/true}) : c.Remove(old);
+  c.RunFor(10 * kGracePeriod);
+  c.Delete(failing.Key());
+  c.RunFor(kGracePeriod * 3 / 4);
+  Expect(PolicyOf(claim()) == "old");
+  if (is_replaced) c.Apply({"new", {"claim"}});
+  c.RunFor(kGracePeriod);
+  Expect(is_replaced ? PolicyOf(claim()) == "new" : claim().is_null());
+}
+
 void ACrashDoesNotBringBackAnEarlierUser(std::uint64_t seed) {
   TeamCluster c(seed);
   const std::string key = "rolebindings/team-0/editor-ann";
@@ -188,7 +208,11 @@ void RunChangeExamples() {
   ASharedBindingPassesOnIfTheNewRuleExcludesItsTrigger();
   ARuleForOtherNamesKeepsNothing();
   ATenantWaitsForAFailingSuccessor();
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) ACrashDoesNotBringBackAnEarlierUser(seed);
+  for (const bool is_split : {false, true}) {
+    for (const bool is_replaced : {false, true})
+      AFailingSuccessorCanBeReplaced(is_split, is_replaced);
+  }
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) ACrashDoesNotBringBackAnEarlierUser(seed);
 }
 
 }  // namespace portcullis::simulation

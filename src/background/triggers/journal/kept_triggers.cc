@@ -114,6 +114,8 @@ KeptTriggers::KeptTriggers(Environment& env, std::function<void(std::vector<Kept
 void KeptTriggers::Load() {
   jobs_.Run(&ReadKept, [this](const base::Result<std::vector<KeptTrigger>>& found) {
     env_.complaints.Tell("read the kept triggers", found.ok() ? "" : found.error().message);
+    // Newer requests must not overtake the kept ones, unless those stay unreadable.
+    if (!found.ok() && IsTransient(found.error())) return load_.Start(250);
     if (!found.ok()) load_.Start(3000);
     std::vector<KeptTrigger> unknown;
     for (KeptTrigger& trigger : found.value_or({})) {

@@ -46,7 +46,7 @@ struct KeptTrigger {
 class KeptTriggers {
  public:
   // Starts reading the journal, and retries until that succeeds. `loaded` runs after each attempt,
-  // with the entries that were not known before.
+  // with the entries that were not known before, unless the attempt had a transient error.
   KeptTriggers(Environment& env, std::function<void(std::vector<KeptTrigger>)> loaded);
 
   // Adds or replaces the entry. Returns false if there is no room. Otherwise `stored` runs later,

@@ -75,6 +75,15 @@ void GracePeriods::Restart() {
   ForEach([this](const Owner&, Downstream& object) { Begin(*object.grace); });
 }
 
+void GracePeriods::OnSuccessorGone(const std::string& gone) {
+  ForEach([&](const Owner& owner, Downstream& object) {
+    GracePeriod& period = *object.grace;
+    const bool waits =
+        !period.is_over && GraceLeft(period.since, env_.grace(), uv_now(env_.loop())) == 0;
+    if (waits && HasScopeOf(gone, owner.rule)) Begin(period);
+  });
+}
+
 std::string GracePeriods::ObstacleTo(const Owner& owner, const Downstream& object) const {
   const std::uint64_t since = object.grace->since;
   const std::uint64_t now = uv_now(env_.loop());

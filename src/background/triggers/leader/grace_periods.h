@@ -44,6 +44,9 @@ class GracePeriods {
   void Retain(const std::function<bool(const Owner&)>& keep);
   // Starts all periods again from the beginning. The leader calls it when a pause ends.
   void Restart();
+  // Call it when the rule with the ID `gone` is deleted or recreated. The periods that have run out
+  // but wait for a successor start again, because that rule may be about to be replaced too.
+  void OnSuccessorGone(const std::string& gone);
   // Adds each object that is in a grace period to `out`, for `portcullis triggers list`.
   void List(Backlog& out) const;
 

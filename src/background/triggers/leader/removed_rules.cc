@@ -92,12 +92,32 @@ void RemovedRules::End(const std::string& id, bool is_gone) {
 
 void RemovedRules::Restart() {
   for (const auto& [id, removal] : removals_) {
-    if (!removal->since) continue;
-    removal->since = uv_now(env_.loop());
-    removal->end = EndOfGracePeriod(env_);
-    if (reserved_.contains(id)) reserved_[id] = nullptr;
-    queue_.Hurry(id);
+    if (removal->since) RestartPeriod(id, *removal);
   }
+}
+
+void RemovedRules::OnSuccessorGone(const std::string& gone) {
+  for (const auto& [id, removal] : removals_) {
+    if (removal->awaits_successor && HasScopeOf(gone, id)) RestartPeriod(id, *removal);
+  }
+}
+
+void RemovedRules::RestartPeriod(const std::string& id, Removal& removal) {
+  removal.since = uv_now(env_.loop());
+  removal.end = EndOfGracePeriod(env_);
+  if (std::exchange(removal.awaits_successor, false)) removal.problem.clear();
+  if (reserved_.contains(id)) reserved_[id] = nullptr;
+  queue_.Hurry(id);
+}
+
+RemovedRules::Waits RemovedRules::AwaitingOtherRules(const std::string& id) const {
+  Waits out;
+  if (confirmed_->size() == removals_.size()) return out;
+  for (const auto& [uid, one] : RemnantsOf(id)) {
+    if (one.is_left_for_successor)
+      out[uid] = "it waits until the removal of another rule is confirmed";
+  }
+  return out;
 }
 
 void RemovedRules::RetryFailed() {
@@ -140,6 +160,8 @@ void RemovedRules::Reconcile(const std::string& id, const Done& done) {
   }
   Obstacles obstacles = callbacks_.obstacles(id, is_overdue);
   Waits& waits = obstacles.by_object;
+  removal.awaits_successor = !obstacles.awaiting_successor.empty();
+  if (!is_overdue) waits.merge(AwaitingOtherRules(id));
   if (record.deletes) waits.merge(generated_.ProblemsOf(record));
   const TriggerRule* twin = env_.grace() == 0 ? nullptr : TwinOf(*env_.view->catalog, id, record);
   const bool has_more_to_delete = record.deletes && twin == nullptr && waits != removal.left_out;

@@ -64,6 +64,9 @@ class RemovedRules {
   void MarkApplied(SyncStateStore& store) const;
   // Starts all grace periods again from the beginning. The leader calls it when a pause ends.
   void Restart();
+  // Call it when the rule with the ID `gone` is deleted or recreated. Objects that have waited for
+  // a successor get a new grace period, because that rule may be about to be replaced too.
+  void OnSuccessorGone(const std::string& gone);
   void RetryFailed();
   // Notes a recent resourceVersion for each kind of policy, from which a watch can later find the
   // last version of a deleted policy. Call it about once a minute.
@@ -99,12 +102,18 @@ class RemovedRules {
     // What the last call of Delete had to skip. That call has dealt with all other objects.
     Waits left_out;
     bool is_busy = true;
+    // The grace period has run out, but a rule may still take some object over.
+    bool awaits_successor = false;
   };
   using Done = controllers::WorkQueue::Done;
 
   void Reconcile(const std::string& id, const Done& done);
   void Confirm(const std::string& id, const RuleRecord& record, const Done& done);
   void BeginGracePeriod(const std::string& id, const RuleRecord& record, Removal& removal);
+  void RestartPeriod(const std::string& id, Removal& removal);
+  // Returns the objects whose successor lacks a request, while another rule's removal is
+  // unconfirmed. In a merge, the successor inherits its request from that rule.
+  Waits AwaitingOtherRules(const std::string& id) const;
   void Delete(const std::string& id, const RuleRecord& record, const Waits& waits,
               const Done& done);
   // Reduces the rule's reserved objects to those that a cluster-wide successor may still want.

@@ -137,6 +137,7 @@ void TriggerController::Update() {
   if (!queue_) return;
   removed_.MarkApplied(*store_);
   NoteProgress();  // a watch that is replaced by that of another version hands its progress on
+  const auto before = rules_;
   for (const auto& [id, state] : rules_) state->rule = nullptr;
   std::map<std::string, ResourcePtr> wanted;
   bool synchronizes = false;
@@ -174,6 +175,11 @@ void TriggerController::Update() {
     if (state->digest == 0) state->since.seconds = std::numeric_limits<std::int64_t>::max();
     if (state->digest != rule.digest) lifecycle_.Hurry(rule.id);
     synchronizes = synchronizes || rule.synchronizes;
+  }
+  for (const auto& [id, state] : before) {
+    if (state->rule != nullptr) continue;
+    removed_.OnSuccessorGone(id);
+    grace_periods_.OnSuccessorGone(id);
   }
   has_had_rules_ = true;
   if (std::erase_if(rules_, [](const auto& item) { return item.second->rule == nullptr; }) != 0)

@@ -425,6 +425,13 @@ bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Wor
       if (outcome.vanished.contains(former.uid)) former.uid.clear();
     }
   }
+  // The write may have been stored, and a successor of the rule must then inherit this request.
+  const bool may_have_written =
+      outcome.has_written || !outcome.maybe_created.empty() || !outcome.maybe_updated.empty();
+  if (is_transient && may_have_written && !run.uid.empty() && DependsOnRequest(rule)) {
+    const std::string origin = OriginOf(task.request, rule);
+    if (!origin.empty()) parts_.store.SetRequest({rule.id, run.uid}, origin, [] {});
+  }
   if (outcome.only_refusals_remain) item.settled_causes = item.causes;
   if (is_transient && !task.quick_retries_exhausted && run.trigger.resource != nullptr &&
       task.lost_triggers != nullptr)
@@ -439,7 +446,10 @@ bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Wor
     AwaitHeirs(task, item);
     return true;
   }
-  ++item.errors_in_search;
+  // A trigger that only waits for the journal has shown that it wants the object.
+  const bool only_waits =
+      outcome.wants_takeover && is_transient && !item.failures.quick_retries_exhausted;
+  item.errors_in_search = only_waits ? 0 : item.errors_in_search + 1;
   // Quick attempts for each update of a failing trigger would let the journal fill up.
   const bool is_crowded =
       ++errors_[rule.id] > kErrorsBeforeCrowding || (!task.update.empty() && !is_transient);

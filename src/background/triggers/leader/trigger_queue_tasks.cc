@@ -94,7 +94,9 @@ std::vector<Predecessor> TriggerQueue::PredecessorsOf(const ActiveRule& active,
   // `removed` is null for a rule that is still loaded.
   const auto add = [&](const std::string& id, const RuleRecord* removed) {
     const TriggerState& state = parts_.states.Of({id, uid});
-    Predecessor one{id, state.request};
+    // That rule may have gone just after it took the objects over.
+    const bool has_only_offer = state.request.empty() && !state.objects.empty();
+    Predecessor one{id, has_only_offer ? state.offered_request : state.request};
     for (const Downstream& object : state.objects) {
       if (removed != nullptr || task.IsOffered(id, object.uid)) one.objects.push_back(object.ref);
     }

@@ -232,9 +232,12 @@ inline bool GrantsAccess(const Downstream& object) {
 
 // Returns whether `rule` is cluster-wide, or in the same namespace as the rule with the ID
 // `removed`. This keeps a namespaced policy from prolonging access that a cluster-wide one granted.
-inline bool HasScopeOf(const TriggerRule& rule, const std::string& removed) {
-  const std::string& ns = rule.policy->info->ns;
+inline bool HasScopeOf(const std::string& rule, const std::string& removed) {
+  const std::string ns = PolicyKey::OfRule(rule).ns;
   return ns.empty() || ns == PolicyKey::OfRule(removed).ns;
+}
+inline bool HasScopeOf(const TriggerRule& rule, const std::string& removed) {
+  return HasScopeOf(rule.id, removed);
 }
 
 }  // namespace portcullis::background

@@ -294,7 +294,7 @@ struct RuleOutcome {
   std::set<std::string> vanished;
   // The UIDs of unedited objects whose update has failed, but may still have been stored.
   std::set<std::string> maybe_updated;
-  // The ObjectRef::Key of each creation that got no answer.
+  // The ObjectRef::Key of each creation or takeover that got no answer.
   std::set<std::string> maybe_created;
   // The objects that the rule would generate, but that belong to another trigger, rule or user.
   std::vector<ObjectRef> contested;

@@ -103,7 +103,8 @@ struct TriggerState {
   // The UIDs of held objects that another trigger is about to hand over to this one. Their holds
   // have already been copied to `marks`.
   std::set<std::string> passing_holds;
-  // The ObjectRef::Key of each object whose creation got no answer, until the watch shows it.
+  // The ObjectRef::Key of each object whose creation or takeover got no answer, until the watch
+  // shows it.
   std::set<std::string> maybe_created;
   // The "namespace/name" of the PolicyException that covered the trigger in the last run, or empty.
   std::string exception;

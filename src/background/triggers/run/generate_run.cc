@@ -307,9 +307,12 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
   switch (decision.action) {
     case Action::kRelabel:
       PC_TRY(MarkTakeover(live, situation.keeps_edits || rule_.is_volatile));
+      out_.maybe_created.insert(
+          ref.Key());  // if the answer is lost, it still goes with this trigger
       // If its content differs, the watch of downstreams leads to another run.
       PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_), {.reason = options.reason},
                             arena_));
+      out_.maybe_created.erase(ref.Key());
       out_.has_taken_over = true;
       object.synced.layout = FieldLayout::Of(live);  // an edit may come before the watch's event
       result = {true, {}};
@@ -343,7 +346,7 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
     }
     case Action::kYield:
     case Action::kRefuse:
-      if (only_adopts_ && !(decision.action == Action::kYield && MayInherit(live))) return {};
+      if (only_adopts_ && (decision.action == Action::kRefuse || !MayInherit(live))) return {};
       out_.contested.push_back(ref);
       return decision.action == Action::kRefuse ? NameIsTaken(ref, rule_, owner_.trigger_uid)
                                                 : base::Result<void>();
