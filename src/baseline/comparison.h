@@ -54,8 +54,8 @@ class Comparison {
   // run. `coverage` must outlive the comparison.
   Comparison(std::vector<Entry> accepted, Scope scope, Coverage& coverage);
 
-  // Records that the entry's file or release has an object of the entry's name, so that this object
-  // is not mistaken for one that has moved there. Call it for entries that were not passed to the
+  // Records where the entry's object is defined, so that it is not mistaken for another object of
+  // the same name that has moved there. Call it for entries that were not passed to the
   // constructor.
   void AddNamesake(const Entry& entry);
 
@@ -81,8 +81,8 @@ class Comparison {
   // Returns how many problems were accepted by an entry for the object's former file or release.
   std::size_t moved() const { return moved_; }
 
-  // Returns the entries whose problem the run looked for, and found less often than the entry
-  // allows. Call it after the last Observe.
+  // Returns the entries that accept more problems than the run has found. Entries that the run did
+  // not look for are left out. Call it after the last Observe.
   std::vector<Identity> Outdated() const;
   // Returns the entries that --update-baseline must keep, because the run did not look for them.
   std::vector<Entry> Kept() const;

@@ -50,8 +50,9 @@ class OldFormats {
   Match Observe(Comparison& current, const Observation& observed,
                 const OldIdentitiesAt& identities);
 
-  // Returns true if the baseline lacks this input only because the Portcullis version that wrote
-  // the file did not notice such inputs. The input then produces a note, and does not fail the run.
+  // Older Portcullis versions overlooked some unchecked inputs, and wrote no entries for them.
+  // Returns true if that is why the baseline lacks this input. The run then gives a note instead of
+  // failing.
   bool Tolerates(const project::UncheckedInput& unchecked);
   // Returns true if the run must read the repository as Portcullis did at format 2, for example
   // without expanding ApplicationSets. It would otherwise find problems that the file cannot list.

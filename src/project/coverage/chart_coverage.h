@@ -21,10 +21,10 @@ namespace portcullis::project {
 // templated lines, such as `kind: {{ .Values.kind }}`.
 std::multiset<std::string_view> KindsInTemplate(std::string_view text);
 
-// Reports the unused values files and the other tools that may configure each local chart in
-// `output`. If no Flux or Argo CD object installs the chart, it also reports templates whose
-// objects were turned off. It tells `repairs` about the other values, because they may fill in a
-// required field that the defaults leave empty.
+// For each local chart in `output`, reports unused values files and other tools that may pass
+// values. If no Flux or Argo CD object installs the chart, templates that its values disable are
+// reported too. `repairs` learns of the other values, because they may fill in a required field
+// that the defaults leave empty.
 void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& resources,
                        GitOpsIndex& index, FoundFiles& found, Repairs& repairs);
 

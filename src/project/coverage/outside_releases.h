@@ -13,9 +13,9 @@
 
 namespace portcullis::project {
 
-// Returns the first file or kustomization that is deployed with `source`, but that the run does not
-// check as it is deployed. `source` is a path that a release deploys. Returns an empty string if
-// everything is checked or was excluded by the user.
+// `source` is a path that a release deploys. Returns the first of its files or kustomizations whose
+// deployed form the run does not check. Returns an empty string if everything is checked or was
+// excluded by the user.
 std::string FirstUncheckedPart(const std::string& source, GitOpsIndex& index,
                                const FoundFiles& found);
 

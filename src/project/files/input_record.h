@@ -45,30 +45,38 @@ enum class InputState : std::uint8_t {
 // The classes of reasons why something was not checked. `--fail-on` and `--accept` take their names
 // from kGapNames. tools/gen_reference.py copies the enumerators' comments into the manual.
 enum class Gap : std::uint8_t {
-  // A kind without a schema. It fails --strict only in `validate` and with --validate=strict.
+  // No schema is known for the object's kind. This fails --strict only in `validate`, or together
+  // with --validate=strict.
   kSchema,
-  // A built-in kind that gets only some of the API server's checks. It counts as the class above.
+  // Portcullis knows only some of the API server's checks for this built-in kind. This fails
+  // --strict only in `validate`, or together with --validate=strict.
   kRules,
-  // A SOPS-encrypted object. It does not fail --strict.
+  // The object is encrypted with SOPS. This does not fail --strict.
   kEncrypted,
-  // An unresolved Flux variable.
+  // The value of a Flux variable is unknown.
   kVariable,
-  // An unbuilt kustomization, or an invalid object that something may repair.
+  // A kustomization was not built. This class also covers an invalid object if a patch or values
+  // file that the run has not applied may make it valid.
   kKustomization,
-  // An unrendered template or Helmfile.
+  // A template or Helmfile was not rendered.
   kTemplate,
-  // A chart or dependency that was not fetched.
+  // A remote chart, or a chart's dependency, was not downloaded.
   kRemoteChart,
-  // Any other release; an object that only a conversion webhook can convert for a policy; a chart
-  // that needs an API that no known CRD serves; Pods in a custom resource, if a policy checks
-  // Pods; an empty submodule or a Git LFS pointer.
+  // A release, such as a HelmRelease, was not fully checked, and no other class applies. This class
+  // also covers four other cases. (1) A policy needs an object in an API version that only a
+  // conversion webhook can produce. (2) A chart asks for an API that no known CRD serves. (3) A
+  // policy checks Pods, but cannot see those of a custom resource. (4) An input is an empty git
+  // submodule or a Git LFS pointer.
   kRelease,
-  // A base that was built only as changed by an overlay, and that no release deploys.
+  // A Kustomize base was checked only with an overlay's changes, and no release deploys the base
+  // itself.
   kBase,
-  // A chart with unused values files, or values from another tool. Without a release, also missing
-  // values and objects that are turned off; single fields that are turned off are not noticed.
+  // A chart may be installed with other values, from an unused values file or another tool. If no
+  // release installs the chart, this class also covers required values that are missing, and
+  // objects that a value such as `enabled: false` leaves out. Single fields that are left out in
+  // that way are not noticed.
   kChartValues,
-  // A release of another git revision.
+  // A release deploys a git revision other than the one that is checked out.
   kRevision,
 };
 inline constexpr std::array<std::string_view, 11> kGapNames = {
@@ -78,9 +86,9 @@ inline constexpr std::array<std::string_view, 11> kGapNames = {
 // Describes how baseline formats before version 4 recorded an unchecked input, so that the code in
 // baseline/legacy can still match their entries.
 struct OldRecord {
-  // The texts that early writers of format 3 hashed instead of UncheckedReason::unread.
+  // The unchecked values, patches or templates, as the first versions with format 3 hashed them.
   std::optional<std::vector<std::string>> unread = {};
-  // The texts that late writers of format 3 hashed instead of UncheckedReason::possible.
+  // The files that may supply values, as the last versions with format 3 hashed them.
   std::optional<std::vector<std::string>> possible = {};
   // If `source` is set, the old entry named that chart or directory instead of the release, and
   // gave `code` as its reason.

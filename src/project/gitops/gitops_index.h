@@ -109,8 +109,8 @@ class GitOpsIndex {
   bool IsInChart(const std::string& file);
 
   const SearchOptions& options() const { return options_; }
-  // Returns the OWNER/NAME of each URL that was assumed to mean this repository because a git
-  // remote has the same NAME, although its OWNER differs.
+  // A URL is assumed to mean this repository even if its OWNER differs from a git remote's, as in a
+  // fork. Returns the OWNER/NAME of each such URL.
   const std::set<std::string>& forks() const { return forks_; }
   RepositoryFiles& files() { return files_; }
   Graph& graph() { return graph_; }

@@ -25,10 +25,10 @@ class KustomizeBuild {
   // before building, because Kustomize has no flag that stops it from fetching URLs.
   std::string ForbiddenDownload(const SearchOptions& options) const;
 
-  // Returns the error of a failed build, with the code kInvalid changed to kIo if the build may
-  // download something. The cause may then be a network outage, which must not be recorded as an
-  // accepted failure. Set `has_flags` if the user passed Kustomize flags, which may enable plugins
-  // that download.
+  // A build that downloads something may fail because of a network outage, which users must not
+  // record as an accepted failure. For such a build, this changes the error's code from kInvalid to
+  // kIo. Set `has_flags` if the user passed Kustomize flags, which may enable plugins that
+  // download.
   base::Error Classified(base::Error error, bool has_flags) const;
 
   // Returns true if the build reads only paths() and, possibly, environment variables.

@@ -55,9 +55,12 @@ std::string OriginOf(const std::string& request, const TriggerRule& rule);
 // changes has its new value in `after`. Other fields do not matter.
 bool HasChanges(const doc::Value& after, const doc::Value& from, const doc::Value& to);
 
-// Helps to find the earliest known version of an object after the update `request`, which shows
-// best whether that update succeeded. `later` is the earliest such version so far, or null. Returns
-// whether the old object of `other` is newer than that of `request`, and older than `later`.
+// A request *starts* from the version in its `oldObject`. Returns whether `other` starts between
+// the update `request` and `later`, a newer version of the same object. A null `later` sets no
+// upper limit.
+//
+// For example, it is true if `request` starts from version 5, `other` starts from 6, and `later` is
+// 9. Version 6 then shows better than 9 whether `request` has succeeded.
 bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionRequest& request,
                    const doc::Value& later);
 // Returns whether both requests update the same resourceVersion, and `other` makes all changes of

@@ -45,10 +45,10 @@ class SyncStateStore {
   // Stores the request for which the rule has generated its objects. `done` runs once it is stored,
   // or once its Secret turns out to be full, because waiting for room would block new requests too.
   void SetRequest(const Owner& owner, const std::string& request, std::function<void()> done);
-  // Stores a provisional copy of another rule's request, before `owner` takes over that rule's
-  // objects, as when a policy is renamed. Returns whether the caller may go ahead, because the copy
-  // is stored or the journal is full. Once the objects are relabelled, nothing leads to the
-  // original.
+  // Call it before `owner` takes over another rule's objects, as when a policy is renamed. It
+  // stores a provisional copy of that rule's request, which could not be found after the objects
+  // are relabelled. Returns true once the takeover may go ahead: the copy is stored, or the journal
+  // is full.
   bool Offer(const Owner& owner, const std::string& request);
   // Makes the copy from Offer the owner's own request, unless it has one. Call it once the owner
   // has generated objects.

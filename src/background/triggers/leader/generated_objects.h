@@ -52,8 +52,8 @@ class GeneratedObjects {
 
   // Starts a job that finds the resources which have generated objects, and then watches those.
   void Search();
-  // Watches the resources in which the rule has had paired objects. Search skips a resource if the
-  // controllers have lost the permission to delete its objects.
+  // Watches the resources in which the rule has had paired objects. This finds those objects even
+  // if the permission to delete them was revoked, in which case Search would miss them.
   void WatchResourcesOf(const RuleRecord& record);
   // Moves each watch whose API version is no longer served to a version that is.
   void FollowVersions();
@@ -73,7 +73,8 @@ class GeneratedObjects {
   // Returns an error message for each resource that has paired objects of the rule but has not been
   // listed. The key is the resource's name.
   std::map<std::string, std::string> ProblemsOf(const RuleRecord& record) const;
-  // Returns false only if the labels of the generated object name a trigger of another kind.
+  // Returns whether the trigger of the generated `object` may be of this kind, judging by the
+  // object's labels. If the trigger's kind is unknown, the result is true.
   bool MayHaveTriggerOf(const ObjectRef& object, const ApiResource& kind) const;
   // Returns the owner's objects, including new ones that the watch has not shown yet.
   std::vector<Downstream> Of(const Owner& owner) const;
@@ -92,8 +93,9 @@ class GeneratedObjects {
   // Records the outcome of running the owner's rule, and pairs and watches the generated objects.
   // If the owner contests another generated object, it is notified when that object is deleted.
   void Learn(const Owner& owner, const RuleOutcome& outcome);
-  // Notes that Kyverno would have lost track of the rule's objects. They are then not deleted
-  // automatically, until an admission request has run the rule for them again.
+  // During a migration from Kyverno, the controllers delete only what Kyverno would delete too.
+  // This marks the rule's objects as ones that Kyverno would have lost track of. Their deletion is
+  // then left to the user, until an admission request runs the rule for them again.
   void MarkUnknownToKyverno(const std::string& rule);
 
   // Pairs the objects in `seen`. The caller must know that the trigger existed while they did.
@@ -180,9 +182,11 @@ class GeneratedObjects {
   void OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after);
   // Notifies the owner that the object's content has changed, unless this leader has changed it.
   void OnWritten(const ObjectRef& ref, const Seen& after);
-  // Notifies the owners of the changes in `unanswered_` that have not turned out to be our own.
+  // Goes through `unanswered_`. If our write has ended and does not explain a change, it notifies
+  // the object's owner.
   void CheckUnanswered();
-  // Pairs the objects that the rule has created without getting an answer.
+  // A creation can succeed although the API server's response is lost. This pairs such objects once
+  // the watch shows them.
   void PairCreated(TriggerState& state);
   // Adds a new or relabelled object to its owner. For a relabelled object, `former` is what the
   // previous owner knew about it. Otherwise `former` is null.
@@ -191,7 +195,7 @@ class GeneratedObjects {
   void OnSource(Sources& sources, const ObjectRef& ref, const Labels* before, const Labels* after);
   void NotifyOfSource(const Owner& owner, const ObjectRef& source) const;
   const Seen* Find(const ObjectRef& ref) const;
-  // Makes the owner contest nothing, and returns the keys of the objects that it has contested.
+  // Clears the owner's set of contested objects, and returns their keys.
   std::set<std::string> Withdraw(const Owner& owner);
 
   Environment& env_;

@@ -44,8 +44,9 @@ class GracePeriods {
   void Retain(const std::function<bool(const Owner&)>& keep);
   // Starts all periods again from the beginning. The leader calls it when a pause ends.
   void Restart();
-  // Call it when the rule with the ID `gone` is deleted or recreated. The periods that have run out
-  // but wait for a successor start again, because that rule may be about to be replaced too.
+  // Call it when the rule with the ID `gone` is deleted or recreated. Some objects may be past
+  // their period, waiting for that rule to take them over. They get a new period, so that a
+  // replacement for the rule has time to appear.
   void OnSuccessorGone(const std::string& gone);
   // Adds each object that is in a grace period to `out`, for `portcullis triggers list`.
   void List(Backlog& out) const;
@@ -54,8 +55,7 @@ class GracePeriods {
   void Begin(GracePeriod& period);
   // Visits each object that has a grace period.
   void ForEach(const std::function<void(const Owner&, Downstream&)>& visit) const;
-  // Returns the result of Callbacks::obstacle if the object's time is up and its period is not yet
-  // marked as over. Otherwise returns "".
+  // If the object's time is up but its deletion must still wait, returns why. Otherwise returns "".
   std::string ObstacleTo(const Owner& owner, const Downstream& object) const;
   // Marks the periods that are over, calls Callbacks::due for them, and sets the timer for the
   // rest.

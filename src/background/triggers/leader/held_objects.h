@@ -38,8 +38,8 @@ class HeldObjects {
   // Removes the holds for which `keep` returns false. It also removes a held deletion if the object
   // is gone, or now belongs to another owner.
   void Retain(const std::function<bool(const Owner&, const Downstream&)>& keep);
-  // Notes in `records` which targets a mutate-existing rule holds. They must stay held when the
-  // controllers stop predicting Kyverno, after which no run could find those holds again.
+  // Stores in `records` the targets whose mutation the rule holds. They must stay held after
+  // --predict-kyverno=false, when running the rule no longer finds holds.
   void LearnTargets(const std::string& rule, const RuleOutcome& outcome);
   // Copies the held targets of the task's rule from `records` into the task.
   void RecallTargets(RuleTask& task) const;

@@ -59,13 +59,13 @@ class RemovedRules {
 
   void OnUnloaded(const std::string& id);
   void OnLoaded(const std::string& id);
-  // Records in `store` over which objects of removed rules a user has applied a manifest. Call it
-  // before another rule can take them over.
+  // A user can make a removed rule's object their own by applying a manifest over it. This marks
+  // such objects in `store`. Call it before another rule can take them over.
   void MarkApplied(SyncStateStore& store) const;
   // Starts all grace periods again from the beginning. The leader calls it when a pause ends.
   void Restart();
-  // Call it when the rule with the ID `gone` is deleted or recreated. Objects that have waited for
-  // a successor get a new grace period, because that rule may be about to be replaced too.
+  // Call it when the rule with the ID `gone` is deleted or recreated. Objects that may have waited
+  // for it as their successor get a new grace period, so that a replacement has time to appear.
   void OnSuccessorGone(const std::string& gone);
   void RetryFailed();
   // Notes a recent resourceVersion for each kind of policy, from which a watch can later find the
@@ -75,13 +75,13 @@ class RemovedRules {
   // it about once a minute.
   void ForgetEnded();
 
-  // Whether the rule is not loaded, and has not ended yet.
+  // Whether the rule's removal has begun and is still unfinished.
   bool IsUnderWay(const std::string& id) const { return removals_.contains(id); }
   // Returns the removed rules that are in their grace period. The pointer is never null.
   const std::shared_ptr<const RemovedRuleSet>& confirmed() const { return confirmed_; }
-  // Returns the objects that no namespaced policy may take over yet, because cluster-wide
-  // successors have priority. All objects of a cluster-wide rule are reserved for nine tenths of
-  // the grace period. After that, only those are reserved that such a successor may still want.
+  // Returns the objects that are reserved for cluster-wide successors, so that namespaced policies
+  // must wait. For nine tenths of the grace period, these are all objects of a cluster-wide rule.
+  // After that, an object stays reserved only while a cluster-wide successor may still want it.
   const ReservedObjects& reserved() const { return reserved_; }
   // How many removed rules have work to do now, as opposed to waiting for a timer.
   std::size_t busy() const;
@@ -111,8 +111,8 @@ class RemovedRules {
   void Confirm(const std::string& id, const RuleRecord& record, const Done& done);
   void BeginGracePeriod(const std::string& id, const RuleRecord& record, Removal& removal);
   void RestartPeriod(const std::string& id, Removal& removal);
-  // Returns the objects whose successor lacks a request, while another rule's removal is
-  // unconfirmed. In a merge, the successor inherits its request from that rule.
+  // When policies are merged, a successor may need the admission request that a second removed rule
+  // has stored. Returns the objects of the rule `id` that wait until that removal is confirmed too.
   Waits AwaitingOtherRules(const std::string& id) const;
   void Delete(const std::string& id, const RuleRecord& record, const Waits& waits,
               const Done& done);
@@ -129,8 +129,7 @@ class RemovedRules {
   // it.
   std::vector<Hold> LeftoversOf(const std::string& id, RuleRecord record) const;
   void ListFailure(const std::string& id, const Removal& removal, Backlog& out) const;
-  // Logs and counts an error. Returns true if it is not transient and the quick retries are used
-  // up.
+  // Logs and counts an error. Returns true for a lasting error that has used up its quick retries.
   bool NoteFailure(const std::string& id, const base::Error& error);
   // Stops tracking the removal. With `is_gone` the rule has ended, and otherwise it exists after
   // all.

@@ -53,8 +53,9 @@ class TriggerController {
   // Stops starting work, for a shutdown. Call it repeatedly until it returns true, which means that
   // the running jobs and the writes to the journal have ended.
   bool Drain();
-  // Whether the prediction is on and this leader does not watch all triggers yet. If a trigger were
-  // deleted now, the deletion of its objects would be held. It is false after the first 30 seconds.
+  // Whether this leader could miss a trigger's deletion, because its watches are still starting.
+  // The prediction would then hold the trigger's objects. The result is false without the
+  // prediction, and after the leader's first 30 seconds.
   bool WouldMissDeletions() const;
   std::size_t queued() const;
 
@@ -72,12 +73,12 @@ class TriggerController {
   using GivenUp = std::map<std::string, std::vector<std::pair<std::string, const Downstream*>>>;
 
   struct RuleState : ActiveRule {
-    // The hash of the rule's version that `written` belongs to, or 0 if that is not known yet.
+    // The hash of the last version of the rule that ReconcileRule has handled, or 0.
     std::int64_t digest = 0;
     // The TriggerRule::content_digest of that version.
     std::int64_t content_digest = 0;
     std::uint64_t exceptions_digest = 0;
-    // Whether this version had yet to run for the existing triggers when it was loaded.
+    // Whether this version still needed its first sweep when it was loaded.
     bool is_new = false;
     // Whether this version is new and replaces an earlier one, which makes it an edit.
     bool is_redefined = false;
@@ -111,9 +112,9 @@ class TriggerController {
   // Queues the rule for each trigger that has objects of a removed rule, so it can take them over.
   void OfferInheritance(const std::shared_ptr<RuleState>& state);
   void OfferTrigger(const std::shared_ptr<RuleState>& state, const std::string& uid);
-  // Call it when the rule `state` turns out to replace the rule `id`. It queues `state` for each
-  // trigger for which `id` has stored an admission request. This finds the triggers that generate
-  // an object whose labels name another trigger.
+  // Call it when the rule `state` turns out to replace the rule `id`. It queues `state` for every
+  // trigger whose admission request `id` has stored. Labels alone would miss some of them, because
+  // an object that several triggers share names only one.
   void OfferRequests(const std::shared_ptr<RuleState>& state, const std::string& id);
   void OfferToTenants();
   // Lets each synchronized rule find out whether it wants the objects that others have given up.
@@ -146,8 +147,8 @@ class TriggerController {
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
-  // After the prediction is turned off, lets each rule delete again once the journal has a hold for
-  // every deletion that was already due.
+  // Turning the prediction off must delete nothing, so each rule first holds the deletions that
+  // were already due. This ends that phase for the rules whose holds are all in the journal.
   void NoteEndOfPrediction();
   // Lists recently handled triggers in the checkpoint, so that the next leader does not repeat
   // them. `paths` are the resources whose progress has just been noted there.

@@ -33,18 +33,20 @@
 
 namespace portcullis::background {
 
-// A pass that finds out whether any trigger still needs an object that is about to be deleted. It
-// runs a rule for the triggers whose results the leader does not know: those that are older than
-// the rule, and those with unfinished work.
+// Several triggers can generate the same object, as when all Pods of a namespace share a Secret.
+// Before such an object is deleted, a search looks for an *heir*: a trigger that still needs it.
+// The search runs the rule for the triggers whose results the leader does not know, because they
+// are older than the rule or have unfinished work.
 struct TriggerSearch {
-  // Both have UIDs of triggers. They are queued in portions, because a rule can match every Pod.
+  // The UIDs of the triggers to check. They are queued in portions, as a rule can match every Pod.
   std::vector<std::string> unqueued;
   std::set<std::string> queued;
-  // Whether some trigger has neither finished nor used up its first few attempts.
+  // Whether some trigger still has one of its first few attempts ahead of it.
   bool is_running = false;
 
-  // Whether the object's deletion must wait for this search. Only objects that grant no access also
-  // wait for transient errors to end, because a failing trigger must not delay a revocation.
+  // Whether the object's deletion must wait for this search. Every object waits while `is_running`.
+  // After that, RBAC objects and clones are deleted, because access must be revoked promptly. Other
+  // objects go on waiting while any trigger has a transient error.
   bool Delays(const Downstream& object) const {
     return is_running || (!queued.empty() && !GrantsAccess(object));
   }
@@ -84,13 +86,14 @@ struct ActiveRule {
   // Whether the rest of the current pass over all triggers can be skipped, because the rule mutates
   // the same objects for every trigger and has done so once.
   mutable bool is_sweep_done = false;
-  // The next job gets this as RuleTask::checked_source.
+  // When the source of a clone changes, one job checks that the policy is still current. This is
+  // the source's resourceVersion at the last such check, or 0.
   mutable std::int64_t checked_source = 0;
-  // Looks for *heirs*: other triggers for which this rule generates an object that it would delete.
+  // Searches this rule's triggers for heirs to the rule's own objects.
   mutable TriggerSearch heir_search;
   // The UIDs of the objects for which `heir_search` has been started.
   mutable std::set<std::string> searched_objects;
-  // Looks for triggers for which this rule generates an object that another rule would delete.
+  // Searches this rule's triggers for heirs to the objects that other rules are about to delete.
   mutable TriggerSearch takeover_search;
 
   // Returns when the policy was last written, in Unix seconds. For a policy from a file, it returns
@@ -116,7 +119,7 @@ class TriggerQueue {
     // For a generate rule, these objects were deleted or lost their labels. For a mutate-existing
     // rule, an earlier attempt has already mutated them.
     std::vector<Downstream> objects = {};
-    // An admission request as JSON, or empty. It becomes RuleTask::request or RuleTask::update.
+    // The recorded admission request that has caused this work, as JSON, or empty.
     std::string request = {};
     // When a request or mutate-existing work was queued, in microseconds. Other items have 0.
     std::int64_t order = 0;
@@ -126,7 +129,7 @@ class TriggerQueue {
     bool is_sweep = false;
     // A deleted trigger as the watch last showed it, as JSON, or empty.
     std::string last_state = {};
-    // The bits of `causes` that an earlier attempt has handled, apart from a refused write.
+    // The bits of `causes` that remain only so that a failed write is retried.
     unsigned settled_causes = 0;
     // Whether a TriggerSearch waits for this item.
     bool is_searched = false;
@@ -138,10 +141,10 @@ class TriggerQueue {
     std::string predecessor = {};
     Failures failures = {};
     std::string problem = {};
-    // The key of the item's entry in KeptTriggers. It is empty if there can be no such entry.
+    // The key under which the journal may have this item, or empty if the item was never kept.
     std::string kept_key = {};
-    // Becomes true once the next leader would find this work anyway. The saved progress of the
-    // watch may then move past `event`.
+    // Becomes true once this work would survive a change of leader. Until then, the saved position
+    // of the watch must stay before `event`, so that the next leader sees the change again.
     std::shared_ptr<bool> is_kept = {};
     // The size of a failed request that is only in memory, because the journal had no room.
     std::size_t unkept_bytes = 0;
@@ -157,10 +160,11 @@ class TriggerQueue {
     KeptTriggers& kept;
     GracePeriods& grace_periods;
     HeldObjects& held;
-    // These two refer to RemovedRules::confirmed() and RemovedRules::reserved().
+    // The removed rules whose objects other rules may take over. Cluster-wide rules have the first
+    // claim on the `reserved` objects.
     const std::shared_ptr<const RemovedRuleSet>& removed_rules;
     const ReservedObjects& reserved;
-    // The pointer is never null.
+    // The objects that loaded rules no longer generate, and others may take over. It is never null.
     const std::shared_ptr<const OfferedObjects>& offered;
   };
 
@@ -169,8 +173,9 @@ class TriggerQueue {
   // Queues `item` for the trigger with this UID. If `trigger` has no resource, the queue looks the
   // trigger up.
   void Add(const std::string& uid, const ObjectRef& trigger, Item item);
-  // Starts one of the rule's searches. Without `includes_older`, it covers only the triggers with
-  // unfinished work. Returns false if it is already running, or the triggers are not listed yet.
+  // Starts one of the rule's searches. Set `includes_older` to check the triggers that are older
+  // than the rule too. Returns false if the search is already running, or the triggers are not
+  // listed yet.
   bool Search(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search,
               bool includes_older);
   // Tries the failed work again now: all of it, or that of one trigger.

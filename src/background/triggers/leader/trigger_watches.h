@@ -40,10 +40,11 @@ Trigger TriggerOf(const ApiResource& resource, const doc::Value& object);
 // set of Cause bits: kCreated if the trigger was created after `since`, and kUpdated if it was
 // updated after `since`. Returns 0 for a rule that needs admission requests instead of a watch.
 unsigned ChangesSince(const Trigger& trigger, const TriggerRule& rule, const Moment& since);
-// Returns the lasting reasons for which a synchronized rule, written at `since`, may create objects
-// for the trigger even if nothing has just changed. They are Cause bits: kOnceCreated or
-// kOnceUpdated if the trigger was created or updated after `since`, and kExisting if the rule has
-// `generateExisting`. Returns 0 if none applies, or if the rule does not synchronize.
+// A synchronized rule may create a trigger's objects even if nothing has just changed. This returns
+// the reasons for that, as Cause bits. `since` is when the rule was written.
+// - kOnceCreated, kOnceUpdated: the trigger was created or updated after `since`.
+// - kExisting: the rule has `generateExisting`.
+// The result is 0 if none applies, or if the rule does not synchronize.
 unsigned StandingCauses(const Trigger& trigger, const TriggerRule& rule, const Moment& since);
 
 class TriggerWatches {

@@ -54,8 +54,8 @@ struct RuleRecord {
   // A digest of the kind, name and clone source in the rule's `generate`, or 0 if it is unknown.
   std::int64_t target_digest = 0;
   // The rule learns of its triggers from admission requests that the webhook records, and not from
-  // a watch. For a synchronized rule, this is set only if `deletes` is set and the rule could not
-  // generate its objects again without those requests.
+  // a watch. A synchronized rule must meet two more conditions: `deletes` is set, and the rule
+  // needs those requests to generate its objects again.
   bool is_recorded = false;
   // The journal may lack some of the rule's holds (SyncMarks), for example because it was full. The
   // next leader must assume that any object of the rule was held.
@@ -97,9 +97,9 @@ struct Checkpoint {
   // Maps an API path, such as "/api/v1/namespaces", to the moment up to which all changes of its
   // objects have been handled.
   std::map<std::string, Moment> handled;
-  // The handled triggers that are so recent that their timestamps cannot show it, by API path and
-  // UID. Rules without `synchronize` have run for the creation of each. The value is a hash of the
-  // content for which they last ran, or 0 if an update still waits.
+  // Timestamps cannot tell whether a very recent trigger was handled, so the handled ones are
+  // listed here, by API path and UID. That keeps rules without `synchronize` from running twice.
+  // The value is a hash of the handled content, or 0 if an update of the trigger still waits.
   std::map<std::string, std::map<std::string, std::uint64_t>> recent;
   // When the journal was upgraded from Portcullis 0.2 or earlier, in Unix seconds, or 0 if it never
   // was. It is nullopt if the checkpoint is new, or if such a release wrote it last.

@@ -41,8 +41,9 @@ struct FieldLayout {
   std::uint64_t metadata = 0;
 
   static FieldLayout Of(const doc::Value& object);
-  // Returns this layout with 0 for each part whose hash the previous leader has not stored, so that
-  // the part counts as changed. If `stored` is null or has no layouts, it returns an exact copy.
+  // Compares this layout with those that the previous leader has `stored`. Returns a copy in which
+  // each unknown hash is 0, so that its part counts as changed. If `stored` is null or has no
+  // layouts, the copy is exact.
   FieldLayout AsStored(const Pairing* stored) const;
   bool operator==(const FieldLayout&) const = default;
 };
@@ -103,10 +104,11 @@ struct Downstream {
   std::string heir = {};
   // A trigger that is older than the rule may be an heir, but has not been evaluated yet.
   bool may_have_unknown_heir = false;
-  // An update of the object is held (it waits for the user's approval), and that fact must be
-  // stored for the heir before the object passes to it.
+  // The object's update is held (it waits for the user's approval), but the hold is not stored for
+  // the heir yet. The object cannot pass to the heir until then.
   bool heir_lacks_hold = false;
-  // The result of IsAppliedByOthers for the version that the watch last showed.
+  // The watch shows that somebody has edited the object or applied a manifest over it, as defined
+  // by IsAppliedByOthers.
   bool is_applied = false;
   // Somebody has applied a manifest over the object, and its layout differs from that in `synced`.
   bool has_new_manifest = false;
@@ -177,9 +179,9 @@ bool HasManifestOfOthers(const doc::Value& object);
 // Returns whether the object is an RBAC object or a clone, such as a copied credential. Users who
 // get access through such an object must not be able to prevent its deletion.
 bool GrantsAccess(const ObjectRef& ref, const doc::Value& object);
-// Returns whether somebody has applied a manifest that changed the object's body. A deletion
-// without a grace period spares such an object. It is false whenever GrantsAccess is true. It
-// compares the body with `synced` if that is known, and otherwise reads only the metadata.
+// Returns whether somebody has given the object a different body by applying a manifest. Such an
+// object is spared from immediate deletion. The result is always false for RBAC objects and clones.
+// `synced` is the earlier state to compare with; without it, only the metadata is read.
 bool HasOwnContent(const ObjectRef& ref, const doc::Value& object, const Fingerprint& synced = {});
 // Returns whether this part of `live` may have been edited: others have written some of its fields,
 // or it lacks a field of `wanted`.

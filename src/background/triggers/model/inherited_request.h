@@ -15,9 +15,9 @@
 
 namespace portcullis::background {
 
-// Whether `rule` is the same as the removed rule `id`, apart from the policy's name. If it has
-// random values, settings such as `synchronize` may differ, because the removed rule's `record` may
-// lack their last edit.
+// Whether `rule` is the same as the removed rule `id`, apart from the policy's name. For rules with
+// random values, the comparison ignores settings such as `synchronize`, which may be out of date in
+// `record`.
 bool IsTwin(const TriggerRule& rule, const std::string& id, const RuleRecord& record);
 // Returns the first rule of the catalog for which IsTwin is true, or null.
 const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const RuleRecord& record);
@@ -26,9 +26,9 @@ const TriggerRule* TwinOf(const Catalog& catalog, const std::string& id, const R
 // is compared only if the rule reads it.
 bool RequestsAgree(const TriggerRule& rule, const std::string& a, const std::string& b);
 
-// Copies a predecessor's request into a task that has none. It prefers identical rules, and then
-// `chosen`, the ID of the rule that an earlier attempt has picked, if any. If several candidates
-// with a request remain, it puts them into RuleTask::predecessors for the run to choose from.
+// Copies a predecessor's request into a task that has none. Identical rules are preferred. Next
+// comes the rule with the ID `chosen`, which an earlier attempt may have picked. If several
+// candidates remain, they go into RuleTask::predecessors, and the run chooses.
 void InheritRequest(std::vector<Predecessor> predecessors, const std::string& chosen,
                     RuleTask& task);
 
@@ -37,8 +37,8 @@ void InheritRequest(std::vector<Predecessor> predecessors, const std::string& ch
 const Predecessor* UndisputedPredecessor(const TriggerRule& rule,
                                          const std::vector<Predecessor>& predecessors);
 
-// Adds to RuleTask::barred_rules the predecessors whose objects were generated for a different
-// request than the task's, so that the run does not take those objects over.
+// A run must not take over objects that were generated for a different request, such as another
+// user's. This adds the predecessors with such objects to RuleTask::barred_rules.
 void BarOtherRequests(const std::vector<Predecessor>& predecessors, RuleTask& task);
 
 }  // namespace portcullis::background

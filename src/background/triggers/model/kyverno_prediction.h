@@ -51,7 +51,8 @@ struct RunEvidence {
   bool RelabelsInKyverno() const { return !task.rule->is_cel() && RunsInKyverno(); }
 };
 
-// Answers whether Kyverno would have acted. While the prediction is off, the answers cause no hold.
+// Answers the controllers' questions about what Kyverno would do. While the prediction is off, it
+// only keeps earlier holds in place.
 class KyvernoPrediction {
  public:
   // `view` has the settings, and must outlive this object.
@@ -83,76 +84,82 @@ class KyvernoPrediction {
   // exempt from admission or an excluded user may have made the change.
   bool MayIgnoreChangeOf(const ApiResource& resource, const doc::Value& trigger,
                          bool is_exempt) const;
-  // Returns whether an exemption can hide an edit of the rule's objects from Kyverno. It cannot for
-  // a GeneratingPolicy, whose objects Kyverno watches.
+  // Returns whether Kyverno can miss an edit of the rule's objects. Under a classic rule, it misses
+  // the edits that are exempt from admission. Under a GeneratingPolicy, its watch shows them all.
   bool MayIgnoreEditsUnder(const TriggerRule& rule) const { return is_on_ && !rule.is_cel(); }
-  // Returns whether managedFields alone make an object with random values count as edited. That is
-  // safe only while edits are held, because undoing one would replace a password.
+  // `live` has random values, such as a password, and this leader has not compared it with its rule
+  // yet. Returns whether managedFields show an old edit by a user, so that the update is held.
+  // Without the prediction it returns false, because undoing the edit would replace the password.
   bool HoldsOldEditOf(const RuleTask& task, const doc::Value& live) const {
     return is_on_ &&
            (HasBodyOfOthers(live) || (task.migration.needs_comparison && HasValueOfOthers(live)));
   }
-  // Returns whether an object that the rule no longer generates has an edit that must be kept if
-  // the rule generates the object again.
+  // The rule no longer generates `live`, but may do so again later. Returns whether `live` has a
+  // user's edit that the rule must then keep.
   bool KeepsEditOfUnwanted(const TriggerRule& rule, const Downstream& known,
                            const doc::Value& live) const;
 
-  // Returns whether an object is held if it already differs from its rule when Portcullis first
-  // compares the two, for example just after Portcullis has replaced Kyverno.
+  // An object is *unfollowed* until Portcullis first compares it with its rule, for example just
+  // after replacing Kyverno. Returns whether to hold the update if that comparison finds a
+  // difference.
   bool HoldsUnfollowedObjects() const { return is_on_; }
-  // Returns whether each run works out anew which targets, and which objects of other triggers and
-  // rules, are held. If not, the caller must use the holds that were stored earlier.
+  // Returns whether a run can find its holds again by predicting Kyverno. If not, the caller must
+  // look up the holds that earlier runs have stored.
   bool FindsHoldsAgain() const { return is_on_; }
-  // Returns whether an object from a backup was restored before the upgrade from Portcullis 0.2.
-  // That release left such objects alone, and the upgrade must not change them.
+  // `live` was restored from a backup. Returns whether its update may be held because the restore
+  // happened before the upgrade from Portcullis 0.2. That release left restored objects alone, and
+  // upgrading must not change them.
   bool HoldsRestored(const RuleTask& task, const doc::Value& live) const {
     return is_on_ && CreationOf(live).seconds <= task.migration.upgraded_at;
   }
-  // Returns whether the prediction can hold the targets of this mutate-existing rule when the rule
-  // runs for existing triggers. The answer stays true after the prediction has ended.
+  // Portcullis 0.2 did not store which targets of a mutate-existing rule it held. Returns whether
+  // it may have held any for this rule.
   bool MayHaveHeldTargetsOf(const TriggerRule& rule) const {
     return view_.kyverno_compat && !rule.generates && rule.on_existing &&
            (rule.is_unlisted || rule.names_operations || !rule.runs_in_background);
   }
-  // Returns whether to assume that the prediction was on under a release that did not store that.
+  // Portcullis 0.2 did not store whether the prediction was on. Returns whether to assume so.
   bool WasOnBeforeUpgrade() const { return view_.kyverno_compat; }
   // Returns whether the prediction is off, but was on when `record` was stored. The caller then
   // holds the deletions that are due, because turning the prediction off must delete nothing.
   bool HasJustEnded(const RuleRecord& record) const { return !is_on_ && record.was_predicted; }
   // If the prediction is on, notes that in the rule's stored record.
   void NoteUse(RuleRecord& record) const { record.was_predicted = record.was_predicted || is_on_; }
-  // Returns whether a new leader holds the deletion of the objects of a rule that no longer exists.
-  // With the prediction, it does so if no leader saw the removal. Without it, it does so if the
-  // rule last ran under the prediction and its removal is unfinished.
+  // A new leader has found the stored `record` of a rule, but the rule itself is missing. Returns
+  // whether to hold the rule's objects instead of deleting them:
+  // - With the prediction, they are held if no leader saw the rule being removed.
+  // - Without it, they are held if the rule last ran with the prediction and still awaits cleanup.
   bool HoldsObjectsOfMissing(const RuleRecord& record) const {
     return is_on_ ? !record.is_removed : record.was_predicted && !record.has_ended;
   }
-  // Returns whether the next leader must hold the deletions that it finds due for the run's
-  // trigger.
+  // A trigger *falls behind* when a run leaves its objects out of date, for example because of a
+  // PolicyException. Returns whether to store that fact. The next leader then holds those objects
+  // instead of deleting them.
   bool FallsBehind(const RuleOutcome& outcome) const { return is_on_ && outcome.falls_behind; }
 
   // Each Loses function returns whether Kyverno would lose track of a generated object, and so
   // would never delete it.
   //
-  // Kyverno loses an object that the run takes from another rule or trigger, unless Kyverno would
-  // relabel the object too.
+  // The run has taken an object from another rule or trigger by relabelling it. Kyverno loses that
+  // object, unless Kyverno would have relabelled it too.
   bool LosesTakenOver(const RunEvidence& run) const { return is_on_ && !run.RelabelsInKyverno(); }
   // Kyverno loses an object of a GeneratingPolicy that is restored from a backup, because its
   // labels name the old trigger.
   bool LosesRestored(const TriggerRule& rule) const { return is_on_ && rule.is_cel(); }
-  // Kyverno loses an object whose labels somebody has removed, unless it would undo that edit.
+  // Somebody has removed the rule's labels from an object. Kyverno loses the object, unless Kyverno
+  // would put the labels back.
   bool LosesUnlabelled(const Situation& situation, Action action, bool may_be_ignored) const;
   // When Kyverno restarts, it loses the objects of a policy whose triggers it cannot list.
   bool LosesAtStart(const TriggerRule& rule) const;
   // Kyverno loses the objects of a rule that is edited to generate or clone another object.
   bool LosesAtEdit(const TriggerRule& rule, const RuleRecord& before) const;
-  // Kyverno loses the objects of a rule that is removed from a policy which it does not run in the
-  // background. `policy` is the policy without the rule, or null if it was deleted.
+  // A rule was removed from `policy`. Kyverno overlooks that edit, and loses the rule's objects, if
+  // the policy does not run in the background. Pass null if the whole policy was deleted.
   bool LosesAtRemoval(const doc::Value& policy) const;
 
-  // Returns a phrase for a warning, which says when Kyverno keeps edits that Portcullis undoes. It
-  // is empty if Kyverno never does. `has_doubts` says that Kyverno would have lost some of the
-  // objects.
+  // Portcullis undoes some edits of generated objects that Kyverno kept. Returns a phrase for a
+  // warning, saying when Kyverno kept them, or "" if it never did. Set `has_doubts` if Kyverno
+  // would have lost track of some of the rule's objects.
   std::string_view WhenEditsWereKept(const TriggerRule& rule, bool has_doubts) const;
 
  private:

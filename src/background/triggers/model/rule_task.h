@@ -46,8 +46,8 @@ enum Cause : unsigned {
   // The trigger was created or updated at some time since the rule exists.
   kOnceCreated = 64,
   kOnceUpdated = 128,
-  // A watch shows that the trigger was deleted, or a change that the rule cannot treat as a
-  // request.
+  // A watch shows that the trigger was deleted or changed, but the event does not count as a
+  // request for this rule.
   kTriggerChanged = 256,
   // The trigger may get an object from another rule or trigger. Any generate rule can have this
   // cause.
@@ -72,8 +72,8 @@ inline bool DependsOnRequest(const TriggerRule& rule) {
   return rule.FollowsStoredTriggers() && (rule.reads_requester || rule.reads_old_object);
 }
 
-// Whether an edit may have moved the objects of another policy into this one. In a classic policy,
-// they would get a new rule instead.
+// Whether the rule belongs to a GeneratingPolicy that has been edited. The edit may have merged
+// another policy into it. In a ClusterPolicy or Policy, such a merge would add a new rule instead.
 inline bool MayHaveGainedObjects(const TriggerRule& rule) {
   return rule.is_cel() && rule.policy->generation > 1;
 }
@@ -108,7 +108,8 @@ struct Predecessor {
 // The part of a task that matters only during and after a migration from Kyverno: the evidence for
 // predicting Kyverno, and the holds that the prediction has left (docs/holds.md).
 struct MigrationFacts {
-  // An object that this leader has not compared with the rule may have differed for a long time.
+  // The first comparison of the objects with their rule is still due. A difference may date from
+  // Kyverno's time, so the update is held.
   bool needs_comparison = false;
   // When Portcullis first had the rule, in seconds. Kyverno has not handled later changes.
   std::int64_t followed_since = 0;
@@ -134,18 +135,18 @@ struct MigrationFacts {
 struct RuleTask {
   const TriggerRule* rule = nullptr;
   unsigned causes = 0;
-  // The bits of `causes` that an earlier attempt has handled, apart from a refused write. They do
-  // not explain why an object is obsolete now.
+  // The bits of `causes` that remain only so that a failed write is retried. The retry must not
+  // mistake them for a new change of the trigger or rule.
   unsigned settled_causes = 0;
   // The recorded AdmissionRequest that triggers the rule now, as JSON, or empty.
   std::string request = {};
   // The recorded update of the trigger, as JSON. It is set only with kUpdateRecorded.
   std::string update = {};
-  // It is set only for a synchronized rule. Its objects include those that were just deleted or
-  // lost their labels.
+  // What the leader remembers about this rule and trigger, if the rule synchronizes. It includes
+  // objects that were just deleted or lost their labels.
   TriggerState state = {};
-  // For each resource that no watch could list yet, this says which objects an earlier leader saw
-  // while their trigger existed. The key is ApiResource::name.
+  // An earlier leader's record of which objects may be deleted with their trigger. It covers only
+  // the resources that this leader has not listed yet, by ApiResource::name.
   std::map<std::string, Pairing> unlisted = {};
   // Whether `state.request` comes from a Predecessor.
   bool is_request_inherited = false;
@@ -163,10 +164,11 @@ struct RuleTask {
   // The IDs of the rules whose objects this run must not take over, even if those rules are
   // removed.
   std::set<std::string> barred_rules = {};
-  // It is set only for the rule of a namespaced policy.
+  // The objects on which cluster-wide rules have the first claim. It is empty unless this rule's
+  // policy is namespaced.
   ReservedObjects reserved = {};
-  // It is set if the rule could use the requests of several predecessors. The run then only chooses
-  // one of them, and writes nothing.
+  // The predecessors to choose from, if several have a request that this rule could use. The run
+  // then only chooses one, and writes nothing.
   std::vector<Predecessor> predecessors = {};
   // When the policy was last written, in Unix seconds. Objects created up to then count as older.
   std::int64_t rule_written = 0;
@@ -181,15 +183,14 @@ struct RuleTask {
   std::optional<std::int64_t> watched_version = {};
   // When the request or the mutate-existing work was queued, in Unix seconds.
   std::int64_t queued_at = 0;
-  // It equals `queued_at` if the work has failed before or was put off in the journal, and is 0
-  // otherwise.
+  // When the work was queued, if it has since failed or been put off in the journal. Otherwise 0.
   std::int64_t overdue_since = 0;
-  // The resourceVersion of a source after whose change some job has confirmed that the policy is
-  // still current. The jobs for its other clones need not read the policy again.
+  // When a source changes, the first job checks that the policy is still current. This is the
+  // source's resourceVersion at the last such check, so the jobs for other clones can skip theirs.
   std::int64_t checked_source = 0;
   // Whether SyncMarks can be stored. It is false for `scan --plan`, which has no journal.
   bool stores_marks = false;
-  // The union of SyncMarks::applied over all rules and triggers.
+  // The UIDs of the objects that users have made their own by applying a manifest, for all rules.
   std::shared_ptr<const std::set<std::string>> applied = {};
 
   // A resourceVersion that the policy has had since its last edit.
@@ -213,8 +214,8 @@ struct RuleTask {
     const auto& all = migration.all_held_updates;
     return all != nullptr && all->contains(uid) ? &all->at(uid) : nullptr;
   }
-  // Whether the object shows that the rule has applied to the trigger. Anybody may put the rule's
-  // labels on the kinds that it cannot generate, because the webhook does not guard those.
+  // Whether the object proves that the rule has applied to the trigger. Its labels count only if
+  // the rule can generate its kind, because the webhook lets anybody forge them on other kinds.
   bool IsEvidence(const Downstream& object) const {
     return object.is_confirmed ||
            rule->CanGenerate(object.ref.resource->group, object.ref.resource->kind);
@@ -251,8 +252,8 @@ struct RuleOutcome {
   // The ID of the rule that the run has chosen among RuleTask::predecessors.
   std::string predecessor;
   bool has_taken_over = false;
-  // Whether the run takes an object over, or waits for the journal first. Only the prediction sets
-  // it.
+  // Whether the run has tried to take an object over, even if it must still wait for the journal.
+  // It is set only while the prediction is on.
   bool wants_takeover = false;
   // Whether the generated objects must stay when the trigger is deleted.
   bool unpairs = false;
@@ -272,13 +273,15 @@ struct RuleOutcome {
   // The trigger's resourceVersion if the run has generated all random values anew, and otherwise 0.
   std::int64_t drawn_version = 0;
   std::vector<Hold> held;
-  // The entries for SyncMarks::held_updates, by the UID of the object.
+  // The held updates to store in the journal, by the UID of the object.
   std::map<std::string, UpdateHold> held_updates;
-  // Maps a UID to true to add it to SyncMarks::unknown_to_kyverno, or to false to remove it.
+  // Says for each UID whether Kyverno would now have lost track of the object. Objects that are not
+  // listed keep their earlier state.
   std::map<std::string, bool> unknown_to_kyverno;
   // The UIDs of the objects over which a user has applied a manifest.
   std::set<std::string> applied;
-  // Maps the UID of a held object to its next trigger, which must get the hold before the object.
+  // The held objects that are about to pass to another trigger, which must store the hold first. It
+  // maps the object's UID to that trigger's UID.
   std::map<std::string, std::string> passing_holds;
   // The objects to delete after a grace period, each with the reason.
   std::vector<std::pair<Downstream, Reason>> obsolete;
@@ -294,15 +297,16 @@ struct RuleOutcome {
   std::set<std::string> vanished;
   // The UIDs of unedited objects whose update has failed, but may still have been stored.
   std::set<std::string> maybe_updated;
-  // The ObjectRef::Key of each creation or takeover that got no answer.
+  // The ObjectRef::Key of each object whose creation or takeover the API server has not confirmed.
+  // The write may still have succeeded.
   std::set<std::string> maybe_created;
   // The objects that the rule would generate, but that belong to another trigger, rule or user.
   std::vector<ObjectRef> contested;
-  // Maps the UID of each object that occupies the name of one of this rule's clones to its owner.
+  // Other owners' objects that have a name which this rule needs for a clone. The key is the UID.
   std::map<std::string, Owner> stale_clones;
   std::vector<Subject> written;
   std::vector<SourceRef> sources;
-  // The value for the next RuleTask::checked_source, or 0.
+  // The source's resourceVersion when this run checked that the policy is still current, or 0.
   std::int64_t checked_source = 0;
 };
 

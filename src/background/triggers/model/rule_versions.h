@@ -22,8 +22,9 @@ class RuleVersions {
   // Notes the current version of each rule. Call it whenever the replica has loaded its policies.
   void Follow(const Catalog& catalog);
 
-  // Whether `rule` has random values, and keeps them when it replaces the version that had this
-  // TriggerRule::content_digest. Returns false if this replica has never loaded that version.
+  // `rule` replaces an earlier version, whose TriggerRule::content_digest is given. Returns whether
+  // the rule has random values that survive this edit. Returns false if this replica has never
+  // loaded the earlier version.
   bool KeepsValuesOf(const TriggerRule& rule, std::int64_t content_digest) const;
 
  private:

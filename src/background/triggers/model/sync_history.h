@@ -14,7 +14,7 @@
 
 namespace portcullis::background {
 
-// The history of an existing object that has the name of an object which the rule generates.
+// The history of one object that a rule generates, and that already exists in the cluster.
 struct SyncHistory {
   struct Inputs {
     // The rule, why it runs, and what the leader remembers about its objects.

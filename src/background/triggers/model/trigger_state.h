@@ -36,8 +36,8 @@ struct UpdateHold {
 // The *marks* of a synchronized rule and one trigger: the facts about their generated objects that
 // a new leader could not derive from the cluster.
 struct SyncMarks {
-  // An object is gone that the rule must create again, even if the trigger is older than the rule.
-  // For example, a clone was deleted with its source, or a RoleBinding in order to change its role.
+  // The rule must create a deleted object again, even if the trigger is older than the rule. For
+  // example, a clone was deleted with its source, or a RoleBinding was deleted to change its role.
   bool must_recreate = false;
   // UIDs of the objects over which somebody has applied a manifest while the rule did not generate
   // them. No rule updates or deletes them.
@@ -103,8 +103,8 @@ struct TriggerState {
   // The UIDs of held objects that another trigger is about to hand over to this one. Their holds
   // have already been copied to `marks`.
   std::set<std::string> passing_holds;
-  // The ObjectRef::Key of each object whose creation or takeover got no answer, until the watch
-  // shows it.
+  // The ObjectRef::Key of each object whose creation or takeover the API server has not confirmed.
+  // If the write has succeeded after all, the key is removed once the watch shows the object.
   std::set<std::string> maybe_created;
   // The "namespace/name" of the PolicyException that covered the trigger in the last run, or empty.
   std::string exception;

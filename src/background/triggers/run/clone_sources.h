@@ -31,10 +31,9 @@ bool IsOwnSource(const Catalog& catalog, const TriggerRule& rule, const RuleLook
 // Returns `clone` without the Argo CD tracking annotation, if that was copied from `source`. Argo
 // CD would otherwise delete the clone with the Application of the source.
 doc::Value WithoutTracking(const doc::Value& clone, const doc::Value& source, base::Arena& arena);
-// Kyverno and earlier releases did copy the Argo CD tracking annotation to clones. That difference
-// alone must not cause an update of `live`, nor change whether an update waits for the user's
-// approval. Returns `wanted`, the clone that is about to be written, with the annotation added
-// where that is needed to prevent either.
+// Kyverno and earlier releases copied the Argo CD tracking annotation to clones, so `live` may
+// still have it. The annotation alone must not cause an update, nor begin or end a wait for the
+// user's approval. Returns `wanted`, the new clone, with the annotation added in those cases.
 doc::Value WithEarlierTracking(const RuleTask& task, const Decision& decision,
                                const doc::Value& live, const doc::Value& wanted,
                                const doc::Value& source, base::Arena& arena);

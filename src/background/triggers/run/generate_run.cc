@@ -13,7 +13,6 @@ namespace portcullis::background {
 
 using match::Operation;
 
-// The rule, and what has happened to the trigger. The caller adds the result and the object.
 Situation GenerateRun::Described(unsigned ignored_causes) const {
   const auto has = [&](unsigned causes) { return Has(causes & ~ignored_causes); };
   using Event = Situation::Event;
@@ -83,7 +82,7 @@ bool GenerateRun::IsCreation() const {
              : request_.operation == Operation::kCreate && request_.sub_resource.empty();
 }
 
-// A change that only a watch has shown never does: it may be a write to a subresource.
+// A change that only a watch has shown is not enough: it may be a write to a subresource.
 bool GenerateRun::CallsForNewValues() const {
   if (Has(kSourceChanged | kRuleChanged)) return true;
   if (!IsCreation()) {
@@ -97,7 +96,6 @@ bool GenerateRun::CallsForNewValues() const {
                           std::max<std::size_t>(downstreams().size(), 1));
 }
 
-// Null: the watch does not show it with the labels of this rule and trigger.
 const Downstream* GenerateRun::Known(const Value& live) const {
   return task_.state.Find(MetadataField(live, "uid"));
 }
@@ -108,12 +106,10 @@ bool GenerateRun::IsUnknownToKyverno(const Value& live) const {
          task_.state.marks.unknown_to_kyverno.contains(std::string(MetadataField(live, "uid")));
 }
 
-// The request of another rule says nothing about the objects that this one has already.
 bool GenerateRun::HasBorrowedRequest() const {
   return task_.is_request_inherited && DependsOnRequest(rule_) && !downstreams().empty();
 }
 
-// Whether a trigger that is older than the rule may get this object from another trigger.
 bool GenerateRun::MayInherit(const Value& live) const {
   return CreationOf(live).seconds <= task_.rule_written;
 }
@@ -122,7 +118,6 @@ RunEvidence GenerateRun::Evidence() const {
   return {task_, IsCreation(), update_.matches, may_miss_trigger_, is_exempt_};
 }
 
-// Whether the rule that has given the object up would delete it.
 bool GenerateRun::WouldGoWithItsRule(const Value& live) const {
   const std::string id = OwnerOf(live).rule;
   if (task_.IsOffered(id, MetadataField(live, "uid"))) return true;
@@ -234,8 +229,6 @@ base::Result<void> GenerateRun::Store(const ObjectRef& ref, const Value& wanted,
   return {};
 }
 
-// Deletes a binding once it is sure that `wanted` can take its place. False: admission would give
-// that the same role again, so the binding stays.
 base::Result<bool> GenerateRun::DeleteForNewRole(const ObjectRef& ref, const Value& live,
                                                  const Value& wanted) {
   if (IsTerminating(live))
@@ -261,7 +254,6 @@ base::Result<bool> GenerateRun::DeleteForNewRole(const ObjectRef& ref, const Val
   return true;
 }
 
-// What the leader must remember of an object that the rule generates.
 Downstream GenerateRun::Remembered(const ObjectRef& ref, const Value& live,
                                    const Value& source) const {
   const Downstream* known = Known(live);
@@ -380,8 +372,7 @@ base::Result<Synchronized> GenerateRun::Overwrite(const ObjectRef& ref, Value li
   return Synchronize(writer_, ref, live, wanted, options, arena_);
 }
 
-// For an object that has lost the labels of its rule. Without them, no later leader would find
-// one that is not overwritten. Returns the object as it is stored afterwards.
+// Without the labels, no later leader would find the object.
 base::Result<doc::Value> GenerateRun::RestoreLabels(const Situation& situation,
                                                     const Decision& decision, const ObjectRef& ref,
                                                     const Value& live, const Value& wanted) {
@@ -393,14 +384,11 @@ base::Result<doc::Value> GenerateRun::RestoreLabels(const Situation& situation,
                         {.reason = "it has lost the labels of its rule"}, arena_);
 }
 
-// Call it before a write after which the next leader could not derive the marks of the outcome.
-// The run then fails until they are stored. `are_known`: the task has them already.
 base::Result<void> GenerateRun::AwaitMarks(bool are_known) const {
   if (!task_.stores_marks || (are_known && task_.state.unsaved_marks.empty())) return {};
   return Transient("it waits for a write to the journal");
 }
 
-// With its new labels the object looks unedited, so its hold must be in the journal first.
 base::Result<void> GenerateRun::MarkTakeover(const Value& live, bool keeps_edits) {
   const std::string uid(MetadataField(live, "uid"));
   const SyncMarks& marks = task_.state.marks;

@@ -52,15 +52,17 @@ class GenerateRun final : public RuleEvaluation {
   const Downstream* Known(const Value& live) const;
   // Returns whether Kyverno would have lost track of the object, and so would not delete it.
   bool IsUnknownToKyverno(const Value& live) const;
-  // Returns whether the run uses another rule's admission request although this rule already has
-  // objects for the trigger. The run must then leave those objects alone.
+  // A rule can borrow another rule's admission request in order to take over that rule's objects.
+  // Returns whether this run does so while the rule also has objects of its own for the trigger.
+  // The borrowed request says nothing about those, so the run leaves them alone.
   bool HasBorrowedRequest() const;
-  // Returns whether `live` belongs to this rule and predates the rule's last edit. Such an object
-  // may pass to a trigger that is older than the rule.
+  // Returns whether `live` already existed when the policy was last written. If the rule has never
+  // applied to this trigger, the trigger may inherit only such an object from its present owner.
   bool MayInherit(const Value& live) const;
   // Returns the facts from which to predict whether Kyverno would have run the rule too.
   RunEvidence Evidence() const;
-  // Returns whether the previous rule of `live` would delete it unless this rule takes it over.
+  // Another rule has generated `live`, but was removed or no longer generates it. Returns whether
+  // the object will be deleted if nobody takes it over.
   bool WouldGoWithItsRule(const Value& live) const;
   // Returns the rule and trigger that the object's labels name.
   Owner OwnerOf(const Value& object) const;
@@ -92,12 +94,12 @@ class GenerateRun final : public RuleEvaluation {
   // overwritten anyway. Returns the object as it is stored afterwards.
   base::Result<Value> RestoreLabels(const Situation& situation, const Decision& decision,
                                     const ObjectRef& ref, const Value& live, const Value& wanted);
-  // *Marks* are facts, such as holds, that the leader stores for its successor. This returns a
-  // transient error until they are stored, so that a write which depends on them waits for a retry.
-  // `are_known` says whether the task already has the marks that the write needs.
+  // *Marks* are facts, such as holds, that are stored for the next leader. Call this before a write
+  // that is safe only once its marks are stored. Until then it returns a transient error, so the
+  // run is retried. Pass false for `are_known` if this run has only just asked for the marks.
   base::Result<void> AwaitMarks(bool are_known) const;
-  // Asks for the marks that must be stored before this rule puts its labels on `live`, and fails
-  // until they are. The new labels would hide that a user has edited the object.
+  // Taking `live` over rewrites its labels, after which managedFields no longer show a user's edit.
+  // This records such facts as marks first, and returns a transient error until they are stored.
   base::Result<void> MarkTakeover(const Value& live, bool keeps_edits);
   // Fails if the policy in the cluster is no longer the version that this run evaluates.
   base::Result<void> CheckPolicyIsCurrent();
@@ -114,7 +116,7 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<void> CheckTriggerIsCurrent();
   // Calls SettleObject for each unwanted object. `of_run` has the facts that they all share.
   base::Result<void> SettleUnwanted(const Situation& of_run);
-  // Returns whether an object whose write has failed may be meant to replace an unwanted one.
+  // Returns whether a failed write may have been the replacement for an unwanted object.
   bool MayBeReplacedByRefused() const;
   // Reads one unwanted object, decides about it, and carries out the decision.
   base::Result<void> SettleObject(const Situation& of_run, const Downstream& known);

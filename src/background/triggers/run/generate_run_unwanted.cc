@@ -35,7 +35,6 @@ base::Result<void> GenerateRun::OnTriggerDeleted(const ObjectRef& trigger, const
   return {};
 }
 
-// What this run says about the downstreams that it has not generated.
 Situation::Result GenerateRun::ResultOfRun(bool has_evaluation_failed) const {
   if (is_excepted_ || is_exempt_ || HasBorrowedRequest()) return Result::kUnknown;
   if (has_evaluation_failed && lookups_.misses_object) return Result::kMissesObject;
@@ -87,7 +86,6 @@ base::Result<void> GenerateRun::CheckTriggerIsCurrent() {
   return Transient("the trigger has changed again");
 }
 
-// Goes through the downstreams that the rule has not generated in this run.
 base::Result<void> GenerateRun::SettleUnwanted(const Situation& of_run) {
   if (of_run.result == Result::kUnknown) return {};  // Decide would leave them all
   base::Result<void> result;
@@ -184,7 +182,6 @@ void GenerateRun::NoteIfLeft(const Situation& situation, const Decision& decisio
     out_.left_behind[known.uid] = decision.reason;
 }
 
-// Whether the rule has read a Namespace that changed after the downstream was written.
 bool GenerateRun::HasNewerNamespace(const Value& downstream) const {
   const bool is_trigger = request_.ns == request_.name && request_.kind.kind == "Namespace";
   return !is_trigger && evaluator_.namespace_version() > CreationOf(downstream).version;

@@ -28,9 +28,10 @@ struct NameOwnership {
   // generated under that name. It blocks on the API server, so call it from a job.
   base::Result<Situation::Owner> Of(const ObjectRef& ref, const doc::Value& live,
                                     const doc::Value& produced) const;
-  // Returns whether `live` is an object of this rule that was restored from a backup, and may be
-  // synchronized with this trigger although its labels name another. It is false if an update might
-  // need the user's approval (docs/holds.md), or would replace random values.
+  // After a restore from a backup, an object's labels still name the old UID of its trigger.
+  // Returns whether `live` is such an object of this rule, and this trigger may synchronize it. The
+  // result is false if the rule has random values, or if an update might need the user's approval
+  // (docs/holds.md).
   bool IsRestored(const doc::Value& live) const;
 
  private:

@@ -83,8 +83,8 @@ class RuleEvaluation {
   // Returns whether Kyverno may have ignored an edit of the generated object `live`, or the
   // deletion of the object from which it was cloned.
   base::Result<bool> MayMissObject(const ObjectRef& ref, const doc::Value& live);
-  // Returns whether nothing needs to be created in the namespace `ns`, because it is terminating,
-  // or because it contained the trigger and is gone.
+  // Returns whether the namespace `ns` is going away, so that the run can skip creating objects in
+  // it. A namespace that is already gone counts only if it contained the trigger.
   bool IsLeaving(const std::string& ns);
   // Evaluates the rule for `request_`, and notes its results and errors in `out_`.
   base::Result<void> EvaluateRequest();
@@ -129,10 +129,13 @@ class RuleEvaluation {
   base::Result<bool> IsExcepted(const match::AdmissionRequest& request);
   // Evaluates the rule into `answer_`. Returns false if it needs a request that is not known.
   base::Result<bool> Evaluate(const ObjectRef& trigger, const doc::Value& object);
-  // A *predecessor* is a rule whose objects and recorded request this rule may take over, as when a
-  // policy is renamed. This picks the predecessor whose objects this rule generates too, and
-  // returns a transient error, so that the retry gets that request. It succeeds if none fits.
-  // `object` is the trigger.
+  // Chooses whose recorded request to use for the trigger `object`. The candidates are the
+  // *predecessors*: rules that this one may replace, as when policies are merged. The first choice
+  // is one whose objects this rule generates too, and the fallback is UndisputedPredecessor.
+  //
+  // Only a retry can use the chosen request, so a choice is noted in `out_` and ends the run with a
+  // transient error. Without a choice, there is no error. If two first choices have conflicting
+  // requests, the error is kDuplicate.
   base::Result<void> ChoosePredecessor(const doc::Value& object);
   base::Result<bool> GeneratesObjectOf(const Predecessor& predecessor, const doc::Value& object);
   // Returns whether the rule's `match` selects the request, whatever its preconditions say.

@@ -41,8 +41,8 @@ bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record);
 // to keep its objects just before deleting it. Returns nullopt if the rule still exists.
 //
 // It replays the policy's watch events from the resourceVersion in `record`, or from `recent` if
-// that fails. It returns an error if the events have expired, or if objects would be deleted only
-// because the policy's CRD was.
+// that fails. It returns an error if the events have expired. It also does so if the policy went
+// with its CRD, because that must not delete the generated objects.
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
                                                      RuleRecord record, std::int64_t recent);
 
