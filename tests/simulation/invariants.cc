@@ -279,6 +279,21 @@ class Judge : private Model {
   bool MayBeUnknown(const Life& life) {
     return Excuse("an edited object is adopted", life.is_adopted_unseen) || MayBeUnrecorded(life);
   }
+  // A new leader notices a removed key only if no other object of the rule lacks it too.
+  bool MayPassForUnedited(int number, const Life& life) {
+    const auto lacks_key = [this](int trigger) {
+      const Value object = Find(ObjectKey("password", trigger));
+      return !object.is_null() && MapAt(object, "data").size() == 0;
+    };
+    bool has_lookalike = false;
+    for (int other = 0; other < kTriggers; ++other)
+      has_lookalike |= other != number && lacks_key(other);
+    return Excuse(
+        "another password lacks the same key",
+        life.has_edit && lacks_key(number) && has_lookalike &&
+            (excuses_.IsCutOffAt(life.edited) || excuses_.MayMiss(life.edited, life.edited)) &&
+            excuses_.HasNewLeaderSince(life.edited));
+  }
   bool MayBeUnrecorded(const Life& life) {
     return Excuse("the next leader does not know an object",
                   life.is_ours && excuses_.MayBeUnrecorded(life.claimed, now_));
@@ -429,6 +444,7 @@ class Judge : private Model {
     if (IsRight(rule, trigger, object, life)) return;
     // Random values cannot be compared with the rule, so only the journal could show the edit.
     if (rule == "password" && life.is_ours && life.is_edited && MayBeUnknown(life)) return;
+    if (rule == "password" && MayPassForUnedited(number, life)) return;
     const bool has_failed = IsListed(listing, BacklogState::kFailed, rule, trigger);
     // After its grace period, no rule takes over what a removed one has left.
     if (!PolicyOf(object).empty() && !HasPolicy(PolicyOf(object)) && has_failed) return;
