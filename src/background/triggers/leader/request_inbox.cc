@@ -188,7 +188,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     if (served == nullptr || served->namespaced) ref.ns = request.ns;
     const bool is_recent = MayBeUnderWay(time, NowSeconds());
     base::Result<Fate> fate = Fate::kUndecided;
-    if (served != nullptr && (knows_rules || !is_recent)) {
+    const bool can_compare = served != nullptr && (knows_rules || !is_recent);
+    if (can_compare) {
       fate = fate_of(request, time, ref);
       if (!fate.ok() && IsTransient(fate.error())) return fate.error();
     } else if (!is_recent) {
@@ -200,6 +201,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     if (disposal == Disposal::kWait) {
       if (!std::exchange(batch.waits, true) && !fate.ok())
         env.Fail(Controller::kGenerate, ref.Describe(), fate.error());
+      // This request may have been stored, so the later ones must not overtake it.
+      if (!can_compare || !fate.ok()) batch = {batch.shard, {}, {}, true};
       continue;
     }
     if (disposal == Disposal::kLose) {
@@ -236,7 +239,7 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       }
       batch.accepted.push_front({ref, std::string(MetadataField(trigger, "uid")),
                                  std::string(id->as_string()), std::move(seen), is_own,
-                                 IsUpdateOfObject(request)});
+                                 IsUpdateOfObject(request), std::string(request.uid)});
     }
   }
   if (batch.accepted.empty()) return {};
@@ -269,7 +272,7 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
       [key, object, done_before, view = env_.view, removed = removed_rules_](Environment& env) {
         auto batch = std::make_shared<Batch>();
         batch->shard = static_cast<std::size_t>(key.front() - '0');
-        batch->is_read = true;
+        batch->is_compared = true;
         if (const base::Result<void> read = Read(env, *view, *removed, object, done_before, *batch);
             !read.ok()) {
           env.Fail(Controller::kGenerate, "a recorded request", read.error());
@@ -278,7 +281,7 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
         return batch;
       },
       [this, key, done](const std::shared_ptr<Batch>& batch) {
-        if (batch->is_read && batch->accepted.empty()) found_at_start_.erase(key);
+        if (batch->is_compared && batch->accepted.empty()) found_at_start_.erase(key);
         if (batch->decided.empty() || is_stopped_) return done({batch->waits});
         open_[key] = batch;
         done({});
@@ -289,10 +292,15 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
 void RequestInbox::Handle(const std::string& key) {
   const std::shared_ptr<Batch> batch = open_.at(key);
   if (batch->accepted.empty()) {
-    found_at_start_.erase(key);
+    if (batch->is_compared) found_at_start_.erase(key);
     return queue_.Add(key);
   }
-  handler_(AcceptedRequest(batch->accepted.front()), [this, key, batch] {
+  AcceptedRequest next = batch->accepted.front();
+  for (const AcceptedRequest& later : batch->accepted) {
+    if (later.rule == next.rule && later.uid == next.uid && later.request_uid != next.request_uid)
+      next.later_uids.insert(later.request_uid);
+  }
+  handler_(next, [this, key, batch] {
     batch->accepted.pop_front();
     Handle(key);
   });

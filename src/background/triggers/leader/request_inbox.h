@@ -37,6 +37,10 @@ struct AcceptedRequest {
   bool is_own = false;
   // Whether the request updates the object itself, as opposed to a subresource.
   bool is_update = false;
+  // The `uid` of the AdmissionRequest.
+  std::string request_uid = {};
+  // The same field of each later request that the journal has for this rule and trigger.
+  std::set<std::string> later_uids = {};
 };
 
 class RequestInbox {
@@ -69,8 +73,8 @@ class RequestInbox {
     std::vector<std::string> decided;
     // Whether some entry must be read again later.
     bool waits = false;
-    // It is false if the read has failed, or if a newly recorded request has made it out of date.
-    bool is_read = false;
+    // Whether each entry could be compared with its object.
+    bool is_compared = false;
   };
 
   static base::Result<void> Read(Environment& env, const PolicyView& view,

@@ -101,38 +101,6 @@ void TriggerController::Load() {
   });
 }
 
-void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
-  for (const KeptTrigger& kept : all) {
-    const auto state = rules_.find(kept.rule);
-    if (state == rules_.end() || state->second->policy_uid != kept.policy_uid) {
-      NoteDiscarded(env_, kept.rule, kept.trigger, kept.uid);
-      kept_->Remove(kept.Key());
-      continue;
-    }
-    TriggerQueue::Item item{.rule = state->second,
-                            .causes = kept.causes,
-                            .request = kept.request,
-                            .order = kept.order,
-                            .last_state = kept.last_state,
-                            .kept_key = kept.Key()};
-    if (!state->second->rule->generates) {
-      for (const std::string& uid : kept.finished) item.objects.push_back({{}, uid});
-    }
-    if (!kept.request.empty()) inherited_requests_.insert(kept.Key());
-    queue_->Add(kept.uid, kept.trigger, std::move(item));
-  }
-  if (inbox_) return;
-  inbox_.emplace(env_, guard_, removed_.confirmed(),
-                 std::bind_front(&TriggerController::OnRequest, this));
-  if (env_.tuning.update_requests_from.empty()) return;
-  const auto has_room = [this] {
-    constexpr std::size_t kMaxQueued = 100;
-    return queue_->size() < kMaxQueued && (!has_searched_ || generated_.is_synced());
-  };
-  update_requests_.emplace(env_, has_room,
-                           std::bind_front(&TriggerController::OnRequestedWork, this));
-}
-
 void TriggerController::Update() {
   if (!queue_) return;
   removed_.MarkApplied(*store_);
@@ -393,34 +361,6 @@ void TriggerController::OnMoved(const Owner& from, const Owner& to, const std::s
   if (!rules_.contains(to.rule)) return;
   store_->CopyHold(from, to, uid);
   OfferRequests(rules_.at(to.rule), from.rule);
-}
-
-void TriggerController::OnRequest(const AcceptedRequest& request, std::function<void()> done) {
-  const auto found = rules_.find(request.rule);
-  if (found == rules_.end()) NoteDiscarded(env_, request.rule, request.trigger, request.uid);
-  if (found == rules_.end() || (request.is_own && found->second->rule->skips_own_requests))
-    return done();
-  const KeptTrigger twin{request.rule,   found->second->policy_uid, request.uid, {}, 0,
-                         request.request};
-  if (inherited_requests_.erase(twin.Key()) != 0) return done();
-  const bool is_evidence = request.is_update && found->second->rule->TakesUpdatesAsEvidence();
-  queue_->Add(request.uid, request.trigger,
-              {.rule = found->second,
-               .causes = is_evidence ? unsigned{kUpdateRecorded} : 0U,
-               .request = request.request,
-               .done = std::move(done)});
-}
-
-void TriggerController::OnRequestedWork(const RequestedWork& work, std::function<void()> done) {
-  const auto found = rules_.find(work.rule);
-  if (found == rules_.end() || !IsInScope(*found->second->rule, work.trigger)) return done();
-  const Owner owner{work.rule, work.uid};
-  if (work.is_deletion) generated_.Pair(owner, generated_.Of(owner));
-  queue_->Add(work.uid, work.trigger,
-              {.rule = found->second,
-               .causes = work.causes,
-               .request = work.request,
-               .done = std::move(done)});
 }
 
 void TriggerController::NoteProgress() {

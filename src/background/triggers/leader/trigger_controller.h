@@ -145,6 +145,9 @@ class TriggerController {
   void OnGenerated(const Owner& owner, Cause cause, const Downstream* former);
   void OnMoved(const Owner& from, const Owner& to, const std::string& uid);
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
+  // A leader can stop before it has removed a request from the journal. Running that request again
+  // could undo a later one, and so give a RoleBinding back to an earlier user.
+  bool WasHandledByLastLeader(const AcceptedRequest& request);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
   // Turning the prediction off must delete nothing, so each rule first holds the deletions that
@@ -172,9 +175,8 @@ class TriggerController {
   unsigned last_incarnation_ = 0;
   // The key is the rule's ID.
   std::map<std::string, std::shared_ptr<RuleState>> rules_;
-  // The KeptTrigger::Key of each request that the last leader has left as unfinished work. The
-  // inbox may have them too, and they must not run twice.
-  std::set<std::string> inherited_requests_;
+  // The rule ID and the `uid` of each request that the last leader has left as unfinished work.
+  std::set<std::pair<std::string, std::string>> inherited_requests_;
   const std::uint64_t began_;
   const std::int64_t began_seconds_ = NowSeconds();
   TriggerStates states_;
