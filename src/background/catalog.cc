@@ -7,7 +7,7 @@
 #include "analysis/analysis.h"
 #include "analysis/random_values.h"
 #include "background/cluster/objects.h"
-#include "base/text.h"
+#include "background/name_patterns.h"
 #include "json/json.h"
 #include "model/field_names.h"
 #include "model/policy.h"
@@ -200,7 +200,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
     out.has_loops = decoded.generate.has_loops;
     out.source_patterns = SourcePatternsOf(decoded.generate);
     for (const model::Generation& part : decoded.generate.parts())
-      out.name_patterns.push_back(WildcardFor(part.value.StringAt("name")));
+      out.name_patterns.push_back(PatternOfName(part.value.StringAt("name")));
     const Value selector = FieldAt(decoded.generate.clone_list.value, {"selector"});
     if (selector.is_map() && IsConstantSelector(selector) && !out.has_loops &&
         doc::Items(follow_up.written, "context").empty())
@@ -371,12 +371,6 @@ std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts)
 bool TriggerRule::CanGenerate(std::string_view group, std::string_view kind_name) const {
   return std::ranges::any_of(
       generated_kinds, [&](const GeneratedKind& one) { return one.Matches(group, kind_name); });
-}
-
-bool TriggerRule::CanGenerateName(std::string_view object_name) const {
-  return is_cel() || std::ranges::any_of(name_patterns, [&](const std::string& pattern) {
-           return base::WildcardMatch(pattern, object_name);
-         });
 }
 
 bool TriggerRule::Owns(std::string_view rule) const {

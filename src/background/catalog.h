@@ -144,8 +144,6 @@ struct TriggerRule : policy::FollowUpRule {
   bool WantsRecord(match::Operation operation, std::string_view subresource) const;
   // Whether an object of this kind can be its own. On other kinds, anybody may write its labels.
   bool CanGenerate(std::string_view group, std::string_view kind_name) const;
-  // False if the rule's text shows that it never generates an object of this name.
-  bool CanGenerateName(std::string_view object_name) const;
   // Whether a result's rule is this one, or made of it for a Pod controller.
   bool Owns(std::string_view rule) const;
   bool IsEnabled(const controllers::Selection& enabled) const {

@@ -103,11 +103,13 @@ std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before,
                              parts_of(rule.spec, IsClassicRule(rule), arena));
     };
     if (changes(analysis::PartsBehindValues)) {
-      out.push_back(ValueWarning(PathOfRule(rule),
-                                 "this edit can replace the random values, such as passwords, in "
-                                 "all objects that the rule has generated",
-                                 "to keep them, apply the change in a renamed copy of the policy "
-                                 "instead, and then delete the old policy"));
+      out.push_back(ValueWarning(
+          PathOfRule(rule),
+          "this edit can replace the random values, such as passwords, in "
+          "all objects that the rule has generated",
+          "to keep them, apply the change in a renamed copy of the policy "
+          "instead, and then delete the old policy; each existing object, even a binding, then "
+          "stays as it is until you annotate it with portcullis/overwrite=true"));
     } else if (changes(analysis::WithoutSyncSettings)) {
       out.push_back(ValueWarning(
           PathOfRule(rule),

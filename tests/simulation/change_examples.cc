@@ -120,6 +120,64 @@ void AnObjectStaysIfItsSuccessorLacksTheRequest(bool is_cel, bool is_merged) {
   Expect(c.server().Find("rolebindings/team-0/access").is_null());
 }
 
+void ABindingStaysIfItsSuccessorNamesItButLacksTheRequest() {
+  TeamCluster c(1);
+  const Policy old{"old", {"access"}};
+  c.Apply(old);
+  c.Deploy("ann");
+  std::string next = Policy{"new", {"access"}}.Json();
+  next.insert(next.find(R"("match")"),
+              R"("exclude":{"any":[{"subjects":[{"kind":"User","name":"robot"}]}]},)");
+  Expect(c.Create(next).ok());
+  c.Remove(old);
+  Expect(ListedNames(c, background::BacklogState::kUnclaimed) == Names{"access"});
+}
+
+// The warning about a rule that matches UPDATE advises this.
+void MatchingOnlyCreationsKeepsTheObjects(bool is_cel) {
+  TeamCluster c(1);
+  const auto binding = [&] { return c.server().Find("rolebindings/team-0/editor-ann"); };
+  const auto password = [&] {
+    return MapAt(c.server().Find("secrets/team-0/password-ann"), "data").StringAt("v");
+  };
+  const auto update = [&](const std::string& user) {
+    c.Patch("deployments/team-0/ann", Fill(R"({"metadata":{"labels":{"by":"%1"}}})", {user}), {},
+            user);
+    c.RunFor(2 * kGracePeriod);
+  };
+  const Policy old{"old", {"editor", "password"}, is_cel};
+  c.Apply(old);
+  c.Deploy("ann");
+  update("bob");
+  const std::string uid = UidOf(binding());
+  const std::string before(password());
+  const Policy next{.name = is_cel ? "old" : "new",
+                    .parts = old.parts,
+                    .is_cel = is_cel,
+                    .operations = R"(["CREATE"])"};
+  c.Apply(next);
+  if (!is_cel) c.Remove(old);
+  update("carl");
+  Expect(UidOf(binding()) == uid && BoundUser(binding()) == "bob" &&
+         PolicyOf(binding()) == next.name);
+  Expect(!before.empty() && password() == before && c.Listed().empty());
+}
+
+void APolicyWithASelectorCanBeSplit(std::string_view remaining_part, bool removes_first) {
+  TeamCluster c(1);
+  const auto binding = [&] { return c.server().Find("rolebindings/team-0/access"); };
+  Policy old{
+      .name = "old", .parts = {remaining_part, "access"}, .is_cel = true, .has_selector = true};
+  const Policy next{"new", {"access"}};
+  c.Apply(old);
+  c.Deploy("ann");
+  const std::string uid = UidOf(binding());
+  old.parts.pop_back();
+  c.Apply(removes_first ? old : next);
+  c.Apply(removes_first ? next : old);
+  Expect(UidOf(binding()) == uid && PolicyOf(binding()) == "new");
+}
+
 void ARuleForOtherNamesKeepsNothing() {
   TeamCluster c(1);
   const Policy old{"old", {"claim"}};
@@ -206,6 +264,12 @@ void RunChangeExamples() {
       AnObjectStaysIfItsSuccessorLacksTheRequest(is_cel, is_merged);
   }
   ASharedBindingPassesOnIfTheNewRuleExcludesItsTrigger();
+  ABindingStaysIfItsSuccessorNamesItButLacksTheRequest();
+  for (const bool is_cel : {false, true}) MatchingOnlyCreationsKeepsTheObjects(is_cel);
+  for (const std::string_view part : {"claim", "password"}) {
+    for (const bool removes_first : {false, true})
+      APolicyWithASelectorCanBeSplit(part, removes_first);
+  }
   ARuleForOtherNamesKeepsNothing();
   ATenantWaitsForAFailingSuccessor();
   for (const bool is_split : {false, true}) {

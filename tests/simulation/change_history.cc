@@ -44,7 +44,8 @@ std::string RuleForPart(const ChangeActor::Policy& policy, std::string_view part
                 R"x(dyn('%1'), 'kind': dyn('%2'), 'metadata': dyn({'name': '%3'%4}), %5}])"})x",
                 {text.api_version, text.kind, part,
                  is_shared ? "" : " + '-' + object.metadata.name", text.cel});
-  const std::string_view operations = OperationsOfPart(part);
+  const std::string_view operations =
+      policy.operations.empty() ? OperationsOfPart(part) : policy.operations;
   return Fill(
       R"({"name":"%3","match":{"any":[{"resources":{"kinds":["Deployment"]%6}}]},
       "generate":{"apiVersion":"%1","kind":"%2","name":"%3%4","namespace":"%7",
@@ -122,16 +123,20 @@ std::string ChangeActor::Policy::Json() const {
         "spec":{"background":false,"rules":[%4]}})",
                 {ns.empty() ? "ClusterPolicy" : "Policy", name,
                  ns.empty() ? "" : Fill(R"(,"namespace":"%1")", {ns}), rules});
-  const std::string_view operations = OperationsOfPart(parts.front());
+  const std::string_view matched =
+      operations.empty() ? OperationsOfPart(parts.front()) : operations;
+  constexpr std::string_view kSelector =
+      R"(,"objectSelector":{"matchExpressions":[{"key":"absent","operator":"DoesNotExist"}]})";
   return Fill(R"({"apiVersion":"policies.kyverno.io/v1","kind":"GeneratingPolicy",
       "metadata":{"name":"%1"},"spec":{
       "evaluation":{"synchronize":{"enabled":true},"generateExisting":{"enabled":%2}},
       "matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],
-        "resources":["deployments"],"operations":%3}]},
+        "resources":["deployments"],"operations":%3}]%6},
       "matchConditions":[{"name":"c","expression":"object.metadata.name != '%4'"}],
       "generate":[%5]}})",
               {name, generates_existing ? "true" : "false",
-               operations.empty() ? R"(["CREATE","UPDATE"])" : operations, excluded, rules});
+               matched.empty() ? R"(["CREATE","UPDATE"])" : matched, excluded, rules,
+               has_selector ? kSelector : ""});
 }
 
 ChangeActor::ChangeActor(Cluster& cluster, const ChangeHistory& history) : cluster_(cluster) {

@@ -81,6 +81,8 @@ class ChangeActor {
     std::string revision = "first";  // the content of its ConfigMaps
     std::string excluded = "none";   // the name of a Deployment that does not exist
     std::string ns = {};
+    std::string_view operations = {};  // as JSON, in place of those of its parts
+    bool has_selector = false;         // for a CEL policy; it selects all Deployments
 
     std::string Key() const;
     std::string Json() const;

@@ -271,6 +271,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
     known->confirmed_incarnation = object.confirmed_incarnation;
     known->confirmed_digest = object.confirmed_digest;
     known->left_because.reset();
+    known->is_dropped = false;
     known->saw_source = object.saw_source;
     known->is_unknown_to_kyverno = known->is_unknown_to_kyverno && object.is_unknown_to_kyverno;
     if (!object.synced.is_known()) continue;
@@ -282,6 +283,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
       known.synced.ForgetValues();
       Pair(owner, {known});  // the run has seen both, even if the answer to its write was lost
     }
+    if (outcome.dropped.contains(known.uid)) known.is_dropped = true;
     if (outcome.has_decided_all) known.left_because.reset();
     if (outcome.left_behind.contains(known.uid))
       known.left_because = outcome.left_behind.at(known.uid);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "background/name_patterns.h"
 #include "background/triggers/leader/grace_periods.h"
 #include "background/triggers/model/inherited_request.h"
 #include "background/triggers/run/object_advice.h"
@@ -270,6 +271,20 @@ std::vector<std::pair<const TriggerRule*, ResourcePtr>> RemovedRules::Successors
   return out;
 }
 
+bool RemovedRules::CannotTell(const TriggerRule& successor, const Owner& owner,
+                              const Downstream& object) const {
+  const TriggerState& state = states_.Of(owner);
+  const NameMatch name = MatchName(successor.name_patterns, object.ref.name);
+  if (state.excepted_successors.contains(successor.id)) return name != NameMatch::kNo;
+  if (!state.request.empty()) return false;
+  // Without the request, no rule can be asked about it, and none could generate it again.
+  if (records_.at(owner.rule).is_recorded && IsNewer(successor, owner.rule)) return true;
+  // The successor may need a request that the removed rule had no reason to record.
+  return DependsOnRequest(successor) &&
+         states_.Of({successor.id, owner.trigger_uid}).request.empty() &&
+         (GrantsAccess(object) ? name == NameMatch::kYes : name != NameMatch::kNo);
+}
+
 std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) const {
   std::map<std::string, Remnant> out;
   const RuleRecord& record = records_.at(id);
@@ -277,19 +292,12 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
   if (record.deletes) successors = SuccessorsOf(id);
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
     const auto may_want_it = [&](const auto& successor) {
-      const TriggerRule& rule = *successor.first;
-      // The successor may need a request that the removed rule had no reason to record.
-      const bool lacks_request = DependsOnRequest(rule) && rule.CanGenerateName(one.ref.name) &&
-                                 states_.Of({rule.id, owner.trigger_uid}).request.empty();
-      const bool cannot_tell =
-          (record.is_recorded && IsNewer(rule, id)) || (lacks_request && !GrantsAccess(one));
-      return cannot_tell && rule.CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
-             generated_.MayHaveTriggerOf(one.ref, *successor.second);
+      return successor.first->CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
+             generated_.MayHaveTriggerOf(one.ref, *successor.second) &&
+             CannotTell(*successor.first, owner, one);
     };
     Remnant& remnant = out[one.uid] = Remnant::Of(one, states_.Of(owner), record);
-    // Without the request, no rule can be asked about it, and none could generate it again.
-    remnant.is_left_for_successor =
-        states_.Of(owner).request.empty() && std::ranges::any_of(successors, may_want_it);
+    remnant.is_left_for_successor = std::ranges::any_of(successors, may_want_it);
   });
   return out;
 }

@@ -120,6 +120,9 @@ class RemovedRules {
   void NarrowReservation(const std::string& id, bool is_overdue);
   // Whether `rule` began to match objects later than the removed rule `id` did.
   bool IsNewer(const TriggerRule& rule, const std::string& id) const;
+  // Whether `successor` may want the object, but cannot be evaluated for its trigger. That happens
+  // if it lacks the request, or if a PolicyException covers the trigger.
+  bool CannotTell(const TriggerRule& successor, const Owner& owner, const Downstream& object) const;
   // Returns the generate rules that may be meant to replace the rule `id`. Each appears once for
   // every resource that it matches.
   std::vector<std::pair<const TriggerRule*, ResourcePtr>> SuccessorsOf(const std::string& id) const;

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "background/name_patterns.h"
 #include "background/triggers/leader/trigger_controller.h"
 #include "background/triggers/model/inherited_request.h"
 
@@ -18,8 +19,9 @@ namespace {
 
 // For an object of a loaded rule. One whose trigger has an exception has no grace period.
 bool IsGivenUp(const TriggerState& state, const Downstream& object) {
-  return object.grace && object.grace->reason == Reason::kNoLongerGenerated && !object.is_applied &&
-         !state.marks.applied.contains(object.uid);
+  const bool is_unwanted = (object.grace && object.grace->reason == Reason::kNoLongerGenerated) ||
+                           (object.is_dropped && state.exception.empty());
+  return is_unwanted && !object.is_applied && !state.marks.applied.contains(object.uid);
 }
 
 bool IsOnOffer(const TriggerState& state, const Downstream& object) {
@@ -166,7 +168,8 @@ std::string TriggerController::ObstacleToDeletion(const Owner& owner, const Down
     const bool is_newer =
         state->since > own->second->since ||
         (MayHaveGainedObjects(*state->rule) && state->written > own->second->since);
-    if (GrantsAccess(object) || !is_newer || !state->rule->CanGenerateName(object.ref.name) ||
+    if (GrantsAccess(object) || !is_newer ||
+        MatchName(state->rule->name_patterns, object.ref.name) == NameMatch::kNo ||
         !CanGenerateKindOf(*state->rule, object) || !MaySucceed(*state->rule, owner.rule))
       continue;
     if (is_held)

@@ -340,6 +340,10 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   if (outcome.has_written) ++writes_[run.uid];
   parts_.held.Learn(owner, outcome);
   if (!rule.generates) parts_.held.LearnTargets(rule.id, outcome);
+  for (const auto& [id, record] : *parts_.removed_rules) {
+    if (!outcome.exception.empty() && !parts_.states.Of({id, run.uid}).objects.empty())
+      parts_.states.Edit({id, run.uid}).excepted_successors.insert(rule.id);
+  }
   if (!rule.synchronizes) return;
   parts_.generated.Learn(owner, outcome);
   parts_.store.SetMarks(owner, MarksAfter(parts_.states.Of(owner), task, outcome, *run.view));

@@ -124,6 +124,9 @@ struct Downstream {
   bool is_of_deleted_policy = false;
   // Why the object stays, although its trigger exists and its rule no longer generates it.
   std::optional<Reason> left_because = {};
+  // Its GeneratingPolicy still matches the trigger, but no longer generates this object. It stays,
+  // because the policy has a selector, and another rule may take it over.
+  bool is_dropped = false;
 };
 
 inline constexpr std::string_view kUnclaimedMessage =

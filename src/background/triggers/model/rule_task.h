@@ -287,6 +287,8 @@ struct RuleOutcome {
   std::vector<std::pair<Downstream, Reason>> obsolete;
   // Maps an object's UID to the reason why it stays although the rule no longer generates it.
   std::map<std::string, Reason> left_behind;
+  // The UIDs of the objects that were removed from a GeneratingPolicy which does not delete them.
+  std::set<std::string> dropped;
   // The "namespace/name" of a PolicyException that covers the trigger, or empty.
   std::string exception;
   Subject trigger;

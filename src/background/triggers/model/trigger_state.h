@@ -108,6 +108,9 @@ struct TriggerState {
   std::set<std::string> maybe_created;
   // The "namespace/name" of the PolicyException that covered the trigger in the last run, or empty.
   std::string exception;
+  // For a removed rule: the IDs of the rules that could not take its objects over, because a
+  // PolicyException covers the trigger.
+  std::set<std::string> excepted_successors;
   // The current holds, by ObjectRef::Key. They can also be about `contested` objects, or about the
   // targets of a mutate-existing rule.
   std::map<std::string, Hold> holds;

@@ -172,6 +172,11 @@ void GenerateRun::NoteIfEdited(const Downstream& known, const Value& live) {
 
 void GenerateRun::NoteIfLeft(const Situation& situation, const Decision& decision,
                              const Downstream& known) {
+  const bool is_certain = situation.result == Result::kOthers ||
+                          situation.rule_change == Situation::RuleChange::kEdited;
+  if (decision.reason == Reason::kKeptByRule && situation.IsCel() && situation.Matches() &&
+      is_certain)
+    out_.dropped.insert(known.uid);
   // A random name differs in each run, and "if it does not exist yet" is meant to turn false.
   if (decision.action != Action::kLeave || (rule_.is_volatile && out_.matched) ||
       situation.result == Result::kNoMatchByOwnOutput)

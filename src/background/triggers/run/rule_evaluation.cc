@@ -134,7 +134,8 @@ base::Result<bool> RuleEvaluation::GeneratesObjectOf(const Predecessor& predeces
   PC_ASSIGN(const Value parsed, json::Parse(predecessor.request, arena_));
   PC_ASSIGN(request_, engine::ReadRequest(parsed));
   if (request_.object.is_null()) request_.object = object;
-  PC_TRY(EvaluateRequest());
+  out_.matched = false;
+  PC_TRY(EvaluateEarlierRequest());
   return std::ranges::any_of(answer_.produced, [&](const policy::ProducedObject& produced) {
     const auto is_it = [&](const ObjectRef& ref) {
       return produced.object.StringAt("kind") == ref.resource->kind &&
@@ -183,7 +184,7 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
     }
     if (request_.object.is_null() && request_.operation != Operation::kDelete)
       request_.object = object;
-    PC_TRY(EvaluateRequest());
+    PC_TRY(task_.request.empty() ? EvaluateEarlierRequest() : EvaluateRequest());
     return true;
   }
   const bool has_downstreams = !downstreams().empty();
@@ -247,6 +248,16 @@ base::Result<void> RuleEvaluation::EvaluateRequest() {
       NoteFailure({base::ErrorCode::kInvalid, Masked(std::string(row.message))});
   }
   return {};
+}
+
+base::Result<void> RuleEvaluation::EvaluateEarlierRequest() {
+  PC_TRY(EvaluateRequest());
+  if (out_.matched || is_excepted_ || !IsUpdateOfObject(request_) || !rule_.on_create ||
+      rule_.reads_old_object)
+    return {};
+  request_.operation = Operation::kCreate;
+  request_.old_object = {};
+  return EvaluateRequest();
 }
 
 void RuleEvaluation::Written(const Value& object) {

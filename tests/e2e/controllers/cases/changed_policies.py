@@ -308,6 +308,24 @@ def test_an_exception_of_a_cel_policy(site, ns):
     check("and keeps the object", data_of(site, "p-kept", ns) == {"v": "1"})
 
 
+def test_excepted_objects_outlast_a_conversion(site, ns):
+    site.put(*BINDINGS)
+    replica = start(site, f"--exception-namespace={ns}", GRACE + "3s")
+    site.enact(classic("old", ns, PASSWORD, BINDING, NOTES))
+    site.put(account("a", ns))
+    becomes("the policy generates", lambda: all(identities(site, ns, [PASSWORD, BINDING, NOTES])), True)
+    before = identities(site, ns, [PASSWORD, BINDING])
+    covers_all = {"policyRefs": [{"kind": "GeneratingPolicy", "name": "new"}]}
+    site.put(thing("PolicyException", "all", ns, CEL, spec=covers_all))
+    site.enact(cel("new", ns, PASSWORD, BINDING))
+    settle(replica, timers=1)
+    site.remove(classic("old", ns))
+    becomes("what the new policy lacks goes", lambda: found(site, ns, NOTES), None)
+    becomes("the rest is listed", lambda: len(backlog(site, "unclaimed")), 2)
+    settle(replica, timers=1)
+    check("and stays", identities(site, ns, [PASSWORD, BINDING]) == before)
+
+
 def test_which_rules_have_protected_labels(site, ns):
     site.put(*BINDINGS)
     permit_writers(site, ns)
