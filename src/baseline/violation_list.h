@@ -6,9 +6,9 @@
 // file of accepted findings) recorded only the first container, that entry would hide the second.
 //
 // The search changes fields in a copy of the object until the check passes, so it works for every
-// policy language. It then confirms that the check still rejects a wrong value in each other field
-// that it reads. That rules out a false repair, such as a label `exempt: true` that turns the check
-// off. Not thread-safe.
+// policy language. The search then tries a wrong value in every remaining field that the check
+// reads, and confirms that the check rejects it. That rules out a false repair, such as a label
+// `exempt: true` that turns the check off. Not thread-safe.
 
 #include <functional>
 #include <span>

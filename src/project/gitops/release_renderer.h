@@ -101,8 +101,8 @@ class ReleaseRenderer {
   // adds the output to the index. A chart that no release installs gets its default values and any
   // from the command line.
   //
-  // `written` holds all files that the search found. `files` holds those that remain after the
-  // parts of charts and kustomizations are removed.
+  // `written` holds all files that were found in the repository. `files` holds those that remain
+  // without the files that belong to a chart or kustomization.
   Output Run(std::vector<input::InputFile> files, std::span<const input::InputFile> written,
              const FoundFiles::Sorted& sorted);
 

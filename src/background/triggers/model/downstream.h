@@ -42,8 +42,8 @@ struct FieldLayout {
 
   static FieldLayout Of(const doc::Value& object);
   // Compares this layout with those that the previous leader has `stored`. Returns a copy in which
-  // each unknown hash is 0, so that its part counts as changed. If `stored` is null or has no
-  // layouts, the copy is exact.
+  // each hash that the last leader has not stored is 0, which means that the fields have changed.
+  // If that leader has stored no layouts at all, nothing counts as changed.
   FieldLayout AsStored(const Pairing* stored) const;
   bool operator==(const FieldLayout&) const = default;
 };
@@ -83,7 +83,7 @@ struct Downstream {
   bool is_clone = false;
   // The object had the labels of a clone when the watch first showed it. They may be gone now.
   bool was_clone = false;
-  // The rule clones its other objects from this one, whatever its labels say.
+  // This object has the rule's labels, but it is really the source of the rule's clones.
   bool is_source = false;
   // This leader has seen the clone's source, and Kyverno would notice a change of that source too.
   bool saw_source = false;
@@ -104,8 +104,9 @@ struct Downstream {
   std::string heir = {};
   // A trigger that is older than the rule may be an heir, but has not been evaluated yet.
   bool may_have_unknown_heir = false;
-  // The object's update is held (it waits for the user's approval), but the hold is not stored for
-  // the heir yet. The object cannot pass to the heir until then.
+  // The object's update is held (it waits for the user's approval), but the journal, which stores
+  // holds for each trigger, does not have this one for the heir yet. The object cannot pass to the
+  // heir until then.
   bool heir_lacks_hold = false;
   // The watch shows that somebody has edited the object or applied a manifest over it, as defined
   // by IsAppliedByOthers.
@@ -124,8 +125,9 @@ struct Downstream {
   bool is_of_deleted_policy = false;
   // Why the object stays, although its trigger exists and its rule no longer generates it.
   std::optional<Reason> left_because = {};
-  // Its GeneratingPolicy still matches the trigger, but no longer generates this object. It stays,
-  // because the policy has a selector, and another rule may take it over.
+  // Its GeneratingPolicy still matches the trigger, but no longer generates this object. A policy
+  // with an objectSelector or namespaceSelector does not delete such an object, but another rule
+  // may take it over.
   bool is_dropped = false;
 };
 
@@ -190,8 +192,8 @@ bool HasOwnContent(const ObjectRef& ref, const doc::Value& object, const Fingerp
 // or it lacks a field of `wanted`.
 bool CanBeEdited(const doc::Value& live, const doc::Value& wanted, ObjectPart part);
 
-// Returns `live` with the labels and annotations of `wanted`. Those that nobody has edited keep
-// their value, because it may be random.
+// Undoes the edits of the labels and annotations of `live`, with the values from `wanted`. The
+// unedited ones stay, because `wanted` may have new random values for them.
 doc::Value WithMetadataRestored(const doc::Value& live, const doc::Value& wanted,
                                 base::Arena& arena);
 

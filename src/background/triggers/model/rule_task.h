@@ -9,8 +9,8 @@
 // one that it mutates. A rule *gives up* an object when the rule is removed or no longer generates
 // it. Another rule can *take it over* during the *grace period*, the delay before its deletion. The
 // *journal* is the set of Secrets in which the controllers store their state. With
-// --kyverno-compat, the *prediction* of Kyverno *holds* each update or deletion that Kyverno would
-// not make, which leaves it to the user.
+// --kyverno-compat, Portcullis works out what Kyverno would do. That is the *prediction*. An update
+// or deletion that Kyverno would not make is *held*: it waits for the user.
 
 #include <algorithm>
 #include <cstdint>
@@ -39,7 +39,8 @@ enum Cause : unsigned {
   kUpdated = 2,
   // The rule runs because of generateExisting or mutateExistingOnPolicyUpdate.
   kExisting = 4,
-  // Nothing is known to have changed. This cause and those below are for rules with `synchronize`.
+  // Nothing is known to have changed. Apart from kInherits, the causes from here on are only for
+  // rules with `synchronize`.
   kResync = 8,
   kSourceChanged = 16,
   kRuleChanged = 32,
@@ -100,8 +101,8 @@ struct Predecessor {
   bool is_identical = false;
   // Whether the predecessor needed that request to generate the objects again.
   bool needs_request = false;
-  // Whether the successor is known to replace this rule. `objects` may then be empty, because the
-  // trigger may share an object whose labels name another trigger.
+  // Whether the successor is known to replace this rule. `objects` may then be empty. Two Pods can
+  // share one pull secret, and its labels name only one of them.
   bool is_replaced = false;
 };
 
@@ -121,8 +122,8 @@ struct MigrationFacts {
   bool saw_rule_edit = false;
   // The deleted trigger as the watch last showed it, as JSON. Empty if no watch has shown it.
   std::string last_state = {};
-  // The held updates of all rules, by the UID of the object. While the prediction is on, it is set
-  // only for a trigger that has no objects yet.
+  // The held updates of all rules, by the UID of the object. A takeover needs them to keep an
+  // object's hold. With the prediction, this field is null once the trigger has objects.
   std::shared_ptr<const std::map<std::string, UpdateHold>> all_held_updates = {};
   // The UIDs of the targets whose update was held. It is set only once the prediction is off.
   std::set<std::string> held_targets = {};
@@ -145,8 +146,9 @@ struct RuleTask {
   // What the leader remembers about this rule and trigger, if the rule synchronizes. It includes
   // objects that were just deleted or lost their labels.
   TriggerState state = {};
-  // An earlier leader's record of which objects may be deleted with their trigger. It covers only
-  // the resources that this leader has not listed yet, by ApiResource::name.
+  // An earlier leader's record of which objects may be deleted with their trigger. The key is an
+  // ApiResource::name, such as "secrets". Only those that this leader has not listed yet are
+  // included.
   std::map<std::string, Pairing> unlisted = {};
   // Whether `state.request` comes from a Predecessor.
   bool is_request_inherited = false;
@@ -170,7 +172,8 @@ struct RuleTask {
   // The predecessors to choose from, if several have a request that this rule could use. The run
   // then only chooses one, and writes nothing.
   std::vector<Predecessor> predecessors = {};
-  // When the policy was last written, in Unix seconds. Objects created up to then count as older.
+  // When the policy was last written, in Unix seconds. A generated object from before that time may
+  // be wanted by triggers for which the rule has never run.
   std::int64_t rule_written = 0;
   bool has_grace_period = false;
   // Whether the first few attempts, which follow each other quickly, have all failed.
@@ -183,12 +186,14 @@ struct RuleTask {
   std::optional<std::int64_t> watched_version = {};
   // When the request or the mutate-existing work was queued, in Unix seconds.
   std::int64_t queued_at = 0;
-  // When the work was queued, if it has since failed or been put off in the journal. Otherwise 0.
+  // The same time as `queued_at`, but only for late work: it has failed, or has waited out a pause
+  // or a change of leader. Otherwise 0.
   std::int64_t overdue_since = 0;
   // When a source changes, the first job checks that the policy is still current. This is the
   // source's resourceVersion at the last such check, so the jobs for other clones can skip theirs.
   std::int64_t checked_source = 0;
-  // Whether SyncMarks can be stored. It is false for `scan --plan`, which has no journal.
+  // Whether the journal can store notes about the objects, such as their holds. It is false for
+  // `scan --plan`, which has no journal.
   bool stores_marks = false;
   // The UIDs of the objects that users have made their own by applying a manifest, for all rules.
   std::shared_ptr<const std::set<std::string>> applied = {};
@@ -252,8 +257,8 @@ struct RuleOutcome {
   // The ID of the rule that the run has chosen among RuleTask::predecessors.
   std::string predecessor;
   bool has_taken_over = false;
-  // Whether the run has tried to take an object over, even if it must still wait for the journal.
-  // It is set only while the prediction is on.
+  // Whether the run has tried to take an object over, even if it must first wait until the journal
+  // has stored the object's holds. It is set only while the prediction is on.
   bool wants_takeover = false;
   // Whether the generated objects must stay when the trigger is deleted.
   bool unpairs = false;

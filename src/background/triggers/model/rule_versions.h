@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_VERSIONS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_MODEL_RULE_VERSIONS_H_
 
-// Remembers which versions of a rule generate the same objects, so that an edit of only what the
-// rule matches does not replace random values, such as passwords. The leader's stored state cannot
-// tell that, because it has a single hash of what a rule matches and what it generates.
+// Remembers which versions of a rule generate the same objects, so that a new match condition does
+// not replace random values, such as passwords. The leader's stored state cannot tell such an edit
+// from others, because it has a single hash of what a rule matches and what it generates.
 //
 // Every replica has an instance, because any of them may become the leader. Use it only on the
 // thread of the event loop.

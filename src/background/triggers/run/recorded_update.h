@@ -3,8 +3,8 @@
 
 // Evaluates a generate rule for an UPDATE request that the webhook has recorded. For example, if
 // the request removes a label from a Namespace, the result can show that this very update has made
-// the Namespace's generated Secret obsolete. A watch event cannot prove that, because it looks the
-// same for a write to a subresource such as /scale.
+// the Namespace's generated Secret obsolete. A watch event is not enough. It does not say whether a
+// Deployment was updated or only scaled, and scaling must not replace a password.
 
 #include <cstdint>
 #include <set>
