@@ -102,6 +102,21 @@ void ASharedBindingPassesOnIfTheNewRuleExcludesItsTrigger() {
   Expect(UidOf(binding()) == uid && BoundUser(binding()) == "ann");
 }
 
+void ASharedObjectStaysIfItsTriggerGoesDuringAConversion() {
+  TeamCluster c(1);
+  const Policy old{.name = "old", .parts = {"shared"}, .revision = RequesterAsRevision(false)};
+  c.Apply(old);
+  c.Deploy("ann");
+  c.Deploy("bob");
+  c.Delete(old.Key());
+  c.RunFor(2000);
+  c.Delete("deployments/team-0/bob");
+  c.Apply(
+      {.name = "new", .parts = old.parts, .is_cel = true, .revision = RequesterAsRevision(true)});
+  c.RunFor(2 * kGracePeriod);
+  Expect(ListedNames(c, background::BacklogState::kUnclaimed) == Names{"shared"});
+}
+
 void AnObjectStaysIfItsSuccessorLacksTheRequest(bool is_cel, bool is_merged) {
   TeamCluster c(1);
   const Policy old{"old", {"claim", "access"}};
@@ -270,6 +285,7 @@ void RunChangeExamples() {
     for (const bool removes_first : {false, true})
       APolicyWithASelectorCanBeSplit(part, removes_first);
   }
+  ASharedObjectStaysIfItsTriggerGoesDuringAConversion();
   ARuleForOtherNamesKeepsNothing();
   ATenantWaitsForAFailingSuccessor();
   for (const bool is_split : {false, true}) {

@@ -22,6 +22,16 @@ void ListLeftover(const std::string& id, const RuleRecord& record, const ObjectR
   out.Add(BacklogState::kUnclaimed, id, object, detail, KeepOrDelete(object));
 }
 
+// Whether a trigger may share an object of the rule `removed`, but `successor` lacks its request.
+bool MayMissSharingTrigger(TriggerStates& states, const TriggerRule& successor,
+                           const std::string& removed) {
+  return DependsOnRequest(successor) &&
+         std::ranges::any_of(states.OfRule(removed), [&](const auto& item) {
+           return !item.second.request.empty() && item.second.objects.empty() &&
+                  states.Of({successor.id, item.first.trigger_uid}).request.empty();
+         });
+}
+
 }  // namespace
 
 RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
@@ -290,11 +300,18 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
   const RuleRecord& record = records_.at(id);
   std::vector<std::pair<const TriggerRule*, ResourcePtr>> successors;
   if (record.deletes) successors = SuccessorsOf(id);
+  std::set<const TriggerRule*> missing_triggers;
+  for (const auto& [rule, resource] : successors) {
+    if (MayMissSharingTrigger(states_, *rule, id)) missing_triggers.insert(rule);
+  }
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
     const auto may_want_it = [&](const auto& successor) {
-      return successor.first->CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
+      const TriggerRule& rule = *successor.first;
+      const bool may_be_shared = missing_triggers.contains(&rule) && !GrantsAccess(one) &&
+                                 MatchName(rule.name_patterns, one.ref.name) != NameMatch::kNo;
+      return rule.CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
              generated_.MayHaveTriggerOf(one.ref, *successor.second) &&
-             CannotTell(*successor.first, owner, one);
+             (may_be_shared || CannotTell(rule, owner, one));
     };
     Remnant& remnant = out[one.uid] = Remnant::Of(one, states_.Of(owner), record);
     remnant.is_left_for_successor = std::ranges::any_of(successors, may_want_it);

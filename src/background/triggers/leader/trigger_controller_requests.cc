@@ -56,7 +56,9 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
 
 bool TriggerController::WasHandledByLastLeader(const AcceptedRequest& request) {
   if (inherited_requests_.erase({request.rule, request.request_uid}) != 0) return true;
-  if (request.later_uids.empty()) return false;
+  // For any other rule, each request has an effect of its own, and so must run at least once.
+  const TriggerRule& rule = *rules_.at(request.rule)->rule;
+  if (request.later_uids.empty() || !DependsOnRequest(rule) || rule.MatchesEvents()) return false;
   // That leader took the requests in order, and may have acted on the one after the stored one.
   const std::string stored = UidOfRequest(states_.Of({request.rule, request.uid}).request);
   return stored == request.request_uid ||

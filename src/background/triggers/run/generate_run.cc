@@ -299,8 +299,8 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
   switch (decision.action) {
     case Action::kRelabel:
       PC_TRY(MarkTakeover(live, situation.keeps_edits || rule_.is_volatile));
-      out_.maybe_created.insert(
-          ref.Key());  // if the answer is lost, it still goes with this trigger
+      // If the answer is lost, the object must still go with this trigger.
+      out_.maybe_created.insert(ref.Key());
       // If its content differs, the watch of downstreams leads to another run.
       PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_), {.reason = options.reason},
                             arena_));
