@@ -18,10 +18,10 @@ target_include_directories(all_files PRIVATE src)
 
 
 class Build(unit.Case):
-    def compiled(self):
+    def compiled(self, *options):
         self.call(ROOT / "tools/note_edits", "build/edits")
         if not (self.directory / "build/build.ninja").exists():
-            self.call("cmake", "-GNinja", "-Bbuild", f"-DPORTCULLIS_EDITS={self.directory}/build/edits")
+            self.call("cmake", "-GNinja", "-Bbuild", f"-DPORTCULLIS_EDITS={self.directory}/build/edits", *options)
         return sorted(re.findall(r"Building CXX object \S*/(\w+)\.cc\.o", self.call("ninja", "-Cbuild")))
 
     def test_edited_files_stay_alone(self):
@@ -40,6 +40,14 @@ class Build(unit.Case):
         self.assertEqual(self.compiled(), [])
         self.write("src/b.cc", "int b = 2;\n")
         self.assertEqual(self.compiled(), ["b"])
+
+    def test_a_batch_limits_the_joined_files(self):
+        self.write("CMakeLists.txt", PROJECT)
+        for name in "abc":
+            self.write(f"src/{name}.cc", f"int {name};\n")
+        units = self.compiled("-DPORTCULLIS_UNITY_BATCH=2")
+        texts = [(self.directory / f"build/{name}.cc").read_text() for name in units]
+        self.assertEqual(texts, ['#include "a.cc"\n#include "b.cc"\n', '#include "c.cc"\n'])
 
     def test_jobs(self):
         eight_cores = os.environ | {"OMP_NUM_THREADS": "8"}
