@@ -1,5 +1,6 @@
 // Changes of policies that the seeds of `--changes` reach seldom or never.
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -29,6 +30,17 @@ class TeamCluster : public Cluster {
     Create(Fill(R"({"kind":"Deployment","metadata":{"namespace":"team-0","name":"%1"}})", {user}),
            user);
     RunFor(2000);
+  }
+  void Update(const std::string& name, const std::string& user) {
+    Patch("deployments/team-0/" + name, Fill(R"({"metadata":{"labels":{"by":"%1"}}})", {user}), {},
+          user);
+    RunFor(2 * kGracePeriod);
+  }
+  // A split edits the policy, and any other change deletes it. No time passes.
+  void GiveUpFirstPart(Policy policy, bool is_split) {
+    policy.parts.erase(policy.parts.begin());
+    if (is_split) return Expect(Patch(policy.Key(), policy.Json()).ok());
+    Delete(policy.Key());
   }
   void Undeploy(const std::string& user) {
     Delete("deployments/team-0/" + user);
@@ -70,16 +82,16 @@ void ASharedBindingForTheRequesterStaysUntilItsLastTrigger(PolicyChange change, 
   Expect(binding().is_null());
 }
 
-void ASharedBindingOutlastsACrashJustAfterItsTakeover(std::uint64_t seed) {
+void ASharedBindingOutlastsACrashJustAfterItsTakeover(bool is_split, std::uint64_t seed) {
   TeamCluster c(seed);
   const auto binding = [&] { return c.server().Find("rolebindings/team-0/lead"); };
-  const Policy old{"old", {"lead"}};
+  const Policy old{"old", {"lead", "claim"}, /*is_cel=*/is_split};
   c.Apply(old);
   c.Deploy("ann");
   c.Deploy("bob");
   const std::string uid = UidOf(binding());
-  c.Apply({"new", old.parts, /*is_cel=*/true});
-  c.Delete(old.Key());
+  c.Apply({"new", {"lead"}, /*is_cel=*/true});
+  c.GiveUpFirstPart(old, is_split);
   const std::uint64_t end = c.now() + kUntilListed;
   while (PolicyOf(binding()) != "new" && c.now() < end) c.RunFor(1);
   PlayFault(c, kCrash);
@@ -89,32 +101,97 @@ void ASharedBindingOutlastsACrashJustAfterItsTakeover(std::uint64_t seed) {
   Expect(UidOf(binding()) == uid && BoundUser(binding()) == "ann");
 }
 
-void ASharedBindingPassesOnIfTheNewRuleExcludesItsTrigger() {
-  TeamCluster c(1);
+// The seed chooses the kind of change, the order of its steps, and a fault between them.
+void ASharedBindingPassesOnIfTheNewRuleExcludesItsTrigger(std::uint64_t seed) {
+  constexpr std::array kFaults = {kHeal, kRestart, kCrash, kLostAnswers};
+  const bool is_split = (seed & 1) != 0;
+  const bool removes_first = (seed & 2) != 0;
+  TeamCluster c(seed);
   const auto binding = [&] { return c.server().Find("rolebindings/team-0/lead"); };
   const Policy old{"old", {"lead", "claim"}, /*is_cel=*/true};
+  const Policy owners{"owners", {"owner"}};
   c.Apply(old);
+  c.Apply(owners);
   c.Deploy("ann");
+  c.Update("ann", "carl");
   c.Deploy("bob");
   const std::string uid = UidOf(binding());
-  c.Apply({.name = "new", .parts = old.parts, .is_cel = true, .excluded = "bob"});
-  c.Remove(old);
-  Expect(UidOf(binding()) == uid && BoundUser(binding()) == "ann");
+  c.Delete(owners.Key());  // its request for the same trigger has another user
+  for (const bool removes : {removes_first, !removes_first}) {
+    const Policy next{.name = "new", .parts = {"lead"}, .is_cel = true, .excluded = "bob"};
+    removes ? c.GiveUpFirstPart(old, is_split) : Expect(c.Create(next.Json()).ok());
+    c.RunFor(1000);
+    if (removes == removes_first) PlayFault(c, kFaults[seed / 4 % kFaults.size()]);
+  }
+  c.RunFor(3 * kGracePeriod);
+  c.Heal();
+  c.RunFor(2 * kGracePeriod);
+  Expect(UidOf(binding()) == uid && PolicyOf(binding()) == "new" && BoundUser(binding()) == "carl");
+  c.Undeploy("ann");
+  Expect(binding().is_null());
 }
 
-void ASharedObjectStaysIfItsTriggerGoesDuringAConversion() {
+void ASharedObjectPassesOnIfItsTriggerGoesDuringAConversion() {
   TeamCluster c(1);
+  const auto shared = [&] { return c.server().Find("configmaps/team-0/shared"); };
   const Policy old{.name = "old", .parts = {"shared"}, .revision = RequesterAsRevision(false)};
   c.Apply(old);
   c.Deploy("ann");
   c.Deploy("bob");
+  const std::string uid = UidOf(shared());
   c.Delete(old.Key());
   c.RunFor(2000);
   c.Delete("deployments/team-0/bob");
   c.Apply(
       {.name = "new", .parts = old.parts, .is_cel = true, .revision = RequesterAsRevision(true)});
   c.RunFor(2 * kGracePeriod);
-  Expect(ListedNames(c, background::BacklogState::kUnclaimed) == Names{"shared"});
+  Expect(UidOf(shared()) == uid && MapAt(shared(), "data").StringAt("v") == "ann");
+  Expect(c.Listed().empty());
+}
+
+// A failing trigger delays no revocation, so only the ConfigMap waits.
+void ASharedObjectWaitsForARefusedTakeover(bool is_split, bool reads_requester) {
+  TeamCluster c(1);
+  const auto shared = [&] { return c.server().Find("configmaps/team-0/shared"); };
+  Policy policy{"old", {"shared", "access", "claim"}, /*is_cel=*/true};
+  if (reads_requester) policy.revision = RequesterAsRevision(true);
+  c.Apply(policy);
+  c.Deploy("ann");
+  c.Deploy("bob");
+  const std::string uid = UidOf(shared());
+  c.Refuse(
+      [](const match::AdmissionRequest& request) { return PolicyOf(request.object) == "new"; });
+  c.Apply({.name = "new",
+           .parts = {"shared", "access"},
+           .is_cel = true,
+           .revision = policy.revision,
+           .excluded = "bob"});
+  policy.parts = {"claim"};
+  is_split ? c.Apply(policy) : c.Remove(policy);
+  c.RunFor(10 * kGracePeriod);
+  Expect(UidOf(shared()) == uid && c.server().Find("rolebindings/team-0/access").is_null());
+  c.Refuse([](const match::AdmissionRequest&) { return false; });
+  c.RetryFailed();
+  c.RunFor(kResyncPeriod);
+  Expect(UidOf(shared()) == uid && PolicyOf(shared()) == "new");
+}
+
+void AnUnrelatedRuleInheritsNoRequest(bool is_split) {
+  TeamCluster c(1);
+  const Policy old{"old", {"lead", "claim"}, /*is_cel=*/true};
+  c.Apply(old);
+  c.Deploy("ann");
+  c.Deploy("bob");
+  c.Apply({"new", {"editor"}, /*is_cel=*/true});
+  c.Deploy("carl");
+  c.GiveUpFirstPart(old, is_split);
+  c.RunFor(2000);
+  PlayFault(c, kRestart);
+  c.RunFor(2 * kResyncPeriod);
+  for (const std::string name : {"lead", "editor-ann", "editor-bob"})
+    Expect(c.server().Find("rolebindings/team-0/" + name).is_null());
+  Expect(BoundUser(c.server().Find("rolebindings/team-0/editor-carl")) == "carl");
+  Expect(c.Listed().empty());
 }
 
 void AnObjectStaysIfItsSuccessorLacksTheRequest(bool is_cel, bool is_merged) {
@@ -135,17 +212,20 @@ void AnObjectStaysIfItsSuccessorLacksTheRequest(bool is_cel, bool is_merged) {
   Expect(c.server().Find("rolebindings/team-0/access").is_null());
 }
 
-void ABindingStaysIfItsSuccessorNamesItButLacksTheRequest() {
+void ABindingStaysIfItsSuccessorNamesItButLacksTheRequest(bool is_split) {
   TeamCluster c(1);
-  const Policy old{"old", {"access"}};
+  const Policy old{"old", {"access", "claim"}, /*is_cel=*/is_split};
   c.Apply(old);
   c.Deploy("ann");
   std::string next = Policy{"new", {"access"}}.Json();
   next.insert(next.find(R"("match")"),
               R"("exclude":{"any":[{"subjects":[{"kind":"User","name":"robot"}]}]},)");
   Expect(c.Create(next).ok());
-  c.Remove(old);
-  Expect(ListedNames(c, background::BacklogState::kUnclaimed) == Names{"access"});
+  c.GiveUpFirstPart(old, is_split);
+  c.RunFor(3 * kGracePeriod);
+  Expect(!c.server().Find("rolebindings/team-0/access").is_null());
+  Expect(ListedNames(c, is_split ? background::BacklogState::kDeleting
+                                 : background::BacklogState::kUnclaimed) == Names{"access"});
 }
 
 // The warning about a rule that matches UPDATE advises this.
@@ -155,15 +235,10 @@ void MatchingOnlyCreationsKeepsTheObjects(bool is_cel) {
   const auto password = [&] {
     return MapAt(c.server().Find("secrets/team-0/password-ann"), "data").StringAt("v");
   };
-  const auto update = [&](const std::string& user) {
-    c.Patch("deployments/team-0/ann", Fill(R"({"metadata":{"labels":{"by":"%1"}}})", {user}), {},
-            user);
-    c.RunFor(2 * kGracePeriod);
-  };
   const Policy old{"old", {"editor", "password"}, is_cel};
   c.Apply(old);
   c.Deploy("ann");
-  update("bob");
+  c.Update("ann", "bob");
   const std::string uid = UidOf(binding());
   const std::string before(password());
   const Policy next{.name = is_cel ? "old" : "new",
@@ -172,7 +247,7 @@ void MatchingOnlyCreationsKeepsTheObjects(bool is_cel) {
                     .operations = R"(["CREATE"])"};
   c.Apply(next);
   if (!is_cel) c.Remove(old);
-  update("carl");
+  c.Update("ann", "carl");
   Expect(UidOf(binding()) == uid && BoundUser(binding()) == "bob" &&
          PolicyOf(binding()) == next.name);
   Expect(!before.empty() && password() == before && c.Listed().empty());
@@ -266,7 +341,8 @@ void ACrashDoesNotBringBackAnEarlierUser(std::uint64_t seed) {
 
 void RunChangeExamples() {
   for (const std::uint64_t seed : {1U, 2U, 3U}) {
-    ASharedBindingOutlastsACrashJustAfterItsTakeover(seed);
+    for (const bool is_split : {false, true})
+      ASharedBindingOutlastsACrashJustAfterItsTakeover(is_split, seed);
     for (const bool is_cel : {false, true}) {
       ASharedBindingForTheRequesterStaysUntilItsLastTrigger(PolicyChange::kRename, is_cel, seed);
       ASharedBindingForTheRequesterStaysUntilItsLastTrigger(PolicyChange::kConvert, is_cel, seed);
@@ -278,17 +354,21 @@ void RunChangeExamples() {
     for (const bool is_merged : {false, true})
       AnObjectStaysIfItsSuccessorLacksTheRequest(is_cel, is_merged);
   }
-  ASharedBindingPassesOnIfTheNewRuleExcludesItsTrigger();
-  ABindingStaysIfItsSuccessorNamesItButLacksTheRequest();
+  for (std::uint64_t seed = 1; seed <= 16; ++seed)
+    ASharedBindingPassesOnIfTheNewRuleExcludesItsTrigger(seed);
   for (const bool is_cel : {false, true}) MatchingOnlyCreationsKeepsTheObjects(is_cel);
   for (const std::string_view part : {"claim", "password"}) {
     for (const bool removes_first : {false, true})
       APolicyWithASelectorCanBeSplit(part, removes_first);
   }
-  ASharedObjectStaysIfItsTriggerGoesDuringAConversion();
+  ASharedObjectPassesOnIfItsTriggerGoesDuringAConversion();
   ARuleForOtherNamesKeepsNothing();
   ATenantWaitsForAFailingSuccessor();
   for (const bool is_split : {false, true}) {
+    ABindingStaysIfItsSuccessorNamesItButLacksTheRequest(is_split);
+    AnUnrelatedRuleInheritsNoRequest(is_split);
+    for (const bool reads_requester : {false, true})
+      ASharedObjectWaitsForARefusedTakeover(is_split, reads_requester);
     for (const bool is_replaced : {false, true})
       AFailingSuccessorCanBeReplaced(is_split, is_replaced);
   }

@@ -22,16 +22,6 @@ void ListLeftover(const std::string& id, const RuleRecord& record, const ObjectR
   out.Add(BacklogState::kUnclaimed, id, object, detail, KeepOrDelete(object));
 }
 
-// Whether a trigger may share an object of the rule `removed`, but `successor` lacks its request.
-bool MayMissSharingTrigger(TriggerStates& states, const TriggerRule& successor,
-                           const std::string& removed) {
-  return DependsOnRequest(successor) &&
-         std::ranges::any_of(states.OfRule(removed), [&](const auto& item) {
-           return !item.second.request.empty() && item.second.objects.empty() &&
-                  states.Of({successor.id, item.first.trigger_uid}).request.empty();
-         });
-}
-
 }  // namespace
 
 RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
@@ -284,15 +274,13 @@ std::vector<std::pair<const TriggerRule*, ResourcePtr>> RemovedRules::Successors
 bool RemovedRules::CannotTell(const TriggerRule& successor, const Owner& owner,
                               const Downstream& object) const {
   const TriggerState& state = states_.Of(owner);
-  const NameMatch name = MatchName(successor.name_patterns, object.ref.name);
-  if (state.excepted_successors.contains(successor.id)) return name != NameMatch::kNo;
-  if (!state.request.empty()) return false;
+  if (state.excepted_successors.contains(successor.id))
+    return MatchName(successor.name_patterns, object.ref.name) != NameMatch::kNo;
   // Without the request, no rule can be asked about it, and none could generate it again.
-  if (records_.at(owner.rule).is_recorded && IsNewer(successor, owner.rule)) return true;
-  // The successor may need a request that the removed rule had no reason to record.
-  return DependsOnRequest(successor) &&
-         states_.Of({successor.id, owner.trigger_uid}).request.empty() &&
-         (GrantsAccess(object) ? name == NameMatch::kYes : name != NameMatch::kNo);
+  if (state.request.empty() && records_.at(owner.rule).is_recorded &&
+      IsNewer(successor, owner.rule))
+    return true;
+  return LacksRequestFor(successor, states_, owner, object);
 }
 
 std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) const {
@@ -300,18 +288,12 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
   const RuleRecord& record = records_.at(id);
   std::vector<std::pair<const TriggerRule*, ResourcePtr>> successors;
   if (record.deletes) successors = SuccessorsOf(id);
-  std::set<const TriggerRule*> missing_triggers;
-  for (const auto& [rule, resource] : successors) {
-    if (MayMissSharingTrigger(states_, *rule, id)) missing_triggers.insert(rule);
-  }
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
     const auto may_want_it = [&](const auto& successor) {
       const TriggerRule& rule = *successor.first;
-      const bool may_be_shared = missing_triggers.contains(&rule) && !GrantsAccess(one) &&
-                                 MatchName(rule.name_patterns, one.ref.name) != NameMatch::kNo;
       return rule.CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
              generated_.MayHaveTriggerOf(one.ref, *successor.second) &&
-             (may_be_shared || CannotTell(rule, owner, one));
+             CannotTell(rule, owner, one);
     };
     Remnant& remnant = out[one.uid] = Remnant::Of(one, states_.Of(owner), record);
     remnant.is_left_for_successor = std::ranges::any_of(successors, may_want_it);

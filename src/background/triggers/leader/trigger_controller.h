@@ -116,9 +116,17 @@ class TriggerController {
   // trigger whose admission request `id` has stored. Labels alone would miss some of them, because
   // an object that several triggers share names only one.
   void OfferRequests(const std::shared_ptr<RuleState>& state, const std::string& id);
+  // The last leader may have stopped between a takeover from an edited policy and OfferRequests.
+  // This makes up for that call, if both policies were written shortly before this leader began.
+  void ResumeSplit(const std::shared_ptr<RuleState>& state);
   void OfferToTenants();
   // Lets each synchronized rule find out whether it wants the objects that others have given up.
   void OfferObjects();
+  // Brings ActiveRule::offered_keys up to date.
+  static void NoteOfferedKeys(RuleState& state, const GivenUp& given_up);
+  // Returns the ObjectRef::Key of each object that the rule's unfinished work has failed to take
+  // over.
+  std::set<std::string> FailedTakeoversOf(const RuleState& state) const;
   // Updates the rule's OfferStage for each object. Returns whether the rule has declined them all.
   bool AdvanceOffers(const std::shared_ptr<RuleState>& state, const GivenUp& given_up);
   // Takes an object whose rule is still loaded but no longer generates it. Returns why its deletion

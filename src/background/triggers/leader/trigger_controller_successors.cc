@@ -37,14 +37,19 @@ bool CanGenerateKindOf(const TriggerRule& rule, const Downstream& object) {
   return rule.CanGenerate(object.ref.resource->group, object.ref.resource->kind);
 }
 
-// Whether some request now has objects under the rule `id`, and no longer under the rule `removed`.
-bool HasTakenOver(TriggerStates& states, const std::string& id, const std::string& removed) {
-  return std::ranges::any_of(states.OfRule(removed), [&](const auto& item) {
+// Whether `rule` seems to have taken objects over from the rule `id`. Both must have stored the
+// same request for a trigger. If `id` is removed, that trigger's objects must all have left it.
+// Otherwise the trigger must have an object under `rule` that is older than `rule`.
+bool HasTakenOver(TriggerStates& states, const ActiveRule& rule, const std::string& id,
+                  bool is_removed) {
+  const auto is_older = [&rule](const Downstream& one) { return one.created < rule.since.seconds; };
+  return std::ranges::any_of(states.OfRule(id), [&](const auto& item) {
     const TriggerState& old = item.second;
-    if (old.request.empty() || !old.objects.empty()) return false;
-    const TriggerState& now = states.Of({id, item.first.trigger_uid});
-    return !now.objects.empty() &&
-           (now.request == old.request || now.offered_request == old.request);
+    const TriggerState& now = states.Of({rule.id, item.first.trigger_uid});
+    if (old.request.empty() || (now.request != old.request && now.offered_request != old.request))
+      return false;
+    return is_removed ? old.objects.empty() && !now.objects.empty()
+                      : std::ranges::any_of(now.objects, is_older);
   });
 }
 
@@ -71,7 +76,8 @@ void TriggerController::OfferInheritance(const std::shared_ptr<RuleState>& state
     for (const std::string& uid : generated_.TriggersOf(removed)) OfferTrigger(state, uid);
     // An earlier leader may have done the takeover.
     if (IsTwin(*state->rule, removed, record) ||
-        (state->since > record.since && HasTakenOver(states_, state->id, removed)))
+        (state->since > record.since &&
+         HasTakenOver(states_, *state, removed, /*is_removed=*/true)))
       OfferRequests(state, removed);
   }
 }
@@ -83,6 +89,24 @@ void TriggerController::OfferRequests(const std::shared_ptr<RuleState>& state,
     return;
   for (const auto& [owner, known] : states_.OfRule(id)) {
     if (!known.request.empty()) OfferTrigger(state, owner.trigger_uid);
+  }
+}
+
+void TriggerController::ResumeSplit(const std::shared_ptr<RuleState>& state) {
+  constexpr std::int64_t kChangeOfLeader = 60;  // seconds
+  const std::int64_t earliest =
+      NowSeconds() - kChangeOfLeader - static_cast<std::int64_t>(env_.grace() / 1000);
+  const auto is_recent = [&](const Moment& written) {
+    return written.seconds >= earliest && written.seconds <= began_seconds_;
+  };
+  // A removed rule may explain the takeover instead, once its removal is confirmed.
+  if (!DependsOnRequest(*state->rule) || !is_recent(state->since) ||
+      !state->replaced_rules.empty() || removed_.busy() != 0)
+    return;
+  for (const auto& [id, other] : rules_) {
+    if (other->rule->is_cel() && other->rule->policy->generation > 1 && is_recent(other->written) &&
+        HasTakenOver(states_, *state, id, /*is_removed=*/false))
+      OfferRequests(state, id);
   }
 }
 
@@ -111,14 +135,43 @@ void TriggerController::OfferObjects() {
   }
   offered_ = std::move(offered);
   for (const auto& [id, state] : rules_) {
-    if (state->IsSwept() && !AdvanceOffers(state, given_up) && !env_.paused)
-      offer_.StartWithin(kWhileUndecided);
+    if (!state->IsSwept()) continue;
+    ResumeSplit(state);
+    NoteOfferedKeys(*state, given_up);
+    if (!AdvanceOffers(state, given_up) && !env_.paused) offer_.StartWithin(kWhileUndecided);
   }
+}
+
+void TriggerController::NoteOfferedKeys(RuleState& state, const GivenUp& given_up) {
+  state.offered_keys.clear();
+  for (const auto& [id, objects] : given_up) {
+    if (!DependsOnRequest(*state.rule) || !MaySucceed(*state.rule, id)) continue;
+    auto keys = std::make_shared<std::set<std::string>>();
+    for (const auto& [trigger_uid, object] : objects) {
+      if (CanGenerateKindOf(*state.rule, *object)) keys->insert(object->ref.Key());
+    }
+    if (!keys->empty()) state.offered_keys[id] = std::move(keys);
+  }
+}
+
+std::set<std::string> TriggerController::FailedTakeoversOf(const RuleState& state) const {
+  std::set<std::string> out;
+  queue_->ForEach([&](const ObjectRef&, const TriggerQueue::Item& item) {
+    if (item.rule.get() == &state)
+      out.insert(item.failed_takeovers.begin(), item.failed_takeovers.end());
+  });
+  return out;
 }
 
 bool TriggerController::AdvanceOffers(const std::shared_ptr<RuleState>& state,
                                       const GivenUp& given_up) {
   const std::map<std::string, OfferStage> before = std::exchange(state->offers, {});
+  const std::set<std::string> failed =
+      before.empty() ? std::set<std::string>() : FailedTakeoversOf(*state);
+  const auto must_wait = [&](const Downstream& object) {
+    return state->takeover_search.Delays(object) ||
+           (!GrantsAccess(object) && failed.contains(object.ref.Key()));
+  };
   std::vector<OfferStage*> unsearched;
   bool has_older_object = false;
   bool is_first_turn = false;  // some object may still move with the trigger in its labels
@@ -135,7 +188,7 @@ bool TriggerController::AdvanceOffers(const std::shared_ptr<RuleState>& state,
       } else if (stage == OfferStage::kOffered) {
         unsearched.push_back(&stage);
         has_older_object = has_older_object || state->IsNewerThan(*object);
-      } else if (!state->takeover_search.Delays(*object)) {
+      } else if (!must_wait(*object)) {
         stage = OfferStage::kDeclined;
       }
       if (DependsOnRequest(*state->rule) && queue_->IsInheriting(trigger_uid, *state))
@@ -168,23 +221,24 @@ std::string TriggerController::ObstacleToDeletion(const Owner& owner, const Down
     const bool is_newer =
         state->since > own->second->since ||
         (MayHaveGainedObjects(*state->rule) && state->written > own->second->since);
-    if (GrantsAccess(object) || !is_newer ||
-        MatchName(state->rule->name_patterns, object.ref.name) == NameMatch::kNo ||
-        !CanGenerateKindOf(*state->rule, object) || !MaySucceed(*state->rule, owner.rule))
+    if (!is_newer || !CanGenerateKindOf(*state->rule, object) ||
+        !MaySucceed(*state->rule, owner.rule))
+      continue;
+    const auto has_its_trigger = [&](const auto& item) {
+      return generated_.MayHaveTriggerOf(object.ref, *item.second);
+    };
+    if (!is_held && LacksRequestFor(*state->rule, states_, owner, object) &&
+        std::ranges::any_of(state->resources, has_its_trigger))
+      return WaitsFor(id);
+    if (GrantsAccess(object) ||
+        MatchName(state->rule->name_patterns, object.ref.name) == NameMatch::kNo)
       continue;
     if (is_held)
       return "its update is held, so " + PolicyKey::OfRule(id).Describe() +
              " cannot take it over; it stays until you give it the labels of another rule or "
              "delete it";
-    // A newer rule cannot tell whether it wants the object while it fails or lacks its request.
-    const auto has_its_trigger = [&](const auto& item) {
-      return generated_.MayHaveTriggerOf(object.ref, *item.second);
-    };
-    const bool lacks_request = DependsOnRequest(*state->rule) &&
-                               states_.Of(owner).request.empty() &&
-                               states_.Of({id, owner.trigger_uid}).request.empty() &&
-                               std::ranges::any_of(state->resources, has_its_trigger);
-    if (lacks_request || queue_->Has(owner.trigger_uid, id)) return WaitsFor(id);
+    // A newer rule cannot tell whether it wants the object while it fails.
+    if (queue_->Has(owner.trigger_uid, id)) return WaitsFor(id);
   }
   return {};
 }

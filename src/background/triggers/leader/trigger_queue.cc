@@ -436,6 +436,7 @@ bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Wor
     const std::string origin = OriginOf(task.request, rule);
     if (!origin.empty()) parts_.store.SetRequest({rule.id, run.uid}, origin, [] {});
   }
+  if (!is_transient) item.failed_takeovers = outcome.failed_takeovers;
   if (outcome.only_refusals_remain) item.settled_causes = item.causes;
   if (is_transient && !task.quick_retries_exhausted && run.trigger.resource != nullptr &&
       task.lost_triggers != nullptr)

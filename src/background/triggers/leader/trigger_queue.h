@@ -95,6 +95,9 @@ struct ActiveRule {
   mutable std::set<std::string> searched_objects;
   // Searches this rule's triggers for heirs to the objects that other rules are about to delete.
   mutable TriggerSearch takeover_search;
+  // The ObjectRef::Key of each of those objects, by the ID of its rule. It is empty unless this
+  // rule needs the other rules' stored requests to find out whether it generates them.
+  std::map<std::string, std::shared_ptr<const std::set<std::string>>> offered_keys;
 
   // Returns when the policy was last written, in Unix seconds. For a policy from a file, it returns
   // when the rule first appeared.
@@ -139,6 +142,8 @@ class TriggerQueue {
     bool awaits_heirs = false;
     // The ID of the rule whose stored request an earlier attempt has chosen to use, or empty.
     std::string predecessor = {};
+    // The ObjectRef::Key of each object that an earlier attempt has failed to take over.
+    std::set<std::string> failed_takeovers = {};
     Failures failures = {};
     std::string problem = {};
     // The key under which the journal may have this item, or empty if the item was never kept.
@@ -230,6 +235,10 @@ class TriggerQueue {
   RuleTask TaskFor(const std::string& uid, const Item& item, const Trigger* known) const;
   std::vector<Predecessor> PredecessorsOf(const ActiveRule& active, const RuleTask& task,
                                           const std::string& uid) const;
+  // Adds the rules that offer objects to `active` and have stored a request for the trigger. The
+  // trigger may share such an object, although the object's labels name another trigger.
+  void AddOfferingRules(const ActiveRule& active, const std::string& uid,
+                        std::vector<Predecessor>& predecessors) const;
   void AwaitHeirs(const RuleTask& task, Item& item);
   // Returns the rule's item for this trigger that a search waits for, or null.
   const Item* SearchedItem(const ActiveRule& rule, const std::string& uid) const;

@@ -23,6 +23,7 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
       second();
     };
   }
+  same->failed_takeovers.merge(item.failed_takeovers);
   if (!item.request.empty()) return;  // a crash has left it in both parts of the journal
   const unsigned unsettled =
       (same->causes & ~same->settled_causes) | (item.causes & ~item.settled_causes);

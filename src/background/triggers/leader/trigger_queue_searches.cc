@@ -20,11 +20,14 @@ bool TriggerQueue::Search(const std::shared_ptr<const ActiveRule>& rule, Trigger
     parts_.triggers.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
       if (!tenant.empty() && tenant != ref.ns) return;
       const TriggerState& state = parts_.states.Of({rule->id, trigger.uid});
+      std::vector<Predecessor> offering;
+      if (state.request.empty()) AddOfferingRules(*rule, trigger.uid, offering);
       const bool is_older =
           (StandingCauses(trigger, *rule->rule, rule->since) & (kOnceCreated | kExisting)) == 0 &&
           state.objects.empty();
       const bool awaits_turn = DependsOnRequest(*rule->rule) && !state.contested.empty();
-      if ((includes_older && is_older) || awaits_turn || Has(trigger.uid, rule->id))
+      if ((includes_older && (is_older || !offering.empty())) || awaits_turn ||
+          Has(trigger.uid, rule->id))
         search.unqueued.push_back(trigger.uid);
     });
   }

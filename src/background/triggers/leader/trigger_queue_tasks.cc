@@ -76,7 +76,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   }
   if (task.state.marks.must_recreate) task.causes |= kOnceCreated | kOnceUpdated;
   if (active.rule->follows_watch()) return task;
-  const std::vector<Predecessor> predecessors = PredecessorsOf(active, task, uid);
+  std::vector<Predecessor> predecessors = PredecessorsOf(active, task, uid);
+  if (task.state.request.empty() && item.is_searched) AddOfferingRules(active, uid, predecessors);
   if (task.state.request.empty() && task.Has(kInherits))
     InheritRequest(predecessors, item.predecessor, task);
   // A request that the rule has recorded itself is no guess, whatever its predecessors have.
@@ -122,6 +123,19 @@ std::vector<Predecessor> TriggerQueue::PredecessorsOf(const ActiveRule& active,
            std::ranges::any_of(*parts_.removed_rules, disagrees);
   });
   return out;
+}
+
+void TriggerQueue::AddOfferingRules(const ActiveRule& active, const std::string& uid,
+                                    std::vector<Predecessor>& predecessors) const {
+  for (const auto& [id, keys] : active.offered_keys) {
+    const std::string& request = parts_.states.Of({id, uid}).request;
+    if (const auto known = std::ranges::find(predecessors, id, &Predecessor::rule);
+        known != predecessors.end()) {
+      known->given_up = keys;
+    } else if (!request.empty()) {
+      predecessors.push_back({.rule = id, .request = request, .given_up = keys});
+    }
+  }
 }
 
 }  // namespace portcullis::background

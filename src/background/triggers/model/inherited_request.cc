@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "background/name_patterns.h"
 #include "json/json.h"
 
 namespace portcullis::background {
@@ -45,7 +46,10 @@ void InheritRequest(std::vector<Predecessor> predecessors, const std::string& ch
   prefer([](const Predecessor& one) { return one.is_identical; });
   prefer([&chosen](const Predecessor& one) { return one.rule == chosen; });
   std::erase_if(predecessors, [](const Predecessor& one) { return one.request.empty(); });
-  if (predecessors.size() == 1) {
+  const auto is_established = [&chosen](const Predecessor& one) {
+    return !one.objects.empty() || one.is_replaced || one.rule == chosen;
+  };
+  if (predecessors.size() == 1 && is_established(predecessors.front())) {
     task.state.request = predecessors.front().request;
     task.is_request_inherited = true;
     task.replaces_predecessor = predecessors.front().is_replaced;
@@ -63,6 +67,14 @@ const Predecessor* UndisputedPredecessor(const TriggerRule& rule,
     out = &one;
   }
   return out;
+}
+
+bool LacksRequestFor(const TriggerRule& successor, const TriggerStates& states, const Owner& owner,
+                     const Downstream& object) {
+  const NameMatch name = MatchName(successor.name_patterns, object.ref.name);
+  return DependsOnRequest(successor) && states.Of(owner).request.empty() &&
+         states.Of({successor.id, owner.trigger_uid}).request.empty() &&
+         (GrantsAccess(object) ? name == NameMatch::kYes : name != NameMatch::kNo);
 }
 
 void BarOtherRequests(const std::vector<Predecessor>& predecessors, RuleTask& task) {

@@ -28,7 +28,8 @@ bool RequestsAgree(const TriggerRule& rule, const std::string& a, const std::str
 
 // Copies a predecessor's request into a task that has none. Identical rules are preferred. Next
 // comes the rule with the ID `chosen`, which an earlier attempt may have picked. If several
-// candidates remain, they go into RuleTask::predecessors, and the run chooses.
+// candidates remain, or nothing shows yet that the trigger has an object of the only one, they go
+// into RuleTask::predecessors, and the run chooses.
 void InheritRequest(std::vector<Predecessor> predecessors, const std::string& chosen,
                     RuleTask& task);
 
@@ -36,6 +37,12 @@ void InheritRequest(std::vector<Predecessor> predecessors, const std::string& ch
 // or if their requests disagree.
 const Predecessor* UndisputedPredecessor(const TriggerRule& rule,
                                          const std::vector<Predecessor>& predecessors);
+
+// Whether `successor` may generate an object of `owner`, but needs a request that neither rule has
+// stored. Access must not stay on a guess, so an RBAC object or a clone counts only if the
+// successor spells out some of its name.
+bool LacksRequestFor(const TriggerRule& successor, const TriggerStates& states, const Owner& owner,
+                     const Downstream& object);
 
 // A run must not take over objects that were generated for a different request, such as another
 // user's. This adds the predecessors with such objects to RuleTask::barred_rules.

@@ -104,6 +104,9 @@ struct Predecessor {
   // Whether the successor is known to replace this rule. `objects` may then be empty. Two Pods can
   // share one pull secret, and its labels name only one of them.
   bool is_replaced = false;
+  // During a search: the ObjectRef::Key of each object that this rule has given up for any trigger,
+  // since the searched trigger may share it. Otherwise null.
+  std::shared_ptr<const std::set<std::string>> given_up = {};
 };
 
 // The part of a task that matters only during and after a migration from Kyverno: the evidence for
@@ -169,8 +172,8 @@ struct RuleTask {
   // The objects on which cluster-wide rules have the first claim. It is empty unless this rule's
   // policy is namespaced.
   ReservedObjects reserved = {};
-  // The predecessors to choose from, if several have a request that this rule could use. The run
-  // then only chooses one, and writes nothing.
+  // The predecessors to choose from, if it is not yet known whose request this rule may use. A run
+  // that chooses one writes nothing.
   std::vector<Predecessor> predecessors = {};
   // When the policy was last written, in Unix seconds. A generated object from before that time may
   // be wanted by triggers for which the rule has never run.
@@ -257,6 +260,8 @@ struct RuleOutcome {
   // The ID of the rule that the run has chosen among RuleTask::predecessors.
   std::string predecessor;
   bool has_taken_over = false;
+  // The ObjectRef::Key of each object that the rule generates, but has failed to take over.
+  std::set<std::string> failed_takeovers;
   // Whether the run has tried to take an object over, even if it must first wait until the journal
   // has stored the object's holds. It is set only while the prediction is on.
   bool wants_takeover = false;

@@ -184,7 +184,9 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
   }
   prediction_.DescribeWanted(Evidence(), Known(live), situation);
   situation.is_unknown_to_kyverno = IsUnknownToKyverno(live);
-  NoteIfRefused(SettleWanted(situation, ref, live, wanted, source));
+  const base::Result<void> settled = SettleWanted(situation, ref, live, wanted, source);
+  if (!settled.ok() && !is_own) out_.failed_takeovers.insert(ref.Key());
+  NoteIfRefused(settled);
   return {};
 }
 

@@ -129,36 +129,47 @@ void RuleEvaluation::WriteProduced() {
   }
 }
 
-base::Result<bool> RuleEvaluation::GeneratesObjectOf(const Predecessor& predecessor,
-                                                     const Value& object) {
+base::Result<std::set<std::string>> RuleEvaluation::WantedObjectsOf(const Predecessor& predecessor,
+                                                                    const Value& object) {
   PC_ASSIGN(const Value parsed, json::Parse(predecessor.request, arena_));
   PC_ASSIGN(request_, engine::ReadRequest(parsed));
   if (request_.object.is_null()) request_.object = object;
   out_.matched = false;
   PC_TRY(EvaluateEarlierRequest());
-  return std::ranges::any_of(answer_.produced, [&](const policy::ProducedObject& produced) {
-    const auto is_it = [&](const ObjectRef& ref) {
-      return produced.object.StringAt("kind") == ref.resource->kind &&
-             ObjectRef::Of(ref.resource, produced.object).Key() == ref.Key();
-    };
-    return rule_.Owns(produced.rule) && std::ranges::any_of(predecessor.objects, is_it);
-  });
+  std::set<std::string> out;
+  for (const policy::ProducedObject& produced : answer_.produced) {
+    const base::Result<ResourcePtr> resource = writer_.client.ResourceOf(
+        produced.object.StringAt("apiVersion"), produced.object.StringAt("kind"));
+    if (!resource.ok()) NoteFailure(resource.error());
+    if (!resource.ok() || !rule_.Owns(produced.rule)) continue;
+    const std::string key = ObjectRef::Of(*resource, produced.object).Key();
+    if (std::ranges::count(predecessor.objects, key, &ObjectRef::Key) != 0 ||
+        (predecessor.given_up != nullptr && predecessor.given_up->contains(key)))
+      out.insert(key);
+  }
+  return out;
 }
 
 base::Result<void> RuleEvaluation::ChoosePredecessor(const Value& object) {
   const Predecessor* chosen = nullptr;
+  const Predecessor* conflicting = nullptr;
   for (const Predecessor& one : task_.predecessors) {
-    PC_ASSIGN(const bool is_candidate, GeneratesObjectOf(one, object));
-    if (!is_candidate) continue;
-    if (chosen != nullptr && !RequestsAgree(rule_, chosen->request, one.request))
-      return base::Error(base::ErrorCode::kDuplicate,
-                         "the rule cannot take over the objects of both " +
-                             PolicyKey::OfRule(chosen->rule).Describe() + " and " +
-                             PolicyKey::OfRule(one.rule).Describe() +
-                             ", because they were generated for different requests; generate them "
-                             "in separate rules or policies");
-    chosen = &one;
+    PC_ASSIGN(const std::set<std::string> wanted, WantedObjectsOf(one, object));
+    if (wanted.empty()) continue;
+    out_.failed_takeovers.insert(wanted.begin(), wanted.end());
+    if (chosen != nullptr && !RequestsAgree(rule_, chosen->request, one.request)) {
+      conflicting = &one;
+    } else {
+      chosen = &one;
+    }
   }
+  if (conflicting != nullptr)
+    return base::Error(base::ErrorCode::kDuplicate,
+                       "the rule cannot take over the objects of both " +
+                           PolicyKey::OfRule(chosen->rule).Describe() + " and " +
+                           PolicyKey::OfRule(conflicting->rule).Describe() +
+                           ", because they were generated for different requests; generate them "
+                           "in separate rules or policies");
   if (chosen == nullptr) chosen = UndisputedPredecessor(rule_, task_.predecessors);
   if (chosen == nullptr) return {};
   out_.predecessor = chosen->rule;
@@ -168,7 +179,9 @@ base::Result<void> RuleEvaluation::ChoosePredecessor(const Value& object) {
 base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Value& object) {
   if (!task_.predecessors.empty()) {
     PC_TRY(ChoosePredecessor(object));
-    return false;
+    // None fits, so only generateExisting can still make the rule apply.
+    if (!Has(kExisting) || out_.error) return false;
+    out_.matched = is_excepted_ = false;
   }
   if (const std::string& recorded = task_.request.empty() ? task_.state.request : task_.request;
       !recorded.empty()) {

@@ -10,6 +10,7 @@
 // to the user if Kyverno would not have made it (docs/holds.md).
 
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -140,7 +141,10 @@ class RuleEvaluation {
   // transient error. Without a choice, there is no error. If two first choices have conflicting
   // requests, the error is kDuplicate.
   base::Result<void> ChoosePredecessor(const doc::Value& object);
-  base::Result<bool> GeneratesObjectOf(const Predecessor& predecessor, const doc::Value& object);
+  // Evaluates the rule with the predecessor's request. Returns the ObjectRef::Key of each generated
+  // object that the predecessor has given up.
+  base::Result<std::set<std::string>> WantedObjectsOf(const Predecessor& predecessor,
+                                                      const doc::Value& object);
   // Returns whether the rule's `match` selects the request, whatever its preconditions say.
   base::Result<bool> Selects(const match::AdmissionRequest& request);
 };
