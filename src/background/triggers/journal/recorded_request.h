@@ -55,16 +55,14 @@ std::string OriginOf(const std::string& request, const TriggerRule& rule);
 // changes has its new value in `after`. Other fields do not matter.
 bool HasChanges(const doc::Value& after, const doc::Value& from, const doc::Value& to);
 
-// A request *starts* from the version in its `oldObject`. Returns whether `other` starts between
-// the update `request` and `later`, a newer version of the same object. A null `later` sets no
-// upper limit.
-//
-// For example, it is true if `request` starts from version 5, `other` starts from 6, and `later` is
-// 9. Version 6 then shows better than 9 whether `request` has succeeded.
+// The `oldObject` of another request is a snapshot that can show whether the update `request` has
+// succeeded. Returns whether the snapshot in `other` is newer than that in `request`, but older
+// than the object `later`, which makes it better evidence than `later`. A null `later` sets no
+// limit.
 bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionRequest& request,
                    const doc::Value& later);
 // Returns whether both requests update the same resourceVersion, and `other` makes all changes of
-// `request` and more. If `other` has succeeded, `request` then looks successful too.
+// `request` and more. If `other` has succeeded, `request` then wrongly looks successful too.
 bool ChangesMore(const match::AdmissionRequest& other, const match::AdmissionRequest& request);
 
 // Returns whether the API server has carried out the request, has rejected it, or shows no result
@@ -78,10 +76,10 @@ base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
 base::Result<Fate> FateByOwnPolicies(ClusterClient& client, const PolicyView& view,
                                      const match::AdmissionRequest& request);
 
-// Returns the successful request `recorded` as the JSON for which `rule` is evaluated. As in
-// Kyverno, a generate rule of a ClusterPolicy or Policy sees `object` with the resourceVersion that
-// the write gave it. `stored` is the object `ref` as it was seen after the request, or null. It
-// blocks on the API server, so call it from a job.
+// Takes a successful request, and returns the JSON with which `rule` is evaluated. For most rules,
+// that is `recorded` itself. As in Kyverno, a generate rule of a ClusterPolicy or Policy sees
+// `object` with the resourceVersion that the write gave it. `stored` is the object `ref` as it was
+// seen after the request, or null. It blocks on the API server, so call it from a job.
 base::Result<std::string> RequestAsSeenBy(const TriggerRule& rule, ClusterClient& client,
                                           const doc::Value& recorded, const ObjectRef& ref,
                                           const doc::Value& stored);

@@ -41,9 +41,9 @@ struct FieldLayout {
   std::uint64_t metadata = 0;
 
   static FieldLayout Of(const doc::Value& object);
-  // Compares this layout with those that the previous leader has `stored`. Returns a copy in which
-  // each hash that the last leader has not stored is 0, which means that the fields have changed.
-  // If that leader has stored no layouts at all, nothing counts as changed.
+  // Looks both hashes up among the layouts that the previous leader has `stored`. In the returned
+  // copy, an unknown hash is replaced by 0, so that this part counts as changed. If that leader has
+  // stored no layouts at all, nothing counts as changed.
   FieldLayout AsStored(const Pairing* stored) const;
   bool operator==(const FieldLayout&) const = default;
 };
@@ -86,6 +86,7 @@ struct Downstream {
   // This object has the rule's labels, but it is really the source of the rule's clones.
   bool is_source = false;
   // This leader has seen the clone's source, and Kyverno would notice a change of that source too.
+  // During a migration from Kyverno, a clone is deleted with its source only if this is set.
   bool saw_source = false;
   // Kyverno would have lost track of the object, and so would not delete it, until an admission
   // request runs the rule again. This matters only during a migration from Kyverno.
@@ -104,9 +105,8 @@ struct Downstream {
   std::string heir = {};
   // A trigger that is older than the rule may be an heir, but has not been evaluated yet.
   bool may_have_unknown_heir = false;
-  // The object's update is held (it waits for the user's approval), but the journal, which stores
-  // holds for each trigger, does not have this one for the heir yet. The object cannot pass to the
-  // heir until then.
+  // The object's update is *held*: it waits for the user's approval. Holds are stored per trigger,
+  // so the object cannot pass to its heir until its hold has been stored for the heir too.
   bool heir_lacks_hold = false;
   // The watch shows that somebody has edited the object or applied a manifest over it, as defined
   // by IsAppliedByOthers.
@@ -125,9 +125,8 @@ struct Downstream {
   bool is_of_deleted_policy = false;
   // Why the object stays, although its trigger exists and its rule no longer generates it.
   std::optional<Reason> left_because = {};
-  // Its GeneratingPolicy still matches the trigger, but no longer generates this object. A policy
-  // with an objectSelector or namespaceSelector does not delete such an object, but another rule
-  // may take it over.
+  // The object was removed from a GeneratingPolicy that still matches the trigger, but that keeps
+  // such objects, as a policy with a selector does. Another rule may take the object over.
   bool is_dropped = false;
 };
 
@@ -165,6 +164,10 @@ doc::Value Relabelled(const doc::Value& live, const doc::Value& wanted, base::Ar
 
 // Returns whether one of the object's ownerReferences has `controller: true`.
 bool HasController(const doc::Value& object);
+
+// The next functions look for changes by *others*, which means anybody except the controllers. An
+// *edit* changes single fields, as `kubectl edit` does. *Applying a manifest* declares the whole
+// object, and is therefore a stronger sign that a user wants to own it.
 
 // Whether managedFields show that somebody has written the object since the controllers did. An
 // edit that only removes fields leaves no trace there.

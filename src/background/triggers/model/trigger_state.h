@@ -43,8 +43,10 @@ struct SyncMarks {
   // them. No rule updates or deletes them.
   std::set<std::string> applied;
 
-  // Some object was held or left out of date. This and the fields below are set only with
-  // --kyverno-compat. `needs_comparison` and `held_updates` are stored only while this is set.
+  // The remaining fields are set only with --kyverno-compat.
+
+  // Some object may differ from its rule, because it is held or a run has skipped it. The next two
+  // fields are stored only while this one is set.
   bool is_behind = false;
   // Some object has never been compared with the rule. If it differs, its update is held.
   bool needs_comparison = false;
@@ -97,8 +99,9 @@ struct TriggerState {
   // The ObjectRef::Key of each object that the rule would generate, but that belongs to another
   // trigger, another rule or a user.
   std::set<std::string> contested;
-  // The objects that occupy the names of this rule's clones, such as the clones of a removed rule.
-  // It maps the UID of each to the rule and trigger that its labels name.
+  // Clones that another rule has made for a trigger which is older than this rule, and that this
+  // rule would also make. They are listed for the user if their own rule is gone. The map leads
+  // from each clone's UID to the rule and trigger that its labels name.
   std::map<std::string, Owner> stale_clones;
   // The UIDs of held objects that another trigger is about to hand over to this one. Their holds
   // have already been copied to `marks`.
@@ -112,7 +115,8 @@ struct TriggerState {
   // PolicyException covers the trigger.
   std::set<std::string> excepted_successors;
   // The current holds, by ObjectRef::Key. They can also be about `contested` objects, or about the
-  // targets of a mutate-existing rule.
+  // targets of a mutate-existing rule. This map is only in memory. A held update of one of
+  // `objects` is also in `marks.held_updates`, which the next leader gets.
   std::map<std::string, Hold> holds;
   // The trigger's resourceVersion when this leader last generated random values, such as passwords.
   std::int64_t drawn_version = 0;
@@ -138,7 +142,7 @@ struct TriggerState {
   bool has_journal_entries() const {
     return !request.empty() || !offered_request.empty() || marks != SyncMarks();
   }
-  // Whether a synchronized rule has ever applied to the trigger, as far as is known.
+  // Whether a synchronized rule has ever matched the trigger, as far as is known.
   bool has_applied() const {
     return !objects.empty() || !contested.empty() || !request.empty() || marks.must_recreate;
   }

@@ -40,15 +40,15 @@ bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record);
 // Returns `record` with the settings that a removed rule had last, because a user may have told it
 // to keep its objects just before deleting it. Returns nullopt if the rule still exists.
 //
-// It replays the policy's watch events from the resourceVersion in `record`, or from `recent` if
-// that fails. It returns an error if the events have expired. It also does so if the policy went
-// with its CRD, because that must not delete the generated objects.
+// It replays the policy's watch events from the resourceVersion in `record`. If that fails, it
+// starts from `recent`, an earlier result of CurrentVersion. Expired events are an error. So is a
+// deleted CRD, because removing the CRD of the policies must not delete their generated objects.
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
                                                      RuleRecord record, std::int64_t recent);
 
 // A generated object whose rule has been removed.
 struct Remnant : Downstream {
-  // The object's deletion was already *held*: left to the user, because Kyverno might not make it.
+  // The object's deletion was already *held*: left to the user, because Kyverno might keep it.
   bool is_held = false;
   // The object must stay, because another rule may generate it but could not be evaluated for it.
   bool is_left_for_successor = false;
@@ -64,6 +64,7 @@ Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Re
 // Lists the resources in `generated`, and deletes the objects that must go with the removed rule.
 // `known` has what the leader knows about them, by UID. Returns true when it has finished, and
 // false if the rule exists again. Fails with kNotFound if the policy's CRD is gone.
+// `had_grace_period` is false if the configured period is 0, and fewer objects are then spared.
 base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
                                   const std::string& id, const RuleRecord& record,
                                   std::span<const ResourcePtr> generated,
