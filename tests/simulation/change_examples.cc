@@ -17,7 +17,8 @@ using Policy = ChangeActor::Policy;
 // A running cluster with the namespace team-0.
 class TeamCluster : public Cluster {
  public:
-  explicit TeamCluster(std::uint64_t seed) : Cluster(seed, {}, QuietLog()) {
+  explicit TeamCluster(std::uint64_t seed, const Settings& settings = {})
+      : Cluster(seed, settings, QuietLog()) {
     PrepareTeams(*this);
     StartReplicas();
   }
@@ -318,6 +319,23 @@ void AFailingSuccessorCanBeReplaced(bool is_split, bool is_replaced) {
   Expect(is_replaced ? PolicyOf(claim()) == "new" : claim().is_null());
 }
 
+// At each recheck, the deleted trigger holds its deletion, and the other trigger holds its update.
+void AnObjectThatTwoTriggersHoldStaysListed(std::uint64_t seed) {
+  TeamCluster c(seed, {.kyverno_compat = true});
+  c.Apply({"old", {"shared"}, /*is_cel=*/true});
+  c.Deploy("ann");
+  c.Deploy("bob");
+  c.RunFor(kUntilListed);
+  c.StopReplicas();
+  c.Undeploy("ann");
+  c.StartReplicas();
+  c.RunFor(kResyncPeriod);
+  bool stays_listed = true;
+  for (const std::uint64_t end = c.now() + 5 * kResyncPeriod; c.now() < end; c.RunFor(200))
+    stays_listed = stays_listed && HeldNames(c) == Names{"shared"};
+  Expect(stays_listed);
+}
+
 void ACrashDoesNotBringBackAnEarlierUser(std::uint64_t seed) {
   TeamCluster c(seed);
   const std::string key = "rolebindings/team-0/editor-ann";
@@ -372,7 +390,10 @@ void RunChangeExamples() {
     for (const bool is_replaced : {false, true})
       AFailingSuccessorCanBeReplaced(is_split, is_replaced);
   }
-  for (std::uint64_t seed = 1; seed <= 8; ++seed) ACrashDoesNotBringBackAnEarlierUser(seed);
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    ACrashDoesNotBringBackAnEarlierUser(seed);
+    AnObjectThatTwoTriggersHoldStaysListed(seed);
+  }
 }
 
 }  // namespace portcullis::simulation

@@ -34,7 +34,9 @@ void HeldObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
         uv_now(env_.loop()) + (hold.decision.action == Action::kHoldDeletion ? kUntilRecorded : 0);
     if (const auto known = owners_.find(key); known != owners_.end()) {
       const Hold& before = states_.Of(known->second).holds.at(key.second);
-      if (before.decision.action == hold.decision.action) hold.announce_at = before.announce_at;
+      // Triggers that share an object can hold it in turn, and it must stay listed meanwhile.
+      if (before.decision.action == hold.decision.action || known->second != owner)
+        hold.announce_at = before.announce_at;
     }
     End(key);
     owners_[key] = owner;
