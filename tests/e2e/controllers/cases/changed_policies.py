@@ -170,6 +170,27 @@ def test_a_shared_object_of_a_rule_that_reads_the_requester(site, ns):
     remove_triggers_in_turn(site, ns, parts)
 
 
+def test_a_split_that_excludes_the_trigger_of_a_shared_object(site, ns):
+    binding = BINDING | access("view", "{{request.userInfo.username}}")
+    site.put(*BINDINGS)
+    replica = start(site, GRACE + "3s")
+    site.enact(cel("old", ns, binding, NOTES))
+    for name in ("a", "b"):
+        site.put(account(name, ns))
+        expected = uid_of(site, account(name, ns))
+        becomes("the binding names its last trigger", lambda: label_of(site, ns, BINDING, "trigger-uid"), expected)
+    settle(replica)
+    before = identities(site, ns, [BINDING])
+    narrower = cel("new", ns, binding)
+    narrower["spec"]["matchConditions"].append({"name": "not-b", "expression": "object.metadata.name != 'b'"})
+    site.enact(narrower)
+    edit(site, cel("old", ns, NOTES))
+    becomes("the new rule takes it over", lambda: label_of(site, ns, BINDING), "new")
+    check("in place", identities(site, ns, [BINDING]) == before)
+    site.remove(account("a", ns))
+    becomes("it goes with the trigger that the new rule matches", lambda: found(site, ns, BINDING), None)
+
+
 def test_a_tenant_gets_only_what_no_successor_wants(site, ns):
     site.put(*BINDINGS)
     replica = start(site, GRACE + "10s")
