@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -207,26 +208,99 @@ void AnObjectStaysIfItsSuccessorLacksTheRequest(bool is_cel, bool is_merged) {
   c.Apply({.name = old.name, .parts = old.parts, .generates_existing = true});
   next.parts.emplace_back("claim");
   c.Apply(next);
-  c.Remove(old);
+  c.Delete(old.Key());
+  c.RunFor(kGracePeriod / 2);
+  Expect(c.Listed().size() == 2);
+  for (const background::Backlog::Item& item : c.Listed()) Expect(item.remedy.command.empty());
+  c.RunFor(2 * kGracePeriod);
   Expect(ListedNames(c, background::BacklogState::kUnclaimed) == Names{"claim-ann"});
   Expect(!c.server().Find("configmaps/team-0/claim-ann").is_null());
   Expect(c.server().Find("rolebindings/team-0/access").is_null());
 }
 
-void ABindingStaysIfItsSuccessorNamesItButLacksTheRequest(bool is_split) {
+// Returns the policy's JSON with `text` in front of `before`.
+std::string JsonWith(const Policy& policy, std::string_view text, std::string_view before) {
+  std::string out = policy.Json();
+  return out.insert(out.find(before), text);
+}
+
+constexpr std::string_view kExcludesRobot =
+    R"("exclude":{"any":[{"subjects":[{"kind":"User","name":"robot"}]}]},)";
+
+// Each of the new policies reads the requester, for whom the old one has recorded nothing.
+void ABindingStaysOnlyIfItsSuccessorSeemsToGenerateIt(bool is_split) {
+  const Policy classic{"new", {"access"}};
+  const auto cel = [](std::string_view part, const std::string& excluded) {
+    return JsonWith({.name = "new", .parts = {part}, .is_cel = true, .excluded = excluded},
+                    "request.userInfo.username != 'robot' && ", "object.metadata.name !=");
+  };
+  std::string of_other_triggers = JsonWith(classic, kExcludesRobot, R"("match")");
+  of_other_triggers.insert(of_other_triggers.find(R"("kinds")"), R"("names":["other"],)");
+  const std::map<std::string, bool> keeps_binding = {
+      {JsonWith(classic, kExcludesRobot, R"("match")"), true},
+      {JsonWith(classic, R"("subjects":[{"kind":"User","name":"ann"}],)", R"("resources")"), true},
+      {JsonWith(classic, "{{request.userInfo.username}}-", R"(team")"), true},
+      {cel("access", "none"), true},
+      {of_other_triggers, false},
+      {cel("access", "ann"), false},
+      {cel("lead", "none"), false}};
+  for (const auto& [next, stays] : keeps_binding) {
+    TeamCluster c(1);
+    const Policy old{"old", {"access", "claim"}, /*is_cel=*/is_split};
+    c.Apply(old);
+    c.Deploy("ann");
+    Expect(c.Create(next).ok());
+    c.GiveUpFirstPart(old, is_split);
+    c.RunFor(3 * kGracePeriod);
+    PlayFault(c, kRestart);
+    c.RunFor(3 * kGracePeriod);
+    Expect(c.server().Find("rolebindings/team-0/access").is_null() != stays);
+    Expect(c.Listed().size() == (stays ? 1U : 0U));
+  }
+}
+
+void ACloneIsListedIfItsSuccessorLacksTheRequest() {
   TeamCluster c(1);
-  const Policy old{"old", {"access", "claim"}, /*is_cel=*/is_split};
+  constexpr std::string_view kPolicy = R"({"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy",
+      "metadata":{"name":"%1"},"spec":{"background":false,"rules":[{"name":"pull",%2
+      "match":{"any":[{"resources":{"kinds":["Deployment"]}}]},
+      "generate":{"apiVersion":"v1","kind":"Secret","name":"pull","namespace":"team-0",
+      "synchronize":true,"clone":{"namespace":"team-1","name":"source"}}}]}})";
+  c.Create(R"({"kind":"Secret","metadata":{"namespace":"team-1","name":"source"}})");
+  c.Create(Fill(kPolicy, {"old", ""}));
+  c.RunFor(kUntilListed);
+  c.Deploy("ann");
+  c.Create(Fill(kPolicy, {"new", kExcludesRobot}));
+  c.Remove({"old", {}});
+  Expect(ListedNames(c, background::BacklogState::kUnclaimed) == Names{"pull"});
+  c.Delete("secrets/team-0/pull");
+  c.Update("ann", "ann");
+  Expect(PolicyOf(c.server().Find("secrets/team-0/pull")) == "new" && c.Listed().empty());
+}
+
+// With kNone, the trigger of the binding is deleted. The other changes exclude it.
+void ABindingBesideAPasswordLosesItsFormerUser(PolicyChange change, std::uint64_t seed) {
+  TeamCluster c(seed);
+  const auto binding = [&] { return c.server().Find("rolebindings/team-0/lead"); };
+  const auto password = [&] {
+    return MapAt(c.server().Find("secrets/team-0/password-ann"), "data").StringAt("v");
+  };
+  const Policy old{"old", {"password", "lead"}, /*is_cel=*/true};
   c.Apply(old);
   c.Deploy("ann");
-  std::string next = Policy{"new", {"access"}}.Json();
-  next.insert(next.find(R"("match")"),
-              R"("exclude":{"any":[{"subjects":[{"kind":"User","name":"robot"}]}]},)");
-  Expect(c.Create(next).ok());
-  c.GiveUpFirstPart(old, is_split);
-  c.RunFor(3 * kGracePeriod);
-  Expect(!c.server().Find("rolebindings/team-0/access").is_null());
-  Expect(ListedNames(c, is_split ? background::BacklogState::kDeleting
-                                 : background::BacklogState::kUnclaimed) == Names{"access"});
+  c.Deploy("bob");
+  Expect(BoundUser(binding()) == "bob");
+  const std::string uid = UidOf(binding());
+  const std::string before(password());
+  Policy next = old;
+  next.excluded = "bob";
+  if (change == PolicyChange::kRename) next.name = "new";
+  change == PolicyChange::kNone ? c.Undeploy("bob") : c.Apply(next);
+  if (change == PolicyChange::kRename) c.Remove(old);
+  c.RunFor(2 * kGracePeriod);
+  Expect(UidOf(binding()) == uid && BoundUser(binding()) == "ann");
+  Expect(FieldAt(binding(), {"metadata", "annotations"}).is_null());
+  Expect(!before.empty() && password() == before);
 }
 
 // The warning about a rule that matches UPDATE advises this.
@@ -359,6 +433,8 @@ void ACrashDoesNotBringBackAnEarlierUser(std::uint64_t seed) {
 
 void RunChangeExamples() {
   for (const std::uint64_t seed : {1U, 2U, 3U}) {
+    for (const auto change : {PolicyChange::kNone, PolicyChange::kEditMatch, PolicyChange::kRename})
+      ABindingBesideAPasswordLosesItsFormerUser(change, seed);
     for (const bool is_split : {false, true})
       ASharedBindingOutlastsACrashJustAfterItsTakeover(is_split, seed);
     for (const bool is_cel : {false, true}) {
@@ -380,10 +456,11 @@ void RunChangeExamples() {
       APolicyWithASelectorCanBeSplit(part, removes_first);
   }
   ASharedObjectPassesOnIfItsTriggerGoesDuringAConversion();
+  ACloneIsListedIfItsSuccessorLacksTheRequest();
   ARuleForOtherNamesKeepsNothing();
   ATenantWaitsForAFailingSuccessor();
   for (const bool is_split : {false, true}) {
-    ABindingStaysIfItsSuccessorNamesItButLacksTheRequest(is_split);
+    ABindingStaysOnlyIfItsSuccessorSeemsToGenerateIt(is_split);
     AnUnrelatedRuleInheritsNoRequest(is_split);
     for (const bool reads_requester : {false, true})
       ASharedObjectWaitsForARefusedTakeover(is_split, reads_requester);

@@ -432,7 +432,9 @@ void RemovedRules::List(Backlog& out) const {
       if (is_due && one.is_applied) {
         ListApplied(item.first, one.ref, out);
       } else if (is_due && one.is_left_for_successor) {
-        ListLeftover(item.first, record->second, one.ref, out);
+        // A takeover may still be under way, so this entry offers no command to delete it.
+        out.Add(BacklogState::kUnclaimed, item.first, one.ref,
+                "its rule was removed; it stays, because a newer rule may generate it");
       } else if (is_due) {
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
       }

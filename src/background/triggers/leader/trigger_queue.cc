@@ -345,6 +345,10 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
       parts_.states.Edit({id, run.uid}).excepted_successors.insert(rule.id);
   }
   if (!rule.synchronizes) return;
+  for (const Predecessor& one : task.without_request) {
+    if (outcome.likely_objects)
+      parts_.states.Edit({one.rule, run.uid}).likely_wanted_by[rule.id] = *outcome.likely_objects;
+  }
   parts_.generated.Learn(owner, outcome);
   parts_.store.SetMarks(owner, MarksAfter(parts_.states.Of(owner), task, outcome, *run.view));
   for (const Downstream& object : outcome.objects) {

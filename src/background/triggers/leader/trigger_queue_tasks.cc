@@ -77,6 +77,14 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   if (task.state.marks.must_recreate) task.causes |= kOnceCreated | kOnceUpdated;
   if (active.rule->follows_watch()) return task;
   std::vector<Predecessor> predecessors = PredecessorsOf(active, task, uid);
+  if (DependsOnRequest(*active.rule) && task.state.request.empty() && task.request.empty()) {
+    const auto grants_access = [](const Downstream& object) { return GrantsAccess(object); };
+    for (const Predecessor& one : predecessors) {
+      if (one.request.empty() &&
+          std::ranges::any_of(parts_.states.Of({one.rule, uid}).objects, grants_access))
+        task.without_request.push_back(one);
+    }
+  }
   if (task.state.request.empty() && item.is_searched) AddOfferingRules(active, uid, predecessors);
   if (task.state.request.empty() && task.Has(kInherits))
     InheritRequest(predecessors, item.predecessor, task);

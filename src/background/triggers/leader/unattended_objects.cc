@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "background/name_patterns.h"
 #include "background/triggers/run/object_advice.h"
 
 namespace portcullis::background {
@@ -20,6 +21,7 @@ void UnattendedObjects::List(const std::vector<const TriggerRule*>& rules, Backl
     if (!DependsOnRequest(*rule)) continue;
     ListWithoutRequest(*rule, had_no_request, out);
     ListUnrestored(*rule, out);
+    if (rule->has_sources) ListClonesWithoutRequest(*rule, out);
   }
 }
 
@@ -60,12 +62,37 @@ void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) co
   }
 }
 
+bool UnattendedObjects::IsGone(const std::string& id) const {
+  return !id.empty() && !parts_.removed_rules->contains(id) &&
+         std::ranges::count(env_.view->catalog->rules(), id, &TriggerRule::id) == 0;
+}
+
+void UnattendedObjects::ListClonesWithoutRequest(const TriggerRule& rule, Backlog& out) const {
+  for (const auto& [owner, state] : parts_.states.all()) {
+    for (const Downstream& clone : state.objects) {
+      const ObjectRef& ref = clone.ref;
+      if (!clone.was_clone || !rule.CanGenerate(ref.resource->group, ref.resource->kind) ||
+          !IsGone(owner.rule) || !HasScopeOf(rule, owner.rule) ||
+          MatchName(rule.name_patterns, ref.name) == NameMatch::kNo ||
+          !parts_.states.Of({rule.id, owner.trigger_uid}).request.empty())
+        continue;
+      out.Add(
+          BacklogState::kUnclaimed, rule.id, ref,
+          "a removed rule has cloned it, so it no longer follows its source; this rule cannot take "
+          "it over, because it reads the requester or the old object, and that request is not "
+          "known; if you delete it, it comes back only with a request that this rule matches",
+          KeepOrDelete(ref));
+    }
+  }
+}
+
 void UnattendedObjects::ListStaleClones(const TriggerRule& rule, Backlog& out) const {
+  Keys listed;  // triggers can share a clone
   for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) {
     for (const auto& [uid, former] : state.stale_clones) {
       const Downstream* clone = parts_.states.Of(former).Find(uid);
-      if (clone == nullptr || !clone->was_clone || parts_.removed_rules->contains(former.rule) ||
-          std::ranges::count(env_.view->catalog->rules(), former.rule, &TriggerRule::id) != 0)
+      if (clone == nullptr || !clone->was_clone || !IsGone(former.rule) ||
+          !listed.insert(clone->ref.Key()).second)
         continue;
       out.Add(BacklogState::kUnclaimed, rule.id, clone->ref,
               "a removed rule has cloned it, so it no longer follows its source; if you hand it "

@@ -40,6 +40,11 @@ class UnattendedObjects {
   void ListLeftBehind(const TriggerRule& rule, Backlog& out) const;
   // Lists the clones that a removed rule has left under names that `rule` would use.
   void ListStaleClones(const TriggerRule& rule, Backlog& out) const;
+  // Lists the clones of removed rules that `rule` may be meant to take over, but cannot, because it
+  // lacks their requests.
+  void ListClonesWithoutRequest(const TriggerRule& rule, Backlog& out) const;
+  // Whether the rule with this ID is neither loaded nor in the grace period after its removal.
+  bool IsGone(const std::string& id) const;
   // Lists the triggers whose generated objects are gone, and cannot be restored without the
   // request.
   void ListUnrestored(const TriggerRule& rule, Backlog& out) const;

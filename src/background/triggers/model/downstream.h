@@ -228,6 +228,8 @@ base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
 
 // Returns whether a user has approved a held update with the annotation portcullis/overwrite=true.
 bool IsReleased(const doc::Value& object);
+// Returns the object with that annotation.
+doc::Value WithRelease(const doc::Value& object, base::Arena& arena);
 // Returns the object without the annotation portcullis/overwrite=true.
 doc::Value WithoutRelease(const doc::Value& object, base::Arena& arena);
 

@@ -71,10 +71,14 @@ const Predecessor* UndisputedPredecessor(const TriggerRule& rule,
 
 bool LacksRequestFor(const TriggerRule& successor, const TriggerStates& states, const Owner& owner,
                      const Downstream& object) {
-  const NameMatch name = MatchName(successor.name_patterns, object.ref.name);
-  return DependsOnRequest(successor) && states.Of(owner).request.empty() &&
-         states.Of({successor.id, owner.trigger_uid}).request.empty() &&
-         (GrantsAccess(object) ? name == NameMatch::kYes : name != NameMatch::kNo);
+  const TriggerState& state = states.Of(owner);
+  if (!DependsOnRequest(successor) || !state.request.empty() ||
+      !states.Of({successor.id, owner.trigger_uid}).request.empty())
+    return false;
+  if (!GrantsAccess(object))
+    return MatchName(successor.name_patterns, object.ref.name) != NameMatch::kNo;
+  const auto wanted = state.likely_wanted_by.find(successor.id);
+  return wanted != state.likely_wanted_by.end() && wanted->second.contains(object.ref.Key());
 }
 
 void BarOtherRequests(const std::vector<Predecessor>& predecessors, RuleTask& task) {

@@ -39,8 +39,8 @@ const Predecessor* UndisputedPredecessor(const TriggerRule& rule,
                                          const std::vector<Predecessor>& predecessors);
 
 // Whether `successor` may generate an object of `owner`, but needs a request that neither rule has
-// stored. Access must not stay on a guess, so an RBAC object or a clone counts only if the
-// successor spells out some of its name.
+// stored. Access must not stay on a guess, so an RBAC object or a clone counts only if a run has
+// put it into TriggerState::likely_wanted_by.
 bool LacksRequestFor(const TriggerRule& successor, const TriggerStates& states, const Owner& owner,
                      const Downstream& object);
 

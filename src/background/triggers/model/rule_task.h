@@ -175,6 +175,10 @@ struct RuleTask {
   // The predecessors to choose from, if it is not yet known whose request this rule may use. A run
   // that chooses one writes nothing.
   std::vector<Predecessor> predecessors = {};
+  // The predecessors that have given up an RBAC object or a clone for which neither they nor this
+  // rule have a request. The run finds out whether this rule would want their objects if it had
+  // one.
+  std::vector<Predecessor> without_request = {};
   // When the policy was last written, in Unix seconds. A generated object from before that time may
   // be wanted by triggers for which the rule has never run.
   std::int64_t rule_written = 0;
@@ -262,6 +266,9 @@ struct RuleOutcome {
   bool has_taken_over = false;
   // The ObjectRef::Key of each object that the rule generates, but has failed to take over.
   std::set<std::string> failed_takeovers;
+  // The ObjectRef::Key of each object in RuleTask::without_request that the rule seems to generate.
+  // It is nullopt if the run has not checked that.
+  std::optional<std::set<std::string>> likely_objects;
   // Whether the run has tried to take an object over, even if it must first wait until the journal
   // has stored the object's holds. It is set only while the prediction is on.
   bool wants_takeover = false;

@@ -114,6 +114,9 @@ struct TriggerState {
   // For a removed rule: the IDs of the rules that could not take its objects over, because a
   // PolicyException covers the trigger.
   std::set<std::string> excepted_successors;
+  // Maps the ID of another rule that lacks a request for this trigger to the ObjectRef::Key of each
+  // object here that it seems to generate. Such an object stays when its own rule gives it up.
+  std::map<std::string, std::set<std::string>> likely_wanted_by;
   // The current holds, by ObjectRef::Key. They can also be about `contested` objects, or about the
   // targets of a mutate-existing rule. This map is only in memory. A held update of one of
   // `objects` is also in `marks.held_updates`, which the next leader gets.

@@ -299,18 +299,22 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
   }
   Synchronized result{false, live};
   switch (decision.action) {
-    case Action::kRelabel:
+    case Action::kRelabel: {
       PC_TRY(MarkTakeover(live, situation.keeps_edits || rule_.is_volatile));
       // If the answer is lost, the object must still go with this trigger.
       out_.maybe_created.insert(ref.Key());
+      Value relabelled = Relabelled(live, wanted, arena_);
+      // An object from a backup gets back its own trigger, which only has a new UID.
+      if (OwnerOf(live).trigger_uid != owner_.trigger_uid && IsOriginal(live))
+        relabelled = ForAnotherTrigger(ref, relabelled);
       // If its content differs, the watch of downstreams leads to another run.
-      PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_), {.reason = options.reason},
-                            arena_));
+      PC_TRY(writer_.Update(ref, live, relabelled, {.reason = options.reason}, arena_));
       out_.maybe_created.erase(ref.Key());
       out_.has_taken_over = true;
       object.synced.layout = FieldLayout::Of(live);  // an edit may come before the watch's event
       result = {true, {}};
       break;
+    }
     case Action::kRestoreMetadata:
     case Action::kOverwrite: {
       const bool is_whole = decision.action == Action::kOverwrite;
@@ -409,6 +413,15 @@ base::Result<void> GenerateRun::MarkTakeover(const Value& live, bool keeps_edits
   return AwaitMarks(marks.needs_comparison &&
                     (!is_unknown_to_kyverno || marks.unknown_to_kyverno.contains(uid)) &&
                     (!out_.held_updates.contains(uid) || marks.held_updates.contains(uid)));
+}
+
+doc::Value GenerateRun::ForAnotherTrigger(const ObjectRef& ref, const Value& relabelled) {
+  const std::string uid(MetadataField(relabelled, "uid"));
+  const bool is_held =
+      task_.state.marks.held_updates.contains(uid) || out_.held_updates.contains(uid);
+  const bool keeps_content = rule_.synchronizes && rule_.is_volatile;
+  return keeps_content && IsRbac(*ref.resource) && !is_held ? WithRelease(relabelled, arena_)
+                                                            : relabelled;
 }
 
 // Synchronization may just have been switched off, and the watch of policies may lag.

@@ -101,6 +101,10 @@ class GenerateRun final : public RuleEvaluation {
   // Taking `live` over rewrites its labels, after which managedFields no longer show a user's edit.
   // This records such facts as marks first, and returns a transient error until they are stored.
   base::Result<void> MarkTakeover(const Value& live, bool keeps_edits);
+  // Takes an object whose labels are about to name another trigger. A rule with random values keeps
+  // the content of its objects, but an RBAC object must not keep the access of its former trigger.
+  // Unless it is held, it gets the annotation that makes the next run overwrite it.
+  Value ForAnotherTrigger(const ObjectRef& ref, const Value& relabelled);
   // Fails if the policy in the cluster is no longer the version that this run evaluates.
   base::Result<void> CheckPolicyIsCurrent();
 

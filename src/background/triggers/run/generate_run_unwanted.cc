@@ -238,8 +238,9 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
     }
     const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
                                         Value::String(known.heir));
-    PC_TRY(writer_.Update(known.ref, live, WithMetadata(live, "labels", labels, arena_),
-                          {.reason = "it passes to another trigger that generates it"}, arena_));
+    PC_TRY(writer_.Update(
+        known.ref, live, ForAnotherTrigger(known.ref, WithMetadata(live, "labels", labels, arena_)),
+        {.reason = "it passes to another trigger that generates it"}, arena_));
   }
   out_.has_written = true;
   return {};

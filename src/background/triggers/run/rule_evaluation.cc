@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "background/excluded_users.h"
+#include "background/name_patterns.h"
 #include "background/triggers/model/inherited_request.h"
 #include "background/triggers/run/recorded_update.h"
 #include "engine/review.h"
@@ -129,6 +130,21 @@ void RuleEvaluation::WriteProduced() {
   }
 }
 
+std::set<std::string> RuleEvaluation::ProducedKeys() {
+  std::set<std::string> out;
+  for (const policy::ProducedObject& produced : answer_.produced) {
+    if (!rule_.Owns(produced.rule)) continue;
+    const base::Result<ResourcePtr> resource = writer_.client.ResourceOf(
+        produced.object.StringAt("apiVersion"), produced.object.StringAt("kind"));
+    if (resource.ok()) {
+      out.insert(ObjectRef::Of(*resource, produced.object).Key());
+    } else {
+      NoteFailure(resource.error());
+    }
+  }
+  return out;
+}
+
 base::Result<std::set<std::string>> RuleEvaluation::WantedObjectsOf(const Predecessor& predecessor,
                                                                     const Value& object) {
   PC_ASSIGN(const Value parsed, json::Parse(predecessor.request, arena_));
@@ -136,18 +152,32 @@ base::Result<std::set<std::string>> RuleEvaluation::WantedObjectsOf(const Predec
   if (request_.object.is_null()) request_.object = object;
   out_.matched = false;
   PC_TRY(EvaluateEarlierRequest());
-  std::set<std::string> out;
-  for (const policy::ProducedObject& produced : answer_.produced) {
-    const base::Result<ResourcePtr> resource = writer_.client.ResourceOf(
-        produced.object.StringAt("apiVersion"), produced.object.StringAt("kind"));
-    if (!resource.ok()) NoteFailure(resource.error());
-    if (!resource.ok() || !rule_.Owns(produced.rule)) continue;
-    const std::string key = ObjectRef::Of(*resource, produced.object).Key();
-    if (std::ranges::count(predecessor.objects, key, &ObjectRef::Key) != 0 ||
-        (predecessor.given_up != nullptr && predecessor.given_up->contains(key)))
-      out.insert(key);
-  }
+  std::set<std::string> out = ProducedKeys();
+  std::erase_if(out, [&predecessor](const std::string& key) {
+    return std::ranges::count(predecessor.objects, key, &ObjectRef::Key) == 0 &&
+           (predecessor.given_up == nullptr || !predecessor.given_up->contains(key));
+  });
   return out;
+}
+
+base::Result<void> RuleEvaluation::FindLikelyObjects(const ObjectRef& trigger,
+                                                     const Value& object) {
+  const match::AdmissionRequest request = RequestFor(
+      *trigger.resource, object, rule_.on_create ? Operation::kCreate : Operation::kUpdate);
+  PC_ASSIGN(const bool is_selected, Selects(request));
+  const base::Result<void> evaluated = RunEngine(request, {.rule = rule_.name});
+  if (!evaluated.ok() && IsTransient(evaluated.error())) return evaluated.error();
+  const std::set<std::string> produced = evaluated.ok() ? ProducedKeys() : std::set<std::string>();
+  out_.likely_objects.emplace();
+  for (const Predecessor& one : task_.without_request) {
+    for (const ObjectRef& ref : one.objects) {
+      // A rule can fail without a user, but its text may still spell out the object's name.
+      const bool is_named =
+          is_selected && MatchName(rule_.name_patterns, ref.name) == NameMatch::kYes;
+      if (is_named || produced.contains(ref.Key())) out_.likely_objects->insert(ref.Key());
+    }
+  }
+  return {};
 }
 
 base::Result<void> RuleEvaluation::ChoosePredecessor(const Value& object) {
@@ -177,6 +207,7 @@ base::Result<void> RuleEvaluation::ChoosePredecessor(const Value& object) {
 }
 
 base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Value& object) {
+  if (!task_.without_request.empty()) PC_TRY(FindLikelyObjects(trigger, object));
   if (!task_.predecessors.empty()) {
     PC_TRY(ChoosePredecessor(object));
     // None fits, so only generateExisting can still make the rule apply.

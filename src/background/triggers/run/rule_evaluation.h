@@ -145,6 +145,10 @@ class RuleEvaluation {
   // object that the predecessor has given up.
   base::Result<std::set<std::string>> WantedObjectsOf(const Predecessor& predecessor,
                                                       const doc::Value& object);
+  // Evaluates the rule for a made-up request without a user, and sets RuleOutcome::likely_objects.
+  base::Result<void> FindLikelyObjects(const ObjectRef& trigger, const doc::Value& object);
+  // Returns the ObjectRef::Key of each of the rule's objects in `answer_`.
+  std::set<std::string> ProducedKeys();
   // Returns whether the rule's `match` selects the request, whatever its preconditions say.
   base::Result<bool> Selects(const match::AdmissionRequest& request);
 };

@@ -191,6 +191,25 @@ def test_a_split_that_excludes_the_trigger_of_a_shared_object(site, ns):
     becomes("it goes with the trigger that the new rule matches", lambda: found(site, ns, BINDING), None)
 
 
+def test_a_shared_binding_beside_a_password(site, ns):
+    def user():
+        return (o := found(site, ns, BINDING)) and o["subjects"][0]["name"]
+
+    site.put(*BINDINGS)
+    replica = start(site)
+    site.enact(cel("both", ns, PASSWORD, BINDING | access("view", "{{object.metadata.name}}")))
+    for name in ("a", "b"):
+        site.put(account(name, ns))
+        becomes("the binding is for the last trigger", user, name)
+    settle(replica, timers=1)
+    before = identities(site, ns, [PASSWORD])
+    site.remove(account("b", ns))
+    becomes("a deleted trigger loses its access", user, "a")
+    settle(replica)
+    check("the password stays", identities(site, ns, [PASSWORD]) == before)
+    check("the binding has no annotation left", not found(site, ns, BINDING)["metadata"].get("annotations"))
+
+
 def test_a_tenant_gets_only_what_no_successor_wants(site, ns):
     site.put(*BINDINGS)
     replica = start(site, GRACE + "10s")
