@@ -1,5 +1,6 @@
 // Changes of policies that the seeds of `--changes` reach seldom or never.
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <map>
@@ -407,6 +408,13 @@ void AnObjectThatTwoTriggersHoldStaysListed(std::uint64_t seed) {
   bool stays_listed = true;
   for (const std::uint64_t end = c.now() + 5 * kResyncPeriod; c.now() < end; c.RunFor(200))
     stays_listed = stays_listed && HeldNames(c) == Names{"shared"};
+  Expect(stays_listed);
+  stays_listed = true;
+  c.RunFor(kResyncPeriod / 3);
+  c.Undeploy("bob");  // it is unclaimed until the next recheck holds it again
+  for (const std::uint64_t end = c.now() + 2 * kResyncPeriod; c.now() < end; c.RunFor(200))
+    stays_listed = stays_listed && std::ranges::count(c.Listed(), "ConfigMap team-0/shared",
+                                                      &background::Backlog::Item::object) == 1;
   Expect(stays_listed);
 }
 

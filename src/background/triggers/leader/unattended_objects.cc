@@ -1,6 +1,7 @@
 #include "background/triggers/leader/unattended_objects.h"
 
 #include <algorithm>
+#include <map>
 #include <string_view>
 #include <utility>
 
@@ -120,7 +121,13 @@ void UnattendedObjects::ListWithoutTrigger(const TriggerRule& rule, const Keys& 
                                            Backlog& out) {
   parts_.generated.ForEachUnpaired(rule.id, [&](const Owner& owner, const ObjectRef& object) {
     const bool is_logged = logged.contains(object.Key());
-    if (parts_.triggers.Find(owner.trigger_uid) != nullptr || parts_.held.Has(rule.id, object) ||
+    // A new hold is listed only after a moment, and the object must not vanish from the list until
+    // then.
+    const std::map<std::string, Hold>& holds = parts_.states.Of(owner).holds;
+    const bool awaits_hold =
+        is_logged && holds.contains(object.Key()) && holds.at(object.Key()).announce_at != 0;
+    if (parts_.triggers.Find(owner.trigger_uid) != nullptr ||
+        (parts_.held.Has(rule.id, object) && !awaits_hold) ||
         (!is_logged && !env_.paused && queue_.IsWorkingOn(owner.trigger_uid)))
       return;
     out.Add(BacklogState::kUnclaimed, rule.id, object, "its trigger is unknown, so it is kept",
