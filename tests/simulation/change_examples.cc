@@ -344,6 +344,28 @@ void APolicyWithASelectorCanBeSplit(std::string_view remaining_part, bool remove
   Expect(UidOf(binding()) == uid && PolicyOf(binding()) == "new");
 }
 
+// The last policy is offered the binding twice: by the deleted policy, and by the one that it
+// splits.
+void ASplitCanFollowATakeoverAtOnce(std::uint64_t seed) {
+  TeamCluster c(seed);
+  const auto binding = [&] { return c.server().Find("rolebindings/team-0/access"); };
+  const Policy old{"old", {"access", "claim"}, /*is_cel=*/true};
+  const Policy renamed{"renamed", old.parts, /*is_cel=*/true};
+  c.Apply(old);
+  c.Deploy("ann");
+  const std::string uid = UidOf(binding());
+  c.Apply(renamed);
+  PlayFault(c, kLag);
+  c.Delete(old.Key());
+  const std::uint64_t end = c.now() + kUntilListed;
+  while (PolicyOf(binding()) != "renamed" && c.now() < end) c.RunFor(1);
+  c.Create(Policy{"last", {"access"}, /*is_cel=*/true}.Json());
+  c.RunFor(seed % 4 * 300);
+  c.GiveUpFirstPart(renamed, /*is_split=*/true);
+  c.RunFor(2 * kGracePeriod);
+  Expect(UidOf(binding()) == uid && PolicyOf(binding()) == "last");
+}
+
 void ARuleForOtherNamesKeepsNothing() {
   TeamCluster c(1);
   const Policy old{"old", {"claim"}};
@@ -456,8 +478,10 @@ void RunChangeExamples() {
     for (const bool is_merged : {false, true})
       AnObjectStaysIfItsSuccessorLacksTheRequest(is_cel, is_merged);
   }
-  for (std::uint64_t seed = 1; seed <= 16; ++seed)
+  for (std::uint64_t seed = 1; seed <= 16; ++seed) {
     ASharedBindingPassesOnIfTheNewRuleExcludesItsTrigger(seed);
+    ASplitCanFollowATakeoverAtOnce(seed);
+  }
   for (const bool is_cel : {false, true}) MatchingOnlyCreationsKeepsTheObjects(is_cel);
   for (const std::string_view part : {"claim", "password"}) {
     for (const bool removes_first : {false, true})

@@ -90,8 +90,9 @@ class TriggerController {
     std::set<std::string> swept;
     // The API paths of the trigger resources whose watch events are passed to the rule.
     std::set<std::string> followed;
-    // The key is the UID of the offered object.
-    std::map<std::string, OfferStage> offers;
+    // The key is the ID of the offering rule and the UID of the object. A rule that takes an object
+    // over can give it up again at once, and that is a new offer.
+    std::map<std::pair<std::string, std::string>, OfferStage> offers;
 
     // Whether the loaded version of the rule has been queued for all its triggers.
     bool IsSwept() const { return digest == rule->digest && swept.size() == resources.size(); }

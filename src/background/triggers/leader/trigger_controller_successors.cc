@@ -165,7 +165,7 @@ std::set<std::string> TriggerController::FailedTakeoversOf(const RuleState& stat
 
 bool TriggerController::AdvanceOffers(const std::shared_ptr<RuleState>& state,
                                       const GivenUp& given_up) {
-  const std::map<std::string, OfferStage> before = std::exchange(state->offers, {});
+  const auto before = std::exchange(state->offers, {});
   const std::set<std::string> failed =
       before.empty() ? std::set<std::string>() : FailedTakeoversOf(*state);
   const auto must_wait = [&](const Downstream& object) {
@@ -179,9 +179,9 @@ bool TriggerController::AdvanceOffers(const std::shared_ptr<RuleState>& state,
     if (!MaySucceed(*state->rule, id)) continue;
     for (const auto& [trigger_uid, object] : objects) {
       if (!CanGenerateKindOf(*state->rule, *object)) continue;
-      const bool is_new = !before.contains(object->uid);
-      OfferStage& stage = state->offers[object->uid] =
-          is_new ? OfferStage::kOffered : before.at(object->uid);
+      const std::pair offer(id, object->uid);
+      const bool is_new = !before.contains(offer);
+      OfferStage& stage = state->offers[offer] = is_new ? OfferStage::kOffered : before.at(offer);
       if (is_new) {
         // OfferInheritance does this for the objects of removed rules.
         if (offered_->contains(id)) OfferTrigger(state, trigger_uid);
@@ -207,7 +207,7 @@ bool TriggerController::IsUndecided(const RuleState& state, const std::string& i
                                     const Downstream& object, bool is_overdue) {
   if (!CanGenerateKindOf(*state.rule, object) || !MaySucceed(*state.rule, id)) return false;
   if (!state.IsSwept()) return !is_overdue;
-  const auto stage = state.offers.find(object.uid);
+  const auto stage = state.offers.find({id, object.uid});
   return stage == state.offers.end() || stage->second != OfferStage::kDeclined;
 }
 
