@@ -366,6 +366,19 @@ void ASplitCanFollowATakeoverAtOnce(std::uint64_t seed) {
   Expect(UidOf(binding()) == uid && PolicyOf(binding()) == "last");
 }
 
+void AnUnfinishedSplitOutlastsARecreation() {
+  TeamCluster c(1);
+  const Policy rest{"old", {"access"}, /*is_cel=*/true};
+  c.Apply({"old", {"access", "claim"}, /*is_cel=*/true});
+  c.Deploy("ann");
+  c.Apply({.name = "new", .parts = {"claim"}, .revision = RequesterAsRevision(false)});
+  c.Apply(rest);
+  c.Delete(rest.Key());
+  c.Apply(rest);
+  c.RunFor(3 * kGracePeriod);
+  Expect(!c.server().Find("configmaps/team-0/claim-ann").is_null());
+}
+
 void ARuleForOtherNamesKeepsNothing() {
   TeamCluster c(1);
   const Policy old{"old", {"claim"}};
@@ -489,6 +502,7 @@ void RunChangeExamples() {
   }
   ASharedObjectPassesOnIfItsTriggerGoesDuringAConversion();
   ACloneIsListedIfItsSuccessorLacksTheRequest();
+  AnUnfinishedSplitOutlastsARecreation();
   ARuleForOtherNamesKeepsNothing();
   ATenantWaitsForAFailingSuccessor();
   for (const bool is_split : {false, true}) {

@@ -216,11 +216,13 @@ std::string TriggerController::ObstacleToDeletion(const Owner& owner, const Down
   const auto own = rules_.find(owner.rule);
   if (own == rules_.end() || !IsGivenUp(states_.Of(owner), object)) return {};
   const bool is_held = !IsOnOffer(states_.Of(owner), object);
+  // Recreating the object's policy must not make a successor look older than it.
+  const Moment begun =
+      object.created < own->second->since.seconds ? Moment{object.created, 0} : own->second->since;
   for (const auto& [id, state] : rules_) {
     if (!is_held && IsUndecided(*state, owner.rule, object, is_overdue)) return WaitsFor(id);
     const bool is_newer =
-        state->since > own->second->since ||
-        (MayHaveGainedObjects(*state->rule) && state->written > own->second->since);
+        state->since > begun || (MayHaveGainedObjects(*state->rule) && state->written > begun);
     if (!is_newer || !CanGenerateKindOf(*state->rule, object) ||
         !MaySucceed(*state->rule, owner.rule))
       continue;
