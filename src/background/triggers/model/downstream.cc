@@ -444,9 +444,7 @@ base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
 }
 
 Value WithRelease(const Value& object, base::Arena& arena) {
-  doc::MapBuilder annotations(MapAt(MapAt(object, "metadata"), "annotations"));
-  annotations.Set(Value::String(kOverwriteAnnotation), Value::String("true"));
-  return WithMetadata(object, "annotations", annotations.Build(arena), arena);
+  return WithAnnotation(object, kOverwriteAnnotation, Value::String("true"), arena);
 }
 
 bool IsReleased(const Value& object) {
