@@ -146,5 +146,5 @@ class Manual(Scenario):
     def test_pages_for_users_have_no_test_identifiers(self):
         identifiers = re.findall(r"\bid: *([\w-]+)", (ROOT / "tests/differences.yaml").read_text())
         self.assertGreater(len(identifiers), 20)
-        for page in sorted(ROOT.glob("docs/*.md")):
+        for page in sorted(set(ROOT.glob("docs/**/*.md")) - set(ROOT.glob("docs/spec/*"))):
             self.assertEqual([name for name in identifiers if f"`{name}`" in page.read_text()], [], page.name)
