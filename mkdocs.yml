@@ -3,6 +3,7 @@ site_name: Portcullis
 site_dir: build/site
 strict: true
 hooks: [tools/site/hooks.py]
+extra_css: [tools/site/tables.css]
 validation:
   links: {not_found: warn, anchors: warn, absolute_links: warn, unrecognized_links: warn}
   nav: {omitted_files: ignore}

@@ -56,12 +56,21 @@ class Browser(unit.Case):
             pages = self.page.locator(".md-search-result__item:nth-child(-n+3)")
             pages.get_by_role("heading", name=heading).first.wait_for()
 
+    def test_no_name_in_a_table_is_broken_across_lines(self):
+        for name in ("chart-values", "metrics", "annotations"):
+            self.page.goto(f"{self.site}docs/reference/{name}/")
+            names = self.page.locator("td:first-child code")
+            self.assertGreater(names.count(), 20)
+            broken = "all => all.filter(one => one.getClientRects().length > 1).map(one => one.textContent)"
+            self.assertEqual(names.evaluate_all(broken), [], name)
+
     def test_every_diagram_is_drawn(self):
         # The theme draws into closed shadow roots, which a test could not read.
         self.page.add_init_script("""
             const attach = Element.prototype.attachShadow;
             Element.prototype.attachShadow = function () { return attach.call(this, {mode: "open"}); };""")
-        pages = {"": ROOT / "README.md"} | {f"docs/{path.stem}/": path for path in ROOT.glob("docs/*.md")}
+        paths = [ROOT / "README.md", *ROOT.glob("docs/**/*.md")]
+        pages = {f"{path.relative_to(ROOT).with_suffix('')}/".removesuffix("README/"): path for path in paths}
         counts = {url: path.read_text().count("```mermaid") for url, path in pages.items()}
         self.assertTrue(any(counts.values()))
         for url in filter(counts.get, counts):

@@ -60,7 +60,7 @@ def on_files(files: Files, config: MkDocsConfig) -> Files:
     for name in (MERMAID, "assets/mermaid/LICENSE"):
         source = name.replace("assets/mermaid", os.environ["PORTCULLIS_MERMAID"])
         site.append(File.generated(config, name, abs_src_path=source))
-    pending = ["README.md", *(f"docs/{file.src_uri}" for file in files.documentation_pages())]
+    pending = ["README.md", *config.extra_css, *(f"docs/{file.src_uri}" for file in files.documentation_pages())]
     while pending:
         name = pending.pop()
         path = ROOT / name
@@ -119,9 +119,13 @@ def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
     return with_strict_lists(LINK_PATH.sub(with_readme, markdown))
 
 
+def table_cell(cell: re.Match[str]) -> str:
+    """Marks the names that tables.css keeps on one line. In a table, GitHub also unescapes a `|` in code."""
+    return re.sub(r"<code>(?=[^\s<]{1,45}</code>)", '<code class="name">', cell[0]).replace("\\|", "|")
+
+
 def on_page_content(html: str, page: Page, **_: object) -> str:
-    # In a table, GitHub also removes the backslash of `\|` from code.
-    html = re.sub(r"<td.*?</td>", lambda cell: cell[0].replace("\\|", "|"), html)
+    html = re.sub(r"<td.*?</td>", table_cell, html)
     if '<pre class="mermaid">' in html:  # without this, the theme downloads the library
         html += f'<script src="{get_relative_url(MERMAID, page.url)}"></script>'
     return html
