@@ -11,6 +11,7 @@ from framework import installation, sampling
 from admission.cases import (
     bounded,
     global_context,
+    guide,
     housekeeping,
     isolation,
     kyverno_metrics,
@@ -42,6 +43,7 @@ MODULES = (
     roles,
     probe,
     races,
+    guide,
 )
 TESTS = stage.find_tests(*map(vars, MODULES))
 

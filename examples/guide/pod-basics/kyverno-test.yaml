@@ -1,0 +1,10 @@
+apiVersion: cli.kyverno.io/v1alpha1
+kind: Test
+metadata: {name: pod-basics}
+policies: [policy.yaml]
+resources: [resources.yaml]
+results:
+  - {policy: pod-basics, rule: memory, kind: Pod, resources: [web], result: pass}
+  - {policy: pod-basics, rule: memory, kind: Pod, resources: [search], result: fail}
+  - {policy: pod-basics, rule: no-host-path, kind: Pod, resources: [web], result: pass}
+  - {policy: pod-basics, rule: autogen-no-host-path, kind: Deployment, resources: [logs], result: fail}

@@ -1,0 +1,27 @@
+apiVersion: policies.kyverno.io/v1
+kind: ImageValidatingPolicy
+metadata: {name: scanned-images}
+spec:
+  validationActions: [Deny]
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [pods, pods/ephemeralcontainers]}
+  matchImageReferences: [{glob: "registry.example.com/*"}]
+  attestors:
+    - name: ci
+      cosign:
+        ctlog: {insecureIgnoreTlog: true}  # for signatures that are in no public log
+        key:
+          data: |  # replace this with your cosign.pub
+            -----BEGIN PUBLIC KEY-----
+            MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEwLukMfRNI9HXMIfYfGbh175LD3ht
+            MVnsIcoRaF0jNnrKnBdIR3YOBse/Oy6aS3YmtkIOCqB+CQ57H1P5nOSCFQ==
+            -----END PUBLIC KEY-----
+  attestations:
+    - {name: scan, intoto: {type: "https://example.com/scan/v1"}}
+  validations:
+    - expression: >-
+        (images.containers + images.?initContainers.orValue([]) + images.?ephemeralContainers.orValue([])).all(image,
+          verifyAttestationSignatures(image, attestations.scan, [attestors.ci]) > 0 &&
+          extractPayload(image, attestations.scan).predicate.critical == 0)
+      message: the image needs a scan without critical findings

@@ -1,0 +1,83 @@
+"""The policies in examples/guide pass their tests, and the manual lists every annotation of the source."""
+
+import re
+
+import yaml
+from registries import Front, Key, running_registry
+from scenario import ROOT, Scenario, pod
+
+GUIDE = ROOT / "examples/guide"
+# These need a registry, so they have no kyverno-test.yaml.
+IMAGE_POLICIES = [*GUIDE.glob("signed-images/*.yaml"), GUIDE / "tenant/signed-by-shop.yaml"]
+# The default Service, and the match conditions of webhooks.
+NOT_ANNOTATIONS = {
+    "portcullis",
+    "configured",
+    "forbidden-labels",
+    "new-images",
+    "not-housekeeping",
+    "not-protected",
+    "not-recovery",
+    "not-shared",
+    "own-dry-run",
+    "policy-changes",
+    "recovery",
+}
+
+
+def documents(paths):
+    return [document for path in paths for document in yaml.safe_load_all(path.read_text())]
+
+
+class Examples(Scenario):
+    def test_they_pass_their_tests_without_a_warning(self):
+        for directory in GUIDE.iterdir():
+            self.cli(f"check {directory} --strict --exclude patched.yaml", 0)
+        self.cli(f"test {GUIDE} --strict", 0)
+
+    def test_every_kind_of_policy_has_a_tested_example(self):
+        kinds = {crd["spec"]["names"]["kind"] for crd in yaml.safe_load_all(self.cli("crds", 0))}
+        kinds |= {"ValidatingAdmissionPolicy", "MutatingAdmissionPolicy"}
+        policies = [one for one in documents(GUIDE.rglob("*.yaml")) if one["kind"].endswith("Policy")]
+        self.assertEqual({one["kind"] for one in policies}, {kind for kind in kinds if kind.endswith("Policy")})
+        tested = {row["policy"] for test in documents(GUIDE.rglob("kyverno-test.yaml")) for row in test["results"]}
+        tested |= {one["metadata"]["name"] for one in documents(IMAGE_POLICIES)}
+        self.assertEqual({one["metadata"]["name"] for one in policies}, tested)
+
+    def test_the_image_policies_admit_only_signed_images(self):
+        registry = self.enterContext(running_registry())
+        host = self.enterContext(Front(registry, "tls")).address
+        key = Key(registry.directory / "key")
+        good, bad = registry.push("shop/signed"), registry.push("shop/unsigned")
+        registry.sign("shop/signed", good, key)
+        scan = "https://example.com/scan/v1"
+        registry.attest("shop/signed", good, key, {"critical": 0}, predicate_type=scan)
+        registry.attest("shop/unsigned", bad, key, {"critical": 2}, predicate_type=scan)
+        apply = (
+            f"apply policy.yaml -r pod.yaml --default-namespace shop --registry --registry-ca {registry.certificate}"
+        )
+        for path in IMAGE_POLICIES:
+            policy = yaml.safe_load(path.read_text().replace("registry.example.com", host))
+            policy["spec"]["attestors"][0]["cosign"]["key"]["data"] = key.public
+            self.write("policy.yaml", policy)
+            for field in ("containers", "initContainers"):
+                for image, result in {"signed": "pass", "unsigned": "fail"}.items():
+                    workload = pod(image=f"{host}/shop/signed:v1")
+                    workload["spec"][field] = [{"name": "tried", "image": f"{host}/shop/{image}:v1"}]
+                    self.write("pod.yaml", workload)
+                    self.assertEqual({row[2] for row in self.verdicts(apply)}, {result}, (path, field))
+
+
+class Annotations(Scenario):
+    def test_the_page_lists_those_of_the_source(self):
+        names = set()
+        for path in [*(ROOT / "src").rglob("*"), *(ROOT / "deploy").rglob("*")]:
+            if path.suffix in (".h", ".cc", ".sh", ".yaml", ".tpl") and not path.stem.endswith("_test"):
+                # Paths and the names of JSON formats go on with a slash or an extension.
+                names.update(re.findall(r"(?<![\w/.-])portcullis/([\w-]*\w)-?(?![\w/-]|\.\w)", path.read_text()))
+        # The names in a report are put together at run time.
+        self.write("pod.yaml", pod())
+        self.write("broken.yaml", "{")
+        names.update(re.findall(r"portcullis/(\w+):", self.cli("apply -r pod.yaml,broken.yaml --policy-report", 2)))
+        first_cells = re.findall(r"^\|[^|]*", (ROOT / "docs/reference/annotations.md").read_text(), re.M)
+        self.assertEqual(set(re.findall(r"portcullis/([\w-]+)", "".join(first_cells))), names - NOT_ANNOTATIONS)
