@@ -189,6 +189,9 @@ void DeclareApply(Command& program, Parsed& parsed) {
       .Add("--validate warn|strict|off", &parsed.validate,
            "objects that the API server would reject get a warning, fail, or are not noticed");
   AddPolicyResults(command, parsed);
+  command.Group(kFailureGroup)
+      .Add("--check-pods", &args.check_pods,
+           "fail a workload whose Pods would be rejected, instead of warning of it");
   const FlagGroup mutations = command.Group("Mutations");
   mutations
       .Add("--fix", &args.apply.fix, "write mutations back to the manifests, preserving formatting")
@@ -214,12 +217,12 @@ void DeclareApply(Command& program, Parsed& parsed) {
            "ignored: a cluster is listed one page at a time")
       .TakeLast();
   command.finish = [&] {
-    args.evaluation = {.assumes_pss = true, .has_gate = true};
+    args.evaluation = {.assumes_pss = true, .has_gate = true, .warns_of_pods = true};
     FinishPolicyResults(command, parsed);
     FinishClusterFlag(command, parsed);
     // The API server has accepted the objects of a cluster.
     if (args.scan.enabled) {
-      command.Refuse({"--operation"}, " cannot be combined with --cluster", parsed);
+      command.Refuse({"--operation", "--check-pods"}, " cannot be combined with --cluster", parsed);
     } else if (parsed.validate != "off") {
       args.apply.validate = parsed.validate == "strict" ? pipeline::ValidateMode::kStrict
                                                         : pipeline::ValidateMode::kWarn;

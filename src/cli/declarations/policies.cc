@@ -23,6 +23,9 @@ void DeclareExplain(Command& program, Parsed& parsed) {
   AddPodSecurity(command, args, " (default without policies: baseline)");
   AddEvaluation(command, parsed);
   AddExceptionTrust(command.Group(kInputsGroup), args);
+  command.Group(kRequestsGroup)
+      .Add("--check-pods", &args.check_pods,
+           "also explain the Pod that the controller of each workload would create");
   AddConfig(command, parsed, ConfigUse::kInputs);
   AddOutput(command, parsed);
   // It shows one evaluation, and warns of the others.

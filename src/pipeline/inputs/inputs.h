@@ -154,6 +154,10 @@ class Inputs {
   Outlook NewOutlook(input::SecretMask* secrets) const {
     return {builder_, world_, secrets, remote_.get()};
   }
+  // The same, but it contacts no registry or service, whatever the flags allow.
+  Outlook NewOfflineOutlook(input::SecretMask* secrets) const {
+    return {builder_, world_, secrets};
+  }
   // Warns of doubts that an outlook had, of each once.
   void ReportDoubts(const std::vector<base::Error>& doubts);
   // Hands the problems that the builder found since the last call to the sink.

@@ -30,6 +30,7 @@ struct Evaluation {
   bool weighs_exceptions = true;  // if it sees a whole cluster
   bool checks_rivals = true;      // evaluates with each of several equally near definitions
   bool has_gate = false;          // its findings go to a Gate, which asks the baseline
+  bool warns_of_pods = false;     // of workloads whose Pods would be rejected, without `check_pods`
   const char* baseline_scope = "apply";  // stored with its unchecked inputs and warnings
   const char* unread_hint = nullptr;     // for a manifest among the policies, if not the usual one
   const char* no_resources =
@@ -127,6 +128,7 @@ struct Options {
   // The results.
   bool strict = false;
   bool allow_empty = false;
+  bool check_pods = false;             // the rejected Pod of a workload is a result of the workload
   bool verbose = false;                // lists what is counted otherwise
   bool quiet = false;                  // findings and errors only
   bool show_secrets = false;           // values of Secrets are not masked

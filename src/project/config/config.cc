@@ -88,6 +88,8 @@ constexpr ConfigKey kKeys[] = {
     {"schemas", ConfigType::kPaths, "--schemas", "JSON Schemas for kinds without a CRD."},
     {"allowEmpty", ConfigType::kOn, "--allow-empty",
      "Succeed when nothing was checked (default false)."},
+    {"checkPods", ConfigType::kOn, "--check-pods",
+     "Fail a workload whose Pods would be rejected (default false)."},
     {"auditWarn", ConfigType::kOn, "--audit-warn",
      "Report Warn and Audit violations as warnings (default false)."},
     {"warnExitCode", ConfigType::kNumber, "--warn-exit-code",
