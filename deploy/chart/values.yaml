@@ -106,7 +106,7 @@ userRoles: false
 # Bind your own roles to the release's accounts. With `namespace`, an entry is a RoleBinding.
 extraBindings: [] # Example: [{name: admin, roleRef: {kind: ClusterRole, name: admin}, accounts: [portcullis-controllers]}]
 
-# Namespaces whose requests are admitted without evaluation. kube-system and the release namespace are always excluded.
+# Namespaces whose requests are admitted without evaluation. kube-system, kube-node-lease and the release namespace are always excluded.
 excludeNamespaces: []
 # On OpenShift, also the namespaces of its networking, DNS and control plane, which must be able to start while Portcullis is down.
 excludeOpenShiftNamespaces: true

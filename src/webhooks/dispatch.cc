@@ -118,6 +118,7 @@ HookMatch MatchHook(const Hook& hook, const GroupVersionKind& kind, RequestConte
     view.request = context.RequestValue(view.kind, view.resource);
     const policy::ConditionsResult conditions =
         policy::native::EvaluateMatchConditions(hook.core, {}, view, context);
+    out.conditions = conditions;
     using State = policy::ConditionsResult::State;
     if (conditions.state == State::kError && hook.core.fail) {
       return fail(policy::ForbiddenStatus(context.request, conditions.error, context.arena));
@@ -186,6 +187,7 @@ class Mutation {
   // False: the request has ended.
   bool Ask(const Hook& hook, std::size_t index) {
     const HookMatch found = MatchHook(hook, kind_, context_);
+    server_.OnCompared(hook, found, context_.match_context());
     if (found.state == HookMatch::State::kError) return End(found.refusal);
     if (found.state != HookMatch::State::kAsked) return true;
     const policy::InvocationKey key{hook.configuration, hook.name(), {}};
@@ -375,6 +377,7 @@ void AskValidating(HookServer& server, const std::vector<Hook>& hooks,
   std::vector<Asked> asked;
   for (const std::uint32_t index : candidates) {
     const HookMatch found = MatchHook(hooks[index], context.request.kind, context);
+    server.OnCompared(hooks[index], found, context.match_context());
     if (found.state == HookMatch::State::kError) {
       verdict.fatal = found.refusal;
       return;
@@ -423,7 +426,9 @@ void AskValidating(HookServer& server, const std::vector<Hook>& hooks,
 class HookSet final : public policy::FamilySet {
  public:
   HookSet(HookServer& server, std::vector<Hook> hooks, bool mutating)
-      : server_(server), hooks_(std::move(hooks)), mutating_(mutating) {}
+      : server_(server), hooks_(std::move(hooks)), mutating_(mutating) {
+    for (const Hook& hook : hooks_) server_.OnLoaded(hook);
+  }
 
   std::size_t size() const override { return hooks_.size(); }
   const policy::PolicyInfo& info(std::size_t number) const override {

@@ -16,6 +16,7 @@
 #include <memory>
 
 #include "match/match_resources.h"
+#include "policy/common/activation.h"
 #include "policy/common/context.h"
 #include "policy/common/family.h"
 #include "webhooks/exchange.h"
@@ -38,6 +39,7 @@ struct HookMatch {
   State state = State::kOther;
   match::MatchResult match;
   policy::Status refusal;
+  policy::ConditionsResult conditions;
 };
 
 // `context.request.object` is the object as hooks before this one left it, in the version `kind`.

@@ -20,6 +20,8 @@
 
 namespace portcullis::webhooks {
 
+struct HookMatch;
+
 struct HookCall {
   const Hook& hook;
   std::string_view url;  // with `?timeout=10s`
@@ -42,6 +44,11 @@ class HookServer {
  public:
   virtual ~HookServer() = default;
   virtual HookReply Post(const HookCall& call) = 0;
+  // For a server that explains why a hook is not called. A loaded hook lives as long as its set.
+  // Only hooks whose rules may cover a request are compared with it.
+  virtual void OnLoaded(const Hook& /*hook*/) {}
+  virtual void OnCompared(const Hook& /*hook*/, const HookMatch& /*found*/,
+                          const match::MatchContext& /*context*/) {}
 
   // The time of the current request, from its arrival on, and when the API server gives it up.
   static constexpr std::int64_t kDeadline = 34'000;

@@ -48,6 +48,15 @@ void ReadClient(const Value& client, Hook& hook) {
              CleanPath(service->StringAt("path"));
 }
 
+std::set<std::string> KeysOfSelector(const Value& selector) {
+  std::set<std::string> keys;
+  const Value labels = doc::MapAt(selector, "matchLabels");
+  for (const doc::MapEntry& label : labels.as_map()) keys.emplace(label.key.as_string());
+  for (const Value& requirement : doc::Items(selector, "matchExpressions"))
+    keys.emplace(requirement.StringAt("key"));
+  return keys;
+}
+
 // `value` is valid.
 void ReadHook(const Value& value, Hook& hook) {
   hook.core.info.name = value.StringAt("name");
@@ -60,6 +69,9 @@ void ReadHook(const Value& value, Hook& hook) {
   hook.timeout_seconds =
       static_cast<int>(doc::IntegerAt(value, "timeoutSeconds", hook.timeout_seconds));
   hook.reinvoke_if_needed = value.StringAt("reinvocationPolicy") == "IfNeeded";
+  hook.selected_labels = KeysOfSelector(doc::MapAt(value, "namespaceSelector"));
+  hook.selected_labels.erase("kubernetes.io/metadata.name");
+  hook.selected_labels.merge(KeysOfSelector(doc::MapAt(value, "objectSelector")));
   ReadClient(*doc::Member(value, "clientConfig"), hook);
   const auto versions = doc::Items(value, "admissionReviewVersions");
   hook.review_version =

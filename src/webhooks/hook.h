@@ -5,6 +5,7 @@
 // validation, the defaults and the error texts of the API server
 // (docs/spec/kubernetes-admission.md 4.1). Hooks never change once they are loaded.
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,6 +33,8 @@ struct Hook {
   std::string review_version;  // the version in which it is asked: v1 or v1beta1
   int timeout_seconds = 10;
   bool reinvoke_if_needed = false;
+  // The labels that its two selectors read, other than the Namespace's name.
+  std::set<std::string> selected_labels;
 
   const std::string& name() const { return core.info.name; }
   // A list without rules means that the hook is never called.

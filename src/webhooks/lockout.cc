@@ -3,10 +3,15 @@
 #include "webhooks/lockout.h"
 
 #include <algorithm>
-#include <set>
 
+#include "analysis/analysis.h"
+#include "apiserver/convert.h"
+#include "apiserver/rbac.h"
+#include "base/join.h"
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "json/json.h"
 #include "provider/providers.h"
 #include "webhooks/dispatch.h"
 #include "webhooks/housekeeping.h"
@@ -28,6 +33,8 @@ struct Probe {
   std::string_view user;
   std::string_view user_group;
   Value pod_template = {};
+
+  bool is_pod() const { return kind == "Pod"; }
 };
 
 constexpr std::string_view kAccounts = "system:serviceaccounts";
@@ -74,18 +81,50 @@ class NamedNamespaces final : public provider::Namespaces {
   base::Arena& arena_;
 };
 
+// What every Pod of a Deployment has when it reaches a webhook, apart from the schema's defaults.
+// It has no annotations, because a webhook that Pods must ask for locks nobody out.
+constexpr std::string_view kOrdinaryPod = R"({
+  "metadata": {
+    "generateName": "ordinary-5d8f7c9b6-",
+    "labels": {"pod-template-hash": "5d8f7c9b6"},
+    "ownerReferences": [{"apiVersion": "apps/v1", "kind": "ReplicaSet",
+                         "name": "ordinary-5d8f7c9b6", "uid": "1",
+                         "controller": true, "blockOwnerDeletion": true}]},
+  "spec": {
+    "containers": [{"name": "main", "image": "registry.example.com/ordinary:1"}],
+    "serviceAccountName": "default",
+    "priority": 0,
+    "tolerations": [{"key": "node.kubernetes.io/not-ready", "operator": "Exists",
+                     "effect": "NoExecute", "tolerationSeconds": 300}],
+    "volumes": [{"name": "kube-api-access",
+                 "projected": {"sources": [{"serviceAccountToken": {"path": "token"}}]}}]}})";
+
+// The `metadata` or `spec` of the probe's Pod. A DaemonSet's template replaces the ordinary fields.
+Value ProbePodPart(const Probe& probe, std::string_view part, base::Arena& arena) {
+  Value pod = json::Parse(kOrdinaryPod, arena).value();
+  if (probe.user == kDaemons) {
+    const doc::Path owner = {"metadata", "ownerReferences", 0, "kind"};
+    pod = doc::SetAt(arena, pod, owner, Value::String("DaemonSet")).value();
+  }
+  doc::MapBuilder out(doc::MapAt(pod, part));
+  const Value written = doc::MapAt(probe.pod_template, part);
+  for (const doc::MapEntry& field : written.as_map()) out.Set(field.key, field.value);
+  return out.Build(arena);
+}
+
 Value ObjectOf(const Probe& probe, const match::AdmissionRequest& request, base::Arena& arena) {
-  const Value* written = doc::Member(probe.pod_template, "metadata");
-  doc::MapBuilder metadata(written != nullptr && written->is_map() ? *written : Value::EmptyMap());
-  metadata.Set("name", Value::String(request.name));
+  doc::MapBuilder metadata(probe.is_pod() ? ProbePodPart(probe, "metadata", arena)
+                                          : Value::EmptyMap());
+  if (!request.name.empty()) metadata.Set("name", Value::String(request.name));
   if (!request.ns.empty()) metadata.Set("namespace", Value::String(request.ns));
   doc::MapBuilder object;
   object.Set("apiVersion",
              doc::MakeString(arena, match::ApiVersionString(probe.group, probe.version)));
   object.Set("kind", Value::String(probe.kind));
   object.Set("metadata", metadata.Build(arena));
-  if (const Value* spec = doc::Member(probe.pod_template, "spec")) object.Set("spec", *spec);
-  return object.Build(arena);
+  if (!probe.is_pod()) return object.Build(arena);
+  object.Set("spec", ProbePodPart(probe, "spec", arena));
+  return apiserver::CompleteMutated(object.Build(arena), request.kind, nullptr, arena);
 }
 
 match::AdmissionRequest RequestOf(const Probe& probe, const Hook& hook, base::Arena& arena) {
@@ -98,7 +137,8 @@ match::AdmissionRequest RequestOf(const Probe& probe, const Hook& hook, base::Ar
   request.request_kind = request.kind;
   request.request_resource = request.resource;
   request.request_sub_resource = request.sub_resource;
-  request.name = probe.name;
+  // A controller's Pod gets its name only after the mutating webhooks.
+  if (!probe.is_pod() || !hook.mutating) request.name = probe.name;
   request.ns = probe.ns == kOwn ? std::string_view(hook.service_namespace) : probe.ns;
   request.object = ObjectOf(probe, request, arena);
   if (probe.operation == kUpdate) request.old_object = request.object;
@@ -114,13 +154,36 @@ match::AdmissionRequest RequestOf(const Probe& probe, const Hook& hook, base::Ar
   return request;
 }
 
-bool IsAsked(const Hook& hook, match::AdmissionRequest request, const schema::TypeTable& types,
-             base::Arena& arena) {
+HookMatch MatchProbe(const Hook& hook, match::AdmissionRequest request,
+                     const schema::TypeTable& types, base::Arena& arena) {
   const NamedNamespaces namespaces(arena);
   provider::Providers providers;
   providers.namespaces = &namespaces;
+  // A condition asks for a permission to exempt administrators, which controllers are not.
+  const apiserver::FixedAuthorizer authorizer(provider::AuthorizationDecision::Answer::kNoOpinion);
+  providers.authorizer = &authorizer;
   policy::RequestContext context(request, providers, &types, arena);
-  return MatchHook(hook, request.kind, context).state == HookMatch::State::kAsked;
+  return MatchHook(hook, request.kind, context);
+}
+
+// Whether the webhook's own Pods may have another value at this path than the probe.
+bool MayDifferFromProbe(std::string_view path) {
+  return path == "request/name" || analysis::IsWithin(path, "object/metadata") ||
+         analysis::IsWithin(path, "object/spec");
+}
+
+// The labels and fields by which the hook may exempt its own Pods: "the label app".
+std::vector<std::string> PossibleExemptions(const Hook& hook) {
+  std::vector<std::string> out;
+  for (const std::string& label : hook.selected_labels) out.push_back("the label " + label);
+  for (const policy::NamedExpression& condition : hook.core.match_conditions) {
+    std::vector<std::string> paths = analysis::PathsOfCel(condition.expression.source);
+    // All that leads to a path is listed with it.
+    if (std::erase(paths, "object/metadata/namespace") != 0) std::erase(paths, "object/metadata");
+    if (std::ranges::any_of(paths, MayDifferFromProbe))
+      out.push_back("the match condition " + condition.name);
+  }
+  return out;
 }
 
 std::string ExcludeNamespace(std::string_view ns) {
@@ -165,22 +228,38 @@ std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& typ
                                   std::span<const Value> daemon_sets) {
   base::Arena arena;
   std::vector<Lockout> out;
-  std::set<std::string> fixes;
-  // One way out is told once, with the first effect: that is the worst.
+  // One way out is told once, with the first effect: that is the worst. But an uncertain effect
+  // does not hide a certain one.
   const auto add = [&](Lockout lockout) {
-    if (fixes.insert(lockout.fix).second) out.push_back(std::move(lockout));
+    const auto covers = [&](const Lockout& known) {
+      return known.fix == lockout.fix && (known.is_certain || !lockout.is_certain);
+    };
+    if (std::ranges::none_of(out, covers)) out.push_back(std::move(lockout));
   };
+  const std::vector<std::string> exemptions = PossibleExemptions(hook);
   for (const Probe& probe : ProbesFor(daemon_sets, arena)) {
     if (probe.ns == kOwn && hook.service_namespace.empty()) continue;
     const match::AdmissionRequest request = RequestOf(probe, hook, arena);
-    if (!IsAsked(hook, request, types, arena)) continue;
+    const HookMatch found = MatchProbe(hook, request, types, arena);
+    // The other probes have only a name, so an error says nothing about the real objects.
+    const bool is_rejected = probe.is_pod() && found.state == HookMatch::State::kError;
+    if (found.state != HookMatch::State::kAsked && !is_rejected) continue;
     std::string effect(probe.effect);
     if (const std::size_t at = effect.find("%s"); at != std::string::npos)
       effect.replace(at, 2, hook.service_namespace);
-    add({std::move(effect), ExcludeNamespace(request.ns)});
+    const bool is_certain = probe.ns != kOwn || exemptions.empty();
+    if (!is_certain) effect += ", unless " + base::Join(exemptions, " or ") + " exempts them";
+    if (is_rejected) {
+      effect
+          .append(
+              "; a match condition fails, which rejects such a Pod even while the webhook is up: ")
+          .append(found.conditions.error);
+    }
+    add({std::move(effect), ExcludeNamespace(request.ns), is_certain});
   }
   for (const HousekeepingEntry& entry : HousekeepingTable()) {
-    if (!entry.blocked.empty() && IsAsked(hook, entry.example, types, arena))
+    if (!entry.blocked.empty() &&
+        MatchProbe(hook, entry.example, types, arena).state == HookMatch::State::kAsked)
       add({std::string(entry.blocked), ExcludeHousekeeping(hook, entry), entry.example.ns.empty()});
   }
   return out;

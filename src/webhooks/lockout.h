@@ -15,7 +15,8 @@ namespace portcullis::webhooks {
 struct Lockout {
   std::string effect;  // "no node can join the cluster"
   std::string fix;
-  // False if it takes more than the outage, such as a drain or full nodes.
+  // False if it takes more than the outage, such as a drain or full nodes, or if a label or
+  // field of the webhook's own Pods may exempt them.
   bool is_certain = true;
 };
 

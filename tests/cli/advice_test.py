@@ -273,7 +273,7 @@ class Advice(Scenario):
                 obj("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", "v", webhooks=webhooks),
             )
             self.assertIn(
-                "h0.example.com",
+                "validating  h0.example.com",
                 self.cli("webhooks route hooks.yaml --requests requests.yaml", 0),
                 "other Pods still reach the webhook",
             )

@@ -11,15 +11,16 @@
 
 #include "cli/commands/commands.h"
 #include "cli/commands/route_requests.h"
+#include "cli/commands/webhook_inputs.h"
 #include "doc/edit.h"
+#include "doc/literals.h"
 #include "engine/evaluate.h"
 #include "json/json.h"
 #include "patch/json_patch.h"
 #include "pipeline/inputs/inputs.h"
-#include "policy/common/kinds.h"
 #include "report/output.h"
 #include "webhooks/dispatch.h"
-#include "webhooks/simulated.h"
+#include "webhooks/explained_hooks.h"
 
 namespace portcullis::cli {
 namespace {
@@ -67,6 +68,7 @@ struct Routed {
   std::vector<Call> calls;
   bool allowed = true;
   std::string message;
+  std::vector<webhooks::ExplainedHooks::NotCalled> not_called;
 };
 
 class RouteRun {
@@ -79,8 +81,10 @@ class RouteRun {
         inputs_(OptionsOfRoute(), sink_) {}
 
   int Run() {
+    inputs_.reader().found().AdvisePipeInto("portcullis webhooks route - -r ...");
     if (!args_.webhooks.answers.empty()) LoadAnswers();
-    inputs_.AddPolicies(args_.webhooks.configurations);
+    for (const input::Document& document : inputs_.Read(args_.webhooks.configurations))
+      Add(document);
     inputs_.AddCrds(args_.crds);
     inputs_.AddNamespaces(args_.namespaces);
     inputs_.LoadUser(args_.userinfo);
@@ -98,6 +102,12 @@ class RouteRun {
     if (requests.empty() && sink_.errors() == 0 && !args_.allow_empty) {
       std::fputs("the --requests files contain no request\n", stderr);
     }
+    if (configurations_ == 0 && sink_.errors() == 0 && !args_.allow_empty) {
+      std::fputs(
+          "there is no webhook configuration; pass those as arguments, and manifests with "
+          "--requests\n",
+          stderr);
+    }
     if (machine_) PrintDocument();
     RunOutcome outcome;
     outcome.input_errors = sink_.errors();
@@ -108,9 +118,22 @@ class RouteRun {
  private:
   world::Options OptionsOfRoute() {
     world::Options out;
-    out.unread_hint = "pass requests and manifests with --requests";
     out.more_policies = [this] { return webhooks::NewHookLoader(hooks_); };
     return out;
+  }
+
+  // Any other object may be a Namespace, a CRD or a parameter that the API server would read.
+  void Add(const input::Document& document) {
+    world::Builder& builder = inputs_.builder();
+    if (webhooks::IsConfiguration(document.api_version, document.kind) ||
+        document.role == input::DocumentRole::kNativePolicy ||
+        document.role == input::DocumentRole::kNativeBinding) {
+      builder.Add(document, world::Given::kPolicy);
+    } else if (const auto mistake = MistypedConfiguration(document, builder.types())) {
+      sink_.Error(*mistake);
+    } else {
+      builder.Add(document, world::Given::kObject);
+    }
   }
 
   void LoadAnswers() {
@@ -145,13 +168,6 @@ class RouteRun {
           const auto compiled = match::LabelSelector::Compile(*selector);
           reads_labels_ = reads_labels_ || !compiled.OnlyReads("kubernetes.io/metadata.name");
         }
-      } else if (!document.api_version.starts_with("admissionregistration.k8s.io/")) {
-        base::Error note(base::ErrorCode::kUnsupported, std::string(document.kind) + " " +
-                                                            std::string(document.name()) +
-                                                            " is not a webhook configuration");
-        note.hint = "write one for it with `portcullis webhooks generate`";
-        note.span = document.Locate({});
-        sink_.Warning(note);
       }
     }
   }
@@ -164,10 +180,6 @@ class RouteRun {
     engine::Options options;
     options.providers = &providers;
     options.defaulting = false;
-    // Policies of Kyverno are behind webhooks; those of Kubernetes are asked before them.
-    options.only = [](const policy::PolicyInfo& policy) {
-      return policy.type == nullptr || policy.type->family == policy::Family::kNative;
-    };
     const engine::Answer answer = engine::Evaluate(*snapshot_, request.request, options, arena_);
     if (reads_labels_ && namespaces.guessed() &&
         told_.insert(std::string(request.request.ns)).second) {
@@ -178,7 +190,8 @@ class RouteRun {
       note.span = request.span;
       sink_.Warning(note);
     }
-    return {hooks_.calls_made(), answer.allowed, std::string(answer.status.message)};
+    return {hooks_.calls_made(), answer.allowed, std::string(answer.status.message),
+            hooks_.TakeNotCalled({request.request, &namespaces, &*snapshot_->types})};
   }
 
   // Who is asked again if every mutating webhook changes something. Where answers are given, they
@@ -226,6 +239,8 @@ class RouteRun {
       before = &call;
     }
     for (const Call& call : again) out += "  reinvoked   " + LineOf(call, request) + "\n";
+    for (const auto& [hook, reason] : routed.not_called)
+      out += "  not called  " + TitleOf(*hook) + ": " + report::PrintableLine(reason) + "\n";
     if (!routed.allowed) {
       out += "  " + style_.Red("denied") + ": " + report::PrintableText(routed.message) + "\n";
     }
@@ -240,8 +255,12 @@ class RouteRun {
     std::fwrite(out.data(), 1, out.size(), stdout);
   }
 
+  std::string TitleOf(const webhooks::Hook& hook) const {
+    return hook.name() + "  " + style_.Dim("(" + hook.configuration + ")");
+  }
+
   std::string LineOf(const Call& call, const RoutedRequest& request) const {
-    std::string out = call.hook->name() + "  " + style_.Dim("(" + call.hook->configuration + ")");
+    std::string out = TitleOf(*call.hook);
     const Value* kind = doc::LookupKeys(call.review, {"request", "kind"});
     if (kind == nullptr) return out;
     const match::GroupVersionKind seen = {kind->StringAt("group"), kind->StringAt("version"),
@@ -293,10 +312,18 @@ class RouteRun {
       entry.Set("down", doc::MakeList(arena_, down));
     }
     entries_.push_back(entry.Build(arena_));
+    for (const auto& [hook, reason] : routed.not_called) {
+      not_called_.push_back(doc::MapWithoutUnset(arena_, {{"request", request.id},
+                                                          {"webhook", hook->name()},
+                                                          {"configuration", hook->configuration},
+                                                          {"reason", reason}}));
+    }
   }
 
   void PrintDocument() {
-    const doc::MapEntry entries[] = {{Value::String("calls"), doc::MakeList(arena_, entries_)}};
+    const doc::MapEntry entries[] = {
+        {Value::String("calls"), doc::MakeList(arena_, entries_)},
+        {Value::String("notCalled"), doc::MakeList(arena_, not_called_)}};
     PrintMachineDocument(args_, doc::MakeMap(arena_, entries));
   }
 
@@ -305,13 +332,14 @@ class RouteRun {
   base::Arena arena_;
   DiagnosticSink sink_;
   report::Style style_;
-  webhooks::SimulatedHooks hooks_;
+  webhooks::ExplainedHooks hooks_;
   std::unique_ptr<input::DocumentStream> answers_;
   Inputs inputs_;
   std::shared_ptr<const engine::Snapshot> snapshot_;
   bool reads_labels_ = false;   // some namespaceSelector asks for more than the name
   std::set<std::string> told_;  // namespaces whose labels are not known
   std::vector<Value> entries_;
+  std::vector<Value> not_called_;
   std::size_t configurations_ = 0;
 };
 

@@ -9,6 +9,7 @@
 #include "cli/commands/check_report.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/repeat_check.h"
+#include "cli/commands/webhook_inputs.h"
 #include "pipeline/inputs/inputs.h"
 #include "webhooks/hook.h"
 #include "webhooks/risks.h"
@@ -23,6 +24,7 @@ class WebhooksCheckRun {
       : args_(args), report_(args), inputs_({}, report_.sink()) {}
 
   int Run() {
+    inputs_.reader().found().AdvisePipeInto("portcullis webhooks check -");
     inputs_.AddCrds(args_.crds);
     const std::vector<input::Document> documents = inputs_.Read(args_.webhooks.configurations);
     snapshot_ = inputs_.Build();
@@ -54,11 +56,8 @@ class WebhooksCheckRun {
       return;
     }
     if (!webhooks::IsConfiguration(document.api_version, document.kind)) {
-      base::Error note(base::ErrorCode::kUnsupported, std::string(document.kind) + " " +
-                                                          std::string(document.name()) +
-                                                          " is not a webhook configuration");
-      note.span = document.Locate({});
-      report_.sink().Warning(note);
+      if (const auto mistake = MistypedConfiguration(document, *snapshot_->types))
+        report_.sink().Warning(*mistake);
       return;
     }
     policy::SourceDocument source;

@@ -9,7 +9,7 @@ namespace {
 
 constexpr const char* kConfigurationsHelp =
     "MutatingWebhookConfigurations and ValidatingWebhookConfigurations: files, directories, globs "
-    "or -";
+    "or -. They may hold a whole rendered chart";
 constexpr std::string_view kCallFails = "invalid usage, or a call to the cluster fails";
 
 void AddServiceFlag(FlagGroup flags, Args& args) {
@@ -24,14 +24,14 @@ void DeclareWebhooksRoute(Command& webhooks, Parsed& parsed) {
        .run = RunWebhooksRoute,
        .statuses = {"success, even if a request would be denied", "", "invalid usage or input",
                     "there are no requests or no configurations"},
-       .examples = {"portcullis webhooks route webhooks.yaml --requests pod.yaml",
+       .examples = {"portcullis webhooks route webhooks.yaml -r pod.yaml",
                     "portcullis webhooks route webhooks.yaml --requests deploy/ --down"},
        .common = {"--requests", "--answers", "--down", "--namespaces", "--crd", "--userinfo",
                   "--output"}});
   const FlagGroup flags = command.Group();
   flags.Add("configurations", &args.webhooks.configurations, kConfigurationsHelp).Required();
   flags
-      .Add("--requests,--request PATH...", &args.requests,
+      .Add("-r,--requests,--request PATH...", &args.requests,
            "request files: manifests, AdmissionReviews, or a list of {id, operation, resource, "
            "namespace, name}")
       .Required();
@@ -93,8 +93,8 @@ void DeclareWebhooksGenerate(Command& webhooks, Parsed& parsed) {
   flags.Add("--ca-bundle FILE", &args.ca_bundle,
             "PEM file with the CA of the webhook's certificate");
   flags.Add("--exclude-namespaces NAMESPACE...", &args.excluded_namespaces,
-            "additional namespaces to exclude (kube-system and the Service's namespace are always "
-            "excluded)");
+            "additional namespaces to exclude (kube-system, kube-node-lease and the Service's "
+            "namespace are always excluded)");
   flags.Add("--timeout SECONDS", &args.webhooks.timeout_seconds, "webhook timeout").Range(1, 30);
   flags.Add("--allow-empty", &args.allow_empty, "succeed when there are no policies");
   AddOutput(command, parsed);

@@ -24,9 +24,11 @@ namespace {
 namespace fs = std::filesystem;
 
 // The command ends the line, so that it can be copied.
-std::string RenderHint(const std::string& command, const std::set<std::string>& folders) {
-  return (folders.size() > 1 ? "use --render, or for each: " : "use --render, or: ") + command +
-         base::ShellWord(*folders.begin()) + " | " + std::string(kPipeToApply);
+std::string RenderHint(const std::string& command, const std::set<std::string>& folders,
+                       const std::string& pipe_target) {
+  return std::string(pipe_target.empty() ? "use --render, or" : "use") +
+         (folders.size() > 1 ? " for each: " : ": ") + command + base::ShellWord(*folders.begin()) +
+         " | " + (pipe_target.empty() ? std::string(kPipeToApply) : pipe_target);
 }
 
 base::Error Note(std::string message, std::string hint, const std::string& file = {}) {
@@ -514,14 +516,15 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
   add(templates_,
       base::CountText(templates_.size(), "template was", "templates were") +
           " not rendered, and not checked",
-      charts_.empty() || options_.render ? "" : RenderHint("helm template ", charts_));
+      charts_.empty() || options_.render ? ""
+                                         : RenderHint("helm template ", charts_, pipe_target_));
   if (!kustomizations_.empty()) {
     notes.push_back(Note(
         kustomizations(kustomizations_) + " not built; the resources were checked as written",
         lists ? base::Join(kustomizations_, "\n    ")
         : options_.render
             ? "pass the directory " + base::ShellWord(*kustomizations_.begin()) + " to build it"
-            : RenderHint("kubectl kustomize ", kustomizations_)));
+            : RenderHint("kubectl kustomize ", kustomizations_, pipe_target_)));
   }
   std::set<std::string> reasons;
   for (const auto& [directory, reason] : downloading_) reasons.insert(reason);

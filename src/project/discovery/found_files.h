@@ -56,6 +56,9 @@ class FoundFiles {
   // Whether the problem is expected, because its file was found and is not a manifest.
   bool Explains(const base::Error& problem, InputUse use = InputUse::kResources);
 
+  // For a command without --render. Hints then show only the pipe into `command`.
+  void AdvisePipeInto(std::string command) { pipe_target_ = std::move(command); }
+
   // Records a file that holds no Kubernetes object.
   void Skip(const std::string& path, const std::string& description,
             InputUse use = InputUse::kResources);
@@ -123,6 +126,7 @@ class FoundFiles {
 
   Graph& graph_;
   SearchOptions options_;
+  std::string pipe_target_;  // empty: the command has --render
   InputRecord record_;
   Origins origins_{graph_};
   std::array<std::unordered_set<std::string>, 3> found_;      // by InputUse

@@ -1,0 +1,37 @@
+#ifndef PORTCULLIS_WEBHOOKS_EXPLAINED_HOOKS_H_
+#define PORTCULLIS_WEBHOOKS_EXPLAINED_HOOKS_H_
+
+// Simulated webhooks that also tell why a request does not reach some of them. A reason describes
+// the object as the earlier webhooks have left it. Serves one policy set, on one thread.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "webhooks/simulated.h"
+
+namespace portcullis::webhooks {
+
+class ExplainedHooks final : public SimulatedHooks {
+ public:
+  struct NotCalled {
+    const Hook* hook;
+    std::string reason;  // "operation CREATE is not in [UPDATE]"
+  };
+
+  // Call this after each request. The result is in the order in which the API server tries hooks.
+  std::vector<NotCalled> TakeNotCalled(const match::MatchContext& context);
+
+ private:
+  void OnLoaded(const Hook& hook) override { hooks_.push_back(&hook); }
+  void OnCompared(const Hook& hook, const HookMatch& found,
+                  const match::MatchContext& context) override;
+  std::string Unreachable(const HookCall& call, const doc::Value& answer) override;
+
+  std::vector<const Hook*> hooks_;
+  std::map<const Hook*, std::string> reasons_;  // for the current request
+};
+
+}  // namespace portcullis::webhooks
+
+#endif  // PORTCULLIS_WEBHOOKS_EXPLAINED_HOOKS_H_
