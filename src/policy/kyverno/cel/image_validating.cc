@@ -1,7 +1,9 @@
 #include "policy/kyverno/cel/image_validating.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "doc/edit.h"
@@ -9,6 +11,7 @@
 #include "policy/common/expression.h"
 #include "policy/kyverno/cel/evaluate.h"
 #include "policy/kyverno/cel/load.h"
+#include "policy/kyverno/common/assumed_signatures.h"
 #include "policy/kyverno/common/image_updates.h"
 #include "policy/kyverno/common/images.h"
 #include "policy/kyverno/common/report.h"
@@ -314,10 +317,12 @@ class ImageValidatingRun {
 
 // Leaves out the images in `unanswered`, and adds those for which it gets no answer.
 ImageEvaluation EvaluateWithout(ImageSet& unanswered, const ImageValidatingPolicy& rule,
-                                RequestContext& context, VerificationRecord& record) {
+                                RequestContext& context, VerificationRecord& record,
+                                AssumedSignatures* assumed = nullptr) {
   ImageEvaluation cached(context.arena);
   ImageValidatingRun first(rule, context, record, cached);
   first.session().Disregard(unanswered);
+  first.session().Assume(assumed);
   first.Evaluate();
   unanswered.merge(ImageSet(first.session().unanswered()));
   const auto is_verified = [&](std::string_view image) { return record.Problem(image).empty(); };
@@ -329,9 +334,27 @@ ImageEvaluation EvaluateWithout(ImageSet& unanswered, const ImageValidatingPolic
   ImageValidatingRun second(rule, context, record, fresh);
   second.session().BypassCache();
   second.session().Disregard(first.session().disregarded());
+  second.session().Assume(assumed);
   second.Evaluate();
   if (fresh.evaluation.has_unchecked_image) return cached;
   return fresh;
+}
+
+// The policy's failure, if it fails whatever its unavailable attestors would answer. For example,
+// it wants two signatures, the KMS of one key is down, and the other key has not signed the image.
+std::optional<ImageEvaluation> UnavoidableFailure(const ImageValidatingPolicy& rule,
+                                                  RequestContext& context) {
+  const auto observer = std::exchange(context.observer, nullptr);
+  AssumedSignatures assumed;
+  std::optional<ImageEvaluation> failure;
+  do {
+    ImageSet unanswered;
+    VerificationRecord record;  // an assumed signature must not count for other policies
+    failure.emplace(EvaluateWithout(unanswered, rule, context, record, &assumed));
+    if (failure->evaluation.outcome != Outcome::kFail) failure.reset();
+  } while (failure && assumed.Next());
+  context.observer = observer;
+  return failure;
 }
 
 // One image's error ends an expression. If failurePolicy ignores it, the other images must pass the
@@ -350,7 +373,9 @@ ImageEvaluation EvaluateImageRule(const ImageValidatingPolicy& rule, RequestCont
     if (outcome == Outcome::kFail) return rest;
     all.images = std::move(rest.images);
   }
-  if (!unanswered.empty()) all.evaluation.is_outage = true;
+  if (unanswered.empty()) return all;
+  if (auto failure = UnavoidableFailure(rule, context)) return std::move(*failure);
+  all.evaluation.is_outage = true;
   return all;
 }
 

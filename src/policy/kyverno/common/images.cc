@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "policy/kyverno/common/assumed_signatures.h"
 #include "policy/kyverno/common/image_access.h"
 #include "policy/kyverno/common/objects.h"
 #include "provider/newest_attestation.h"
@@ -245,6 +246,10 @@ doc::Value ImageVerification::Count(std::string_view image, std::string_view att
     const ImageCheck result = check(*context_.providers.images, attestor);
     if (policy_ != nullptr)
       ExplainAttestor(context_, *policy_, image, attestor, attestation, result);
+    if (result.state == ImageCheck::State::kError && assumed_ != nullptr) {
+      if (assumed_->IsSigned(image, attestation, attestor.StringAt("name"))) ++count;
+      continue;
+    }
     // The others are still asked, so that they are fetched in parallel.
     if (result.state == ImageCheck::State::kError && problem.empty())
       problem = "failed to get imagedata: " + result.text;

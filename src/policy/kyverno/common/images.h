@@ -92,6 +92,8 @@ class VerificationRecord {
   std::map<std::string, bool, std::less<>> results_;
 };
 
+class AssumedSignatures;
+
 using ImageSet = std::set<std::string, std::less<>>;
 
 // Verifies signatures and attestations for one policy on one request, for whatever language its
@@ -119,6 +121,8 @@ class ImageVerification final : public cel::ImageSession {
   // These images count as signed from now on, to find out whether the others fail the policy.
   void Disregard(ImageSet images) { disregarded_ = std::move(images); }
   const ImageSet& disregarded() const { return disregarded_; }
+  // Unless it is null, `assumed` answers for attestors that are unavailable. It is borrowed.
+  void Assume(AssumedSignatures* assumed) { assumed_ = assumed; }
   doc::Value Credentials() const;
   provider::Lookup Metadata(std::string_view image, base::Arena& arena) override;
 
@@ -152,6 +156,7 @@ class ImageVerification final : public cel::ImageSession {
   std::span<const ImageAtPath> expected_;
   ImageSet unanswered_;
   ImageSet disregarded_;
+  AssumedSignatures* assumed_ = nullptr;
   std::vector<std::string_view> refusals_;
   std::string_view order_warning_;
   std::map<std::pair<std::string, std::string>, Attested> attested_;  // by image and attestation
