@@ -142,6 +142,21 @@ base::Result<signature::FetchRequest> SignedRequest(const AwsCall& call, const A
   return request;
 }
 
+// `call` is one that names the key.
+base::Result<KmsKey::State> AmazonKeyState(AwsCall call, const AwsKeys& keys, Exchange& exchange) {
+  call.target = "TrentService.DescribeKey";
+  PC_ASSIGN(const auto request, SignedRequest(call, keys, exchange.now()));
+  base::Result<doc::Value> response = exchange.Call("DescribeKey of AWS KMS", request);
+  if (!response.ok()) {
+    const std::string& code = exchange.refusal_code();
+    if (code == "AccessDeniedException" || code == "AccessDenied") return KmsKey::State::kUnknown;
+    return response.TakeError();
+  }
+  PC_ASSIGN(const std::string state, RequiredField(*response, "KeyMetadata.KeyState"));
+  return state == "Enabled" || state == "Updating" ? KmsKey::State::kEnabled
+                                                   : KmsKey::State::kDisabled;
+}
+
 }  // namespace
 
 MaybeLogin AmazonLogin(std::string_view host, Exchange& exchange) {
@@ -203,7 +218,12 @@ base::Result<KmsKey> AmazonKey(const signature::KmsAddress& address, Exchange& e
   // An RSA key offers several algorithms. Cosign signs with the first.
   const std::vector<std::string> algorithms = doc::StringsAt(response, "SigningAlgorithms");
   if (algorithms.empty()) return signature::Invalid("the key is not a signing key");
-  return KeyWithAlgorithm(signature::WritePem({"PUBLIC KEY", std::move(der)}), algorithms.front());
+  PC_ASSIGN(KmsKey key, KeyWithAlgorithm(signature::WritePem({"PUBLIC KEY", std::move(der)}),
+                                         algorithms.front()));
+  // The state comes last, so that an outage of that call hides no reason to refuse the key.
+  PC_TRY(CheckKeyIsSupported(key));
+  PC_ASSIGN(key.state, AmazonKeyState(call, keys, exchange));
+  return key;
 }
 
 }  // namespace portcullis::cloud

@@ -5,6 +5,7 @@
 #include "go/regex.h"
 #include "go/url.h"
 #include "signature/decode.h"
+#include "signature/verifier.h"
 
 namespace portcullis::cloud {
 namespace {
@@ -40,9 +41,12 @@ bool IsThrottled(std::string_view body) {
                                          "RequestThrottledException",
                                          "RequestLimitExceeded",
                                          "TooManyRequestsException"};
+  return std::ranges::count(kCodes, ErrorCodeOfBody(body)) != 0;
+}
+
+std::string ErrorCodeOfBody(std::string_view body) {
   base::Arena arena;
-  const std::string code = ErrorCodeOf(signature::ParseObject(body, "", arena).value_or({}));
-  return std::ranges::count(kCodes, code) != 0;
+  return ErrorCodeOf(signature::ParseObject(body, "", arena).value_or({}));
 }
 
 signature::FetchRequest FormPost(
@@ -77,6 +81,11 @@ base::Result<KmsKey> KeyWithAlgorithm(std::string pem, std::string_view algorith
                 .rsa_pss = algorithm.find("_PSS_") != algorithm.npos};
 }
 
+base::Result<void> CheckKeyIsSupported(const KmsKey& key) {
+  PC_TRY(signature::Verifier::Create({.key = key.pem, .hash = key.hash}));
+  return {};
+}
+
 base::Result<AccessToken> AccessToken::Read(const doc::Value& response) {
   PC_ASSIGN(std::string token, RequiredField(response, "access_token"));
   return AccessToken{std::move(token), signature::CountAt(response, "expires_in").value_or(0)};
@@ -106,6 +115,7 @@ base::Result<std::string> Exchange::TokenFile(const char* name, const std::strin
 
 base::Result<doc::Value> Exchange::Call(const std::string& service,
                                         const signature::FetchRequest& request) {
+  refusal_code_.clear();
   // A password with a slash would pass for a part of the path, which errors show.
   if (request.url.find('@') != std::string::npos)
     return signature::Unavailable(service + ": the URL must not contain a user name");
@@ -121,6 +131,7 @@ base::Result<doc::Value> Exchange::Call(const std::string& service,
       signature::ParseObject(arena_.CopyString(response.body), service, arena_).value_or({});
   if (response.status != 200) {
     const std::string code = ErrorCodeOf(body);
+    if (response.status == 400 || response.status == 403) refusal_code_ = code;
     return signature::Unavailable(service + ": status " + std::to_string(response.status) +
                                   (code.empty() || IsEcho(code, request) ? "" : " (" + code + ")"));
   }

@@ -27,6 +27,11 @@ base::Result<std::string> RequiredField(const doc::Value& response, std::string_
 // `algorithm` is a name of AWS or Google, such as ECDSA_SHA_384 or RSA_SIGN_PSS_2048_SHA256.
 base::Result<KmsKey> KeyWithAlgorithm(std::string pem, std::string_view algorithm);
 
+base::Result<void> CheckKeyIsSupported(const KmsKey& key);
+
+// The code in an error response, such as "NotFoundException". Empty if it has none.
+std::string ErrorCodeOfBody(std::string_view body);
+
 struct AccessToken {
   std::string text;
   std::int64_t lifetime = 0;  // seconds
@@ -50,6 +55,8 @@ class Exchange {
   base::Result<std::string> TokenFile(const char* name, const std::string& fallback = {}) const;
   // The JSON response, which lives as long as this object. `service` is for error messages.
   base::Result<doc::Value> Call(const std::string& service, const signature::FetchRequest& request);
+  // The error code of the last call, if it got status 400 or 403.
+  const std::string& refusal_code() const { return refusal_code_; }
   // A login that is reused for half of its `lifetime` in seconds, and for at most an hour.
   std::optional<Login> LoginFor(std::string username, std::string password,
                                 std::int64_t lifetime) const;
@@ -57,6 +64,7 @@ class Exchange {
  private:
   const Environment& environment_;
   base::Arena arena_;
+  std::string refusal_code_;
 };
 
 }  // namespace portcullis::cloud

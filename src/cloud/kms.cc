@@ -4,7 +4,6 @@
 #include "cloud/azure.h"
 #include "cloud/google.h"
 #include "cloud/vault.h"
-#include "signature/verifier.h"
 
 namespace portcullis::cloud {
 namespace {
@@ -30,8 +29,17 @@ base::Result<KmsKey> FetchKmsKey(const signature::KmsAddress& address,
                                  const Environment& environment) {
   Exchange exchange(environment);
   PC_ASSIGN(KmsKey key, AskKms(address, exchange));
-  PC_TRY(signature::Verifier::Create({.key = key.pem, .hash = key.hash}));
+  PC_TRY(CheckKeyIsSupported(key));
   return key;
+}
+
+bool IsKmsOutage(signature::KmsAddress::Service service, const signature::FetchResponse& response) {
+  using enum signature::KmsAddress::Service;
+  // A standby of Vault answers 307 while it has no leader, and 412 while it lags behind.
+  if (service == kVault) return response.status == 307 || response.status == 412;
+  // STS cannot reach the issuer of the service account's token.
+  return service == kAmazon && response.status == 400 &&
+         ErrorCodeOfBody(response.body) == "IDPCommunicationError";
 }
 
 }  // namespace portcullis::cloud

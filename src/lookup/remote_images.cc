@@ -232,7 +232,7 @@ TaskAnswer RemoteImages::Resolve(std::string_view image, const Value& credential
 }
 
 TaskAnswer RemoteImages::Verify(registry::ImageName image, const Value& attestation, Value attestor,
-                                Value credentials) const {
+                                Value credentials, bool lacks_key) const {
   if (!attestor.is_map()) return Refused("the attestor is not an object");
   const std::string_view tenant = TenantOf(credentials);
   if (const TaskAnswer key = LoadSecretKey(attestor, tenant); !key.is_done()) return key;
@@ -265,8 +265,8 @@ TaskAnswer RemoteImages::Verify(registry::ImageName image, const Value& attestat
   attestor = doc::WithoutEntry(arena, attestor, "name");
   return Ask(image, {attestor, attestation}, credentials, /*is_cached=*/true,
              [&](const registry::Credentials& loaded) {
-               return runner_.service()->Verify(
-                   {image, loaded, json::ToString(attestor), json::ToString(attestation)});
+               return runner_.service()->Verify({image, loaded, json::ToString(attestor),
+                                                 json::ToString(attestation), lacks_key});
              });
 }
 
@@ -289,8 +289,13 @@ ImageCheck RemoteImages::VerifyAttestation(std::string_view image, const Value& 
   // An image that cannot be read fails a classic rule, and is an error in CEL.
   const bool must_exist = !is_blob && attestor.Find("classic") == nullptr;
   if (!answer.is_done() && must_exist) return unreadable(answer);
-  if (answer.is_done())
-    answer = key.is_done() ? Verify(name, attestation, signer, credentials) : key;
+  // An image without any signature fails whatever the key is, so an outage of the KMS does not
+  // excuse it. The attestor still has the key's address, which keeps that result apart in the
+  // cache.
+  const bool lacks_key = key.state == TaskState::kUndecided && !is_blob;
+  if (answer.is_done() && (key.is_done() || lacks_key))
+    answer = Verify(name, attestation, signer, credentials, lacks_key);
+  if (answer.is_done() && !key.is_done()) answer = key;
   if (answer.state == TaskState::kRefused) {
     const TaskAnswer exists = must_exist ? AskDigest(name, credentials) : kSucceeded;
     // The refusal stands even if the registry has become unavailable since.

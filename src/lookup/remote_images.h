@@ -59,8 +59,9 @@ class RemoteImages final : public provider::ImageVerifier {
   // Parses `image` into `out`, with its digest.
   TaskAnswer Resolve(std::string_view image, const doc::Value& credentials,
                      registry::ImageName& out) const;
+  // `lacks_key` is that of registry::Verification.
   TaskAnswer Verify(registry::ImageName image, const doc::Value& attestation, doc::Value attestor,
-                    doc::Value credentials) const;
+                    doc::Value credentials, bool lacks_key) const;
   // Replaces a `k8s://` reference by the key in that Secret.
   TaskAnswer LoadSecretKey(doc::Value& attestor, std::string_view tenant) const;
   // The same for the address of a key in a KMS.

@@ -11,8 +11,8 @@ const char* KmsLoginAdvice(signature::KmsAddress::Service service) {
   switch (service) {
     using enum signature::KmsAddress::Service;
     case kAmazon:
-      return "Give Portcullis an AWS identity that may call kms:GetPublicKey. It does not log in "
-             "as the node";
+      return "Give Portcullis an AWS identity that may call kms:GetPublicKey and "
+             "kms:DescribeKey. It does not log in as the node";
     case kGoogle:
       return "Portcullis will log in through Google's metadata server. Let its identity list the "
              "versions of these keys, and view their public keys";

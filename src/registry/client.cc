@@ -9,6 +9,7 @@
 #include "base/small_file.h"
 #include "cloud/credentials.h"
 #include "json/json.h"
+#include "transport/trust_store.h"
 
 namespace portcullis::registry {
 namespace {
@@ -40,16 +41,35 @@ base::Result<LoginIssuer::Issued> RunHelper(const std::string& program, const st
       std::chrono::minutes(1));
 }
 
-// Calls `ask` with a cloud::Environment. The error is kIo only if a service is down.
+signature::Fetch FetcherOver(net::GuardedClient& http, net::Guard guard, net::TaskBudget& budget,
+                             net::IsThrottled is_throttled) {
+  return [&http, rules = std::move(guard), &budget, is_throttled](
+             const signature::FetchRequest& wanted) -> base::Result<signature::FetchResponse> {
+    net::HttpRequest request;
+    request.url = wanted.url;
+    request.method = wanted.body.empty() ? "GET" : "POST";
+    request.body = wanted.body;
+    request.max_buffered = wanted.max_bytes;
+    for (const auto& [name, value] : wanted.headers) request.headers.push_back(name + ": " + value);
+    PC_ASSIGN(net::HttpResponse response,
+              http.SendWithRetries(std::move(request), rules, budget, is_throttled));
+    return signature::FetchResponse{response.status, std::move(response.body)};
+  };
+}
+
+// Calls `ask` with a cloud::Environment. The error is kIo only if a service is down. `is_outage`
+// recognises the service's own ways of saying so.
 template <typename Ask>
-auto AskCloud(Client& client, net::TaskBudget& budget, const Ask& ask) {
+auto AskCloud(net::GuardedClient& http, net::TaskBudget& budget, const Ask& ask,
+              const std::function<bool(const signature::FetchResponse&)>& is_outage = {}) {
   // A service that refuses the identity is not down. Neither is one whose name does not exist, such
   // as the metadata server of another cloud.
   bool is_down = false;
   const auto fetch = [&](const signature::FetchRequest& request) {
-    auto response = client.Fetcher({}, budget, cloud::IsThrottled)(request);
-    is_down = response.ok() ? net::IsWorthRepeating(response->status)
-                            : response.error().code == base::ErrorCode::kIo;
+    auto response = FetcherOver(http, {}, budget, cloud::IsThrottled)(request);
+    is_down = response.ok()
+                  ? net::IsWorthRepeating(response->status) || (is_outage && is_outage(*response))
+                  : response.error().code == base::ErrorCode::kIo;
     return response;
   };
   auto found = ask(cloud::Environment{UnixTime(), EnvironmentVariable, base::ReadSmallFile, fetch});
@@ -63,7 +83,7 @@ auto AskCloud(Client& client, net::TaskBudget& budget, const Ask& ask) {
 base::Result<LoginIssuer::Issued> AskProvider(Client& client, const std::string& provider,
                                               const std::string& host, net::TaskBudget& budget) {
   PC_ASSIGN(const std::optional<cloud::Login> found,
-            AskCloud(client, budget, std::bind_front(cloud::RegistryLogin, provider, host)));
+            AskCloud(client.http, budget, std::bind_front(cloud::RegistryLogin, provider, host)));
   if (!found) return base::Error(base::ErrorCode::kNotFound, "no identity for this registry");
   const cloud::Login& login = *found;
   return LoginIssuer::Issued(Login{{}, login.username, login.password},
@@ -129,25 +149,26 @@ std::string Credentials::Fingerprint() const {
   return out;
 }
 
-signature::Fetch Client::Fetcher(net::Guard guard, net::TaskBudget& budget,
-                                 net::IsThrottled is_throttled) {
-  return [this, rules = std::move(guard), &budget, is_throttled](
-             const signature::FetchRequest& wanted) -> base::Result<signature::FetchResponse> {
-    net::HttpRequest request;
-    request.url = wanted.url;
-    request.method = wanted.body.empty() ? "GET" : "POST";
-    request.body = wanted.body;
-    request.max_buffered = wanted.max_bytes;
-    for (const auto& [name, value] : wanted.headers) request.headers.push_back(name + ": " + value);
-    PC_ASSIGN(net::HttpResponse response,
-              http.SendWithRetries(std::move(request), rules, budget, is_throttled));
-    return signature::FetchResponse{response.status, std::move(response.body)};
-  };
+signature::Fetch Client::Fetcher(net::Guard guard, net::TaskBudget& budget) {
+  return FetcherOver(http, std::move(guard), budget, nullptr);
 }
 
-base::Result<cloud::KmsKey> Client::FetchKmsKey(const signature::KmsAddress& address,
-                                                net::TaskBudget& budget) {
-  return AskCloud(*this, budget, std::bind_front(cloud::FetchKmsKey, address));
+base::Result<cloud::KmsKey> DownloadKmsKey(net::GuardedClient& http,
+                                           std::vector<std::string> ca_files,
+                                           const signature::KmsAddress& address,
+                                           net::TaskBudget& budget) {
+  // With a client of its own, no other call can reuse a connection that relies on Vault's CA.
+  std::optional<net::GuardedClient> vault;
+  if (const std::string file = EnvironmentVariable("VAULT_CACERT");
+      !file.empty() && address.service == signature::KmsAddress::Service::kVault) {
+    ca_files.push_back(file);
+    const auto trust = transport::TrustStore::Create(ca_files);
+    if (!trust.ok())
+      return base::Error(base::ErrorCode::kInvalid, "VAULT_CACERT: " + trust.error().message);
+    vault.emplace(*trust);
+  }
+  return AskCloud(vault ? *vault : http, budget, std::bind_front(cloud::FetchKmsKey, address),
+                  std::bind_front(cloud::IsKmsOutage, address.service));
 }
 
 std::map<std::size_t, LoginIssuer> Client::AddAmbientLogins(const ImageName& image,

@@ -63,11 +63,7 @@ struct Client {
     return {&hosts, "--registry-hosts", std::move(origin)};
   }
   // HTTP for the libraries that do no I/O themselves. Borrows `budget`.
-  signature::Fetch Fetcher(net::Guard guard, net::TaskBudget& budget,
-                           net::IsThrottled is_throttled = nullptr);
-  // The error is kIo only if the KMS or its login service is down.
-  base::Result<cloud::KmsKey> FetchKmsKey(const signature::KmsAddress& address,
-                                          net::TaskBudget& budget);
+  signature::Fetch Fetcher(net::Guard guard, net::TaskBudget& budget);
   // Appends the logins of Docker and Podman. Those of their helpers and of the cloud providers
   // are still blank: the result has their issuers, by position.
   std::map<std::size_t, LoginIssuer> AddAmbientLogins(const ImageName& image,
@@ -90,6 +86,13 @@ struct Client {
   // By repository and login: tokens that were requested together with another repository's.
   net::ExpiringCache<Authorization> shared_tokens{8 * kHostBytes};
 };
+
+// `ca_files` are those that `http` trusts. The error is kIo only if the KMS or its login service is
+// down.
+base::Result<cloud::KmsKey> DownloadKmsKey(net::GuardedClient& http,
+                                           std::vector<std::string> ca_files,
+                                           const signature::KmsAddress& address,
+                                           net::TaskBudget& budget);
 
 std::int64_t UnixTime();
 

@@ -34,6 +34,9 @@ std::optional<KmsKeys::Answer> KmsKeys::Find(std::string_view address) {
   const std::lock_guard lock(mutex_);
   Entry& entry = found->second;
   const Time now = now_();
+  // The fetch at a server's start may have come before its network was ready. The first request
+  // waits for another attempt, so that this does not hand it to the failurePolicy.
+  if (!std::exchange(entry.is_used, true) && !entry.key) entry.tried = now - kKmsKeyLife;
   FetchIfDue(entry, now);
   if (!entry.refusal.empty())
     return base::Error(base::ErrorCode::kRefused, entry.text + ": " + entry.refusal);
@@ -63,18 +66,34 @@ net::Task KmsKeys::Wait(const std::string& address) {
 
 void KmsKeys::RefreshDue() {
   const std::lock_guard lock(mutex_);
-  for (auto& [address, entry] : entries_) {
-    if (entry.finished != 0) FetchIfDue(entry, now_());
-  }
+  for (auto& [address, entry] : entries_) FetchIfDue(entry, now_());
 }
 
-std::map<std::string, std::string> KmsKeys::Problems() const {
+std::vector<KmsKeys::Health> KmsKeys::HealthOfAll() const {
   const std::lock_guard lock(mutex_);
-  std::map<std::string, std::string> out;
-  for (const auto& [address, entry] : entries_) {
-    if (!entry.problem().empty()) out[address] = entry.problem();
-  }
+  std::vector<Health> out;
+  for (const auto& [address, entry] : entries_) out.push_back(entry.health());
   return out;
+}
+
+KmsKeys::Health KmsKeys::Entry::health() const {
+  const bool lacks_state = key && key->state == cloud::KmsKey::State::kUnknown;
+  return {text, finished == 0, problem(),
+          lacks_state ? "Portcullis will not notice if " + text +
+                            " is disabled; allow it to call kms:DescribeKey"
+                      : ""};
+}
+
+KmsKeys::Answer KmsKeys::Entry::CheckState(cloud::KmsKey found) {
+  using State = cloud::KmsKey::State;
+  if (found.state == State::kEnabled) disabled.erase(found.pem);
+  if (found.state == State::kDisabled) disabled.insert(found.pem);
+  if (!disabled.contains(found.pem)) return found;
+  return base::Error(
+      base::ErrorCode::kRefused,
+      found.state == State::kDisabled
+          ? "the key is disabled, pending deletion or otherwise not enabled"
+          : "the key was disabled, and Portcullis may no longer call kms:DescribeKey");
 }
 
 void KmsKeys::FetchIfDue(Entry& entry, Time now) {
@@ -95,7 +114,8 @@ void KmsKeys::FetchIfDue(Entry& entry, Time now) {
 
 void KmsKeys::Finish(Entry& entry, Time began, Answer answer) {
   const std::lock_guard lock(mutex_);
-  const std::string earlier_problem = entry.problem();
+  const Health before = entry.health();
+  if (answer.ok()) answer = entry.CheckState(std::move(answer).value());
   entry.outage.clear();
   if (answer.ok()) {
     entry.key = std::move(answer).value();
@@ -110,7 +130,7 @@ void KmsKeys::Finish(Entry& entry, Time began, Answer answer) {
   entry.tried = began;
   ++entry.finished;
   entry.is_fetching = false;
-  if (observer_ && entry.problem() != earlier_problem) observer_(entry.text, entry.problem());
+  if (observer_) observer_(before, entry.health());
   finished_.notify_all();
 }
 

@@ -2,8 +2,9 @@
 #define PORTCULLIS_REGISTRY_KMS_KEYS_H_
 
 // The public keys behind the addresses of --allow-kms (docs/kms.md, "Disabled keys and outages").
-// A key is fetched when a policy first uses it, and from then on by the clock. Fetches have their
-// own threads and deadline, so that no request can delay one or make it fail. Thread-safe.
+// A server fetches all keys at its start, and from then on by the clock. A command fetches those
+// that its policies use. Fetches have their own threads and deadline, so that no request can delay
+// one or make it fail. Thread-safe.
 
 #include <chrono>
 #include <condition_variable>
@@ -12,9 +13,11 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "cloud/kms.h"
 #include "net/task_pool.h"
@@ -27,10 +30,17 @@ class KmsKeys {
   using Answer = base::Result<cloud::KmsKey>;
   using Fetch = std::function<Answer(const signature::KmsAddress&, net::TaskBudget&)>;
   using Time = std::chrono::steady_clock::time_point;
-  // `problem` is empty when the key works again. It must not call this object.
-  using Observer = std::function<void(const std::string& address, const std::string& problem)>;
 
-  // If RefreshDue is called this often, only the first use of a key has to wait for the KMS.
+  struct Health {
+    std::string address;
+    bool is_pending = false;  // the first fetch has not finished
+    std::string problem;      // why the last fetch has failed
+    std::string advice;       // a whole sentence about a key that works
+  };
+  // It is called after each fetch, and must not call this object.
+  using Observer = std::function<void(const Health& before, const Health& now)>;
+
+  // If RefreshDue is called this often, no request has to wait for a refresh.
   static constexpr std::chrono::seconds kRefreshTick{30};
 
   explicit KmsKeys(Fetch fetch, std::function<Time()> now = std::chrono::steady_clock::now)
@@ -45,8 +55,7 @@ class KmsKeys {
   // A task that ends with the current fetch of an allowed address, and contacts nothing itself.
   net::Task Wait(const std::string& address);
   void RefreshDue();
-  // By address, why the last fetch has failed.
-  std::map<std::string, std::string> Problems() const;
+  std::vector<Health> HealthOfAll() const;
 
  private:
   struct Entry {
@@ -59,8 +68,14 @@ class KmsKeys {
     Time tried = {};           // when the last finished fetch began
     std::size_t finished = 0;  // the number of fetches
     bool is_fetching = false;
+    bool is_used = false;  // a policy has asked for it
+    // The PEM of each key that was disabled when its state was last known. An alias can move.
+    std::set<std::string> disabled = {};
 
     const std::string& problem() const { return refusal.empty() ? outage : refusal; }
+    Health health() const;
+    // Remembers the key's state, and refuses a key that is disabled.
+    Answer CheckState(cloud::KmsKey found);
   };
 
   void FetchIfDue(Entry& entry, Time now);  // the caller holds `mutex_`

@@ -3,9 +3,13 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <cstdlib>
 #include <future>
 #include <random>
 #include <vector>
+
+#include "net/loopback_fixture.h"
+#include "registry/client.h"
 
 namespace portcullis::registry {
 namespace {
@@ -17,6 +21,7 @@ struct KmsCache : testing::Test {
   const std::string address = "hashivault://ci";
   KmsKeys::Time now;
   std::string answer = "first";
+  cloud::KmsKey::State state = cloud::KmsKey::State::kEnabled;
   std::shared_future<void> gate;  // if valid, the KMS answers only once it is ready
   std::atomic<int> calls = 0;
   std::vector<std::string> reported;
@@ -24,7 +29,9 @@ struct KmsCache : testing::Test {
 
   void SetUp() override {
     ASSERT_TRUE(keys.Allow(address).ok());
-    keys.Observe([this](const auto&, const std::string& problem) { reported.push_back(problem); });
+    keys.Observe([this](const auto& before, const auto& after) {
+      if (after.problem != before.problem) reported.push_back(after.problem);
+    });
   }
 
   KmsKeys::Answer Fetch() {
@@ -32,7 +39,7 @@ struct KmsCache : testing::Test {
     if (gate.valid()) gate.wait();
     if (answer == "down") return base::Error(base::ErrorCode::kIo, answer);
     if (answer == "refused") return base::Error(base::ErrorCode::kForbidden, answer);
-    return cloud::KmsKey{answer};
+    return cloud::KmsKey{.pem = answer, .state = state};
   }
 
   std::string Peek() {
@@ -63,11 +70,47 @@ struct KmsCache : testing::Test {
   }
 };
 
-TEST_F(KmsCache, FetchesOnlyListedKeysThatAreUsed) {
+TEST_F(KmsCache, FetchesOnlyListedKeys) {
   for (const char* other : {"hashivault://c", "hashivault://ci2", "hashivault://ci/../x", ""})
     EXPECT_NE(keys.Find(other).value().error().code, base::ErrorCode::kIo);
-  Idle(1h);
   EXPECT_EQ(calls, 0);
+}
+
+TEST_F(KmsCache, AnIdleServerHasTheKeyWhenTheOutageComes) {
+  EXPECT_TRUE(keys.HealthOfAll().at(0).is_pending);
+  Idle(2h);
+  EXPECT_FALSE(keys.HealthOfAll().at(0).is_pending);
+  answer = "down";
+  Idle(50min);
+  EXPECT_EQ(Peek(), "first");
+}
+
+TEST_F(KmsCache, TheFirstRequestDoesNotInheritAnOutageAtTheStart) {
+  answer = "down";
+  Idle(30s);
+  answer = "first";
+  EXPECT_EQ(Ask(), "first");
+}
+
+TEST_F(KmsCache, AnUnknownStateDoesNotReviveADisabledKey) {
+  using enum cloud::KmsKey::State;
+  const auto after = [this](const char* next, cloud::KmsKey::State next_state) {
+    answer = next;
+    state = next_state;
+    Idle(5min);
+    return Ask();
+  };
+  EXPECT_EQ(after("first", kUnknown), "first");
+  EXPECT_NE(keys.HealthOfAll().at(0).advice, "");
+  EXPECT_EQ(after("first", kDisabled), "refused");
+  for (const char* next : {"first", "down", "first", "refused", "first"})
+    EXPECT_EQ(after(next, kUnknown), "refused") << next;
+  // An alias moves to another key, and back.
+  EXPECT_EQ(after("second", kUnknown), "second");
+  EXPECT_EQ(after("first", kUnknown), "refused");
+  EXPECT_EQ(after("first", kEnabled), "first");
+  EXPECT_EQ(keys.HealthOfAll().at(0).advice, "");
+  EXPECT_EQ(after("first", kUnknown), "first");
 }
 
 TEST_F(KmsCache, RequestsShareAFetchAndDoNotWaitForARefresh) {
@@ -90,7 +133,7 @@ TEST_F(KmsCache, AnOutageKeepsTheKeyForAnHour) {
   answer = "down";
   Idle(59min);
   EXPECT_EQ(Peek(), "first");
-  EXPECT_EQ(keys.Problems().at(address), "down");
+  EXPECT_EQ(keys.HealthOfAll().at(0).problem, "down");
   Idle(1min);
   EXPECT_EQ(Peek(), "down");
   answer = "second";
@@ -131,6 +174,67 @@ TEST_F(KmsCache, AnyHistoryKeepsTheLimits) {
     Ask();
     ASSERT_EQ(calls, before) << step;
   }
+}
+
+// The same cache, filled over HTTP.
+struct KmsOverHttp : testing::Test {
+  const std::string address = "hashivault://ci";
+  KmsKeys::Time now;
+  net::GuardedClient http{nullptr, [](const std::string&) { return net::Addresses(); }};
+  KmsKeys keys{std::bind_front(DownloadKmsKey, std::ref(http), std::vector<std::string>()),
+               [this] { return now; }};
+
+  void SetUp() override {
+    for (const char* name : {"VAULT_CACERT", "VAULT_KEY_PREFIX"}) ::unsetenv(name);
+    ::setenv("VAULT_TOKEN_FILE", "/dev/null", 1);
+    ASSERT_TRUE(keys.Allow(address).ok());
+  }
+
+  static std::string Key(const std::string& fields = R"("type": "ecdsa-p256")") {
+    return R"({"data": {)" + fields +
+           R"(, "keys": {"1": {"public_key": ")"
+           R"(-----BEGIN PUBLIC KEY-----\n)"
+           R"(MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEeQUb+4EOssB9QegMCSgUptPFXeju\n)"
+           R"(WOZQTph8ydmgXkCDhGe4KjVXsMgCT30NQ4+X+eMP+wqsHBtxCBjpIaHdQg==\n)"
+           R"(-----END PUBLIC KEY-----\n)"
+           R"("}}}})";
+  }
+
+  // What a request finds after a refresh ten minutes later.
+  std::string After(const std::string& status, const std::string& body = "",
+                    const char* token = "token", const std::string& host = "127.0.0.1") {
+    const net::LoopbackServer vault(status, body);
+    ::setenv("VAULT_ADDR", ("http://" + host + ":" + vault.port).c_str(), 1);
+    ::setenv("VAULT_TOKEN", token, 1);
+    now += 10min;
+    keys.RefreshDue();
+    EXPECT_TRUE(net::TaskPool(0).Run(keys.Wait(address), net::Deadline::clock::now() + 1h).ok());
+    const KmsKeys::Answer found = keys.Find(address).value();
+    if (found.ok()) return "key";
+    return found.error().code == base::ErrorCode::kIo ? "down" : "refused";
+  }
+};
+
+TEST_F(KmsOverHttp, AVaultWithoutALeaderKeepsTheKeyForAnHour) {
+  for (const char* status : {"307 Temporary Redirect", "412 Precondition Failed"}) {
+    ASSERT_EQ(After("200 OK", Key()), "key");
+    for (int i = 0; i < 5; ++i) EXPECT_EQ(After(status), "key") << status;
+    EXPECT_EQ(After(status), "down") << status;
+  }
+}
+
+TEST_F(KmsOverHttp, OtherFailuresDropTheKey) {
+  const auto after_a_key = [this](const auto&... failure) {
+    EXPECT_EQ(After("200 OK", Key()), "key");
+    return After(failure...);
+  };
+  EXPECT_EQ(after_a_key("200 OK", Key(), ""), "refused");
+  EXPECT_EQ(after_a_key("200 OK", Key(), "token", "unknown.test"), "refused");
+  EXPECT_EQ(after_a_key("200 OK", Key(R"("type": "ed25519")")), "refused");
+  EXPECT_EQ(after_a_key("200 OK", Key(R"("min_decryption_version": 2)")), "refused");
+  for (const char* status : {"200 OK", "308 Moved", "403 Forbidden", "404 Not Found"})
+    EXPECT_EQ(after_a_key(status, "<html></html>"), "refused") << status;
+  EXPECT_EQ(After("307 Temporary Redirect"), "refused");
 }
 
 }  // namespace

@@ -129,7 +129,7 @@ Service::Service(Options options, Settings settings, std::size_t memory)
       http_(std::move(settings.trust), std::move(settings.resolver)),
       client_(http_, std::move(settings.hosts)),
       roots_(options_, client_, pool_),
-      kms_(std::bind_front(&Client::FetchKmsKey, &client_)),
+      kms_(std::bind_front(DownloadKmsKey, std::ref(http_), options_.ca_files)),
       results_(memory / 4),
       pool_(memory) {}
 
@@ -180,8 +180,9 @@ net::Task Service::Metadata(const ImageName& image, const Credentials& credentia
 
 net::Task Service::Verify(const Verification& verification) {
   const ImageName& image = verification.image;
-  return {"verify " + image.Name() + "@" + image.digest + verification.attestor +
-              verification.attestation + verification.credentials.Fingerprint(),
+  return {(verification.lacks_key ? "find " : "verify ") + image.Name() + "@" + image.digest +
+              verification.attestor + verification.attestation +
+              verification.credentials.Fingerprint(),
           image.host.empty() ? "Sigstore" : image.host,
           [=, this](net::TaskBudget& budget) { return RunVerification(verification, budget); }};
 }
@@ -230,6 +231,8 @@ net::TaskResult Service::RunVerification(const Verification& verification,
   search.environment = {UnixTime(), [&] { return roots_.Find(cosign, budget); },
                         client_.Fetcher(repository.guard(), budget)};
 
+  search.only_presence = verification.lacks_key;
+  if (search.only_presence) return FindVerified(search, repository, client_);
   if (const doc::Value* notary = doc::Member(attestor, "notary")) {
     const auto create = [&] {
       return signature::NotaryVerifier::Create(doc::MapAt(*notary, "certs").StringAt("value"),

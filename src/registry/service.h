@@ -25,6 +25,8 @@ struct Verification {
   std::string attestor;
   // JSON: null for a signature, an attestation, or `{blob: {content, signature, ...}}`.
   std::string attestation;
+  // The attestor's key is unavailable. Success then means only that there is something to verify.
+  bool lacks_key = false;
 };
 
 class Service {

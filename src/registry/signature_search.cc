@@ -347,6 +347,10 @@ class Searcher {
 
   base::Result<void> VisitLayer(const doc::Value& layer, const doc::Value& manifest, Format format,
                                 bool declares_type) {
+    if (search_.only_presence) {
+      is_signed_ = true;
+      return {};
+    }
     const std::string_view digest = layer.StringAt("digest");
     const std::size_t size = DeclaredSize(layer);
     if (size > kLargeLayer && !wants_documents() && format == Format::kBundle) {

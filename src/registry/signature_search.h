@@ -26,6 +26,8 @@ struct Search {
   std::string tag_prefix;
   std::string attestation_type;    // empty: a signature is wanted
   bool wants_only_newest = false;  // of several attestations
+  // Verifies nothing, and ends with an empty string at the first signature or attestation.
+  bool only_presence = false;
   // The one that `formats` needs.
   const signature::Verifier* cosign = nullptr;
   const signature::NotaryVerifier* notary = nullptr;

@@ -105,7 +105,9 @@ HttpAnswer Handler::AnswerGet(const HttpRequest& request) {
     answer.body = "ok\n";
   } else if (path == "/readyz" || path == "/health/readiness") {
     const Generation* generation = reviewer_.Current();
-    const bool verbose = request.target.find("?verbose") != std::string_view::npos;
+    // kubectl puts its own parameters first: "?timeout=20s&verbose=".
+    const bool verbose = request.target.find("?verbose") != std::string_view::npos ||
+                         request.target.find("&verbose") != std::string_view::npos;
     text_ = ReadyText(state_, generation, verbose);
     answer.body = text_;
     if (generation != nullptr) answer.headers = generation->header;

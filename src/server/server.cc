@@ -112,12 +112,18 @@ base::Result<int> Listen(const Address& address, const std::string& text) {
   return error;
 }
 
-void LogKmsProblem(telemetry::Log& log, const std::string& address, const std::string& problem) {
-  if (problem.empty()) {
-    log.Write(telemetry::Level::kInfo, "a KMS key can be fetched again", {{"key", address}});
+void LogKmsChange(telemetry::Log& log, const registry::KmsKeys::Health& before,
+                  const registry::KmsKeys::Health& now) {
+  if (!now.advice.empty() && now.advice != before.advice) {
+    log.Write(telemetry::Level::kWarning, "the state of a KMS key is unknown",
+              {{"key", now.address}, {"advice", now.advice}});
+  }
+  if (now.problem == before.problem) return;
+  if (now.problem.empty()) {
+    log.Write(telemetry::Level::kInfo, "a KMS key can be fetched again", {{"key", now.address}});
   } else {
     log.Write(telemetry::Level::kError, "a KMS key cannot be fetched",
-              {{"key", address}, {"problem", problem}});
+              {{"key", now.address}, {"problem", now.problem}});
   }
 }
 
@@ -220,7 +226,7 @@ base::Result<void> Server::Run() {
                        "--register requires --in-cluster or --kubeconfig");
   }
   PC_ASSIGN(remote_, registry::Service::Create(options_.registry, state_.budgets.look_ups));
-  remote_->kms().Observe(std::bind_front(LogKmsProblem, std::ref(log_)));
+  remote_->kms().Observe(std::bind_front(LogKmsChange, std::ref(log_)));
   PC_ASSIGN(listener_, Listen(address, options_.listen));
 
   uv_loop_init(&loop_);
@@ -312,6 +318,7 @@ base::Result<void> Server::Run() {
               {"threads", loops_.size()},
               {"memoryLimit", state_.budgets.limit},
               {"version", PORTCULLIS_VERSION}});
+  remote_->kms().RefreshDue();
   uv_run(&loop_, UV_RUN_DEFAULT);
   uv_loop_close(&loop_);
   log_.Write(telemetry::Level::kInfo, "stopped");

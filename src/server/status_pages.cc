@@ -1,6 +1,7 @@
 #include "server/status_pages.h"
 #include "background/runtime.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <set>
@@ -57,10 +58,20 @@ const char* WhyNotReady(const ServerState& state, const Generation* generation) 
   return nullptr;
 }
 
-std::map<std::string, std::string> KmsProblems(const ServerState& state) {
+std::vector<registry::KmsKeys::Health> KmsHealth(const ServerState& state) {
   const auto& access = state.cluster ? state.cluster : state.standalone;
   if (!access || access->remote == nullptr) return {};
-  return access->remote->kms().Problems();
+  return access->remote->kms().HealthOfAll();
+}
+
+// The scripts of `migrate plan` stop at a line that starts with "the KMS key".
+void AppendKmsKeys(const ServerState& state, std::string& out) {
+  for (const registry::KmsKeys::Health& key : KmsHealth(state)) {
+    if (key.is_pending) out += "the KMS key " + key.address + " is still being fetched\n";
+    if (!key.problem.empty())
+      out += "the KMS key " + key.address + " cannot be fetched: " + key.problem + "\n";
+    if (!key.advice.empty()) out += key.advice + "\n";
+  }
 }
 
 void AddKyvernoMetrics(const ServerState& state, telemetry::MetricsText& out) {
@@ -86,12 +97,7 @@ std::string ReadyText(const ServerState& state, const Generation* generation, bo
     out += "the controllers are paused until those of Kyverno have stopped\n";
   if (generation != nullptr) AppendPolicies(*generation, out);
   if (state.background != nullptr) out += state.background->Problems();
-  for (const auto& [address, problem] : KmsProblems(state))
-    out.append("the KMS key ")
-        .append(address)
-        .append(" cannot be fetched: ")
-        .append(problem)
-        .append("\n");
+  AppendKmsKeys(state, out);
   return out + state.sources.Text() + registration.troubles.Text() + registration.weakened.Text() +
          registration.not_called.Text();
 }
@@ -166,7 +172,8 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
              static_cast<double>(state.sources.count()));
   out.Single("portcullis_kms_key_problems", "gauge",
              "KMS keys that are refused, or whose KMS cannot be reached.",
-             static_cast<double>(KmsProblems(state).size()));
+             static_cast<double>(std::ranges::count_if(
+                 KmsHealth(state), [](const auto& key) { return !key.problem.empty(); })));
   if (state.background != nullptr) state.background->AddMetrics(out);
   if (const controllers::RegistrationStatus& registration = state.registration;
       registration.wanted) {

@@ -55,6 +55,10 @@ class Advice(Scenario):
     def listed(self, *texts, **options):
         return (yaml.safe_load(self.cli("create chart-values policy.yaml", 0, *texts, **options)) or {}).get("allowKMS")
 
+    def test_openbao_is_told_the_scheme_that_works(self):
+        self.write("policy.yaml", cel_images("openbao://ci"))
+        self.cli("check policy.yaml", 2, "write hashivault:// instead")
+
     def codes(self):
         findings = json.loads(self.cli("migrate check policy.yaml -o json", None))["findings"]
         return {one["code"] for one in findings if one["code"].startswith(("key-", "kms-"))}

@@ -55,6 +55,17 @@ is_in_git() {
 }
 require_helm() { if is_in_git; then fail "Portcullis is deployed from Git, so $1"; fi; }
 
+# While Portcullis observes, nobody notices if the API server cannot reach it, or if it cannot fetch a KMS key.
+probe_portcullis() {
+  local page
+  if [[ ${MIGRATE_SKIP_PROBE:-} == yes ]]; then return; fi
+  page=$(kubectl get --raw "/api/v1/namespaces/$namespace/services/https:portcullis:443/proxy/readyz?verbose" --request-timeout 20s) ||
+    fail "the API server cannot reach Portcullis; check firewalls and NetworkPolicies. If only its proxy is blocked, set MIGRATE_SKIP_PROBE=yes"
+  if grep '^the KMS key ' <<< "$page" >&2; then
+    fail "Portcullis lacks a KMS key; repair its access, or remove a retired key from allowKMS, and run this script again"
+  fi
+}
+
 deploy() {
   if [[ -f $dir/my-values.yaml ]]; then set -- "$@" --values "$dir/my-values.yaml"; fi
   helm upgrade --install portcullis "$chart" --namespace "$namespace" --create-namespace --values "$dir/values.yaml" "$@"

@@ -11,10 +11,7 @@ switch_webhooks_on # an interrupted rollback may have left them off
 require enforce
 if ! has_controllers; then
   delete_journal
-  # While Portcullis observes, nobody notices if the API server cannot reach it.
-  [[ ${MIGRATE_SKIP_PROBE:-} == yes ]] ||
-    kubectl get --raw "/api/v1/namespaces/$namespace/services/https:portcullis:443/proxy/readyz" --request-timeout 20s > /dev/null ||
-    fail "the API server cannot reach Portcullis; check firewalls and NetworkPolicies. If only its proxy is blocked, set MIGRATE_SKIP_PROBE=yes"
+  probe_portcullis
 fi
 
 # Portcullis enforces beside Kyverno. Its controllers are paused, and only collect triggers.

@@ -7,6 +7,7 @@ source "$dir/common.sh"
 
 require_no_sync
 require stop-kyverno
+probe_portcullis
 back_up
 stop_kyverno
 status || true

@@ -13,6 +13,7 @@
 #include "pipeline/inputs/parallel_read.h"
 #include "pipeline/inputs/pod_security.h"
 #include "pipeline/inputs/test_data.h"
+#include "registry/service.h"
 #include "report/findings.h"
 #include "schema/version_table.h"
 #include "world/lookups.h"
@@ -158,6 +159,11 @@ void Inputs::RecordResource(const input::Document& document, InputState state,
 
 void Inputs::ReportFound(bool lists, bool enforces_policies) {
   for (const base::Error& note : reader_.Notes(lists)) sink_.Advice(note);
+  if (remote_ != nullptr) {
+    for (const registry::KmsKeys::Health& key : remote_->service()->kms().HealthOfAll()) {
+      if (!key.advice.empty()) sink_.Advice({base::ErrorCode::kForbidden, key.advice});
+    }
+  }
   if (!unloaded_policies_.empty() && enforces_policies) {
     base::Error note(base::ErrorCode::kUnsupported,
                      base::CountText(unloaded_policies_.size(),

@@ -67,9 +67,11 @@ void CheckKeyReference(std::string_view key, const std::string& path, FieldError
   if (scheme == "k8s" || signature::HasKmsScheme(key) ||
       !key.substr(scheme.size()).starts_with(scheme == "pkcs11" ? ":" : "://"))
     return;
-  errors.Refused(path, path + ": " + std::string(scheme) +
-                           " keys are not supported; export the public key with `cosign public-key "
-                           "--key URL`, and put it in the policy or a Secret");
+  const char* advice = scheme == "openbao"
+                           ? "write hashivault:// instead, and set VAULT_ADDR and VAULT_TOKEN"
+                           : "export the public key with `cosign public-key --key URL`, and put it "
+                             "in the policy or a Secret";
+  errors.Refused(path, path + ": " + std::string(scheme) + " keys are not supported; " + advice);
 }
 
 }  // namespace portcullis::policy::kyverno

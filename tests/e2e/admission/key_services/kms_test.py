@@ -9,7 +9,10 @@ import gzip
 import itertools
 import json
 import os
+import re
 import resource as limits
+import shutil
+import subprocess
 import sys
 from unittest import mock
 
@@ -47,6 +50,7 @@ from admission.key_services.mocks import (
 )
 from admission.key_services.real import REGION, ROOT_TOKEN, AmazonKey, Moto, Vault, VaultKey
 
+KUBECTL = shutil.which("kubectl") or f"{stage.binaries()}/kubectl"
 UNLISTED = "does not list"
 WRONG_KEY = "no matching signatures"
 
@@ -70,6 +74,18 @@ def of_tenant(policy):
 def image_of(*keys):
     digest = registry.push("app")
     return f"{registry.address}/app@{registry.sign('app', digest, *keys) if keys else digest}"
+
+
+def cut_over_obstacle(server):
+    """What the probe in the scripts of `migrate plan` says about the server. Empty if it lets them go on."""
+    common = (stage.ROOT / "src/migrate/scripts/common.sh").read_text()
+    probe = re.search(r"^probe_portcullis\(\) \{.*?^\}", common, re.M | re.S)[0]
+    # The real kubectl, which rewrites the query, asks the server without the API server's proxy.
+    flags = f"--server=https://127.0.0.1:{server.port} --certificate-authority={registry.certificate} --token=none"
+    script = f'kubectl() {{ "{KUBECTL}" {flags} "${{@#*/proxy}}"; }}; fail() {{ exit 1; }}; {probe}; probe_portcullis'
+    done = subprocess.run(["bash", "-ec", script], capture_output=True, text=True, check=False)
+    assert bool(done.returncode) == bool(done.stderr), done
+    return done.stderr
 
 
 @functools.cache
@@ -156,6 +172,25 @@ class KmsScenario(Scenario):
         for family in FAMILIES:
             self.judge(ignoring(family(address)), address, (pod(image=image), why))
 
+    def is_outage(self, address, why):
+        """The failurePolicy decides about an image that the missing key may have signed, and about no other."""
+        for family in FAMILIES:
+            self.apply(family(address), address, pod(image=foreign), 1, why)
+            with self.serving(family(address), address) as server:
+                self.assertIn(why, server.admit(pod(image=foreign)))
+            self.apply(ignoring(family(address)), address, pod(image=foreign), 0, why)
+            self.apply(ignoring(family(address)), address, pod(image=unsigned), 1, "no signatures")
+            with self.serving(ignoring(family(address)), address) as server:
+                for _ in range(2):  # the second time with cached results
+                    self.assertRegex(server.admit(pod(image=foreign)), "^(allowed|no verdict)")
+                    self.assertRegex(server.admit(pod(image=unsigned)), "^denied: .*no signatures")
+
+    def record_paths(self):
+        """Returns a set that collects the paths of all calls to Vault."""
+        paths = set()
+        self.kms.hook = lambda request: paths.add(request.path) or vault.relay(request)
+        return paths
+
     def signed_by_cosign(self, key, bundle=False):
         cosign, image = Cosign(self.enterContext(Front(registry)), os.urandom(4).hex()), image_of()
         cosign.environment |= {"VAULT_ADDR": vault.url, "VAULT_TOKEN": ROOT_TOKEN}
@@ -174,9 +209,9 @@ class KmsScenario(Scenario):
 class Sample(KmsScenario):
     def test_the_life_of_a_key_in_vault(self):
         key = VaultKey(vault)
-        first = self.signed_by_cosign(key)
+        first, paths = self.signed_by_cosign(key), self.record_paths()
         self.judge(ignoring(in_kms_field(key.address)), "hashivault://other", (pod(image=first), UNLISTED))
-        self.assertEqual(self.kms.connections, 0)
+        self.assertLessEqual(paths, {"/v1/transit/keys/other"})
         self.verifies(key.address, first)
         key.rotate()
         second = image_of(key)
@@ -189,8 +224,70 @@ class Sample(KmsScenario):
         vault.write(key.path, "DELETE")
         self.denies(key.address, second, "status 404")
 
+    def test_an_idle_server_has_its_keys_and_reports_the_others(self):
+        key = VaultKey(vault)
+        self.kms.hook = lambda request: self.kms.stall(request) or vault.relay(request)
+        with self.serving(ignoring(cel_images(key.address)), key.address + ",hashivault://gone") as server:
+            self.assertIn("is still being fetched", cut_over_obstacle(server))
+            self.kms.released.set()
+            self.assertTrue(wait_for(lambda: "still being" not in cut_over_obstacle(server)))
+            self.assertIn("hashivault://gone cannot be fetched: Vault: status 404", cut_over_obstacle(server))
+            self.assertIn("a KMS key cannot be fetched", server.log())
+            self.assertIn("portcullis_kms_key_problems 1", server.get("/metrics")[1])
+            self.assertEqual(server.get("/readyz")[0], 200)
+            self.kms.hook = lambda _: reply({}, 307)
+            self.assertEqual(server.admit(pod(image=image_of(key))), "allowed")
+            self.assertRegex(server.admit(pod(image=foreign)), "^denied: ")
+
+    def test_a_missing_key_excuses_only_what_it_could_change(self):
+        known, missing = VaultKey(vault), VaultKey(vault)
+        self.kms.hook = lambda request: reply({}, 307) if missing.name in request.path else vault.relay(request)
+        listed, resource = f"{known.address},{missing.address}", pod(image=image_of(missing))
+        one, other, both = (
+            f"verifyImageSignatures(i, [{names}])"
+            for names in ("attestors.k0", "attestors.k1", "attestors.k0, attestors.k1")
+        )
+        for test, can_pass in (
+            (f"{both} == 2", False),
+            (f"{one} + {other} > 1", False),
+            (f"{both} > 0", True),
+            (f"{one} == {other}", True),
+        ):
+            validation = {"expression": f"images.containers.all(i, {test})", "message": "too few"}
+            policy = ignoring(cel_images(known.address, missing.address, validations=[validation]))
+            if can_pass:
+                self.apply(policy, listed, resource, 0, "status 307")
+            else:
+                self.judge(policy, listed, (resource, "too few"))
+
 
 class InVault(KmsScenario):
+    def test_a_private_ca_counts_only_for_vault(self):
+        key = VaultKey(vault)
+        policy, image = in_kms_field(key.address), image_of(key)
+        authority = os.environ.pop("SSL_CERT_FILE")
+        os.environ["VAULT_ADDR"] = os.environ["AWS_ENDPOINT_URL"] = f"https://{self.secure.address}"
+        self.apply(policy, key.address, pod(image=image), 1, "certificate")
+        os.environ["VAULT_CACERT"] = authority
+        self.apply(policy, key.address, pod(image=image), 0, '"pass"')
+        # Neither a registry nor another KMS is trusted, although they have Vault's address.
+        paths, amazon = self.record_paths(), "awskms:///alias/ci"
+        self.apply(
+            policy, key.address, pod(image=image.replace(registry.address, self.secure.address)), 1, "certificate"
+        )
+        self.apply(in_kms_field(amazon), amazon, pod(image=image), 1, "certificate")
+        self.assertEqual(paths, {"/v1/" + key.path})
+        os.environ["VAULT_CACERT"] = "missing.pem"
+        self.denies(key.address, image, "VAULT_CACERT")
+
+    def test_attestations_without_the_key(self):
+        key, image = VaultKey(vault), image_of()
+        policy = ignoring(classic_images(attestations=[{"type": "scan", "attestors": key_attestors(key.address)}]))
+        self.kms.hook = lambda _: reply({}, 412)
+        self.judge(policy, key.address, (pod(image=image), "no matching attestations"))
+        registry.attest("app", image.partition("@")[2], key, {})
+        self.apply(policy, key.address, pod(image=image), 0, "status 412")
+
     def test_each_type_of_key(self):
         for kind in ("ecdsa-p384", "ecdsa-p521", "rsa-2048"):
             key = VaultKey(vault, kind)
@@ -221,9 +318,12 @@ class InVault(KmsScenario):
             }
 
         policy = ignoring(classic("signed", validate={"manifests": {"attestors": key_attestors(key.address)}}))
-        self.judge(policy, "hashivault://other", (signed(key), UNLISTED))
-        self.judge(of_tenant(policy), key.address, (signed(key), "namespaced policies"))
+        self.apply(of_tenant(policy), key.address, signed(key), 1, "namespaced policies")
         self.assertEqual(self.kms.connections, 0)
+        paths = self.record_paths()
+        self.judge(policy, "hashivault://other", (signed(key), UNLISTED))
+        self.assertLessEqual(paths, {"/v1/transit/keys/other"})
+        self.judge(of_tenant(policy), key.address, (signed(key), "namespaced policies"))
         self.judge(policy, key.address, (signed(key), None), (signed(VaultKey(vault)), "invalid signature"))
 
     def test_settings(self):
@@ -271,11 +371,58 @@ class InClouds(KmsScenario):
         del os.environ["AWS_REGION"]
         self.verifies(key.address, image)
         self.denies(f"awskms:///{key.id}", image, "set AWS_REGION")
-        # AWS documents this answer. moto hands out the public key of a disabled key.
-        self.kms.hook = lambda _: reply({"__type": "DisabledException"}, 400)
-        self.denies(key.address, image, "DisabledException")
         del os.environ["AWS_ACCESS_KEY_ID"]
         self.denies(key.address, image, "no AWS identity")
+
+    def test_the_state_of_a_key_in_aws(self):
+        self.kms.hook, key = moto().relay, AmazonKey(moto())
+        image = image_of(key)
+        moto().kms("DisableKey", KeyId=key.id)
+        self.denies(key.address, image, "the key is disabled")
+        moto().kms("EnableKey", KeyId=key.id)
+        self.verifies(key.address, image)
+        moto().kms("ScheduleKeyDeletion", KeyId=key.id, PendingWindowInDays=7)
+        self.denies(key.address, image, "pending deletion")
+
+    def test_only_a_missing_permission_excuses_describe_key(self):
+        key = AmazonKey(moto())
+        image, policy = image_of(key), in_kms_field(key.address)
+
+        def fail(operation, status, code):
+            answer = reply({"__type": code}, status, Retry_After="60")
+            self.kms.hook = lambda request: (
+                answer if request.headers["X-Amz-Target"].endswith(operation) else moto().relay(request)
+            )
+
+        fail("DescribeKey", 400, "AccessDeniedException")
+        self.verifies(key.address, image)
+        self.apply(policy, key.address, pod(image=image), 0, "kms:DescribeKey")
+        with self.serving(policy, key.address) as server:
+            self.assertTrue(wait_for(lambda: "kms:DescribeKey" in server.log()))
+            self.assertIn("will not notice", server.get("/readyz?verbose")[1])
+            self.assertEqual(cut_over_obstacle(server), "")
+        for case in (
+            ("DescribeKey", 403, ""),
+            ("DescribeKey", 200, ""),
+            ("DescribeKey", 400, "NotFoundException"),
+            ("GetPublicKey", 400, "AccessDeniedException"),
+        ):
+            fail(*case)
+            self.denies(key.address, image, "failed to load public key")
+        fail("DescribeKey", 503, "AccessDeniedException")
+        self.is_outage(key.address, "status 503")
+        self.denies("awskms:///alias/missing", image, "NotFoundException")
+
+    def test_errors_of_sts(self):
+        self.write("token", "MARKEDidentity")
+        os.environ.update(
+            AWS_ACCESS_KEY_ID="", AWS_ROLE_ARN="role", AWS_WEB_IDENTITY_TOKEN_FILE=str(self.root / "token")
+        )
+        self.kms.hook = lambda _: reply({"Error": {"Code": "IDPCommunicationError"}}, 400)
+        self.is_outage("awskms:///alias/ci", "IDPCommunicationError")
+        for code in ("InvalidIdentityToken", "AccessDenied"):
+            self.kms.hook = lambda _, code=code: reply({"Error": {"Code": code}}, 400)
+            self.denies("awskms:///alias/ci", foreign, code)
 
     def test_google(self):
         google = self.kms.hook = Google()
@@ -336,6 +483,7 @@ class Guards(KmsScenario):
         key, down = VaultKey(vault), self.enterContext(Front(registry))
         down.hook = lambda _: reply({}, 503, Retry_After="60")
         image = image_of(key)
+        paths = self.record_paths()
         unreachable = image.replace(registry.address, down.address)
         others = [*self.ADDRESSES, f"awskms://{self.secure.address}/alias/ci", key.address + "2", key.address[:-1]]
         computed = [in_kms_field("{{ request.object.metadata.annotations.key }}"), cel_images("")]
@@ -355,13 +503,14 @@ class Guards(KmsScenario):
             self.judge(ignoring(policy), key.address, *cases, (naming(others[0], f"{down.address}/app:v1"), UNLISTED))
         for policy in (*computed, *(family(key.address) for family in FAMILIES)):
             self.judge(of_tenant(ignoring(policy)), key.address, (naming(key.address), "namespaced policies"))
-        self.assertEqual([front.connections for front in (self.kms, self.secure, self.proxy)], [0, 0, 0])
+        self.assertEqual(paths, {"/v1/" + key.path})  # by each server at its start
+        self.assertEqual([front.connections for front in (self.secure, self.proxy)], [0, 0])
         for policy in computed:
             self.judge(policy, key.address, (naming(key.address), None))
 
     def test_only_a_service_that_is_down_is_an_outage(self):
         elsewhere = self.enterContext(Front(registry))
-        for address, status in itertools.product(self.ADDRESSES, (200, 307, 401, 429, 503)):
+        for address, status in itertools.product(self.ADDRESSES, (200, 307, 401, 412, 429, 503)):
 
             def echo(request, status=status):
                 if request.path.endswith("/token"):
@@ -370,17 +519,16 @@ class Guards(KmsScenario):
                 return reply(body, status, Location=elsewhere.url, Retry_After="60")
 
             self.kms.hook = echo
-            if status < 429:
+            if status >= 429 or (status in (307, 412) and address.startswith("hashivault:")):
+                self.is_outage(address, f"status {status}")
+            else:
                 self.denies(address, foreign, "failed to load public key")
-                continue
-            for family in FAMILIES:
-                self.apply(family(address), address, pod(image=foreign), 1, f"status {status}")
-                self.apply(ignoring(family(address)), address, pod(image=foreign), 0, f"status {status}")
-                with self.serving(family(address), address) as server:
-                    self.assertIn(f"status {status}", server.admit(pod(image=foreign)))
-                with self.serving(ignoring(family(address)), address) as server:
-                    self.assertRegex(server.admit(pod(image=foreign)), "^(allowed|no verdict)")
         self.assertEqual(elsewhere.connections, 0)
+
+    def test_the_page_of_a_proxy_is_no_outage(self):
+        for status in (200, 302, 403, 404):
+            self.kms.hook = lambda _, status=status: (status, {}, b"<html>no</html>")
+            self.denies("hashivault://ci", foreign, "failed to load public key")
 
     def test_no_login_is_shown(self):
         in_vault, amazon, google, azure = self.ADDRESSES
@@ -434,17 +582,21 @@ class OverTime(KmsScenario):
         reviews = [review_of(pod(image=image)) for image in (image_of(key), foreign)] * 500
         most_files = limits.getrlimit(limits.RLIMIT_NOFILE)[1]
         limits.setrlimit(limits.RLIMIT_NOFILE, (most_files, most_files))
-        self.kms.hook = lambda request: self.kms.stall(request) or vault.relay(request)
+        self.kms.hook = lambda _: reply({}, 307)  # so the server starts without the key
         with (
-            self.serving(cel_images(key.address), key.address, "--client-timeout=10m") as server,
+            self.serving(cel_images(key.address), key.address, "--client-timeout=10m", "--max-wait=30s") as server,
             contextlib.ExitStack() as stack,
         ):
             connections = [stack.enter_context(server.connection()) for _ in reviews]
+            self.assertTrue(wait_for(lambda: "a KMS key cannot be fetched" in server.log()))
+            self.kms.requests.clear()
+            self.kms.hook = lambda request: self.kms.stall(request) or vault.relay(request)
             for connection, review in zip(connections, reviews, strict=True):
                 connection.request("POST", "/admit/validate?timeout=30s", review, {"Content-Type": "application/json"})
             self.kms.released.set()
-            answers = [json.load(connection.getresponse())["response"]["allowed"] for connection in connections]
-        self.assertEqual(answers, [True, False] * 500)
+            bodies = [connection.getresponse().read() for connection in connections]
+        self.assertEqual({body for body in bodies if not body.startswith(b"{")}, set())
+        self.assertEqual([json.loads(body)["response"]["allowed"] for body in bodies], [True, False] * 500)
         self.assertEqual(len(self.kms.requests), 1)
 
     def test_the_server_refreshes_keys_without_requests(self):
@@ -460,10 +612,10 @@ class OverTime(KmsScenario):
             retired.configure(min_decryption_version=2)
             self.write("token", vault.token())
             vault.write("auth/token/revoke", token=old_token)
-            self.kms.hook = lambda request: reply({}, 503) if down.name in request.path else vault.relay(request)
+            self.kms.hook = lambda request: reply({}, 307) if down.name in request.path else vault.relay(request)
             self.assertTrue(wait_for(lambda: server.log().count("a KMS key cannot be fetched") == 2, 300), server.log())
             self.assertIn("portcullis_kms_key_problems 2", server.get("/metrics")[1])
-            self.assertIn(f"{down.address} cannot be fetched: Vault: status 503", server.get("/readyz?verbose")[1])
+            self.assertIn(f"{down.address} cannot be fetched: Vault: status 307", server.get("/readyz?verbose")[1])
             self.assertRegex(server.admit(pods[0]), "^denied: .*min_decryption_version")
             self.assertRegex(server.admit(pod(image=foreign)), "^denied: ")
             self.assertEqual([server.admit(one) for one in (*pods[1:], pod(image=image_of(down)))], ["allowed"] * 3)
