@@ -31,7 +31,7 @@ int Conclude(const RunOutcome& outcome, const Args& args, bool shows_failures) {
   ending.causes = CausesOf(outcome, args);
   if (shows_failures && !ending.has_other_causes()) return ending.status();
   std::fflush(stdout);
-  std::fputs(report::ClosingLines(ending).c_str(), stderr);
+  report::PrintText(report::ClosingLines(ending), stderr);
   return ending.status();
 }
 
@@ -88,12 +88,12 @@ int Main(int argc, char** argv) {
   // A gate also puts them into its reports.
   if (!args.evaluation.has_gate) {
     for (const std::string& warning : args.warnings)
-      std::fprintf(stderr, "warning: %s\n", warning.c_str());
+      report::PrintLine("warning: " + warning, stderr);
   }
   if (!args.default_namespace.empty()) world::SetDefaultNamespace(args.default_namespace);
   project::GitSources sources(args.git);
   if (const auto fetched = FetchGitSources(args, sources); !fetched.ok()) {
-    std::fprintf(stderr, "error: %s\n", report::PrintableLine(fetched.error().message).c_str());
+    report::PrintLine("error: " + fetched.error().message, stderr);
     return kExitInput;
   }
   // `| head` ends a run at once, unless a file is to be written, too.

@@ -6,6 +6,7 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "report/findings.h"
+#include "report/output.h"
 
 namespace portcullis::report {
 namespace {
@@ -57,7 +58,7 @@ std::string ClosingLines(const Ending& ending) {
       continue;
     }
     out += '\n';
-    for (const std::string& example : cause.examples) out += "    " + example + "\n";
+    for (const std::string& example : cause.examples) out += "    " + PrintableLine(example) + "\n";
     if (more != 0 && !cause.examples.empty())
       out += "    and " + std::to_string(more) + " more (-v lists them)\n";
   }

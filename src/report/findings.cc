@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include "base/count_text.h"
-#include "base/text.h"
 #include "input/files.h"
 #include "input/source_names.h"
 #include "policy/common/verdict.h"
@@ -105,7 +104,8 @@ std::string ObjectText(const ResourceResults& results, const Result& result) {
   std::string out = results.resource.ToString();
   if (const std::string_view file = DefinitionsOf(result); !file.empty())
     out += " with " + PrintableLine(file);
-  return result.environment.empty() ? out : out.append(" in ").append(result.environment);
+  return result.environment.empty() ? out
+                                    : out.append(" in ").append(PrintableLine(result.environment));
 }
 
 std::string MessageWithResource(const ResourceResults& results, const Result& result) {
@@ -219,7 +219,7 @@ base::SourceSpan RepositoryPaths::Existing(base::SourceSpan place) {
 }
 
 std::string XmlText(std::string_view written) {
-  const std::string text = base::ToValidUtf8(written);
+  const std::string text = PrintableText(written);
   std::string out;
   out.reserve(text.size());
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -246,15 +246,8 @@ std::string XmlText(std::string_view written) {
       case '\n':
         out += "&#10;";  // attributes would lose the line break
         break;
-      case '\t':
-        out += c;
-        break;
       default:
-        if (static_cast<unsigned char>(c) < 0x20U) {
-          out += "\xEF\xBF\xBD";
-        } else {
-          out += c;
-        }
+        out += c;
     }
   }
   return out;
@@ -262,12 +255,10 @@ std::string XmlText(std::string_view written) {
 
 std::string MarkdownCell(std::string_view text) {
   std::string out;
-  for (const char c : text) {
+  for (const char c : PrintableText(text)) {
     switch (c) {
       case '\n':
         out += "<br>";
-        break;
-      case '\r':
         break;
       case '<':
         out += "&lt;";
@@ -302,7 +293,5 @@ std::string MarkdownCell(std::string_view text) {
   }
   return out;
 }
-
-void Print(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }
 
 }  // namespace portcullis::report

@@ -96,16 +96,13 @@ class RepositoryPaths {
   std::map<std::string, std::string> folders_;
 };
 
-// Escapes text for XML character data and attributes; characters that XML cannot carry become
-// U+FFFD.
+// Escapes text for XML character data and attributes, after PrintableText. Other characters that
+// XML cannot carry become U+FFFD.
 std::string XmlText(std::string_view text);
 
 // Escapes text inside a cell of a Markdown table: nothing in it ends the cell, starts markup or a
 // tag.
 std::string MarkdownCell(std::string_view text);
-
-// Prints to standard output, whole.
-void Print(std::string_view text);
 
 // A format that writes to the file of its options.
 class FileWriter : public Writer {

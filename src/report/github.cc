@@ -23,13 +23,10 @@ constexpr std::size_t kMostOfKind = 10;
 // Workflow commands end at a line break; properties end at `,` and `:` too.
 std::string Escape(std::string_view text, bool property) {
   std::string out;
-  for (const char c : text) {
+  for (const char c : PrintableText(text)) {
     switch (c) {
       case '%':
         out += "%25";
-        break;
-      case '\r':
-        out += "%0D";
         break;
       case '\n':
         out += "%0A";

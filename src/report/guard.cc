@@ -164,9 +164,13 @@ class GuardedWriter final : public Writer {
       if (result.texts != nullptr) result.texts = PrintableTexts(result.texts);
     }
     for (Change& change : out.changes) {
-      for (std::string* text : {&change.path, &change.before, &change.after}) MakeLine(text);
+      for (std::string* text : {&change.path, &change.before, &change.after, &change.policy})
+        MakeLine(text);
     }
-    for (Produced& produced : out.produced) MakeLine(&produced.policy);
+    for (Produced& produced : out.produced) {
+      MakeLine(&produced.policy);
+      MakeLine(&produced.rule);
+    }
   }
 
   // Policies are few and outlive the writer, so that each is made printable once.
@@ -213,7 +217,12 @@ class GuardedTestWriter final : public TestWriter {
         if (!inner_->Escapes()) MakeText(text);
       }
       if (inner_->Escapes()) continue;
-      for (std::string* text : {&row.policy, &row.rule, &row.resource}) MakeLine(text);
+      for (std::string* text : {&row.policy, &row.rule, &row.resource, &row.place.file})
+        MakeLine(text);
+    }
+    if (!inner_->Escapes()) {
+      MakeLine(&out.file);
+      MakeLine(&out.name);
     }
     out.diagnostics = Guarded(suite.diagnostics);
     inner_->Add(out);

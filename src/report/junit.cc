@@ -28,7 +28,8 @@ class ResourceJunitWriter : public FileWriter {
       file_ = results.file;
     }
     for (const Result& result : results.results) AddCase(results, result);
-    for (const Produced& produced : results.produced) notes_ += ProducedText(produced) + "\n";
+    for (const Produced& produced : results.produced)
+      notes_ += PrintableLine(ProducedText(produced)) + "\n";
     if (results.patched) notes_ += "mutated " + results.resource.ToString() + "\n";
   }
 

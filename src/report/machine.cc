@@ -32,7 +32,7 @@ class ObjectsWriter : public FileWriter {
       if (!line.empty()) line += ": ";
       line += std::string(policy::OutcomeName(result.outcome)) + ": " + RuleName(result) + ": " +
               results.resource.ToString() + ": " + FullMessage(result) + "\n";
-      std::fwrite(line.data(), 1, line.size(), stderr);
+      PrintText(line, stderr);
     }
     if (results.patched) Write(results.object);
     for (const Produced& produced : results.produced) {
@@ -44,7 +44,7 @@ class ObjectsWriter : public FileWriter {
   bool Wants(policy::Outcome outcome) const override { return IsFinding(outcome); }
   void Finish(const Summary& summary) override {
     const std::string line = SummaryText(summary) + "\n";
-    std::fwrite(line.data(), 1, line.size(), stderr);
+    PrintText(line, stderr);
   }
 
  private:

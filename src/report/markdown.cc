@@ -71,7 +71,7 @@ class ResourceMarkdownWriter : public FileWriter {
       changes_.Add("- mutated " + MarkdownCell(results.resource.ToString()) + "\n");
     }
     for (const Produced& produced : results.produced) {
-      changes_.Add("- " + MarkdownCell(ProducedText(produced)) + "\n");
+      changes_.Add("- " + MarkdownCell(PrintableLine(ProducedText(produced))) + "\n");
     }
   }
 

@@ -5,6 +5,8 @@
 #include <atomic>
 #include <cstdint>
 
+#include "base/hash.h"
+#include "base/platform.h"
 #include "base/text.h"
 #include "json/json.h"
 
@@ -12,6 +14,13 @@ namespace portcullis::report {
 namespace {
 
 std::atomic<bool> has_lost_spool = false;
+
+// Stands for the `ESC [` of one of our own colours. It is random, so that no input contains it.
+const std::string& ColorMark() {
+  static const std::string kMark =
+      "\x1b" + std::to_string(base::RandomSeed().value_or(base::kHashSeed)) + "[";
+  return kMark;
+}
 
 }  // namespace
 
@@ -66,7 +75,7 @@ void Spool::Clear() {
 
 std::string Style::Wrap(std::string_view code, std::string_view text) const {
   if (!color_) return std::string(text);
-  return "\x1b[" + std::string(code) + "m" + std::string(text) + "\x1b[0m";
+  return ColorMark() + std::string(code) + "m" + std::string(text) + ColorMark() + "0m";
 }
 
 std::string Style::Outcome(policy::Outcome outcome) const {
@@ -183,7 +192,14 @@ bool IsCommand(std::string_view rest, bool at_start) {
   return at < rest.size() && rest[at] == '[';
 }
 
-std::string EscapeActive(std::string_view text, bool one_line) {
+// GitHub skips all of these before it looks for a command.
+bool IsLeadingSpace(char32_t c) {
+  return c == '\t' || c == 0xA0 || c == 0x1680 || (c >= 0x2000 && c <= 0x200A) || c == 0x202F ||
+         c == 0x205F || c == 0x3000;
+}
+
+// `color_start` replaces each ColorMark.
+std::string EscapeActive(std::string_view text, bool one_line, std::string_view color_start) {
   std::string out;
   out.reserve(text.size());
   bool at_start = true;  // nothing but blanks before it on its line
@@ -195,6 +211,13 @@ std::string EscapeActive(std::string_view text, bool one_line) {
       for (; end < text.size() && is_harmless(text[end]); ++end) at_start &= text[end] == ' ';
       out.append(text, at, end - at);
       at = end;
+      continue;
+    }
+    if (c == '\x1b' && text.substr(at).starts_with(ColorMark())) {
+      at += ColorMark().size();
+      const std::size_t end = std::min(text.find_first_not_of("0123456789", at), text.size());
+      out.append(color_start).append(text, at, end - at) += 'm';
+      at = end + 1;
       continue;
     }
     if (c == '\n' && !one_line) {
@@ -212,8 +235,8 @@ std::string EscapeActive(std::string_view text, bool one_line) {
       at_start = false;
       continue;
     }
-    at_start = at_start && (c == ' ' || c == '\t');
     const base::Rune rune = base::DecodeRune(text, at);
+    at_start = at_start && IsLeadingSpace(rune.code);
     if (!rune.valid) {
       base::AppendUtf8(out, base::kReplacement);
     } else if (IsActive(rune.code) && (c != '\t' || one_line)) {
@@ -228,8 +251,18 @@ std::string EscapeActive(std::string_view text, bool one_line) {
 
 }  // namespace
 
-std::string PrintableText(std::string_view text) { return EscapeActive(text, false); }
-std::string PrintableLine(std::string_view text) { return EscapeActive(text, true); }
+std::string PrintableText(std::string_view text) { return EscapeActive(text, false, ColorMark()); }
+std::string PrintableLine(std::string_view text) { return EscapeActive(text, true, ColorMark()); }
+std::string TerminalText(std::string_view text) { return EscapeActive(text, false, "\x1b["); }
+
+void PrintText(std::string_view text, std::FILE* stream) {
+  const std::string shown = TerminalText(text);
+  std::fwrite(shown.data(), 1, shown.size(), stream);
+}
+
+void PrintLine(std::string_view line, std::FILE* stream) {
+  PrintText(PrintableLine(line) + "\n", stream);
+}
 
 std::string JsonText(const doc::Value& value, int indent) {
   const std::string text = json::ToString(value, {.indent = indent});

@@ -44,7 +44,8 @@ class Spool {
   bool is_disk_full_ = false;
 };
 
-// Wraps text in ANSI colours, or not.
+// Marks text to be coloured, or not. PrintText turns the marks into colours after it has escaped
+// the text around them, so no input can set a colour.
 class Style {
  public:
   explicit Style(bool color) : color_(color) {}
@@ -89,6 +90,14 @@ class Table {
 std::string PrintableText(std::string_view text);
 // The same for what must stay within its line, such as a name: line breaks are shown as `\n`.
 std::string PrintableLine(std::string_view text);
+
+// Every command prints its text for people through these two, after it has masked Secrets. They
+// escape the finished lines, so a field that nobody thought of cannot act either. PrintLine shows a
+// line break in `line` as `\n`, and ends the line. Documents for programs do not pass here.
+void PrintText(std::string_view text, std::FILE* stream);
+void PrintLine(std::string_view line, std::FILE* stream);
+// The bytes that PrintText would write, for text that waits in a Spool.
+std::string TerminalText(std::string_view text);
 
 // A value as JSON for standard output: the same document as json::ToString gives, with every
 // character escaped that would act on a terminal.

@@ -52,7 +52,9 @@ TEST(SourceViewTest, CaretsStandUnderTheMember) {
 
 TEST(TerminalTest, ColoursOnlyOnDemand) {
   EXPECT_EQ(Style(false).Red("x"), "x");
-  EXPECT_EQ(Style(true).Red("x"), "\x1b[31mx\x1b[0m");
+  EXPECT_EQ(TerminalText(Style(true).Red("x")), "\x1b[31mx\x1b[0m");
+  EXPECT_EQ(TerminalText(PrintableLine(Style(true).Red("::a::\x1b[0m\n"))),
+            "\x1b[31m:\\:a::\\x1b[0m\\n\x1b[0m");
   EXPECT_EQ(Style(false).Outcome(policy::Outcome::kFail), "fail ");
 }
 

@@ -45,6 +45,8 @@ class ResourceTableWriter : public FileWriter {
   }
 
  private:
+  void Print(std::string_view text) const { PrintText(text, out()); }
+
   void Flush() {
     if (table_.size() == 0) return;
     Print(table_.Render(style_));
@@ -68,7 +70,7 @@ namespace {
 
 constexpr std::size_t kMaxCell = 300;  // code points
 
-void Print(const std::string& text) { std::fwrite(text.data(), 1, text.size(), stdout); }
+void Print(const std::string& text) { PrintText(text, stdout); }
 
 // One line of at most kMaxCell columns.
 std::string Cell(std::string_view text) {

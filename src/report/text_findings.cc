@@ -140,6 +140,8 @@ class TextWriter final : public FileWriter {
     std::string file;
   };
 
+  void Print(std::string_view text) const { PrintText(text, out()); }
+
   bool MayGroupChanges() const { return !options_.limit && !options_.show_passes; }
   bool GroupsChanges() const { return MayGroupChanges() && change_count_ > kListed; }
 
@@ -150,10 +152,11 @@ class TextWriter final : public FileWriter {
 
   void Append(const std::string& file, const std::string& text, Listing& listing) const {
     if (file != listing.file) {
-      listing.text.Append((listing.file.empty() ? "" : "\n") + style_.Bold(FileName(file)) + "\n");
+      listing.text.Append(
+          TerminalText((listing.file.empty() ? "" : "\n") + style_.Bold(FileName(file)) + "\n"));
       listing.file = file;
     }
-    listing.text.Append(text);
+    listing.text.Append(TerminalText(text));
   }
 
   void AddMutation(const ResourceResults& results) {
@@ -184,11 +187,12 @@ class TextWriter final : public FileWriter {
     const bool has_rule = !produced.rule.empty() && produced.rule != produced.policy;
     const std::string policy = produced.policy + (has_rule ? "/" + produced.rule : "");
     if (produced.kind == Kind::kDeleted) {
-      groups_.Add({policy, "deletes", FileName(results.file) + "  " + ProducedText(produced), true},
+      groups_.Add({policy, "deletes",
+                   FileName(results.file) + "  " + PrintableLine(ProducedText(produced)), true},
                   block);
     } else {
       groups_.Add({policy, produced.kind == Kind::kGenerated ? "generated" : "updated",
-                   IdOf(produced.object).ToString()},
+                   PrintableLine(IdOf(produced.object).ToString())},
                   block);
     }
   }
@@ -217,7 +221,7 @@ class TextWriter final : public FileWriter {
   void PrintDeletions(const ResourceResults& results) const {
     for (const Produced& produced : results.produced) {
       if (produced.kind == policy::ProducedObject::Kind::kDeleted)
-        Print(FileName(results.file) + ": " + ProducedText(produced) + "\n");
+        Print(FileName(results.file) + ": " + PrintableLine(ProducedText(produced)) + "\n");
     }
   }
 
@@ -415,8 +419,9 @@ class TextWriter final : public FileWriter {
 
   // What else the policies did: the object itself as YAML, unless it would be removed.
   std::string ProducedBlock(const ResourceResults& results, const Produced& produced) const {
-    std::string out = std::string(kTextColumn, ' ') + style_.Green(ProducedText(produced)) +
-                      "  for " + results.resource.ToString() + "\n";
+    std::string out = std::string(kTextColumn, ' ') +
+                      style_.Green(PrintableLine(ProducedText(produced))) + "  for " +
+                      results.resource.ToString() + "\n";
     if (produced.kind == policy::ProducedObject::Kind::kDeleted) return out;
     constexpr int kIndent = 12;
     return out + yaml::ToString(produced.object, {.sort_keys = false, .indent = kIndent});

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "input/oci_inputs.h"
 #include "pipeline/inputs/pod_security.h"
+#include "report/output.h"
 #include "report/results.h"
 #include "schema/version_table.h"
 
@@ -325,9 +326,8 @@ bool ParseWithProject(const std::vector<std::string>& words, const ProjectWords&
     error.message = place.path + ": " + one.problem;
     break;
   }
-  std::fputs(
-      report::DiagnosticText(report::Printable({input::Severity::kError, error}), false).c_str(),
-      stderr);
+  report::PrintText(
+      report::DiagnosticText(report::Printable({input::Severity::kError, error}), false), stderr);
   return false;
 }
 
@@ -349,7 +349,7 @@ Args ParseArgs(int argc, char** argv, Declare declare) {
   if (end == Reading::End::kDone) return nothing;
   nothing.status = 2;
   if (end != Reading::End::kRun) {
-    std::fprintf(stderr, "error: %s\n", given.problem.c_str());
+    report::PrintText("error: " + given.problem + "\n", stderr);
     if (end == Reading::End::kRefused)
       std::fprintf(stderr, "Run `%s --help` for the commands and options.\n", command.path.c_str());
     return nothing;
@@ -369,7 +369,7 @@ Args ParseArgs(int argc, char** argv, Declare declare) {
     whole.args.ignores_environments = added.ignores_environments;
     whole.args.verbose = whole.args.verbose || verbose;
     const std::string problem = SettleWords(command, whole);
-    if (!problem.empty()) std::fprintf(stderr, "error: %s\n", problem.c_str());
+    if (!problem.empty()) report::PrintLine("error: " + problem, stderr);
     out = std::move(whole.args);
     return problem.empty();
   };

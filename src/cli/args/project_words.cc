@@ -121,11 +121,11 @@ ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed) {
   }
   for (const input::Diagnostic& problem : config.problems) {
     out.ok = out.ok && problem.severity != input::Severity::kError;
-    std::fputs(report::DiagnosticText(problem, false).c_str(), stderr);
+    report::PrintText(report::DiagnosticText(report::Printable(problem), false), stderr);
   }
   if (!out.ok) return out;
   if (const std::string unknown = UnknownEnvironment(parsed, config); !unknown.empty()) {
-    std::fprintf(stderr, "error: %s\n", unknown.c_str());
+    report::PrintLine("error: " + unknown, stderr);
     out.ok = false;
     return out;
   }

@@ -15,7 +15,6 @@
 #include "doc/edit.h"
 #include "engine/policy_set.h"
 #include "input/document_stream.h"
-#include "json/json.h"
 #include "pipeline/inputs/diagnostics.h"
 #include "report/output.h"
 #include "world/builder.h"
@@ -41,7 +40,7 @@ std::string TitleOf(const input::Document& document) {
     title += document.namespace_name();
     title += '/';
   }
-  return title.append(document.name());
+  return report::PrintableLine(title.append(document.name()));
 }
 
 std::string_view WordFor(Note::Outcome outcome) {
@@ -155,7 +154,7 @@ class AutogenRun {
   void PrintText(const input::Document& policy, const autogen::Generated& generated) {
     std::string out = style_.Bold(TitleOf(policy)) + "\n";
     if (!generated.eligible) {
-      out += "  no rules for Pod controllers: " + generated.reason + "\n";
+      out += "  no rules for Pod controllers: " + report::PrintableLine(generated.reason) + "\n";
     } else if (generated.variants.empty() && generated.refusals.empty()) {
       out += "  no rules for Pod controllers: no controllers are selected\n";
     }
@@ -176,7 +175,7 @@ class AutogenRun {
         if (note.outcome == Note::Outcome::kRefused) out += NoteText(note);
       }
     }
-    std::fwrite(out.data(), 1, out.size(), stdout);
+    report::PrintText(out, stdout);
   }
 
   std::string NoteText(const Note& note) const {
@@ -266,15 +265,15 @@ class AutogenRun {
     if (text_) {
       std::string out = style_.Bold(TitleOf(policy)) + "\n";
       if (!computed.reason.empty()) {
-        out += "  no rules for Pod controllers: " + computed.reason + "\n";
+        out += "  no rules for Pod controllers: " + report::PrintableLine(computed.reason) + "\n";
       }
       for (const autogen::ComputedRule& rule : computed.rules) {
         if (!rule.generated) continue;
-        out += "  " + style_.Bold(rule.rule.StringAt("name")) + ": " + base::Join(rule.kinds) +
-               ", from spec.rules[" + std::to_string(rule.source) + "]\n";
+        out += "  " + style_.Bold(report::PrintableLine(rule.rule.StringAt("name"))) + ": " +
+               base::Join(rule.kinds) + ", from spec.rules[" + std::to_string(rule.source) + "]\n";
         yaml::Write(rule.rule, &out, {.indent = 4});
       }
-      std::fwrite(out.data(), 1, out.size(), stdout);
+      report::PrintText(out, stdout);
       return;
     }
     doc::MapBuilder item;
@@ -372,8 +371,8 @@ class AutogenRun {
       map.Set("policies", doc::MakeList(arena_, items_));
     }
     const Value document = map.Build(arena_);
-    const std::string out = args_.format == "json" ? json::ToString(document, {.indent = 2}) + "\n"
-                                                   : yaml::ToString(document);
+    const std::string out =
+        args_.format == "json" ? report::JsonText(document, 2) + "\n" : yaml::ToString(document);
     std::fwrite(out.data(), 1, out.size(), stdout);
   }
 

@@ -39,12 +39,13 @@ using doc::Value;
 std::shared_ptr<const cel::Env> Environment(const Args& args, const Value& variables) {
   auto env = cel::EnvironmentByName(args.cel.environment);
   if (env == nullptr) {
-    std::fprintf(stderr,
-                 "error: unknown environment \"%s\": expected cel, k8s, k8s-admission, k8s-map, "
-                 "k8s-new-1.NN, kyverno-base, kyverno-matchimage, kyverno-http, kyverno-envoy, "
-                 "kyverno-vpol, -mpol, -gpol, -dpol, -ivpol, or a namespaced variant such as "
-                 "kyverno-nvpol\n",
-                 args.cel.environment.c_str());
+    report::PrintLine(
+        "error: unknown environment \"" + args.cel.environment +
+            "\": expected cel, k8s, k8s-admission, k8s-map, "
+            "k8s-new-1.NN, kyverno-base, kyverno-matchimage, kyverno-http, kyverno-envoy, "
+            "kyverno-vpol, -mpol, -gpol, -dpol, -ivpol, or a namespaced variant such as "
+            "kyverno-nvpol",
+        stderr);
     return nullptr;
   }
   std::vector<std::string_view> undeclared;
@@ -98,6 +99,7 @@ void PrintDocument(const Args& args, const Value& document) {
                                       : json::ToString(entry.value);
       text += '\n';
     }
+    return report::PrintText(text, stdout);
   }
   std::fwrite(text.data(), 1, text.size(), stdout);
 }
@@ -116,7 +118,7 @@ void ShowFailure(const Args& args, std::string_view message, std::string help) {
   diagnostic = report::Printable(std::move(diagnostic));
   std::string text = report::ExpressionErrorText(diagnostic, color);
   if (text.empty()) text = report::DiagnosticText(diagnostic, color);
-  std::fputs(text.c_str(), stderr);
+  report::PrintText(text, stderr);
 }
 
 // `member`: what the failure is called in the document for machines.
@@ -137,14 +139,14 @@ bool LoadVariables(const Args& args, base::Arena& arena, Value& variables) {
   if (args.cel.vars_file.empty()) return true;
   std::ifstream stream(args.cel.vars_file, std::ios::binary);
   if (!stream) {
-    std::fprintf(stderr, "%s: error: cannot read the file: %s\n", args.cel.vars_file.c_str(),
-                 std::strerror(errno));
+    report::PrintLine(args.cel.vars_file + ": error: cannot read the file: " + std::strerror(errno),
+                      stderr);
     return false;
   }
   // A folder opens, and its first read tells.
   if (stream.peek() == std::ifstream::traits_type::eof() && stream.bad()) {
-    std::fprintf(stderr, "%s: error: cannot read the file: %s\n", args.cel.vars_file.c_str(),
-                 std::strerror(errno));
+    report::PrintLine(args.cel.vars_file + ": error: cannot read the file: " + std::strerror(errno),
+                      stderr);
     return false;
   }
   std::stringstream buffer;
@@ -154,15 +156,13 @@ bool LoadVariables(const Args& args, base::Arena& arena, Value& variables) {
   if (!document.ok()) {
     base::Error error = document.TakeError();
     error.span.file = args.cel.vars_file;
-    std::fputs(
-        report::DiagnosticText({input::Severity::kError, error}, UseColor(args, STDERR_FILENO))
-            .c_str(),
+    report::PrintText(
+        report::DiagnosticText({input::Severity::kError, error}, UseColor(args, STDERR_FILENO)),
         stderr);
     return false;
   }
   if (!document->is_map()) {
-    std::fprintf(stderr, "%s: error: an object of variables is expected\n",
-                 args.cel.vars_file.c_str());
+    report::PrintLine(args.cel.vars_file + ": error: an object of variables is expected", stderr);
     return false;
   }
   variables = *document;
@@ -204,7 +204,7 @@ std::shared_ptr<const cel::Program> CompileOrReport(Args& args, const Value& var
   const std::string other = FindEnvironment(args, variables);
   if (!is_named && !other.empty()) {
     args.cel.environment = other;
-    std::fprintf(stderr, "note: this needs --env %s\n", other.c_str());
+    report::PrintLine("note: this needs --env " + other, stderr);
     return cel::Compile(Environment(args, variables), args.cel.expression, failure);
   }
   // A constant that cannot be folded belongs to compiling as far as a user is concerned.
@@ -229,14 +229,14 @@ int EvaluateOnce(Args args, const Value& variables, const std::string& title) {
   const cel::EvalResult result = cel::Evaluate(*program, activation, arena);
   const bool is_text = args.format == "text";
   if (result.value.is_error()) {
-    if (!title.empty() && is_text) std::fprintf(stderr, "%s: ", title.c_str());
+    if (!title.empty() && is_text) report::PrintText(report::PrintableLine(title) + ": ", stderr);
     const std::string message(cel::ErrorMessage(result.value));
     return PrintFailure(args, "evalError", message,
                         guide::HelpForEvaluation(message, args.cel.expression, "", ""));
   }
   if (is_text) {
-    if (!title.empty()) std::printf("%s: ", title.c_str());
-    std::printf("%s\n", report::PrintableText(guide::PlainValue(result.value)).c_str());
+    if (!title.empty()) report::PrintText(report::PrintableLine(title) + ": ", stdout);
+    report::PrintText(guide::PlainValue(result.value) + "\n", stdout);
     return kExitClean;
   }
   const doc::MapEntry entries[] = {

@@ -136,8 +136,9 @@ int RunCelFunctions(const Args& args) {
   const std::string word = Lower(args.cel.expression);
   std::erase_if(entries, [&](const FunctionEntry& entry) { return !Mentions(entry, word); });
   if (entries.empty()) {
-    std::fprintf(stderr, "no function has \"%s\" in its name, description or types\n",
-                 args.cel.expression.c_str());
+    report::PrintLine(
+        "no function has \"" + args.cel.expression + "\" in its name, description or types",
+        stderr);
     return kExitNothing;
   }
   if (args.format == "json") {
@@ -148,7 +149,7 @@ int RunCelFunctions(const Args& args) {
   const std::string out = args.format == "markdown"
                               ? MarkdownOf(entries)
                               : TextOf(entries, report::Style(UseColor(args, STDOUT_FILENO)));
-  std::fwrite(out.data(), 1, out.size(), stdout);
+  report::PrintText(out, stdout);
   return kExitClean;
 }
 

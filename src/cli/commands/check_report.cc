@@ -46,16 +46,16 @@ void CheckReport::Print(std::initializer_list<Count> counts) {
                              ": note: " + (note.path.empty() ? "" : note.path + ": ") +
                              report::PrintableText(note.message) + "\n    " + style.Dim(note.hint) +
                              "\n";
-    std::fputs(text.c_str(), stdout);
+    report::PrintText(text, stdout);
   }
-  std::puts(line.c_str());
+  report::PrintLine(line, stdout);
 }
 
 void CheckReport::Annotate(std::string counts) const {
   for (const input::Diagnostic& diagnostic : collector_.list) {
     // These have no line, so a platform may not show them.
     if (diagnostic.error.span.line != 0) continue;
-    std::fputs(report::DiagnosticText(report::Printable(diagnostic), false).c_str(), stderr);
+    report::PrintText(report::DiagnosticText(report::Printable(diagnostic), false), stderr);
   }
   const input::SecretMask secrets;
   const auto writer = report::MakeGuardedWriter(report::MakeWriter(args_.format, {}), secrets);

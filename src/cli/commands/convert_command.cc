@@ -85,8 +85,7 @@ class ConvertRun {
     }
     const std::string remaining = Remaining();
     sink_.Finish();
-    std::fputs(report::PrintableText(remaining + (conversions_.empty() ? "" : Summary())).c_str(),
-               stderr);
+    report::PrintText(remaining + (conversions_.empty() ? "" : Summary()), stderr);
     return sink_.errors() != 0 ? 2 : declined_ + regressions_ != 0 ? 1 : 0;
   }
 

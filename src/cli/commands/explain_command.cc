@@ -86,7 +86,7 @@ class ExplainRun {
       std::string name = report::PrintableLine(policy->name);
       std::string padding(width - report::DisplayWidth(name) + 2, ' ');
       for (const std::string& reason : explainer_.ReasonsOf(*policy)) {
-        out += "  " + name + padding + report::PrintableText(reason) + "\n";
+        out += "  " + name + padding + report::PrintableLine(reason) + "\n";
         padding.append(name.size(), ' ');
         name.clear();
       }
@@ -97,7 +97,7 @@ class ExplainRun {
   void Print(const std::string& text) {
     if (printed_) std::fputc('\n', stdout);
     printed_ = true;
-    std::fwrite(text.data(), 1, text.size(), stdout);
+    report::PrintText(text, stdout);
   }
 
   void PrintDocument() {

@@ -18,6 +18,7 @@
 #include "pipeline/inputs/diagnostics.h"
 #include "pipeline/inputs/inputs.h"
 #include "provider/providers.h"
+#include "report/output.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::cli {
@@ -74,7 +75,7 @@ class Run {
       Answer({}, {{Value::String("expression"), Value::String(expression)},
                   {Value::String("error"), doc::MakeString(arena_, error)}});
     } else {
-      std::fprintf(stderr, "%.*s\n", static_cast<int>(shown.size()), shown.data());
+      report::PrintText(std::string(shown) + "\n", stderr);
     }
   }
 

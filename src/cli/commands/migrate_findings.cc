@@ -29,9 +29,7 @@ std::string BriefNote(const migrate::Finding& note, const migrate::Findings::Obj
 }  // namespace
 
 void PrintFindings(const migrate::Findings& findings, const Args& args) {
-  const auto line = [](const std::string& text) {
-    std::printf("%s\n", report::PrintableLine(text).c_str());
-  };
+  const auto line = [](const std::string& text) { report::PrintLine(text, stdout); };
   for (const migrate::Level level : {migrate::Level::kAttention, migrate::Level::kNote}) {
     const bool is_note = level == migrate::Level::kNote;
     if (findings.Count(level) == 0 || (is_note && args.quiet)) continue;

@@ -226,9 +226,7 @@ class MigrationPlanner {
   }
 
   void PrintText() const {
-    const auto line = [](const std::string& text) {
-      std::printf("%s\n", report::PrintableLine(text).c_str());
-    };
+    const auto line = [](const std::string& text) { report::PrintLine(text, stdout); };
     line("Kyverno " + survey_.kyverno.Version() + " in the namespace " + survey_.kyverno.ns);
     PrintFindings(findings_, args_);
     std::puts("");

@@ -188,9 +188,9 @@ void PrintEffects(const std::vector<migrate::Effect>& effects) {
     std::printf("\n%s%s\n", title, has_any ? "" : ": none");
     for (const migrate::Effect& one : effects) {
       if (one.type == type)
-        std::printf("  %s\n    %s\n",
-                    report::PrintableLine(one.subject + ": " + one.message).c_str(),
-                    report::PrintableLine(one.advice).c_str());
+        report::PrintText("  " + report::PrintableLine(one.subject + ": " + one.message) +
+                              "\n    " + report::PrintableLine(one.advice) + "\n",
+                          stdout);
     }
   }
 }
@@ -267,7 +267,7 @@ int ListUnlabeledSources(MigrationSite& site, const migrate::Installation& found
     const std::string line = (source.ns.empty() ? "-" : source.ns) + " " + resource.plural +
                              (resource.group.empty() ? "" : "." + resource.group) + "/" +
                              source.name;
-    std::puts(report::PrintableLine(line).c_str());
+    report::PrintLine(line, stdout);
   }
   return kExitClean;
 }
@@ -293,8 +293,7 @@ int RunMigrateStatus(const Args& args) {
       break;
     const std::string reason =
         verdict.ok() ? base::Join(verdict->obstacles, "; ") : verdict.error().message;
-    if (reason != told)
-      std::fprintf(stderr, "waiting: %s\n", report::PrintableLine(reason).c_str());
+    if (reason != told) report::PrintLine("waiting: " + reason, stderr);
     told = reason;
     std::this_thread::sleep_for(std::chrono::seconds(1));
     arena.Reset();

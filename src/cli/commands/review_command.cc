@@ -199,12 +199,12 @@ class ReviewRun {
     if (const webhooks::HousekeepingEntry* entry = reply.housekeeping) {
       const std::string text = "no policy is asked, because Kubernetes is tidying up. " +
                                std::string(entry->sender) + ": " + std::string(entry->change);
-      std::fprintf(stderr, "%s\n", text.c_str());
+      report::PrintLine(text, stderr);
       ++judged_;
     }
     for (const std::string& policy : setup.spared()) {
-      std::fprintf(stderr, "%s is not asked about this request, so that it cannot lock you out\n",
-                   report::PrintableLine(policy).c_str());
+      report::PrintLine(policy + " is not asked about this request, so that it cannot lock you out",
+                        stderr);
       ++judged_;
     }
     if (!reply.answer.allowed) ++refused_;
@@ -280,10 +280,10 @@ class ReviewRun {
 int RunReview(const Args& args) {
   const auto endpoint = webhooks::Endpoint::Parse(args.endpoint);
   if (!endpoint) {
-    std::fprintf(stderr,
-                 "error: --endpoint: unknown path \"%s\": use /admit/validate, /admit/mutate or a "
-                 "Kyverno path\n",
-                 args.endpoint.c_str());
+    report::PrintLine("error: --endpoint: unknown path \"" + args.endpoint +
+                          "\": use /admit/validate, /admit/mutate or a "
+                          "Kyverno path",
+                      stderr);
     return kExitInput;
   }
   if (args.requests.empty() && args.resources.empty() && args.operation != "DELETE") {

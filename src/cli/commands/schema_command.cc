@@ -17,8 +17,7 @@ int RunSchema(const Args& args) {
   base::Arena arena;
   const auto schema = editor::JsonSchema(args.schema_name, arena);
   if (!schema.ok()) {
-    std::fprintf(stderr, "error: %s: %s\n", report::PrintableLine(schema.error().message).c_str(),
-                 schema.error().hint.c_str());
+    report::PrintLine("error: " + schema.error().message + ": " + schema.error().hint, stderr);
     return kExitInput;
   }
   PrintMachineDocument(args, *schema);

@@ -257,8 +257,8 @@ class TestRun {
                              std::to_string(validations_.size()) + " validations fail" +
                              (lines.empty() ? "\n" : ". No test makes these fail:\n") + lines;
     // Markdown and JUnit are documents that must stay whole.
-    std::fputs(text.c_str(),
-               args_.format == "markdown" || args_.format == "junit" ? stderr : stdout);
+    report::PrintText(text,
+                      args_.format == "markdown" || args_.format == "junit" ? stderr : stdout);
   }
 
   void ReportEmptyFile(const std::string& path) {

@@ -18,6 +18,7 @@
 #include "json/json.h"
 #include "kube/lease.h"
 #include "pipeline/cluster/kubeconfig.h"
+#include "report/output.h"
 #include "webhooks/generate.h"
 
 namespace portcullis::cli {
@@ -113,7 +114,7 @@ int RunTriggers(const Args& args, bool retries) {
   }
   const base::Result<int> status = RunTriggersIn(args, target, retries);
   if (status.ok()) return *status;
-  std::fprintf(stderr, "error: %s\n", status.error().message.c_str());
+  report::PrintLine("error: " + status.error().message, stderr);
   return kExitInput;
 }
 

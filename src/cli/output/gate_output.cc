@@ -1,5 +1,6 @@
 #include "cli/output/gate_output.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <string>
 #include <vector>
@@ -8,6 +9,7 @@
 #include "base/join.h"
 #include "pipeline/gate/outcome.h"
 #include "report/ending.h"
+#include "report/output.h"
 
 namespace portcullis::cli {
 namespace {
@@ -19,8 +21,9 @@ void WarnOfUnchecked(const report::Ending& ending) {
   if (ending.unchecked_inputs != 0)
     counts.push_back(base::CountText(ending.unchecked_inputs, "input", "inputs"));
   if (counts.empty() || ending.has_other_causes()) return;
-  std::fprintf(stderr, "warning: %s could not be checked; run without -q to see why\n",
-               base::Join(counts, " and ").c_str());
+  report::PrintLine("warning: " + base::Join(counts, " and ") +
+                        " could not be checked; run without -q to see why",
+                    stderr);
 }
 
 }  // namespace
@@ -36,8 +39,20 @@ GateOutput::GateOutput(const Args& args)
   for (const base::Error& problem : outputs_.problems()) diagnostics_.Error(problem);
 }
 
+// Windows line ends and a byte order mark cannot act, and `git apply` needs them as they are.
 void GateOutput::AddDiff(std::string_view diff) {
-  std::fwrite(diff.data(), 1, diff.size(), stdout);
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  while (!diff.empty()) {
+    std::string_view line = diff.substr(0, diff.find('\n'));
+    diff.remove_prefix(std::min(line.size() + 1, diff.size()));
+    if (line.find(kByteOrderMark) == 1) {
+      std::fwrite(line.data(), 1, 1 + kByteOrderMark.size(), stdout);
+      line.remove_prefix(1 + kByteOrderMark.size());
+    }
+    const bool has_return = line.ends_with('\r');
+    report::PrintText(line.substr(0, line.size() - (has_return ? 1 : 0)), stdout);
+    std::fputs(has_return ? "\r\n" : "\n", stdout);
+  }
 }
 
 void GateOutput::Finish(const pipeline::Conclusion& conclusion) {
@@ -57,10 +72,10 @@ void GateOutput::Finish(const pipeline::Conclusion& conclusion) {
     diagnostics_.Error({base::ErrorCode::kIo, "writing to standard output failed"});
     std::clearerr(stdout);
   }
-  for (const std::string& line : conclusion.remarks) std::fprintf(stderr, "%s\n", line.c_str());
+  for (const std::string& line : conclusion.remarks) report::PrintLine(line, stderr);
   // -q has hidden the warnings and the counts that would say so.
   if (diagnostics_.shows_errors_only()) WarnOfUnchecked(*conclusion.summary().ending);
-  std::fputs(closing().c_str(), stderr);
+  report::PrintText(closing(), stderr);
 }
 
 }  // namespace portcullis::cli

@@ -11,6 +11,7 @@
 #include "input/document_stream.h"
 #include "pipeline/inputs/inputs.h"
 #include "project/files/file_kind.h"
+#include "report/output.h"
 
 namespace portcullis::pipeline {
 namespace {
@@ -280,7 +281,7 @@ std::string FileChanges::Diff(std::span<const input::InputFile> files, input::Se
       edit.end += mark.size();
     }
     const std::string path = std::filesystem::path(input.path).lexically_normal();
-    out += mask.Masked(UnifiedDiff(path, std::string(mark) + *text, edits));
+    out += mask.Masked(UnifiedDiff(report::PrintableLine(path), std::string(mark) + *text, edits));
   }
   return out;
 }

@@ -7,6 +7,8 @@
 #include <cstdio>
 #include <string_view>
 
+#include "report/output.h"
+
 namespace portcullis::pipeline {
 
 struct Console {
@@ -20,7 +22,12 @@ struct Console {
     if (results != nullptr) std::fflush(results);
   }
   void ShowProgress(std::string_view text) const {
-    if (progress != nullptr) std::fwrite(text.data(), 1, text.size(), progress);
+    if (progress != nullptr) report::PrintText(text, progress);
+  }
+  // Replaces the last line on a terminal.
+  void ShowCounter(std::string_view text) const {
+    if (progress != nullptr) std::fputs("\r\x1b[K", progress);
+    ShowProgress(text);
   }
   int log_descriptor() const { return progress != nullptr ? fileno(progress) : -1; }
 };

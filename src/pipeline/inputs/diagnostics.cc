@@ -66,7 +66,7 @@ std::vector<std::string> DiagnosticSink::WarningExamples() const {
 
 void DiagnosticSink::Print(const std::string& text) {
   console_.FlushResults();
-  std::fwrite(text.data(), 1, text.size(), console_.problems);
+  report::PrintText(text, console_.problems);
   lines_ += static_cast<std::size_t>(std::ranges::count(text, '\n'));
 }
 
@@ -94,7 +94,7 @@ void DiagnosticSink::Show(const input::Diagnostic& diagnostic, bool is_cause) {
   } else if (!details_ && is_warning && IsKnown(diagnostic.error.message)) {
     ++untold_;
   } else if (holds_back_ && !is_cause) {
-    held_.Append(text);
+    held_.Append(report::TerminalText(text));
     lines_ += static_cast<std::size_t>(std::ranges::count(text, '\n'));
   } else {
     Print(text);

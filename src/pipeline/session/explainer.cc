@@ -237,12 +237,12 @@ std::string Explainer::RowText(const policy::ResultRow& row) const {
       condition.empty() ? secrets_.Masked(std::string(row.message)) : condition;
   std::string out(policy::OutcomeName(row.outcome));
   if (!row.binding.empty() || !message.empty()) out = style_.Outcome(row.outcome);
-  if (!row.binding.empty()) out += " binding " + std::string(row.binding);
-  if (!message.empty()) out += (row.binding.empty() ? " " : ": ") + report::PrintableText(message);
-  out = "  " + out + "\n";
+  if (!row.binding.empty()) out += " binding " + report::PrintableLine(row.binding);
+  if (!message.empty()) out += (row.binding.empty() ? " " : ": ") + message;
+  out = report::Indent(out, 2, 0);
   for (const std::string_view withheld : row.withheld_exceptions) {
     out += "        not exempted by " +
-           report::PrintableText(secrets_.Masked(std::string(withheld))) + "\n";
+           report::PrintableLine(secrets_.Masked(std::string(withheld))) + "\n";
   }
   return out;
 }
@@ -254,7 +254,7 @@ std::string Explainer::Text(const policy::PolicyInfo& policy) const {
   const std::vector<const policy::ResultRow*> rows = RowsOf(policy);
   if (rows.empty()) {
     for (const std::string& reason : ReasonsOf(policy)) {
-      out += "  no match: " + report::PrintableText(reason) + "\n";
+      out += "  no match: " + report::PrintableLine(reason) + "\n";
     }
     return out;
   }
@@ -270,11 +270,11 @@ std::string Explainer::Text(const policy::PolicyInfo& policy) const {
       continue;
     }
     last_path = item.path;
-    out += "\n  " + style_.Dim(session_.policies().Locate(policy, item.path).ToString()) + "  ";
-    out += item.name.empty() ? item.path : item.path + " (" + item.name + ")";
-    if (item.is_variant) out += "  " + style_.Dim("as rewritten for Pod controllers");
-    if (!item.binding.empty()) out += "  " + style_.Dim("binding " + item.binding);
-    out += "\n" + RenderTree(item.tree, 4);
+    std::string title = style_.Dim(session_.policies().Locate(policy, item.path).ToString()) + "  ";
+    title += item.name.empty() ? item.path : item.path + " (" + item.name + ")";
+    if (item.is_variant) title += "  " + style_.Dim("as rewritten for Pod controllers");
+    if (!item.binding.empty()) title += "  " + style_.Dim("binding " + item.binding);
+    out += "\n  " + report::PrintableLine(title) + "\n" + RenderTree(item.tree, 4);
   }
   return out;
 }

@@ -30,7 +30,7 @@ class Progress {
  public:
   explicit Progress(const Console& console) : console_(console) {}
   ~Progress() {
-    if (shown_) console_.ShowProgress("\r\x1b[K");
+    if (shown_) console_.ShowCounter("");
   }
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
@@ -41,7 +41,7 @@ class Progress {
     if (now - last_ < std::chrono::milliseconds(shown_ ? 200 : 1000)) return;
     last_ = now;
     shown_ = true;
-    console_.ShowProgress("\r" + std::to_string(count) + " resources");
+    console_.ShowCounter(std::to_string(count) + " resources");
   }
 
  private:
