@@ -28,6 +28,7 @@ Range LineAround(std::string_view text, std::size_t at, SourceLine* out) {
     out->cut_before = true;
     while (line.begin < at && IsContinuation(text[line.begin])) ++line.begin;
   }
+  text = text.substr(0, at + (2 * kAround) + 1);
   line.end = std::min(text.find_first_of(kLineEnds, at), text.size());
   if (line.end - at > 2 * kAround) {
     line.end = at + 2 * kAround;
