@@ -8,6 +8,7 @@
 #include <cstring>
 
 #include "base/platform.h"
+#include "base/read_files.h"
 
 namespace portcullis::base {
 
@@ -27,6 +28,7 @@ Result<std::string> ReadSmallFile(const std::string& path) {
   constexpr std::size_t kMaxFile = std::size_t{1} << 20;
   std::FILE* file = std::fopen(path.c_str(), "rbe");
   if (file == nullptr) return FileError(path);
+  NoteRead(path);
   std::string out;
   std::array<char, 4096> buffer;
   for (std::size_t size = 0; (size = std::fread(buffer.data(), 1, buffer.size(), file)) != 0;) {

@@ -9,6 +9,7 @@
 #include <string>
 
 #include <algorithm>
+#include "base/read_files.h"
 #include "cli/args/parser.h"
 #include "cli/commands/commands.h"
 #include "cli/declarations/declarations.h"
@@ -83,7 +84,9 @@ base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
 int Main(int argc, char** argv) {
   EndOnSignalsAsProcessOne();
   HoldStandardStreams();
+  base::RememberReadFiles(true);
   Args args = ParseArgs(argc, argv, DeclareProgram);
+  if (args.run == RunServe) base::RememberReadFiles(false);
   if (args.kubernetes != 0) schema::TargetVersion(args.kubernetes);
   // A gate also puts them into its reports.
   if (!args.evaluation.has_gate) {

@@ -14,6 +14,7 @@
 
 #include <dirent.h>
 #include <unordered_set>
+#include "base/read_files.h"
 #include "base/text.h"
 #include "input/oci_inputs.h"
 #include "input/template_names.h"
@@ -199,6 +200,7 @@ class Expander {
   }
 
   void AddStdin() {
+    base::NoteRead("/dev/stdin");  // the shell may have redirected it from a file
     if (seen_.insert("-").second) AddSpool("-", STDIN_FILENO);
   }
 

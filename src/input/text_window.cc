@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "base/read_files.h"
 #include "base/text.h"
 #include "input/document_stream.h"
 #include "yaml/events.h"
@@ -35,6 +36,7 @@ base::Result<void> TextWindow::Open(const InputFile& file) {
     fd_ = file.spool->fd();
     owns_fd_ = false;
   } else {
+    base::NoteRead(file.path);
     fd_ = ::open(file.path.c_str(), O_RDONLY | O_CLOEXEC);
     owns_fd_ = true;
     if (fd_ < 0) {

@@ -78,9 +78,9 @@ class ConvertRun {
       ReplaceClassicDocuments();
       ReplaceTests();
       CopyKustomizations();
-      const std::size_t errors = sink_.errors();
-      output_.Write(args_.convert.directory, inputs_, args_.convert.replaces, sink_);
-      is_written_ = sink_.errors() == errors;
+      const base::ErrorList errors = output_.Write(args_.convert.directory, args_.convert.replaces);
+      for (const base::Error& error : errors) sink_.Error(error);
+      is_written_ = errors.empty();
       if (is_written_) RunTests();
     }
     const std::string remaining = Remaining();

@@ -1,10 +1,11 @@
 #include "cli/commands/convert_files.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <functional>
 #include <iterator>
 
+#include "base/output_file.h"
+#include "base/read_files.h"
 #include "convert/convert.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
@@ -392,37 +393,29 @@ fs::path ConvertInputs::PlaceOf(const input::Document& document) const {
                                  : fs::path(std::string(document.input) + ".yaml");
 }
 
-void ConvertOutput::Write(const fs::path& directory, const ConvertInputs& inputs, bool replaces,
-                          DiagnosticSink& sink) const {
-  const std::size_t errors = sink.errors();
+base::ErrorList ConvertOutput::Write(const fs::path& directory, bool replaces) const {
+  base::ErrorList errors;
+  for (const auto& [place, text] : files_) {
+    const std::string file = directory / place;
+    if (base::WasRead(file)) {
+      errors.emplace_back(base::ErrorCode::kForbidden,
+                          file + " is an input; choose another directory for -o");
+    } else if (!replaces && project::Exists(file) && project::FileText(file) != text) {
+      errors.emplace_back(base::ErrorCode::kDuplicate,
+                          file + " exists with other contents; pass --force to replace it");
+    }
+  }
+  if (!errors.empty()) {
+    errors.emplace_back(base::ErrorCode::kIo, "no file was written");
+    return errors;
+  }
   for (const auto& [place, text] : files_) {
     const fs::path file = directory / place;
-    if (std::error_code error; !fs::exists(file, error)) continue;
-    if (inputs.WasRead(file)) {
-      sink.Error({base::ErrorCode::kForbidden,
-                  file.string() + " is an input; choose another directory for -o"});
-    } else if (!replaces && pipeline::ReadText(file.string()).value_or("") != text) {
-      sink.Error({base::ErrorCode::kDuplicate,
-                  file.string() + " exists with other contents; pass --force to replace it"});
-    }
+    std::error_code ignored;  // WriteWhole reports a missing directory
+    fs::create_directories(file.parent_path(), ignored);
+    if (auto written = base::WriteWhole(file, text); !written.ok()) return {written.TakeError()};
   }
-  if (sink.errors() != errors) return sink.Error({base::ErrorCode::kIo, "no file was written"});
-  for (auto entry = files_.begin(); entry != files_.end() && sink.errors() == errors; ++entry) {
-    const fs::path file = directory / entry->first;
-    const std::string temporary = file.string() + ".tmp";
-    std::error_code error;
-    fs::create_directories(file.parent_path(), error);
-    // Through a new file, so that a hard link to an input is replaced and not written to.
-    std::FILE* out = std::fopen(temporary.c_str(), "wxe");
-    const std::string& text = entry->second;
-    const bool is_whole =
-        out != nullptr && std::fwrite(text.data(), 1, text.size(), out) == text.size();
-    if (out == nullptr || std::fclose(out) != 0 || !is_whole ||
-        std::rename(temporary.c_str(), file.c_str()) != 0) {
-      sink.Error({base::ErrorCode::kIo, "cannot write " + file.string()});
-      if (out != nullptr) fs::remove(temporary, error);
-    }
-  }
+  return {};
 }
 
 }  // namespace portcullis::cli

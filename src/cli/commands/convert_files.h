@@ -101,9 +101,9 @@ class ConvertOutput {
   bool Has(const std::filesystem::path& place) const { return files_.contains(place); }
   const std::string& TextAt(const std::filesystem::path& place) const { return files_.at(place); }
 
-  // Never replaces an input, and another file with other contents only if `replaces`.
-  void Write(const std::filesystem::path& directory, const ConvertInputs& inputs, bool replaces,
-             DiagnosticSink& sink) const;
+  // Never replaces a file that the run has read, and another file with other contents only if
+  // `replaces`.
+  base::ErrorList Write(const std::filesystem::path& directory, bool replaces) const;
 
  private:
   std::map<std::filesystem::path, std::string> files_;

@@ -1,8 +1,8 @@
 #include "cli/commands/convert_test_runs.h"
 
 #include <algorithm>
-#include <fstream>
 
+#include "base/output_file.h"
 #include "cli/commands/convert_files.h"
 #include "cli/commands/test_command.h"
 #include "doc/edit.h"
@@ -62,7 +62,7 @@ base::Result<std::vector<testfile::Row>> RunDraftTest(const Args& args,
   bool is_written = true;
   const auto write = [&](const std::string& text) {
     const std::string path = Resolved(directory).string() + "/" + std::to_string(++count) + ".yaml";
-    is_written = is_written && (std::ofstream(path) << text).flush().good();
+    is_written = is_written && base::WriteWhole(path, text).ok();
     return doc::MakeString(arena, path);
   };
   doc::MapBuilder test(draft.test);
