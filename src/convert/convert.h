@@ -6,6 +6,7 @@
 //   tree       the syntax tree of the CEL that is written, its simplifier and printer
 //   language   JMESPath, variables, conditions and patterns as such trees
 //   rules      each kind of rule as a policy
+//   repository the files that `convert` reads and writes, and the work that it leaves to its user
 //   check.cc   the search for an object on which the result differs from the original
 //
 // One thread for each call. A result owns all that it holds.

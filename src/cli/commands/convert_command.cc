@@ -11,13 +11,15 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
-#include "cli/commands/convert_conflicts.h"
-#include "cli/commands/convert_files.h"
-#include "cli/commands/convert_remaining.h"
-#include "cli/commands/convert_summary.h"
+#include "cli/commands/convert_cluster.h"
 #include "cli/commands/convert_test_runs.h"
 #include "convert/convert.h"
 #include "convert/replacement.h"
+#include "convert/repository/conflicts.h"
+#include "convert/repository/inputs.h"
+#include "convert/repository/output.h"
+#include "convert/repository/remaining.h"
+#include "convert/repository/summary.h"
 #include "convert/test_files.h"
 #include "convert/yaml_text.h"
 #include "doc/accessors.h"
@@ -32,6 +34,7 @@ namespace portcullis::cli {
 namespace {
 
 using convert::Conversion;
+using convert::KeyOfClassic;
 
 std::string CommentedOut(const std::string& text) {
   std::string out;
@@ -46,7 +49,11 @@ std::string CommentedOut(const std::string& text) {
 class ConvertRun {
  public:
   explicit ConvertRun(const Args& args)
-      : args_(args), sink_(nullptr, ConsoleOf(args)), inputs_(args, sink_) {
+      : args_(args),
+        sink_(nullptr, ConsoleOf(args)),
+        inputs_(args.policies, args.crds,
+                [this](const input::Diagnostic& one) { sink_.Add(one.error, one.severity); }) {
+    if (args.scan.enabled) installation_ = ReadClusterToConvert(args, inputs_, sink_, arena_);
     options_.is_native = args.convert.target == "native";
     options_.keeps_tolerance = !args.convert.denies_existing_violations;
     options_.keeps_init_order = args.convert.keeps_init_order;
@@ -54,9 +61,9 @@ class ConvertRun {
     options_.checks_one_attestation = args.convert.checks_one_attestation;
     options_.seed = args.diff.seed;
     if (args.diff.max_objects != 0) options_.max_objects = args.diff.max_objects;
-    options_.substitutions = FluxSubstitutions(inputs_.settings());
+    options_.substitutions = convert::FluxSubstitutions(inputs_.settings());
     options_.crds = inputs_.crds();
-    options_.exemptions = inputs_.installation().exemptions;
+    options_.exemptions = installation_.exemptions;
     for (const std::string& ns : args.excluded_namespaces)
       options_.exemptions.namespaces.push_back(ns);
     sink_.ShowDetails(true);
@@ -122,7 +129,7 @@ class ConvertRun {
   bool IsHonoured(const input::Document& exception) const {
     world::ExceptionSettings settings{args_.exception_namespaces, args_.self_service_exceptions};
     if (settings.namespaces.empty() && args_.scan.enabled)
-      settings = world::ExceptionSettings::OfServer(inputs_.installation().exception_namespaces,
+      settings = world::ExceptionSettings::OfServer(installation_.exception_namespaces,
                                                     settings.self_service);
     return !options_.is_native || settings.Trusts(exception.namespace_name());
   }
@@ -163,7 +170,7 @@ class ConvertRun {
 
   // What stays must not name a new policy, because that would stop one that writes objects.
   void ReplaceException(const input::Document& exception, std::string text) {
-    const std::vector<doc::Value> needed = NeededEntries(exception, inputs_, conversions_);
+    const std::vector<doc::Value> needed = convert::NeededEntries(exception, inputs_, conversions_);
     const doc::Value spec = doc::MapAt(exception.root, "spec");
     const bool stays = needed.size() == doc::Items(spec, "exceptions").size();
     if (!stays && !needed.empty()) {
@@ -182,8 +189,9 @@ class ConvertRun {
     Conversion& result = conversions_.emplace_back();
     const auto check_template = [&](const input::Document& document) {
       if (result.is_converted() && inputs_.IsTemplate(document))
-        DeclineConversion(document, result,
-                          std::string(document.file) + " is a template; convert what it renders");
+        convert::DeclineConversion(
+            document, result,
+            std::string(document.file) + " is a template; convert what it renders");
     };
     check_template(policy);
     std::vector<const input::Document*> sources;
@@ -272,11 +280,12 @@ class ConvertRun {
         output_.Set(place, *text);
       return true;
     };
-    const std::vector<Path> files = FilesOf(test, name);
+    const std::vector<Path> files = convert::FilesOf(test, name);
     if (!inputs_.PlaceOf(file).empty() && !files.empty() && std::ranges::all_of(files, copy))
       return name;
-    const Path from = Resolved(Path(args_.convert.directory) / inputs_.PlaceOf(test)).parent_path();
-    return doc::MakeString(arena_, Resolved(file).lexically_relative(from).string());
+    const Path from =
+        convert::ResolvedPath(Path(args_.convert.directory) / inputs_.PlaceOf(test)).parent_path();
+    return doc::MakeString(arena_, convert::ResolvedPath(file).lexically_relative(from).string());
   }
 
   doc::Value WithFilesCarried(const input::Document& test, const doc::Value& owner) {
@@ -312,7 +321,7 @@ class ConvertRun {
                            const input::Document& policy) {
     doc::ListBuilder files;
     for (const doc::Value& name : doc::Items(root, "policies")) {
-      if (!std::ranges::all_of(FilesOf(test, name),
+      if (!std::ranges::all_of(convert::FilesOf(test, name),
                                [&](const Path& file) { return IsLeftOut(file); }))
         files.Add(name);
     }
@@ -352,15 +361,15 @@ class ConvertRun {
     };
     std::set<Path> policy_files;
     for (const doc::Value& name : doc::Items(test.root, "policies")) {
-      const std::vector<Path> files = FilesOf(test, name);
+      const std::vector<Path> files = convert::FilesOf(test, name);
       if (files.empty() && name.is_string())
         return decline_test({base::ErrorCode::kNotFound,
                              "there is no policy file at " + std::string(name.as_string()),
                              "policies"});
-      for (const Path& file : files) policy_files.insert(Resolved(file));
+      for (const Path& file : files) policy_files.insert(convert::ResolvedPath(file));
     }
     const auto is_loaded = [&](const input::Document& document) {
-      return policy_files.contains(Resolved(document.input));
+      return policy_files.contains(convert::ResolvedPath(document.input));
     };
     const bool has_exceptions = !doc::Items(test.root, "exceptions").empty() ||
                                 std::ranges::any_of(inputs_.exceptions(), is_loaded);
@@ -387,7 +396,7 @@ class ConvertRun {
     const Path directory = Path(test.input).parent_path();
     for (const doc::Value& name : doc::Items(test.root, "resources")) {
       if (!name.is_string()) continue;
-      std::vector<Path> files = FilesOf(test, name);
+      std::vector<Path> files = convert::FilesOf(test, name);
       if (files.empty()) files.push_back(directory / name.as_string());  // Read reports it
       for (const Path& file : files) {
         for (const input::Document& resource : inputs_.Read(file, input::Shape::kObjects))
@@ -494,16 +503,16 @@ class ConvertRun {
   }
 
   std::string Remaining() {
-    std::vector<std::string> items = RemainingInFiles(inputs_, conversions_);
+    std::vector<std::string> items = convert::RemainingInFiles(inputs_, conversions_);
     if (!options_.is_native && std::ranges::any_of(conversions_, &Conversion::is_converted))
       items.emplace_back(
           "If Kyverno is to run the new policies, check that it is version 1.17 or later, which "
           "serves policies.kyverno.io/v1.");
-    for (std::string& item : RemainingInCluster(inputs_, conversions_))
+    for (std::string& item : convert::RemainingInCluster(inputs_, conversions_))
       items.push_back(std::move(item));
     items.insert(items.end(), remaining_.begin(), remaining_.end());
     if (is_written_ && !replacements_.empty() && !inputs_.root().empty() && !args_.scan.enabled)
-      items.push_back(HowToCopyOutput(inputs_, args_.convert.directory));
+      items.push_back(convert::HowToCopyOutput(inputs_, args_.convert.directory));
     std::string out = items.empty() ? "" : "\nWhat remains to be done by hand:\n";
     for (const std::string& item : items) out += "- " + report::PrintableLine(item) + "\n";
     return out;
@@ -520,7 +529,7 @@ class ConvertRun {
   }
 
   std::string InstallationNotes() const {
-    const std::string& engine = inputs_.installation().engine;
+    const std::string& engine = installation_.engine;
     std::string out = "note       ";
     if (engine.empty()) {
       out += "The bindings exempt only the namespaces " +
@@ -541,9 +550,9 @@ class ConvertRun {
   }
 
   std::string Summary() const {
-    std::string out = "\n" + ConversionInventory(inputs_, conversions_);
+    std::string out = "\n" + convert::ConversionInventory(inputs_, conversions_);
     if (options_.is_native) out += InstallationNotes();
-    out += ConversionNotes(inputs_, conversions_, options_, args_.verbose);
+    out += convert::ConversionNotes(inputs_, conversions_, options_, args_.verbose);
     const auto converted = std::ranges::count_if(conversions_, &Conversion::is_converted);
     if (cases_passed_ + cases_failed_ != 0)
       out += "tested     " + std::to_string(cases_passed_) + " of " +
@@ -559,13 +568,14 @@ class ConvertRun {
 
   const Args& args_;
   DiagnosticSink sink_;
-  ConvertInputs inputs_;
-  ConvertOutput output_;
+  convert::Inputs inputs_;
+  convert::Output output_;
   convert::Options options_;
   base::Arena arena_;
+  ConvertInstallation installation_;
   std::vector<Conversion> conversions_;  // one for each policy
   std::vector<std::string> remaining_;   // work by hand that was found on the way
-  ConversionConflicts conflicts_{inputs_, remaining_};
+  convert::ConversionConflicts conflicts_{inputs_, remaining_};
   // The YAML that each classic exception has become, with one text for each of its policies.
   std::map<const input::Document*, std::set<std::string>> new_exceptions_;
   std::map<Path, std::vector<convert::Replacement>> replacements_;  // by their places in the output

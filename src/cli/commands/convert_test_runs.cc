@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/output_file.h"
-#include "cli/commands/convert_files.h"
 #include "cli/commands/test_command.h"
+#include "convert/repository/inputs.h"
 #include "doc/edit.h"
 #include "project/system/temporary_directory.h"
 #include "yaml/yaml.h"
@@ -61,7 +61,8 @@ base::Result<std::vector<testfile::Row>> RunDraftTest(const Args& args,
   std::size_t count = 0;
   bool is_written = true;
   const auto write = [&](const std::string& text) {
-    const std::string path = Resolved(directory).string() + "/" + std::to_string(++count) + ".yaml";
+    const std::string path =
+        convert::ResolvedPath(directory).string() + "/" + std::to_string(++count) + ".yaml";
     is_written = is_written && base::WriteWhole(path, text).ok();
     return doc::MakeString(arena, path);
   };
@@ -70,10 +71,11 @@ base::Result<std::vector<testfile::Row>> RunDraftTest(const Args& args,
   for (const std::string_view field : {"policies", "exceptions"}) {
     doc::ListBuilder paths;
     for (const doc::Value& name : doc::Items(draft.test, field)) {
-      for (const std::filesystem::path& file : FilesOf(source, name)) {
+      for (const std::filesystem::path& file : convert::FilesOf(source, name)) {
         const std::optional<std::string> text = new_text_of(file);
-        if (text == "" || !seen.insert(Resolved(file)).second) continue;
-        paths.Add(text ? write(*text) : doc::MakeString(arena, Resolved(file).string()));
+        if (text == "" || !seen.insert(convert::ResolvedPath(file)).second) continue;
+        paths.Add(text ? write(*text)
+                       : doc::MakeString(arena, convert::ResolvedPath(file).string()));
       }
     }
     test.Set(field, paths.Build(arena));

@@ -1,23 +1,23 @@
-#include "cli/commands/convert_conflicts.h"
+#include "convert/repository/conflicts.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/join.h"
-#include "cli/commands/convert_remaining.h"
+#include "convert/repository/remaining.h"
 #include "doc/accessors.h"
 
-namespace portcullis::cli {
+namespace portcullis::convert {
 namespace {
 
 // Exceptions are matched with policies as they are written, but a kustomization may deploy them
 // apart, or give the policy a namespace, a prefix or a suffix.
-void NoteUncertainExceptions(const ConvertInputs& inputs, const input::Document& policy,
-                             bool is_native, std::vector<std::string>& remaining) {
+void NoteUncertainExceptions(const Inputs& inputs, const input::Document& policy, bool is_native,
+                             std::vector<std::string>& remaining) {
   for (const input::Document& exception : inputs.exceptions()) {
     const std::string review = "Review the PolicyException " + KeyOfClassic(exception) + " in " +
                                std::string(exception.file) + ". ";
-    if (is_native && inputs.WasRead(exception.input) && convert::RefersTo(exception, policy) &&
+    if (is_native && inputs.WasRead(exception.input) && RefersTo(exception, policy) &&
         inputs.PlaceOf(exception).parent_path() != inputs.PlaceOf(policy).parent_path())
       remaining.push_back(review + "Built into " + KeyOfClassic(policy) +
                           ", it applies wherever that policy is deployed. If it is meant for one "
@@ -26,7 +26,7 @@ void NoteUncertainExceptions(const ConvertInputs& inputs, const input::Document&
     for (const doc::Value& entry : doc::Items(spec, "exceptions")) {
       const std::string name(entry.StringAt("policyName"));
       const auto is_meant = [&](const input::Document& other) {
-        return convert::NameInException(exception, other) == name;
+        return NameInException(exception, other) == name;
       };
       if (name.find(policy.name()) != name.npos &&
           std::ranges::none_of(inputs.policies(), is_meant))
@@ -40,14 +40,14 @@ void NoteUncertainExceptions(const ConvertInputs& inputs, const input::Document&
 
 }  // namespace
 
-void DeclineConversion(const input::Document& place, convert::Conversion& result,
-                       std::string reason, base::ErrorCode code) {
-  result.state = convert::Conversion::State::kDeclined;
+void DeclineConversion(const input::Document& place, Conversion& result, std::string reason,
+                       base::ErrorCode code) {
+  result.state = Conversion::State::kDeclined;
   result.problems.emplace_back(code, std::move(reason));
   result.problems.back().span = place.Locate({});
 }
 
-void ConversionConflicts::Check(const input::Document& policy, convert::Conversion& result,
+void ConversionConflicts::Check(const input::Document& policy, Conversion& result,
                                 bool writes_files) {
   if (result.is_converted() && writes_files) CheckPatches(policy, result);
   if (result.is_converted() && writes_files) CheckNamesakes(policy, result);
@@ -61,9 +61,8 @@ void ConversionConflicts::Check(const input::Document& policy, convert::Conversi
 }
 
 // A patched policy stays beside its new version, which is only safe if both merely validate.
-void ConversionConflicts::CheckPatches(const input::Document& policy,
-                                       convert::Conversion& result) const {
-  const bool validates = std::ranges::all_of(result.policies, &convert::NewPolicy::validates);
+void ConversionConflicts::CheckPatches(const input::Document& policy, Conversion& result) const {
+  const bool validates = std::ranges::all_of(result.policies, &NewPolicy::validates);
   for (const ClassicPatch* patch : inputs_.PatchesOf(policy)) {
     if (validates && !patch->selects_new_kinds) continue;
     return DeclineConversion(
@@ -78,8 +77,7 @@ void ConversionConflicts::CheckPatches(const input::Document& policy,
 
 // Policies of one name, such as one for each cluster, share their exceptions. Kustomize would
 // refuse a file with two versions of an exception.
-void ConversionConflicts::CheckNamesakes(const input::Document& policy,
-                                         convert::Conversion& result) const {
+void ConversionConflicts::CheckNamesakes(const input::Document& policy, Conversion& result) const {
   const auto other = converted_.find(KeyOfClassic(policy));
   if (other == converted_.end() || other->second.exceptions == result.exceptions) return;
   DeclineConversion(policy, result,
@@ -88,8 +86,7 @@ void ConversionConflicts::CheckNamesakes(const input::Document& policy,
 }
 
 // Applying a new policy replaces one of the same name, and inherits its exceptions.
-void ConversionConflicts::CheckExisting(const input::Document& policy,
-                                        convert::Conversion& result) {
+void ConversionConflicts::CheckExisting(const input::Document& policy, Conversion& result) {
   for (const auto& [other, is_in_use] :
        inputs_.ReplacedBy(result.text + base::Join(result.exceptions, ""))) {
     const std::string subject = std::string(other.kind) + " " + std::string(other.name()) + " in " +
@@ -106,7 +103,7 @@ void ConversionConflicts::CheckExisting(const input::Document& policy,
         "unless you want to replace an earlier conversion";
     return;
   }
-  for (const convert::NewPolicy& made : result.policies) {
+  for (const NewPolicy& made : result.policies) {
     for (const input::Document& exception : inputs_.ExceptionsFor(made.kind, made.name)) {
       remaining_.push_back("Review the PolicyException " + std::string(exception.name()) + " in " +
                            std::string(exception.file) + ". It already names the " + made.kind +
@@ -116,8 +113,8 @@ void ConversionConflicts::CheckExisting(const input::Document& policy,
 }
 
 // The rule `b` of the policy `a` must not replace the policy `a-b`.
-void ConversionConflicts::CheckNames(const input::Document& policy, convert::Conversion& result) {
-  for (const convert::NewPolicy& made : result.policies) {
+void ConversionConflicts::CheckNames(const input::Document& policy, Conversion& result) {
+  for (const NewPolicy& made : result.policies) {
     const std::string_view ns = made.kind.starts_with("Namespaced") ? policy.namespace_name() : "";
     const std::string key = made.kind + " " + std::string(ns) + "/" + made.name;
     const std::string& owner = owners_.try_emplace(key, KeyOfClassic(policy)).first->second;
@@ -128,4 +125,4 @@ void ConversionConflicts::CheckNames(const input::Document& policy, convert::Con
   }
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::convert

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_COMMANDS_CONVERT_DEPLOYMENT_H_
-#define PORTCULLIS_CLI_COMMANDS_CONVERT_DEPLOYMENT_H_
+#ifndef PORTCULLIS_CONVERT_REPOSITORY_DEPLOYMENT_H_
+#define PORTCULLIS_CONVERT_REPOSITORY_DEPLOYMENT_H_
 
 // What Kustomize, Flux and Argo CD do to classic policies on their way into a cluster: patches and
 // variables (docs/convert.md). Nothing is built, so in doubt a patch counts as applied. One thread.
@@ -13,7 +13,7 @@
 #include "input/document.h"
 #include "project/system/paths.h"
 
-namespace portcullis::cli {
+namespace portcullis::convert {
 
 struct ClassicPatch {
   std::string file;
@@ -43,6 +43,6 @@ ClassicPatches FindClassicPatches(std::span<const input::Document> settings,
 std::vector<std::function<std::string(const std::string&)>> FluxSubstitutions(
     std::span<const input::Document> settings);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::convert
 
-#endif  // PORTCULLIS_CLI_COMMANDS_CONVERT_DEPLOYMENT_H_
+#endif  // PORTCULLIS_CONVERT_REPOSITORY_DEPLOYMENT_H_

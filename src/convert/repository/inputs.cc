@@ -1,23 +1,18 @@
-#include "cli/commands/convert_files.h"
+#include "convert/repository/inputs.h"
 
 #include <algorithm>
 #include <functional>
 #include <iterator>
 
-#include "base/output_file.h"
-#include "base/read_files.h"
 #include "convert/convert.h"
 #include "doc/accessors.h"
-#include "doc/edit.h"
-#include "pipeline/cluster/live_cluster.h"
-#include "pipeline/inputs/inputs.h"
 #include "policy/common/kinds.h"
 #include "project/files/file_kind.h"
 #include "project/graph/kustomization.h"
 #include "world/policy_sources.h"
 #include "yaml/events.h"
 
-namespace portcullis::cli {
+namespace portcullis::convert {
 namespace {
 
 namespace fs = std::filesystem;
@@ -58,27 +53,6 @@ std::string KeyOfTarget(const input::Document& document) {
     return world::KeyOfObject(document, "");
   return world::KeyOfObject(
       document, document.namespace_name().empty() ? "default" : document.namespace_name());
-}
-
-// The apiVersion and the kind of everything that a conversion reads or could replace.
-std::vector<std::pair<std::string, std::string>> KindsInCluster(bool is_native) {
-  std::vector<std::pair<std::string, std::string>> out = {
-      {"kyverno.io/v1", "ClusterPolicy"},
-      {"kyverno.io/v1", "Policy"},
-      {"kyverno.io/v2", "ClusterCleanupPolicy"},
-      {"kyverno.io/v2", "CleanupPolicy"},
-      {"kyverno.io/v2", "PolicyException"},
-      {"apiextensions.k8s.io/v1", "CustomResourceDefinition"}};
-  const std::string version =
-      is_native ? "admissionregistration.k8s.io/v1" : "policies.kyverno.io/v1";
-  for (const policy::PolicyKind& kind : policy::PolicyKinds()) {
-    if (kind.family != (is_native ? policy::Family::kNative : policy::Family::kKyvernoCel))
-      continue;
-    out.emplace_back(version, kind.name);
-    if (is_native) out.emplace_back(version, std::string(kind.name) + "Binding");
-  }
-  if (!is_native) out.emplace_back(version, "PolicyException");
-  return out;
 }
 
 bool IsDefinition(const doc::Value& object) {
@@ -135,7 +109,7 @@ std::vector<fs::path> ManifestFilesBelow(const fs::path& directory, std::error_c
 
 }  // namespace
 
-fs::path Resolved(const fs::path& path) {
+fs::path ResolvedPath(const fs::path& path) {
   std::error_code error;
   const fs::path resolved = fs::weakly_canonical(fs::absolute(path, error), error);
   return error ? path : resolved;
@@ -149,14 +123,15 @@ std::vector<fs::path> FilesOf(const input::Document& test, const doc::Value& nam
   input::Diagnostics problems;
   std::vector<fs::path> out;
   for (const input::InputFile& file : input::ExpandPaths({&path, 1}, &problems)) {
-    if (!IsKyvernoTestFile(file.path) && Resolved(file.path) != Resolved(test.input))
+    if (!IsKyvernoTestFile(file.path) && ResolvedPath(file.path) != ResolvedPath(test.input))
       out.emplace_back(file.path);
   }
   return out;
 }
 
-ConvertInputs::ConvertInputs(const Args& args, DiagnosticSink& sink) : sink_(sink) {
-  for (const std::string& path : args.policies) AddPath(path);
+Inputs::Inputs(std::span<const std::string> paths, std::span<const std::string> crds, Report report)
+    : report_(std::move(report)) {
+  for (const std::string& path : paths) AddPath(path);
   // A test may add files, but no further tests.
   for (const input::Document& test : std::vector(tests_)) {
     for (const std::string_view list : {"policies", "exceptions"}) {
@@ -167,18 +142,16 @@ ConvertInputs::ConvertInputs(const Args& args, DiagnosticSink& sink) : sink_(sin
     }
   }
   input::Diagnostics problems;
-  for (const input::InputFile& file : input::ExpandPaths(args.crds, &problems)) {
+  for (const input::InputFile& file : input::ExpandPaths(crds, &problems)) {
     for (const input::Document& document : Read(file.path, input::Shape::kObjects)) {
       if (document.role == input::DocumentRole::kCrd) crds_.push_back(document);
     }
   }
-  std::size_t seen = 0;
-  sink_.Take(problems, &seen);
+  std::ranges::for_each(problems, report_);
   FindPatches();
-  if (args.scan.enabled) AddCluster(args);
 }
 
-void ConvertInputs::FindPatches() {
+void Inputs::FindPatches() {
   std::vector<input::Document> classic = policies_;
   classic.insert(classic.end(), exceptions_.begin(), exceptions_.end());
   ClassicPatches found = FindClassicPatches(settings_, classic, arena_);
@@ -192,7 +165,7 @@ void ConvertInputs::FindPatches() {
   std::erase_if(existing_, [&](const auto& entry) { return is_patch(entry.second.document); });
 }
 
-std::vector<const ClassicPatch*> ConvertInputs::PatchesOf(const input::Document& policy) const {
+std::vector<const ClassicPatch*> Inputs::PatchesOf(const input::Document& policy) const {
   std::vector<const ClassicPatch*> out;
   for (const ClassicPatch& patch : patches_) {
     if (patch.needs_targets && patch.Changes(policy)) out.push_back(&patch);
@@ -200,7 +173,7 @@ std::vector<const ClassicPatch*> ConvertInputs::PatchesOf(const input::Document&
   return out;
 }
 
-std::string_view ConvertInputs::TextOf(const input::Document& document) const {
+std::string_view Inputs::TextOf(const input::Document& document) const {
   const char* start = document.source.text().data();
   const auto found = std::ranges::find_if(texts_, [&](const std::string& text) {
     return std::less_equal()(text.data(), start) && std::less()(start, text.data() + text.size());
@@ -209,10 +182,10 @@ std::string_view ConvertInputs::TextOf(const input::Document& document) const {
   return *found;
 }
 
-bool ConvertInputs::IsTemplate(const input::Document& document) const {
+bool Inputs::IsTemplate(const input::Document& document) const {
   if (document.input == "-" || !WasRead(document.input)) return false;
   const std::string_view text = TextOf(document);
-  for (fs::path above = Resolved(document.input); above.has_relative_path();
+  for (fs::path above = ResolvedPath(document.input); above.has_relative_path();
        above = above.parent_path()) {
     if (above.filename() == "templates" &&
         project::IsFile((above.parent_path() / "Chart.yaml").string()))
@@ -221,8 +194,8 @@ bool ConvertInputs::IsTemplate(const input::Document& document) const {
   return project::HasActionsInComments(text);
 }
 
-std::vector<input::Document> ConvertInputs::Parse(const std::string& name, std::string text,
-                                                  input::Shape shape, bool reports) {
+std::vector<input::Document> Inputs::Parse(const std::string& name, std::string text,
+                                           input::Shape shape, bool reports) {
   // The stream would decode a copy, but TextOf needs documents that point into `texts_`.
   std::string decoded;
   text = std::string(yaml::ToUtf8(text, &decoded));
@@ -231,43 +204,42 @@ std::vector<input::Document> ConvertInputs::Parse(const std::string& name, std::
       input::StreamOptions{.keep_limit = input::kKeepAll, .shape = shape});
   std::vector<input::Document> out;
   for (input::Document document; stream.Next(&document);) out.push_back(document);
-  std::size_t seen = 0;
-  if (reports) sink_.Take(stream.diagnostics(), &seen);
+  if (reports) std::ranges::for_each(stream.diagnostics(), report_);
   return out;
 }
 
-std::vector<input::Document> ConvertInputs::Read(const fs::path& file, input::Shape shape) {
-  base::Result<std::string> text = pipeline::ReadText(file.string());
+std::vector<input::Document> Inputs::Read(const fs::path& file, input::Shape shape) {
+  const base::Result<input::InputFile> found = input::FindFile(file.string());
+  base::Result<std::string> text = found.ok() ? input::ReadWhole(*found) : found.error();
   if (!text.ok()) {
-    sink_.Error(text.error());
+    Fail(text.error());
     return {};
   }
-  read_.insert(Resolved(file));
+  read_.insert(ResolvedPath(file));
   return Parse(file.string(), std::move(text).value(), shape, false);
 }
 
-void ConvertInputs::AddPath(const std::string& path) {
+void Inputs::AddPath(const std::string& path) {
   std::error_code error;
   if (fs::is_directory(path, error)) {
-    if (root_.empty()) root_ = Resolved(path);
+    if (root_.empty()) root_ = ResolvedPath(path);
     for (const fs::path& file : ManifestFilesBelow(path, error))
       AddFile({.path = file.string(), .from_folder = true});
-    if (error) sink_.Error({base::ErrorCode::kIo, "cannot read " + path + ": " + error.message()});
+    if (error) Fail({base::ErrorCode::kIo, "cannot read " + path + ": " + error.message()});
     return;
   }
   input::Diagnostics problems;
   for (const input::InputFile& file : input::ExpandPaths({&path, 1}, &problems)) AddFile(file);
-  std::size_t seen = 0;
-  sink_.Take(problems, &seen);
+  std::ranges::for_each(problems, report_);
 }
 
-void ConvertInputs::AddFile(const input::InputFile& input) {
+void Inputs::AddFile(const input::InputFile& input) {
   const fs::path file = input.path;
   const bool is_named = !input.from_folder;
-  const fs::path resolved = Resolved(file);
+  const fs::path resolved = ResolvedPath(file);
   if (!added_.insert(resolved).second) return;
-  base::Result<std::string> text = pipeline::ReadText(input);
-  if (!text.ok()) return sink_.Error(text.error());
+  base::Result<std::string> text = input::ReadWhole(input);
+  if (!text.ok()) return Fail(text.error());
   read_.insert(resolved);
   if (file != "-") {
     if (root_.empty()) root_ = resolved.parent_path();
@@ -301,7 +273,7 @@ void ConvertInputs::AddFile(const input::InputFile& input) {
   }
 }
 
-void ConvertInputs::Take(const std::vector<input::Document>& documents, bool is_named) {
+void Inputs::Take(const std::vector<input::Document>& documents, bool is_named) {
   const std::size_t before = policies_.size() + exceptions_.size();
   std::vector<input::Document> others;
   for (const input::Document& document : documents) {
@@ -309,9 +281,9 @@ void ConvertInputs::Take(const std::vector<input::Document>& documents, bool is_
     if (!is_named && doc::MapAt(document.root, "spec").size() == 0 &&
         document.root.Find("status") != nullptr)
       continue;
-    if (convert::IsClassicPolicy(document)) {
+    if (IsClassicPolicy(document)) {
       policies_.push_back(document);
-    } else if (convert::IsClassicException(document)) {
+    } else if (IsClassicException(document)) {
       exceptions_.push_back(document);
     } else {
       if (document.role == input::DocumentRole::kCrd) crds_.push_back(document);
@@ -325,7 +297,7 @@ void ConvertInputs::Take(const std::vector<input::Document>& documents, bool is_
   }
 }
 
-std::vector<ExistingPolicy> ConvertInputs::ReplacedBy(std::string text) {
+std::vector<ExistingPolicy> Inputs::ReplacedBy(std::string text) {
   std::vector<ExistingPolicy> out;
   if (existing_.empty()) return out;
   for (const input::Document& made : Parse("", std::move(text), input::Shape::kObjects, false)) {
@@ -335,8 +307,8 @@ std::vector<ExistingPolicy> ConvertInputs::ReplacedBy(std::string text) {
   return out;
 }
 
-std::vector<input::Document> ConvertInputs::ExceptionsFor(std::string_view kind,
-                                                          std::string_view name) const {
+std::vector<input::Document> Inputs::ExceptionsFor(std::string_view kind,
+                                                   std::string_view name) const {
   const auto is_it = [&](const doc::Value& reference) {
     return reference.StringAt("kind") == kind && reference.StringAt("name") == name;
   };
@@ -349,73 +321,20 @@ std::vector<input::Document> ConvertInputs::ExceptionsFor(std::string_view kind,
   return out;
 }
 
-void ConvertInputs::AddCluster(const Args& args) {
-  const std::shared_ptr<pipeline::LiveCluster> cluster =
-      pipeline::LiveCluster::Connect(args, sink_);
-  if (cluster == nullptr) return;
-  if (args.convert.target == "native") {
-    const auto found = ReadConvertInstallation(cluster->client(), arena_);
-    if (!found.ok()) return sink_.Error(found.error());
-    installation_ = *found;
-  }
-  for (const auto& [version, kind] : KindsInCluster(args.convert.target == "native")) {
-    const auto resource = cluster->client().ResourceOf(version, kind);
-    if (!resource.ok()) {
-      if (resource.error().code != base::ErrorCode::kNotFound) sink_.Error(resource.error());
-      continue;
-    }
-    const auto add = [&](const doc::Value& object) {
-      base::Arena arena;
-      const doc::Value* metadata = object.Find("metadata");
-      const std::string name =
-          pipeline::StoredPath(**resource, std::string(metadata->StringAt("namespace")),
-                               std::string(metadata->StringAt("name")));
-      Take(Parse(name, pipeline::StoredYaml(doc::WithoutEntry(arena, object, "status")),
-                 input::Shape::kObjects, true),
-           true);
-      return true;
-    };
-    constexpr int kPerPage = 20;  // a CRD can exceed a megabyte
-    const auto listed = cluster->client().List(**resource, {.page_size = kPerPage}, add);
-    if (!listed.ok()) sink_.Error(listed.error());
-  }
+void Inputs::AddStored(const std::string& name, std::string yaml) {
+  Take(Parse(name, std::move(yaml), input::Shape::kObjects, true), true);
 }
 
-fs::path ConvertInputs::PlaceOf(const fs::path& file) const {
-  const fs::path resolved = Resolved(file);
+fs::path Inputs::PlaceOf(const fs::path& file) const {
+  const fs::path resolved = ResolvedPath(file);
   return LiesIn(resolved, root_) ? resolved.lexically_relative(root_) : fs::path();
 }
 
-fs::path ConvertInputs::PlaceOf(const input::Document& document) const {
+fs::path Inputs::PlaceOf(const input::Document& document) const {
   if (document.input == "-") return "policies.yaml";
   // An object of a cluster is called RESOURCE/[NAMESPACE/]NAME.
   return WasRead(document.input) ? PlaceOf(fs::path(document.input))
                                  : fs::path(std::string(document.input) + ".yaml");
 }
 
-base::ErrorList ConvertOutput::Write(const fs::path& directory, bool replaces) const {
-  base::ErrorList errors;
-  for (const auto& [place, text] : files_) {
-    const std::string file = directory / place;
-    if (base::WasRead(file)) {
-      errors.emplace_back(base::ErrorCode::kForbidden,
-                          file + " is an input; choose another directory for -o");
-    } else if (!replaces && project::Exists(file) && project::FileText(file) != text) {
-      errors.emplace_back(base::ErrorCode::kDuplicate,
-                          file + " exists with other contents; pass --force to replace it");
-    }
-  }
-  if (!errors.empty()) {
-    errors.emplace_back(base::ErrorCode::kIo, "no file was written");
-    return errors;
-  }
-  for (const auto& [place, text] : files_) {
-    const fs::path file = directory / place;
-    std::error_code ignored;  // WriteWhole reports a missing directory
-    fs::create_directories(file.parent_path(), ignored);
-    if (auto written = base::WriteWhole(file, text); !written.ok()) return {written.TakeError()};
-  }
-  return {};
-}
-
-}  // namespace portcullis::cli
+}  // namespace portcullis::convert

@@ -1,4 +1,4 @@
-#include "cli/commands/convert_summary.h"
+#include "convert/repository/summary.h"
 
 #include <algorithm>
 #include <map>
@@ -6,27 +6,24 @@
 
 #include "base/count_text.h"
 #include "base/join.h"
-#include "cli/commands/convert_remaining.h"
-#include "report/findings.h"
+#include "convert/repository/remaining.h"
 #include "report/output.h"
 
-namespace portcullis::cli {
+namespace portcullis::convert {
 
-std::string ConversionInventory(const ConvertInputs& inputs,
-                                std::span<const convert::Conversion> conversions) {
+std::string ConversionInventory(const Inputs& inputs, std::span<const Conversion> conversions) {
   std::string out;
   for (std::size_t i = 0; i < conversions.size(); ++i) {
-    const convert::Conversion& result = conversions[i];
-    const std::string name = KeyOfClassic(inputs.policies()[i]);
+    const Conversion& result = conversions[i];
+    const std::string name = report::PrintableLine(KeyOfClassic(inputs.policies()[i]));
     if (!result.is_converted()) {
-      out +=
-          (result.state == convert::Conversion::State::kInvalid ? "invalid    " : "declined   ") +
-          name + ": " + report::PrintableLine(result.problems[0].message) + "\n";
+      out += (result.state == Conversion::State::kInvalid ? "invalid    " : "declined   ") + name +
+             ": " + report::PrintableLine(result.problems[0].message) + "\n";
       continue;
     }
-    out += "converted  " + name + ": " +
-           base::Join(result.policies, ", ",
-                      [](const convert::NewPolicy& p) { return p.kind + " " + p.name; });
+    out += "converted  " + name + ": " + base::Join(result.policies, ", ", [](const NewPolicy& p) {
+             return p.kind + " " + p.name;
+           });
     if (result.objects != 0)
       out += "; no difference on " + base::CountText(result.objects, "object", "objects");
     out += "\n";
@@ -40,17 +37,16 @@ std::string ConversionInventory(const ConvertInputs& inputs,
   return out;
 }
 
-std::string ConversionNotes(const ConvertInputs& inputs,
-                            std::span<const convert::Conversion> conversions,
-                            const convert::Options& options, bool is_verbose) {
+std::string ConversionNotes(const Inputs& inputs, std::span<const Conversion> conversions,
+                            const Options& options, bool is_verbose) {
   constexpr std::size_t kMostNames = 8;
-  std::map<convert::DifferenceNote, std::vector<std::string>> affected;
+  std::map<DifferenceNote, std::vector<std::string>> affected;
   bool validates = false;
   for (std::size_t i = 0; i < conversions.size(); ++i) {
-    const convert::Conversion& result = conversions[i];
+    const Conversion& result = conversions[i];
     if (!result.is_converted()) continue;
-    validates = validates || std::ranges::any_of(result.policies, &convert::NewPolicy::validates);
-    for (const convert::DifferenceNote& how : result.differences)
+    validates = validates || std::ranges::any_of(result.policies, &NewPolicy::validates);
+    for (const DifferenceNote& how : result.differences)
       affected[how].push_back(KeyOfClassic(inputs.policies()[i]));
   }
   std::string out;
@@ -81,4 +77,4 @@ std::string ConversionNotes(const ConvertInputs& inputs,
   return out;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::convert

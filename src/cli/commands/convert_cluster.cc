@@ -1,12 +1,15 @@
-#include "cli/commands/convert_installation.h"
+#include "cli/commands/convert_cluster.h"
 
 #include <utility>
 
 #include "base/join.h"
 #include "doc/accessors.h"
+#include "doc/edit.h"
 #include "doc/literals.h"
 #include "go/url.h"
 #include "migrate/installation.h"
+#include "pipeline/cluster/live_cluster.h"
+#include "policy/common/kinds.h"
 
 namespace portcullis::cli {
 namespace {
@@ -59,8 +62,6 @@ base::Result<ConvertInstallation> InstallationOfPortcullis(background::ClusterCl
   return out;
 }
 
-}  // namespace
-
 base::Result<ConvertInstallation> ReadConvertInstallation(background::ClusterClient& client,
                                                           base::Arena& arena) {
   PC_ASSIGN(const migrate::Installation found, migrate::ReadInstallation(client, {}, {}, arena));
@@ -69,6 +70,64 @@ base::Result<ConvertInstallation> ReadConvertInstallation(background::ClusterCli
     return InstallationOfKyverno(client, found.kyverno, arena);
   if (found.portcullis.webhook) return InstallationOfPortcullis(client, found.portcullis, arena);
   return ConvertInstallation();
+}
+
+// The apiVersion and the kind of everything that a conversion reads or could replace.
+std::vector<std::pair<std::string, std::string>> KindsInCluster(bool is_native) {
+  std::vector<std::pair<std::string, std::string>> out = {
+      {"kyverno.io/v1", "ClusterPolicy"},
+      {"kyverno.io/v1", "Policy"},
+      {"kyverno.io/v2", "ClusterCleanupPolicy"},
+      {"kyverno.io/v2", "CleanupPolicy"},
+      {"kyverno.io/v2", "PolicyException"},
+      {"apiextensions.k8s.io/v1", "CustomResourceDefinition"}};
+  const std::string version =
+      is_native ? "admissionregistration.k8s.io/v1" : "policies.kyverno.io/v1";
+  for (const policy::PolicyKind& kind : policy::PolicyKinds()) {
+    if (kind.family != (is_native ? policy::Family::kNative : policy::Family::kKyvernoCel))
+      continue;
+    out.emplace_back(version, kind.name);
+    if (is_native) out.emplace_back(version, std::string(kind.name) + "Binding");
+  }
+  if (!is_native) out.emplace_back(version, "PolicyException");
+  return out;
+}
+
+}  // namespace
+
+ConvertInstallation ReadClusterToConvert(const Args& args, convert::Inputs& inputs,
+                                         DiagnosticSink& sink, base::Arena& arena) {
+  const std::shared_ptr<pipeline::LiveCluster> cluster = pipeline::LiveCluster::Connect(args, sink);
+  if (cluster == nullptr) return {};
+  ConvertInstallation installation;
+  if (args.convert.target == "native") {
+    const auto found = ReadConvertInstallation(cluster->client(), arena);
+    if (!found.ok()) {
+      sink.Error(found.error());
+      return {};
+    }
+    installation = *found;
+  }
+  for (const auto& [version, kind] : KindsInCluster(args.convert.target == "native")) {
+    const auto resource = cluster->client().ResourceOf(version, kind);
+    if (!resource.ok()) {
+      if (resource.error().code != base::ErrorCode::kNotFound) sink.Error(resource.error());
+      continue;
+    }
+    const auto add = [&](const doc::Value& object) {
+      base::Arena scratch;
+      const doc::Value* metadata = object.Find("metadata");
+      const std::string name =
+          pipeline::StoredPath(**resource, std::string(metadata->StringAt("namespace")),
+                               std::string(metadata->StringAt("name")));
+      inputs.AddStored(name, pipeline::StoredYaml(doc::WithoutEntry(scratch, object, "status")));
+      return true;
+    };
+    constexpr int kPerPage = 20;  // a CRD can exceed a megabyte
+    const auto listed = cluster->client().List(**resource, {.page_size = kPerPage}, add);
+    if (!listed.ok()) sink.Error(listed.error());
+  }
+  return installation;
 }
 
 }  // namespace portcullis::cli

@@ -1,4 +1,4 @@
-#include "cli/commands/convert_remaining.h"
+#include "convert/repository/remaining.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -8,14 +8,14 @@
 #include "base/join.h"
 #include "doc/accessors.h"
 
-namespace portcullis::cli {
+namespace portcullis::convert {
 namespace {
 
 // What the owner must do about a patch.
 enum class PatchWork : std::uint8_t { kRewrite, kRewriteLabels, kRewriteLater, kNone };
 
-PatchWork WorkFor(const ClassicPatch& patch, const ConvertInputs& inputs,
-                  std::span<const convert::Conversion> conversions) {
+PatchWork WorkFor(const ClassicPatch& patch, const Inputs& inputs,
+                  std::span<const Conversion> conversions) {
   if (patch.targets.empty()) return PatchWork::kRewriteLater;
   for (std::size_t i = 0; i < conversions.size(); ++i) {
     if (conversions[i].is_converted() && patch.Changes(inputs.policies()[i]))
@@ -31,8 +31,8 @@ std::string KeyOfClassic(const input::Document& document) {
   return std::string(ns) + (ns.empty() ? "" : "/") + std::string(document.name());
 }
 
-std::vector<std::string> RemainingInFiles(const ConvertInputs& inputs,
-                                          std::span<const convert::Conversion> conversions) {
+std::vector<std::string> RemainingInFiles(const Inputs& inputs,
+                                          std::span<const Conversion> conversions) {
   std::vector<std::string> out;
   for (const std::filesystem::path& chart : inputs.charts())
     out.push_back(
@@ -60,7 +60,7 @@ std::vector<std::string> RemainingInFiles(const ConvertInputs& inputs,
   return out;
 }
 
-std::string HowToCopyOutput(const ConvertInputs& inputs, const std::string& directory) {
+std::string HowToCopyOutput(const Inputs& inputs, const std::string& directory) {
   const std::string root = inputs.root().string();
   const std::string repository = project::RepositoryOf(root);
   std::string out = "To replace your files, copy the contents of " + directory + " into " +
@@ -72,14 +72,14 @@ std::string HowToCopyOutput(const ConvertInputs& inputs, const std::string& dire
   return out;
 }
 
-std::vector<doc::Value> NeededEntries(const input::Document& exception, const ConvertInputs& inputs,
-                                      std::span<const convert::Conversion> conversions) {
+std::vector<doc::Value> NeededEntries(const input::Document& exception, const Inputs& inputs,
+                                      std::span<const Conversion> conversions) {
   // Several files may have a policy of one name, such as one for each cluster.
   std::map<std::string, bool, std::less<>> stays;
   for (std::size_t i = 0; i < conversions.size(); ++i) {
     const input::Document& policy = inputs.policies()[i];
-    if (!convert::RefersTo(exception, policy)) continue;
-    stays[convert::NameInException(exception, policy)] |=
+    if (!RefersTo(exception, policy)) continue;
+    stays[NameInException(exception, policy)] |=
         !conversions[i].is_converted() || !inputs.PatchesOf(policy).empty();
   }
   std::vector<doc::Value> out;
@@ -90,8 +90,8 @@ std::vector<doc::Value> NeededEntries(const input::Document& exception, const Co
   return out;
 }
 
-std::vector<std::string> RemainingInCluster(const ConvertInputs& inputs,
-                                            std::span<const convert::Conversion> conversions) {
+std::vector<std::string> RemainingInCluster(const Inputs& inputs,
+                                            std::span<const Conversion> conversions) {
   std::vector<std::string> replaced, handed_over, patched, kept;
   for (std::size_t i = 0; i < conversions.size(); ++i) {
     const input::Document& policy = inputs.policies()[i];
@@ -125,4 +125,4 @@ std::vector<std::string> RemainingInCluster(const ConvertInputs& inputs,
   return out;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::convert

@@ -1,25 +1,24 @@
-#ifndef PORTCULLIS_CLI_COMMANDS_CONVERT_FILES_H_
-#define PORTCULLIS_CLI_COMMANDS_CONVERT_FILES_H_
+#ifndef PORTCULLIS_CONVERT_REPOSITORY_INPUTS_H_
+#define PORTCULLIS_CONVERT_REPOSITORY_INPUTS_H_
 
-// What `convert` reads, from files or a cluster, and the directory that it writes. One thread.
+// What `convert` reads, from files or a cluster. One thread.
 
 #include <deque>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
-#include "cli/args/args.h"
-#include "cli/commands/convert_deployment.h"
-#include "cli/commands/convert_installation.h"
+#include "convert/repository/deployment.h"
 #include "input/document_stream.h"
-#include "pipeline/inputs/diagnostics.h"
 
-namespace portcullis::cli {
+namespace portcullis::convert {
 
 // Absolute and without links, also of a file that does not exist.
-std::filesystem::path Resolved(const std::filesystem::path& path);
+std::filesystem::path ResolvedPath(const std::filesystem::path& path);
 
 // The files that a path in a test stands for: it may be a directory or a glob. Tests are left out.
 std::vector<std::filesystem::path> FilesOf(const input::Document& test, const doc::Value& name);
@@ -31,16 +30,19 @@ struct ExistingPolicy {
   bool is_in_use = false;
 };
 
-class ConvertInputs {
+class Inputs {
  public:
-  // Reads everything, and tells `sink` what is wrong. A test brings its policies and exceptions.
-  ConvertInputs(const Args& args, DiagnosticSink& sink);
+  using Report = std::function<void(const input::Diagnostic&)>;
+
+  // Reads everything, and tells `report` what is wrong. A test brings its policies and exceptions.
+  Inputs(std::span<const std::string> paths, std::span<const std::string> crds, Report report);
+  // Adds an object of a cluster, which is called RESOURCE/[NAMESPACE/]NAME.
+  void AddStored(const std::string& name, std::string yaml);
 
   const std::vector<input::Document>& policies() const { return policies_; }
   const std::vector<input::Document>& exceptions() const { return exceptions_; }
   const std::vector<input::Document>& crds() const { return crds_; }
   const std::vector<input::Document>& tests() const { return tests_; }
-  const ConvertInstallation& installation() const { return installation_; }
   // The documents that may hold patches or the values of Flux variables.
   const std::vector<input::Document>& settings() const { return settings_; }
   const std::vector<ClassicPatch>& patches() const { return patches_; }
@@ -64,7 +66,9 @@ class ConvertInputs {
 
   // The documents of a file that a test names. They live as long as this.
   std::vector<input::Document> Read(const std::filesystem::path& file, input::Shape shape);
-  bool WasRead(const std::filesystem::path& file) const { return read_.contains(Resolved(file)); }
+  bool WasRead(const std::filesystem::path& file) const {
+    return read_.contains(ResolvedPath(file));
+  }
   // The path below the output directory for what is made of this document, or of this file.
   std::filesystem::path PlaceOf(const input::Document& document) const;
   std::filesystem::path PlaceOf(const std::filesystem::path& file) const;
@@ -76,11 +80,10 @@ class ConvertInputs {
   void AddFile(const input::InputFile& input);
   void Take(const std::vector<input::Document>& documents, bool is_named);
   void FindPatches();
-  void AddCluster(const Args& args);
+  void Fail(const base::Error& error) const { report_({input::Severity::kError, error}); }
 
-  DiagnosticSink& sink_;
+  Report report_;
   base::Arena arena_;
-  ConvertInstallation installation_;
   std::deque<std::string> texts_;
   std::deque<input::DocumentStream> streams_;
   std::set<std::filesystem::path> added_;
@@ -92,23 +95,6 @@ class ConvertInputs {
   std::multimap<std::string, ExistingPolicy> existing_;  // by world::KeyOfObject
 };
 
-// Files that are written together at the end, or not at all.
-class ConvertOutput {
- public:
-  void Set(const std::filesystem::path& place, std::string text) {
-    files_[place] = std::move(text);
-  }
-  bool Has(const std::filesystem::path& place) const { return files_.contains(place); }
-  const std::string& TextAt(const std::filesystem::path& place) const { return files_.at(place); }
+}  // namespace portcullis::convert
 
-  // Never replaces a file that the run has read, and another file with other contents only if
-  // `replaces`.
-  base::ErrorList Write(const std::filesystem::path& directory, bool replaces) const;
-
- private:
-  std::map<std::filesystem::path, std::string> files_;
-};
-
-}  // namespace portcullis::cli
-
-#endif  // PORTCULLIS_CLI_COMMANDS_CONVERT_FILES_H_
+#endif  // PORTCULLIS_CONVERT_REPOSITORY_INPUTS_H_

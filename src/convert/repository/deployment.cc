@@ -1,4 +1,4 @@
-#include "cli/commands/convert_deployment.h"
+#include "convert/repository/deployment.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -15,7 +15,7 @@
 #include "project/gitops/substitution.h"
 #include "project/graph/kustomization.h"
 
-namespace portcullis::cli {
+namespace portcullis::convert {
 namespace {
 
 // Whether a document, or the target of a patch, can only mean a kind that `convert` replaces.
@@ -267,7 +267,7 @@ std::map<std::string, std::vector<std::string>> ValuesOfFluxVariables(
 
 bool ClassicPatch::Changes(const input::Document& policy) const {
   return std::ranges::any_of(targets, [&](const input::Document& one) {
-    if (convert::IsClassicException(one)) return convert::RefersTo(one, policy);
+    if (IsClassicException(one)) return RefersTo(one, policy);
     return one.source.text().data() == policy.source.text().data() && one.place == policy.place;
   });
 }
@@ -300,4 +300,4 @@ std::vector<std::function<std::string(const std::string&)>> FluxSubstitutions(
   return out;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::convert

@@ -1,0 +1,46 @@
+#ifndef PORTCULLIS_CONVERT_REPOSITORY_CONFLICTS_H_
+#define PORTCULLIS_CONVERT_REPOSITORY_CONFLICTS_H_
+
+// Declines a correct translation that does not fit among the other inputs: their patches, their CEL
+// policies, and the conversions before it (docs/convert.md, "What is declined"). One thread.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "convert/convert.h"
+#include "convert/repository/inputs.h"
+
+namespace portcullis::convert {
+
+void DeclineConversion(const input::Document& place, Conversion& result, std::string reason,
+                       base::ErrorCode code = base::ErrorCode::kUnsupported);
+
+class ConversionConflicts {
+ public:
+  // Both are borrowed. A conflict that only needs a review is appended to `remaining`.
+  ConversionConflicts(Inputs& inputs, std::vector<std::string>& remaining)
+      : inputs_(inputs), remaining_(remaining) {}
+
+  void Check(const input::Document& policy, Conversion& result, bool writes_files);
+
+ private:
+  struct Converted {
+    std::string file;
+    std::vector<std::string> exceptions;  // their new YAML
+  };
+
+  void CheckPatches(const input::Document& policy, Conversion& result) const;
+  void CheckNamesakes(const input::Document& policy, Conversion& result) const;
+  void CheckExisting(const input::Document& policy, Conversion& result);
+  void CheckNames(const input::Document& policy, Conversion& result);
+
+  Inputs& inputs_;
+  std::vector<std::string>& remaining_;
+  std::map<std::string, Converted> converted_;  // by KeyOfClassic
+  std::map<std::string, std::string> owners_;   // the classic policy behind each new one
+};
+
+}  // namespace portcullis::convert
+
+#endif  // PORTCULLIS_CONVERT_REPOSITORY_CONFLICTS_H_
