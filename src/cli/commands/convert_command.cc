@@ -3,8 +3,8 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cstdio>
+#include <functional>
 #include <map>
 #include <set>
 
@@ -15,6 +15,7 @@
 #include "cli/commands/convert_test_runs.h"
 #include "convert/convert.h"
 #include "convert/replacement.h"
+#include "convert/repository/batch.h"
 #include "convert/repository/conflicts.h"
 #include "convert/repository/inputs.h"
 #include "convert/repository/output.h"
@@ -75,11 +76,13 @@ class ConvertRun {
                    args_.policies.empty() && !args_.scan.enabled
                        ? "no policies given: pass files or directories, or use --cluster"
                        : "the inputs contain no ClusterPolicy, Policy or cleanup policy"});
-    conversions_.reserve(inputs_.policies().size());
-    for (const input::Document& policy : inputs_.policies()) {
-      ConvertPolicy(policy);
-      ShowProgress();
-    }
+    conversions_ =
+        convert::ConvertAll(inputs_, options_,
+                            {.threads = ThreadCount(args_),
+                             .exceptions_of = std::bind_front(&ConvertRun::ExceptionsOf, this),
+                             .show_progress = std::bind_front(&ConvertRun::ShowProgress, this)});
+    for (std::size_t i = 0; i < conversions_.size(); ++i)
+      TakeConversion(inputs_.policies()[i], conversions_[i]);
     for (const input::Document& exception : inputs_.exceptions()) NoteIfAlone(exception);
     if (writes_files()) {
       ReplaceClassicDocuments();
@@ -185,24 +188,15 @@ class ConvertRun {
     Replace({exception, std::move(text), stays});
   }
 
-  void ConvertPolicy(const input::Document& policy) {
-    Conversion& result = conversions_.emplace_back();
-    const auto check_template = [&](const input::Document& document) {
-      if (result.is_converted() && inputs_.IsTemplate(document))
-        convert::DeclineConversion(
-            document, result,
-            std::string(document.file) + " is a template; convert what it renders");
-    };
-    check_template(policy);
-    std::vector<const input::Document*> sources;
-    std::vector<input::Document> exceptions;
+  std::vector<const input::Document*> ExceptionsOf(const input::Document& policy) const {
+    std::vector<const input::Document*> out;
     for (const input::Document& exception : inputs_.exceptions()) {
-      if (!convert::RefersTo(exception, policy) || !IsHonoured(exception)) continue;
-      check_template(exception);
-      sources.push_back(&exception);
-      exceptions.push_back(exception);
+      if (convert::RefersTo(exception, policy) && IsHonoured(exception)) out.push_back(&exception);
     }
-    if (result.is_converted()) result = convert::Convert(policy, exceptions, options_);
+    return out;
+  }
+
+  void TakeConversion(const input::Document& policy, Conversion& result) {
     conflicts_.Check(policy, result, writes_files());
     for (const base::Error& problem : result.problems) {
       if (result.state == Conversion::State::kInvalid) {
@@ -215,9 +209,10 @@ class ConvertRun {
       std::fputs(Placeholder(policy, result).c_str(), stdout);
     if (!result.is_converted()) return;
     if (!writes_files()) Print(policy, result.text);
+    const std::vector<const input::Document*> sources = ExceptionsOf(policy);
     for (std::size_t i = 0; i < sources.size(); ++i) {
       if (new_exceptions_[sources[i]].insert(result.exceptions[i]).second && !writes_files())
-        Print(exceptions[i], result.exceptions[i]);
+        Print(*sources[i], result.exceptions[i]);
     }
   }
 
@@ -518,14 +513,8 @@ class ConvertRun {
     return out;
   }
 
-  void ShowProgress() {
-    const auto now = std::chrono::steady_clock::now();
-    if (now - last_progress_ < std::chrono::seconds(3) ||
-        conversions_.size() == inputs_.policies().size())
-      return;
-    last_progress_ = now;
-    std::fprintf(stderr, "checked %zu of %zu policies\n", conversions_.size(),
-                 inputs_.policies().size());
+  void ShowProgress(std::size_t finished) const {
+    std::fprintf(stderr, "checked %zu of %zu policies\n", finished, inputs_.policies().size());
   }
 
   std::string InstallationNotes() const {
@@ -588,7 +577,6 @@ class ConvertRun {
   std::size_t cases_passed_ = 0;
   std::size_t cases_failed_ = 0;
   std::size_t regressions_ = 0;  // failed cases that passed before
-  std::chrono::steady_clock::time_point last_progress_ = std::chrono::steady_clock::now();
 };
 
 }  // namespace

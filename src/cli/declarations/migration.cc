@@ -187,6 +187,7 @@ void DeclareConvert(Command& program, Parsed& parsed) {
       .Add("--max-objects N", &args.diff.max_objects,
            "objects to try for each policy (default: 1500)")
       .Range(1, 200'000);
+  AddThreads(flags, args);
   AddKubernetesVersion(command, args);
   const FlagGroup cluster = command.Group(kClusterGroup);
   cluster.Add("-c,--cluster", &args.scan.enabled, "convert the policies of a cluster");

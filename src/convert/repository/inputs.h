@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CONVERT_REPOSITORY_INPUTS_H_
 #define PORTCULLIS_CONVERT_REPOSITORY_INPUTS_H_
 
-// What `convert` reads, from files or a cluster. One thread.
+// What `convert` reads, from files or a cluster. The const functions are thread-safe.
 
 #include <deque>
 #include <filesystem>
