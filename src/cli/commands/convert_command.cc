@@ -76,6 +76,7 @@ class ConvertRun {
                    args_.policies.empty() && !args_.scan.enabled
                        ? "no policies given: pass files or directories, or use --cluster"
                        : "the inputs contain no ClusterPolicy, Policy or cleanup policy"});
+    if (options_.is_native || inputs_.policies().empty()) PointToAutogen();
     conversions_ =
         convert::ConvertAll(inputs_, options_,
                             {.threads = ThreadCount(args_),
@@ -214,6 +215,17 @@ class ConvertRun {
       if (new_exceptions_[sources[i]].insert(result.exceptions[i]).second && !writes_files())
         Print(*sources[i], result.exceptions[i]);
     }
+  }
+
+  void PointToAutogen() {
+    const std::vector<input::Document> skipped = inputs_.CelPolicies();
+    if (skipped.empty()) return;
+    base::Error note(base::ErrorCode::kUnsupported,
+                     "convert skips " + base::CountText(skipped.size(), "policy", "policies") +
+                         " of policies.kyverno.io");
+    note.span = skipped.front().Locate({});
+    note.hint = "`portcullis autogen --target native` prints such policies as native ones";
+    sink_.Advice(note);
   }
 
   void NoteIfAlone(const input::Document& exception) {

@@ -162,7 +162,7 @@ void DeclareConvert(Command& program, Parsed& parsed) {
             "files, directories, globs or -, with exceptions and tests");
   flags.Add("--to kyverno|native", &convert.target,
             "kyverno gives ValidatingPolicy and its relatives; native gives Kubernetes' own "
-            "admission policies");
+            "admission policies. For policies.kyverno.io policies, use `autogen --target native`");
   flags.Add("-o,--output DIR", &convert.directory, "write to this directory, with the tests");
   flags.Add("--force", &convert.replaces, "replace files in that directory").Needs("--output");
   flags.Add("--deny-existing-violations", &convert.denies_existing_violations,

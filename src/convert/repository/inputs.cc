@@ -297,6 +297,15 @@ void Inputs::Take(const std::vector<input::Document>& documents, bool is_named) 
   }
 }
 
+std::vector<input::Document> Inputs::CelPolicies() const {
+  std::vector<input::Document> out;
+  for (const auto& [key, existing] : existing_) {
+    if (existing.document.role == input::DocumentRole::kKyvernoCelPolicy)
+      out.push_back(existing.document);
+  }
+  return out;
+}
+
 std::vector<ExistingPolicy> Inputs::ReplacedBy(std::string text) {
   std::vector<ExistingPolicy> out;
   if (existing_.empty()) return out;

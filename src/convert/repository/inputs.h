@@ -43,6 +43,8 @@ class Inputs {
   const std::vector<input::Document>& exceptions() const { return exceptions_; }
   const std::vector<input::Document>& crds() const { return crds_; }
   const std::vector<input::Document>& tests() const { return tests_; }
+  // The policies of policies.kyverno.io, which need no conversion to CEL.
+  std::vector<input::Document> CelPolicies() const;
   // The documents that may hold patches or the values of Flux variables.
   const std::vector<input::Document>& settings() const { return settings_; }
   const std::vector<ClassicPatch>& patches() const { return patches_; }
