@@ -22,9 +22,13 @@
 namespace portcullis::cli {
 
 void PrintMachineDocument(const Args& args, const doc::Value& document) {
+  PrintMachineDocument(args.format, document, stdout);
+}
+
+void PrintMachineDocument(std::string_view format, const doc::Value& document, std::FILE* out) {
   const std::string text =
-      args.format == "json" ? report::JsonText(document, 2) + "\n" : yaml::ToString(document);
-  std::fwrite(text.data(), 1, text.size(), stdout);
+      format == "json" ? report::JsonText(document, 2) + "\n" : yaml::ToString(document);
+  std::fwrite(text.data(), 1, text.size(), out);
 }
 
 int Conclude(const RunOutcome& outcome, const Args& args, bool shows_failures) {

@@ -208,7 +208,7 @@ class TestJunitWriter final : public TestWriter {
     const std::string text = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites" +
                              Attribute("name", "portcullis test") +
                              Counts(tests_, failures_, errors_) + ">\n" + text_ + "</testsuites>\n";
-    std::fwrite(text.data(), 1, text.size(), stdout);
+    std::fwrite(text.data(), 1, text.size(), options_.out);
   }
 
  private:

@@ -307,7 +307,7 @@ class TestMachineWriter final : public TestWriter {
     out.Set("diagnostics", diagnostics_.Build(arena_));
     const Value document = out.Build(arena_);
     const std::string text = yaml_ ? yaml::ToString(document) : JsonText(document, 1) + "\n";
-    std::fwrite(text.data(), 1, text.size(), stdout);
+    std::fwrite(text.data(), 1, text.size(), options_.out);
   }
 
  private:

@@ -245,7 +245,7 @@ class TestMarkdownWriter final : public TestWriter {
       text_ += "\n" + base::CountText(summary.broken, "test document", "test documents") +
                " could not run\n";
     }
-    std::fwrite(text_.data(), 1, text_.size(), stdout);
+    std::fwrite(text_.data(), 1, text_.size(), options_.out);
   }
 
  private:

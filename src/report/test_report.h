@@ -2,10 +2,11 @@
 #define PORTCULLIS_REPORT_TEST_REPORT_H_
 
 // What the test command reports, independent of the format (docs/spec/cli-and-server.md 2.14,
-// docs/testing.md). One document on standard output whatever the number of test files. Value
+// docs/testing.md). One document whatever the number of test files. Value
 // types; writers are for one thread.
 
 #include <cstddef>
+#include <cstdio>
 #include <memory>
 #include <optional>
 #include <string>
@@ -44,6 +45,7 @@ struct TestWriterOptions {
   bool color = false;
   bool detailed = false;   // a message column
   bool fail_only = false;  // failed rows only
+  std::FILE* out = stdout;
 };
 
 class TestWriter {

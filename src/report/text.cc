@@ -70,8 +70,6 @@ namespace {
 
 constexpr std::size_t kMaxCell = 300;  // code points
 
-void Print(const std::string& text) { PrintText(text, stdout); }
-
 // One line of at most kMaxCell columns.
 std::string Cell(std::string_view text) {
   std::string out;
@@ -131,6 +129,8 @@ class TestTableWriter final : public TestWriter {
 
  private:
   using Cells = std::vector<std::string>;
+
+  void Print(std::string_view text) const { PrintText(text, options_.out); }
 
   void PrintTable(const std::vector<testfile::Row>& rows) const {
     std::vector<Cells> table = {{"ID", "POLICY", "RULE", "RESOURCE", "RESULT", "REASON"}};

@@ -10,6 +10,7 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "cli/args/parser.h"
+#include "report/results.h"
 
 namespace portcullis::cli {
 namespace {
@@ -108,7 +109,8 @@ std::string SettleOutputs(const Command& command, Parsed& parsed) {
           equals != std::string::npos && !near.empty()) {
         return "unknown output format \"" + before + "\": did you mean " + std::string(near) + "?";
       }
-      if (const std::string_view format = FormatOfFile(word); !format.empty()) {
+      if (const std::string_view format = FormatOfFile(word);
+          is_format(format) && (equals == std::string::npos || !report::IsFormat(before))) {
         args.result_files.push_back({std::string(format), word});
         continue;
       }

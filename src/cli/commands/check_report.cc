@@ -5,6 +5,7 @@
 #include <string>
 
 #include "cli/commands/commands.h"
+#include "cli/output/result_outputs.h"
 #include "input/source_names.h"
 #include "report/check_findings.h"
 #include "report/output.h"
@@ -25,11 +26,37 @@ CheckReport::CheckReport(const Args& args)
 void CheckReport::Note(base::Error note) { notes_.push_back(std::move(note)); }
 
 void CheckReport::Print(std::initializer_list<Count> counts) {
+  for (const ResultFile& wanted : args_.result_files) {
+    if (const auto written = WriteFile(wanted, counts); !written.ok()) sink_.Error(written.error());
+  }
   sink_.Finish();
-  if (args_.format == "json" || args_.format == "yaml") {
+  const bool annotates = machine_ && args_.format != "json" && args_.format != "yaml";
+  for (const input::Diagnostic& diagnostic : collector_.list) {
+    // These have no line, so a platform may not show them.
+    if (annotates && diagnostic.error.span.line == 0) PrintFinding(diagnostic, stderr);
+  }
+  Write(args_.format, counts, stdout);
+}
+
+void CheckReport::PrintFinding(const input::Diagnostic& diagnostic, std::FILE* out) {
+  report::PrintText(report::DiagnosticText(report::Printable(diagnostic), false), out);
+}
+
+base::Result<void> CheckReport::WriteFile(const ResultFile& wanted,
+                                          std::initializer_list<Count> counts) const {
+  PC_ASSIGN(const auto file, OpenReportFile(wanted.path, args_));
+  if (wanted.format == "text") {
+    for (const input::Diagnostic& one : collector_.list) PrintFinding(one, file->stream());
+  }
+  Write(wanted.format, counts, file->stream());
+  return file->Commit();
+}
+
+void CheckReport::Write(const std::string& format, std::initializer_list<Count> counts,
+                        std::FILE* out) const {
+  if (format == "json" || format == "yaml") {
     base::Arena arena;
-    PrintMachineDocument(args_, Document(counts, arena));
-    return;
+    return PrintMachineDocument(format, Document(counts, arena), out);
   }
   const auto many = [](const Count& count) {
     return std::to_string(count.number) + " " + (count.number == 1 ? count.one : count.many);
@@ -39,27 +66,22 @@ void CheckReport::Print(std::initializer_list<Count> counts) {
   line += ": " + many({"error", "errors", sink_.errors()}) + ", " +
           many({"warning", "warnings", sink_.warnings()});
   if (!notes_.empty()) line += ", " + many({"note", "notes", notes_.size()});
-  if (machine_) return Annotate(std::move(line));
-  const report::Style style(UseColor(args_, STDOUT_FILENO));
-  for (const base::Error& note : notes_) {
-    const std::string text = style.Bold(input::WithCloneUrls(note.span.ToString())) +
-                             ": note: " + (note.path.empty() ? "" : note.path + ": ") +
-                             report::PrintableText(note.message) + "\n    " + style.Dim(note.hint) +
-                             "\n";
-    report::PrintText(text, stdout);
+  if (format != "text") {
+    const input::SecretMask secrets;
+    report::WriterOptions options;
+    options.out = out;
+    const auto writer = report::MakeGuardedWriter(report::MakeWriter(format, options), secrets);
+    return report::WriteCheckFindings(collector_.list, std::move(line), *writer);
   }
-  report::PrintLine(line, stdout);
-}
-
-void CheckReport::Annotate(std::string counts) const {
-  for (const input::Diagnostic& diagnostic : collector_.list) {
-    // These have no line, so a platform may not show them.
-    if (diagnostic.error.span.line != 0) continue;
-    report::PrintText(report::DiagnosticText(report::Printable(diagnostic), false), stderr);
+  const report::Style style(out == stdout && UseColor(args_, STDOUT_FILENO));
+  for (const base::Error& raw : notes_) {
+    const base::Error note = report::Printable({input::Severity::kWarning, raw}).error;
+    report::PrintText(style.Bold(note.span.ToString()) +
+                          ": note: " + (note.path.empty() ? "" : note.path + ": ") + note.message +
+                          "\n    " + style.Dim(note.hint) + "\n",
+                      out);
   }
-  const input::SecretMask secrets;
-  const auto writer = report::MakeGuardedWriter(report::MakeWriter(args_.format, {}), secrets);
-  report::WriteCheckFindings(collector_.list, std::move(counts), *writer);
+  report::PrintLine(line, out);
 }
 
 Value CheckReport::Document(std::initializer_list<Count> counts, base::Arena& arena) const {

@@ -5,6 +5,7 @@
 // and a line with counts for people, one document for machines. One thread.
 
 #include <cstddef>
+#include <cstdio>
 #include <initializer_list>
 #include <string>
 #include <vector>
@@ -48,8 +49,11 @@ class CheckReport {
   };
 
   doc::Value Document(std::initializer_list<Count> counts, base::Arena& arena) const;
-  // SARIF, GitHub and GitLab. They leave out the notes.
-  void Annotate(std::string counts) const;
+  static void PrintFinding(const input::Diagnostic& diagnostic, std::FILE* out);
+  base::Result<void> WriteFile(const ResultFile& wanted, std::initializer_list<Count> counts) const;
+  // For text, this writes only what follows the findings. SARIF, GitHub and GitLab leave out the
+  // notes.
+  void Write(const std::string& format, std::initializer_list<Count> counts, std::FILE* out) const;
 
   const Args& args_;
   bool machine_;

@@ -4,6 +4,9 @@
 // The commands. Each takes the parsed command line, writes results to standard output and
 // diagnostics to standard error, and returns one of the exit statuses of its declaration.
 
+#include <cstdio>
+#include <string_view>
+
 #include "cli/args/args.h"
 #include "doc/value.h"
 #include "pipeline/gate/outcome.h"
@@ -56,6 +59,7 @@ int Conclude(const RunOutcome& outcome, const Args& args, bool shows_failures);
 
 // Prints a document on standard output as `-o json` or `-o yaml` asks.
 void PrintMachineDocument(const Args& args, const doc::Value& document);
+void PrintMachineDocument(std::string_view format, const doc::Value& document, std::FILE* out);
 
 }  // namespace portcullis::cli
 

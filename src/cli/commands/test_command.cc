@@ -7,12 +7,14 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <set>
 #include <tuple>
 
 #include "cli/commands/commands.h"
 #include "cli/commands/test_inputs.h"
+#include "cli/output/result_outputs.h"
 #include "input/oci_inputs.h"
 #include "input/source_names.h"
 #include "pipeline/inputs/diagnostics.h"
@@ -49,15 +51,13 @@ class TestRun {
   explicit TestRun(const Args& args)
       : args_(args),
         secrets_(!args.show_secrets),
-        writer_(report::MakeGuardedTestWriter(
-            report::MakeTestWriter(args.format, {UseColor(args, STDOUT_FILENO),
-                                                 args.detailed_results, args.test.fail_only}),
-            secrets_)),
+        writer_(WriterFor(args.format, stdout)),
         sink_(&collector_, ConsoleOf(args), &secrets_) {
     sink_.ShowDetails(args.verbose);
   }
 
   int Run() {
+    OpenReports();
     std::vector<std::string> messages;
     selector_ = testfile::CaseSelector::Parse(args_.test.case_selector, messages);
     for (const std::string& text : messages) {
@@ -78,12 +78,46 @@ class TestRun {
       summary_.coverage.emplace();
       for (const auto& [key, validation] : validations_) summary_.coverage->push_back(validation);
     }
+    FinishReports();
     writer_->Finish(summary_, general_);
     if (args_.test.coverage && args_.format != "json" && args_.format != "yaml") PrintCoverage();
     return Status();
   }
 
  private:
+  // One `-o FORMAT=FILE`.
+  struct Report {
+    std::unique_ptr<base::OutputFile> file;
+    std::unique_ptr<report::TestWriter> writer;
+  };
+
+  std::unique_ptr<report::TestWriter> WriterFor(std::string_view format, std::FILE* out) const {
+    const bool color = out == stdout && UseColor(args_, STDOUT_FILENO);
+    return report::MakeGuardedTestWriter(
+        report::MakeTestWriter(format, {color, args_.detailed_results, args_.test.fail_only, out}),
+        secrets_);
+  }
+
+  void OpenReports() {
+    for (const ResultFile& wanted : args_.result_files) {
+      auto file = OpenReportFile(wanted.path, args_);
+      if (!file.ok()) {
+        sink_.Error(file.error());
+        continue;
+      }
+      auto writer = WriterFor(wanted.format, (*file)->stream());
+      reports_.push_back({std::move(file).value(), std::move(writer)});
+    }
+  }
+
+  void FinishReports() {
+    for (const Report& one : reports_) {
+      one.writer->Finish(summary_, general_);
+      if (const auto done = one.file->Commit(); !done.ok()) sink_.Error(done.error());
+      std::ranges::move(collector_.Take(), std::back_inserter(general_));
+    }
+  }
+
   void Fail(const std::string& path, base::ErrorCode code, std::string message,
             std::string hint = {}) {
     base::Error error(code, std::move(message));
@@ -285,6 +319,7 @@ class TestRun {
       if (!row.ok) registry_.Add(row.message);
     }
     writer_->Add(suite);
+    for (const Report& one : reports_) one.writer->Add(suite);
     secrets_.Forget();
   }
 
@@ -317,6 +352,7 @@ class TestRun {
   const Args& args_;
   input::SecretMask secrets_;
   std::unique_ptr<report::TestWriter> writer_;
+  std::vector<Report> reports_;
   TestCollector collector_;
   DiagnosticSink sink_;
   std::vector<std::string> misnamed_;  // like a test file, but for the extension

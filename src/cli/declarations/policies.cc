@@ -6,6 +6,8 @@
 
 namespace portcullis::cli {
 
+constexpr std::string_view kReportFileHelp = ". FORMAT=FILE also writes a report (repeatable)";
+
 void DeclareExplain(Command& program, Parsed& parsed) {
   Args& args = parsed.args;
   Command& command = program.Add(
@@ -55,7 +57,9 @@ void DeclareCheck(Command& program, Parsed& parsed) {
   flags.Add("--static-manifests", &args.static_manifests,
             "check each directory as an API server's staticManifestsDir");
   AddKubernetesVersion(command, args);
-  AddOutput(command, parsed, {"text", "json", "yaml", "sarif", "github", "gitlab"});
+  AddOutput(command, parsed, {"text", "json", "yaml", "sarif", "github", "gitlab"},
+            kReportFileHelp);
+  command.outputs = OutputUse::kReportFiles;
   AddSearch(command, args);
   AddConfig(command, parsed, ConfigUse::kInputs);
   command.finish = [&] {
@@ -89,8 +93,9 @@ void DeclareTest(Command& program, Parsed& parsed) {
   AddNow(flags, args);
   AddKubernetesVersion(command, args);
   AddThreads(flags, args);
-  AddOutput(command, parsed, {"table", "text", "json", "yaml", "markdown", "junit"}, {},
-            "-o,--output,--output-format");
+  AddOutput(command, parsed, {"table", "text", "json", "yaml", "markdown", "junit"},
+            kReportFileHelp, "-o,--output,--output-format");
+  command.outputs = OutputUse::kReportFiles;
   const FlagGroup results = command.Group(kResultsGroup);
   results.Add("--coverage", &args.test.coverage, "list the validations that no test makes fail");
   results.Add("--fail-only", &args.test.fail_only, "show only failures");

@@ -29,6 +29,8 @@ std::string InputAt(const std::string& path, const Args& args) {
 // Whether the file is one document of results, judged in constant memory and without parsing it.
 bool IsResultDocument(const std::string& path) {
   constexpr std::string_view kStarts[] = {R"({"schema": "portcullis/)",
+                                          "{\n \"schema\": \"portcullis/",
+                                          "{\n  \"schema\": \"portcullis/",
                                           "schema: portcullis/",
                                           R"({"$schema": "https://docs.oasis-open.org/sarif/)",
                                           R"({"apiVersion":"openreports.io/)",
@@ -80,6 +82,20 @@ std::string_view ReasonToKeep(const std::string& path) {
 
 }  // namespace
 
+base::Result<std::unique_ptr<base::OutputFile>> OpenReportFile(const std::string& path,
+                                                               const Args& args) {
+  if (!InputAt(path, args).empty())
+    return base::OutputError(path, "the file is an input and was not overwritten");
+  if (const std::string_view reason = ReasonToKeep(path); !reason.empty()) {
+    base::Error error = base::OutputError(path, std::string(reason) + " and was not overwritten");
+    error.hint = "choose another file for the results, or delete this one";
+    return error;
+  }
+  auto file = std::make_unique<base::OutputFile>(path);
+  PC_TRY(file->Open());
+  return file;
+}
+
 ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets) {
   report::WriterOptions options;
   options.show_passes = args.results.show_passes;
@@ -112,28 +128,14 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
                      : report::MakeWriter(args.format, shown),
       secrets));
   for (const ResultFile& wanted : args.result_files) {
-    if (const std::string input = InputAt(wanted.path, args); !input.empty()) {
-      base::Error error =
-          base::OutputError(wanted.path, "the file is an input and was not overwritten");
-      problems_.push_back(std::move(error));
+    auto file = OpenReportFile(wanted.path, args);
+    if (!file.ok()) {
+      problems_.push_back(file.TakeError());
       continue;
     }
-    if (const std::string_view reason = ReasonToKeep(wanted.path); !reason.empty()) {
-      base::Error error =
-          base::OutputError(wanted.path, std::string(reason) + " and was not overwritten");
-      error.hint = "choose another file for the results, or delete this one";
-      problems_.push_back(std::move(error));
-      continue;
-    }
-    auto file = std::make_unique<base::OutputFile>(wanted.path);
-    if (auto opened = file->Open(); !opened.ok()) {
-      problems_.push_back(opened.TakeError());
-      continue;
-    }
-    options.out = file->stream();
+    options.out = files_.emplace_back(std::move(file).value())->stream();
     writers_.push_back(
         report::MakeGuardedWriter(report::MakeWriter(wanted.format, options), secrets));
-    files_.push_back(std::move(file));
   }
   if (files_.empty()) return;
   std::vector<report::Writer*> all;

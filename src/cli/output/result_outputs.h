@@ -18,6 +18,10 @@
 
 namespace portcullis::cli {
 
+// Opens the file of `-o FORMAT=FILE`, unless it is an input or holds a user's YAML or JSON.
+base::Result<std::unique_ptr<base::OutputFile>> OpenReportFile(const std::string& path,
+                                                               const Args& args);
+
 class ResultOutputs {
  public:
   // `args` and `secrets` are borrowed. Opens the files.
