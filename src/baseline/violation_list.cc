@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -11,6 +12,7 @@
 
 #include "base/join.h"
 #include "baseline/digests.h"
+#include "baseline/field_edits.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "project/findings/rule_terms.h"
@@ -28,17 +30,12 @@ constexpr std::size_t kMostEvaluations = 2000;  // for one check on one object
 // A value for a field, or its removal.
 using Replacement = std::optional<Value>;
 
-struct Edit {
-  doc::Path path;  // in the original object
-  Replacement value;
-};
+using Edit = FieldEdit;
 using Edits = std::vector<Edit>;
 
 bool StartsWith(doc::PathView path, doc::PathView start) {
   return path.size() >= start.size() && std::ranges::equal(path.first(start.size()), start);
 }
-
-bool RemovesItem(const Edit& edit) { return !edit.value && edit.path.back().is_index(); }
 
 doc::PathView ItemAround(doc::PathView path) {
   while (!path.empty() && !path.back().is_index()) path = path.first(path.size() - 1);
@@ -81,13 +78,12 @@ std::vector<doc::Path> ImagesIn(const Value& object, const ReadFields& reads) {
 }
 
 template <typename Change>
-Value WithImages(Value object, std::span<const doc::Path> images, base::Arena& arena,
+Value WithImages(const Value& object, std::span<const doc::Path> images, base::Arena& arena,
                  const Change& change) {
-  for (const doc::Path& path : images) {
-    const Value image = doc::MakeString(arena, change(doc::ValueAt(object, path).as_string()));
-    object = doc::SetAt(arena, object, path, image).value_or(object);
-  }
-  return object;
+  Edits edits;
+  for (const doc::Path& path : images)
+    edits.push_back({path, doc::MakeString(arena, change(doc::ValueAt(object, path).as_string()))});
+  return WithEdits(object, std::move(edits), arena).value_or(object);
 }
 
 class RepairSearch {
@@ -113,43 +109,29 @@ class RepairSearch {
       return {};
     std::vector<Violation> violations;
     for (const Edit& repair : repairs_) {
-      Violation& violation =
-          violations.emplace_back(Violation{repair.path, Apply(Without(repair)).value_or({})});
+      Violation& violation = violations.emplace_back(
+          Violation{doc::Path(repair.path.begin(), repair.path.end()), repair.value});
       if (IsImage(check_.object, repair.path)) BlameParts(repair, violation);
     }
-    if (evaluations_ > kMostEvaluations) return {};
+    if (is_exhausted()) return {};
     return violations;
   }
 
  private:
-  // Items are removed last, from the back, so that all paths stay those of the original.
-  base::Result<Value> Apply(Edits edits) {
-    const auto removals = std::ranges::stable_partition(edits, std::not_fn(RemovesItem));
-    std::ranges::sort(removals, [](const Edit& a, const Edit& b) {
-      return std::pair(a.path.size(), a.path.back().index) >
-             std::pair(b.path.size(), b.path.back().index);
-    });
-    Value object = check_.object;
-    for (const Edit& edit : edits) {
-      if (edit.value) {
-        PC_ASSIGN(object,
-                  doc::SetAt(arena_, object, edit.path, *edit.value, {.create_parents = true}));
-      } else {
-        object = doc::RemoveAt(arena_, object, edit.path).value_or(object);
-      }
-    }
-    return object;
-  }
+  bool is_exhausted() const { return evaluations_ > kMostEvaluations; }
 
   CheckResult Evaluate(Edits edits) {
-    if (++evaluations_ > kMostEvaluations) return {State::kError, {}};
-    const auto object = Apply(std::move(edits));
+    ++evaluations_;
+    if (is_exhausted()) return {State::kError, {}};
+    scratch_.Reset();
+    const auto object = WithEdits(check_.object, std::move(edits), scratch_);
     return object.ok() ? check_.evaluate(*object) : CheckResult{State::kError, {}};
   }
 
   Edits Without(const Edit& edit) const {
     Edits edits = repairs_;
-    std::erase_if(edits, [&edit](const Edit& other) { return other.path == edit.path; });
+    std::erase_if(edits,
+                  [&edit](const Edit& other) { return std::ranges::equal(other.path, edit.path); });
     return edits;
   }
 
@@ -166,7 +148,7 @@ class RepairSearch {
       if (!path[depth].is_index()) continue;
       std::vector<std::int64_t> removed;
       for (const Edit& edit : edits) {
-        if (RemovesItem(edit) && edit.path.size() == depth + 1 &&
+        if (edit.removes_item() && edit.path.size() == depth + 1 &&
             StartsWith(edit.path, doc::PathView(path).first(depth)))
           removed.push_back(edit.path.back().index);
       }
@@ -199,7 +181,7 @@ class RepairSearch {
   // Changes the field until the check passes or reports another one.
   bool RepairReportedField() {
     constexpr int kMostRepairs = 3;  // of one field, about which a check may have several demands
-    const doc::Path path = OriginalPath(current_, repairs_);
+    const doc::Path& path = reported_.emplace_back(OriginalPath(current_, repairs_));
     const Value* old = doc::Lookup(check_.object, path);
     if (path.empty() || (old != nullptr && HoldsMaps(*old)) ||
         ++times_repaired_[doc::RenderPath(path)] > kMostRepairs)
@@ -222,7 +204,7 @@ class RepairSearch {
     return !StartsWith(from, to);
   }
 
-  bool IsRepaired(const doc::Path& leaf) const {
+  bool IsRepaired(doc::PathView leaf) const {
     return std::ranges::any_of(repairs_,
                                [&leaf](const Edit& one) { return StartsWith(leaf, one.path); });
   }
@@ -230,9 +212,10 @@ class RepairSearch {
   // For a check that names no field: takes away all values that it reads, and puts back each one
   // that it does not object to. An image is required, so it is replaced instead.
   bool RepairUnreportedFields() {
-    std::vector<doc::Path> leaves = places_.leaves;
-    std::erase_if(leaves, [this](const doc::Path& leaf) { return IsRepaired(leaf); });
-    const auto is_image = [this](const doc::Path& leaf) { return IsImage(check_.object, leaf); };
+    std::vector<doc::PathView> leaves(places_.leaves.begin(), places_.leaves.end());
+    std::erase_if(leaves, [this](doc::PathView leaf) { return IsRepaired(leaf); });
+    if (evaluations_ + leaves.size() >= kMostEvaluations) return false;  // each leaf takes one
+    const auto is_image = [this](doc::PathView leaf) { return IsImage(check_.object, leaf); };
     std::vector<Replacement> images = {std::nullopt};
     if (std::ranges::any_of(leaves, is_image)) {
       const Value some = Value::String("");
@@ -240,11 +223,11 @@ class RepairSearch {
     }
     for (const Replacement& image : images) {
       Edits edits = repairs_;
-      for (const doc::Path& leaf : leaves)
+      for (const doc::PathView leaf : leaves)
         edits.push_back({leaf, is_image(leaf) ? image : std::nullopt});
       if (Evaluate(edits).is_finding()) continue;
       repairs_ = std::move(edits);
-      for (const doc::Path& leaf : leaves) {
+      for (const doc::PathView leaf : leaves) {
         if (Edits fewer = Without({leaf, {}}); !Evaluate(fewer).is_finding())
           repairs_ = std::move(fewer);
       }
@@ -281,11 +264,12 @@ class RepairSearch {
     const auto fails_with = [&](const Replacement& value) {
       return Evaluate(With({leaf, value})).state == State::kFail;
     };
+    if (is_exhausted()) return false;
     if (IsRepaired(leaf)) return true;
     for (const Edit& repair : repairs_) {
       // The check has objected to another item of this list as a whole.
-      const doc::PathView list = doc::PathView(repair.path).first(repair.path.size() - 1);
-      if (RemovesItem(repair) && StartsWith(leaf, list)) return true;
+      const doc::PathView list = repair.path.first(repair.path.size() - 1);
+      if (repair.removes_item() && StartsWith(leaf, list)) return true;
       // What was wrong in the same field of another item is the best guess.
       const Value* wrong = doc::Lookup(check_.object, repair.path);
       if (wrong != nullptr && repair.path.back() == leaf.back() && fails_with(*wrong)) return true;
@@ -317,8 +301,10 @@ class RepairSearch {
 
   const FailedCheck& check_;
   base::Arena& arena_;
+  base::Arena scratch_;  // of one evaluation
   CheckResult current_;  // with `repairs_`
-  Edits repairs_;
+  Edits repairs_;        // their paths are in the next two
+  std::deque<doc::Path> reported_;
   ReadFields::Places places_;
   std::map<std::string, int> times_repaired_;
   std::size_t evaluations_ = 0;
@@ -343,6 +329,15 @@ std::string WithoutRegexSyntax(std::string_view pattern) {
 
 std::vector<Violation> ListViolations(const FailedCheck& check, base::Arena& arena) {
   return RepairSearch(check, arena).Run();
+}
+
+Value WithOnly(const Violation& violation, std::span<const Violation> all, const Value& object,
+               base::Arena& arena) {
+  Edits edits;
+  for (const Violation& other : all) {
+    if (&other != &violation) edits.push_back({other.path, other.repair});
+  }
+  return WithEdits(object, std::move(edits), arena).value_or(object);
 }
 
 std::string DigestOfValue(const Violation& violation, const Value& object,

@@ -11,6 +11,7 @@
 // `exempt: true` that turns the check off. Not thread-safe.
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -38,8 +39,8 @@ struct FailedCheck {
 // One field that had to change for the check to pass.
 struct Violation {
   doc::Path path;
-  // A copy of the object in which all other violations are repaired.
-  doc::Value alone;
+  // A value that the check accepts. Without one, the repair is to remove the field.
+  std::optional<doc::Value> repair;
   // If the field is an image, these flags say whether its tag and its digest had to change.
   bool blames_tag = true;
   bool blames_digest = true;
@@ -48,6 +49,10 @@ struct Violation {
 // Returns all violations, or an empty list if the search cannot confirm that it found them all. The
 // returned values live in `arena`.
 std::vector<Violation> ListViolations(const FailedCheck& check, base::Arena& arena);
+
+// Returns a copy of `object` in which `all` are repaired, except `violation`, which is one of them.
+doc::Value WithOnly(const Violation& violation, std::span<const Violation> all,
+                    const doc::Value& object, base::Arena& arena);
 
 // Returns a digest of the offending value, or an empty string if the field is absent. `object` is
 // the checked object, or a copy with its secrets masked. An image's tag or digest is included only

@@ -89,6 +89,7 @@ void FindingFilter::Start(const input::Document& document, const engine::Manifes
   document_ = &document;
   result_ = &result;
   recordable_.reset();
+  ask_about_invalid_field_ = nullptr;
   is_made_by_tool_.reset();
   later_failures_.clear();
   arena_.Reset();

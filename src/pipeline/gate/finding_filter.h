@@ -82,14 +82,15 @@ class FindingFilter {
 
   // These are in finding_filter_current.cc, and apply the entries of version 3 or later.
   std::string CurrentReasonFor(const policy::ResultRow& row, bool is_shown);
-  // Asks the baseline about the finding that `describe` makes of the resource as entries record it,
-  // which is `object` after `normalize`, and of `lookups`. In both, it hides what may come from a
-  // Secret.
   using Normalize = std::function<doc::Value(const doc::Value&)>;
   using Describe =
       std::function<baseline::Finding(const doc::Value&, std::span<const doc::Value> lookups)>;
-  std::string Ask(const doc::Value& object, const Normalize& normalize,
-                  std::span<const doc::Value> lookups, const Describe& describe);
+  // Asks the baseline about the finding that `describe` makes, and returns why it does not count.
+  using Ask = std::function<std::string(const Describe& describe)>;
+  // Prepares the arguments of `describe` once for all violations of a check: `object` after
+  // `normalize`, and `lookups`. In both, it hides what may come from a Secret.
+  Ask AskAbout(const doc::Value& object, const Normalize& normalize,
+               std::span<const doc::Value> lookups);
   Judgement Judge(const policy::ResultRow& failed);
   Judgement JudgeAsWhole(const policy::ResultRow& failed, const baseline::CheckReads& reads,
                          std::span<const doc::Value> lookups, const Normalize& normalize);
@@ -115,6 +116,7 @@ class FindingFilter {
   const engine::ManifestResult* result_ = nullptr;
   std::optional<doc::Value> recordable_;
   std::optional<bool> is_made_by_tool_;
+  Ask ask_about_invalid_field_;
   std::vector<Searched> searched_;
   std::deque<policy::ResultRow> later_failures_;  // that NextFailure has returned
   std::vector<policy::ResultRow> hidden_;

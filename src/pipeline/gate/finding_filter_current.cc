@@ -84,27 +84,33 @@ const Value& FindingFilter::Recordable() {
                                                        *scope, arena_)));
 }
 
-std::string FindingFilter::Ask(const Value& object, const Normalize& normalize,
-                               std::span<const Value> lookups, const Describe& describe) {
+FindingFilter::Ask FindingFilter::AskAbout(const Value& object, const Normalize& normalize,
+                                           std::span<const Value> lookups) {
   using baseline::Hiding;
   if (!is_made_by_tool_) is_made_by_tool_ = session_.reader().IsMadeByTool(document_->input);
   // A mutation may copy from a Secret, too.
   const bool hides = *is_made_by_tool_ || result_->changed;
-  if (!hides && !normalize && lookups.empty())
-    return excuses_.ReasonFor(describe(object, {}), object);
+  if (!hides && !normalize && lookups.empty()) {
+    return [this, object](const Describe& describe) {
+      return excuses_.ReasonFor(describe(object, {}), object);
+    };
+  }
   const baseline::SecretValues& secrets = excuses_.secrets();
   const Value normal = normalize ? normalize(object) : object;
-  const auto old = [&](Hiding hiding) {
-    baseline::OldIdentities identities;
-    if (hiding == Hiding::kAll) return identities;
-    for (const Value& form : {object, secrets.Hide(normal, hiding, arena_)})
-      identities.version_3.push_back(excuses_.IdentityOf(describe(form, lookups), form));
-    return identities;
-  };
   std::vector<Value> hidden;
   for (const Value& lookup : lookups) hidden.push_back(secrets.Hide(lookup, Hiding::kAll, arena_));
   const Value recorded = hides ? secrets.Hide(normal, Hiding::kAll, arena_) : normal;
-  return excuses_.ReasonFor(describe(recorded, hidden), recorded, old);
+  return [=, this, &secrets](const Describe& describe) {
+    const auto old = [&](Hiding hiding) {
+      baseline::OldIdentities identities;
+      if (hiding == Hiding::kAll) return identities;
+      base::Arena arena;
+      for (const Value& form : {object, secrets.Hide(normal, hiding, arena)})
+        identities.version_3.push_back(excuses_.IdentityOf(describe(form, lookups), form));
+      return identities;
+    };
+    return excuses_.ReasonFor(describe(recorded, hidden), recorded, old);
+  };
 }
 
 const FindingFilter::KnownCheck& FindingFilter::KnownCheckOf(const policy::ResultRow& failed) {
@@ -178,7 +184,7 @@ FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& fa
                                             base::Join(others, "\n")),
             .is_error = failed.outcome == policy::Outcome::kError};
   };
-  out.reason = Ask(seen, normalize, lookups, describe);
+  out.reason = AskAbout(seen, normalize, lookups)(describe);
   out.suppressed = out.reason.empty() ? 0 : 1;
   return out;
 }
@@ -222,6 +228,7 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
   Judgement out;
   std::set<std::string> items;  // summaries count one finding for each list item
   bool row_counts = false;
+  const Ask ask = AskAbout(Recordable(), normalize, {});
   for (const baseline::Violation& violation : violations) {
     const std::string path = doc::RenderPath(violation.path);
     const bool is_detail = !items.insert(path.substr(0, path.rfind(']') + 1)).second;
@@ -235,19 +242,24 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
     };
     const bool is_reported =
         path == failed.path || path == failed.stable_path() || violations.size() == 1;
-    const auto shown = [&] { return is_reported ? failed : RowFor(failed, violation.alone, path); };
-    // Ask looks for an ignore only at `path`.
+    const auto shown = [&] {
+      if (is_reported) return failed;
+      base::Arena arena;
+      return RowFor(failed, baseline::WithOnly(violation, violations, document_->root, arena),
+                    path);
+    };
+    // `ask` looks for an ignore only at `path`.
     const std::string* ignore =
         excuses_.has_ignores() && failed.coarse_path
             ? excuses_.IgnoreFor({failed.policy->name, failed.rule, shown().path})
             : nullptr;
-    std::string reason = ignore != nullptr ? *ignore : Ask(Recordable(), normalize, {}, describe);
+    std::string reason = ignore != nullptr ? *ignore : ask(describe);
     if (!reason.empty()) {
       out.reason = std::move(reason);
       out.suppressed += is_detail ? 0 : 1;
     } else if (is_reported) {
       row_counts = true;
-    } else {
+    } else if (reports_all_ || out.others.empty()) {
       out.others.push_back(shown());
     }
   }
@@ -258,7 +270,8 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
 std::string FindingFilter::CurrentReasonFor(const policy::ResultRow& row, bool is_shown) {
   // Validation reports all its errors, so none can hide behind another.
   if (row.policy == &ValidationPolicy()) {
-    return Ask(Recordable(), {}, {}, [&](const Value& object, auto) -> baseline::Finding {
+    if (!ask_about_invalid_field_) ask_about_invalid_field_ = AskAbout(Recordable(), {}, {});
+    return ask_about_invalid_field_([&](const Value& object, auto) -> baseline::Finding {
       return {
           .policy = row.policy->name,
           .path = row.path,
