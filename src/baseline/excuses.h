@@ -105,6 +105,7 @@ class Excuses : private Coverage {
   std::string EarlierReasonFor(const Finding& finding, bool is_error = false);
   // The reason of an inline ignore alone; null if there is none.
   const std::string* IgnoreFor(const Finding& finding);
+  project::Ignores& ignores() { return ignores_; }
 
   // Whether version 1 entries decide about this policy on the current resource.
   bool UsesVersion1(const std::string& policy) const;

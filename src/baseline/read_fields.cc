@@ -5,9 +5,11 @@
 #include <cstdint>
 #include <set>
 #include <string_view>
+#include <utility>
 
 #include "base/join.h"
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "json/json.h"
 
 namespace portcullis::baseline {
@@ -28,6 +30,12 @@ class ReadCursor {
 
   bool is_read() const { return is_whole_ || !nodes_.empty(); }
   bool is_ordered() const { return is_whole() || Any(&ReadFields::is_ordered); }
+
+  bool ReadsAlike(const ReadCursor& other) const {
+    return !is_whole_ && !Any(&ReadFields::is_ordered) &&
+           std::ranges::equal(nodes_, other.nodes_,
+                              [](const ReadFields* a, const ReadFields* b) { return *a == *b; });
+  }
 
   ReadCursor Item() const {
     ReadCursor item = *this;
@@ -115,7 +123,59 @@ void AddPlaces(const Value& value, const ReadCursor& cursor, doc::Path& path,
   }
 }
 
+// Adds the fields at or below `path` where reading ends, or that are absent.
+void AddReadFields(const Value& value, const ReadCursor& cursor, doc::Path path,
+                   std::vector<doc::Path>& fields) {
+  const std::set<std::string_view> keys = cursor.KeysOf(value);
+  if (!IsListOfMaps(value) && (!value.is_map() || keys.empty()))
+    return fields.push_back(std::move(path));
+  path.emplace_back();
+  if (value.is_list()) {
+    for (std::size_t i = 0; i < value.size(); ++i) {
+      path.back() = static_cast<std::int64_t>(i);
+      AddReadFields(value.as_list()[i], cursor.Item(), path, fields);
+    }
+    return;
+  }
+  for (const std::string_view key : keys) {
+    path.back() = std::string(key);
+    AddReadFields(doc::FieldAt(value, key), cursor.Member(key), path, fields);
+  }
+}
+
 }  // namespace
+
+std::vector<doc::Path> ReadFields::FieldsBeside(const Value& object, doc::PathView stop,
+                                                bool has_seen_other_items) const {
+  std::vector<doc::Path> fields;
+  ReadCursor cursor(*this);
+  doc::Path path;
+  for (const doc::PathStep& step : stop) {
+    const Value parent = doc::ValueAt(object, path);
+    const ReadCursor next = step.is_index() ? cursor.Item() : cursor.Member(step.key);
+    path.emplace_back();
+    if (parent.is_list()) {
+      for (std::size_t i = 0; !has_seen_other_items && i < parent.size(); ++i) {
+        path.back() = static_cast<std::int64_t>(i);
+        if (path.back() != step) AddReadFields(parent.as_list()[i], next, path, fields);
+      }
+    } else {
+      const bool enters_list = path.size() < stop.size() && stop[path.size()].is_index();
+      for (const std::string_view key : cursor.KeysOf(parent)) {
+        const Value member = doc::FieldAt(parent, key);
+        const bool has_no_unseen_item =
+            enters_list && next.ReadsAlike(cursor.Member(key)) &&
+            (member.is_null() || (member.is_list() && has_seen_other_items));
+        path.back() = std::string(key);
+        if (key != step.key && !has_no_unseen_item)
+          AddReadFields(member, cursor.Member(key), path, fields);
+      }
+    }
+    path.back() = step;
+    cursor = next;
+  }
+  return fields;
+}
 
 ReadFields& ReadFields::At(std::span<const std::string> keys) {
   return keys.empty() ? *this : members[keys.front()].At(keys.subspan(1));

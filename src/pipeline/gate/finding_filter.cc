@@ -170,8 +170,8 @@ project::ViolationSearch::Check FindingFilter::CheckOf(const policy::ResultRow& 
   };
 }
 
-const std::string* FindingFilter::IgnoreForAll(const policy::ResultRow& failed, RowPath path) {
-  if (!excuses_.has_ignores()) return nullptr;
+FindingFilter::Ignored FindingFilter::IgnoreForAll(const policy::ResultRow& failed, RowPath path) {
+  if (!excuses_.has_ignores()) return {};
   project::ViolationSearch search(document_->root, session_.TermsOf(*failed.policy, failed.rule),
                                   CheckOf(failed, path));
   const std::string* reason = nullptr;
@@ -180,12 +180,37 @@ const std::string* FindingFilter::IgnoreForAll(const policy::ResultRow& failed, 
     reason = excuses_.IgnoreFor({failed.policy->name, failed.rule, violation.path});
     if (reason == nullptr) break;
   }
-  return reason;
+  return {reason, search.obstacles()};
+}
+
+std::vector<FindingFilter::Unverified> FindingFilter::UnverifiedBehind(
+    const policy::ResultRow& failed, std::span<const project::Obstacle> obstacles) {
+  const auto is_ignored = [&](std::string_view path) {
+    return excuses_.IgnoreFor({failed.policy->name, failed.rule, path}) != nullptr;
+  };
+  std::vector<Unverified> out;
+  for (const project::Obstacle& obstacle : obstacles) {
+    if (!is_ignored(obstacle.path)) continue;
+    const doc::Path stop = doc::ParsePath(obstacle.path).value_or({});
+    std::vector<std::string> fields;
+    for (const doc::Path& field : KnownCheckOf(failed).reads.object.FieldsBeside(
+             document_->root, stop, obstacle.has_seen_other_items)) {
+      if (std::string path = doc::RenderPath(field); !is_ignored(path))
+        fields.push_back(std::move(path));
+    }
+    if (!fields.empty()) out.push_back({obstacle.path, std::move(fields)});
+  }
+  return out;
+}
+
+void FindingFilter::WarnOf(std::span<const Unverified> unverified, const policy::ResultRow& row) {
+  for (const Unverified& one : unverified)
+    excuses_.ignores().WarnOfUnverified(row.policy->name, one.ignored, one.fields);
 }
 
 RowPath FindingFilter::PathToSearch(const policy::ResultRow& failed) {
   const bool is_stable = !failed.coarse_path || excuses_.HasEarlierEntries(failed.policy->name) ||
-                         IgnoreForAll(failed, RowPath::kStable) != nullptr;
+                         IgnoreForAll(failed, RowPath::kStable).reason != nullptr;
   return is_stable ? RowPath::kStable : RowPath::kShown;
 }
 
@@ -301,6 +326,8 @@ std::size_t FindingFilter::SearchHidden(const Searched& searched, Report report)
         if (!reports_all_) report = nullptr;
       }
     }
+    const std::vector<Unverified> unverified = UnverifiedBehind(*failed, search.obstacles());
+    if (searched.is_shown) WarnOf(unverified, row);
     visible.clear();
   }
   return suppressed;

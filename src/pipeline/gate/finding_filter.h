@@ -56,11 +56,23 @@ class FindingFilter {
     baseline::CheckReads reads;
     std::vector<doc::Value> candidates;
   };
+  // An ignored field at which a check stops, and the fields whose violations it may hide.
+  struct Unverified {
+    std::string ignored;
+    std::vector<std::string> fields;
+  };
+  // What the inline ignores say about one failed check.
+  struct Ignored {
+    const std::string* reason =
+        nullptr;  // null unless every violation that was found has an ignore
+    std::vector<project::Obstacle> obstacles;
+  };
   // What the baseline says about one failed check.
   struct Judgement {
     std::string reason;                     // why its row does not count; empty if it does
     std::vector<policy::ResultRow> others;  // its other violations that count
     std::size_t suppressed = 0;             // findings, as summaries count them
+    std::vector<Unverified> unverified = {};
   };
 
   // The row of the same rule for another form of the object; null if there is none. Valid until
@@ -69,8 +81,11 @@ class FindingFilter {
                                       std::size_t first_validation);
   // Evaluates the check that gave `failed` on other forms of the object.
   project::ViolationSearch::Check CheckOf(const policy::ResultRow& failed, RowPath path);
-  // The reason of an inline ignore, if every violation of the check has one. Otherwise null.
-  const std::string* IgnoreForAll(const policy::ResultRow& failed, RowPath path);
+  Ignored IgnoreForAll(const policy::ResultRow& failed, RowPath path);
+  // Returns the obstacles that an ignore covers, if the check reads other fields that none covers.
+  std::vector<Unverified> UnverifiedBehind(const policy::ResultRow& failed,
+                                           std::span<const project::Obstacle> obstacles);
+  void WarnOf(std::span<const Unverified> unverified, const policy::ResultRow& row);
   // For a finding without current baseline entries: the shown path, unless old entries or inline
   // ignores rely on the stable one.
   RowPath PathToSearch(const policy::ResultRow& failed);

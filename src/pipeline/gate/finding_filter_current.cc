@@ -155,9 +155,12 @@ FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& fa
                                                      const baseline::CheckReads& reads,
                                                      std::span<const Value> lookups,
                                                      const Normalize& normalize) {
-  const std::string* ignore = IgnoreForAll(failed, RowPath::kStable);
-  if (ignore == nullptr && failed.coarse_path) ignore = IgnoreForAll(failed, RowPath::kShown);
-  if (ignore != nullptr) return {*ignore, {}, 1};
+  Ignored ignored = IgnoreForAll(failed, RowPath::kStable);
+  if (ignored.reason == nullptr && failed.coarse_path)
+    ignored = IgnoreForAll(failed, RowPath::kShown);
+  std::vector<Unverified> unverified = UnverifiedBehind(failed, ignored.obstacles);
+  // An entry comes before an ignore that may hide more, because its digest covers those fields too.
+  if (ignored.reason != nullptr && unverified.empty()) return {*ignored.reason, {}, 1};
   Value seen = Recordable();
   const project::VariableScope* scope = session_.variables().scope;
   if (result_->changed && session_.cluster() == nullptr &&
@@ -185,6 +188,8 @@ FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& fa
             .is_error = failed.outcome == policy::Outcome::kError};
   };
   out.reason = AskAbout(seen, normalize, lookups)(describe);
+  if (out.reason.empty() && ignored.reason != nullptr)
+    return {*ignored.reason, {}, 1, std::move(unverified)};
   out.suppressed = out.reason.empty() ? 0 : 1;
   return out;
 }
@@ -281,9 +286,11 @@ std::string FindingFilter::CurrentReasonFor(const policy::ResultRow& row, bool i
     });
   }
   Judgement all = Judge(row);
+  if (is_shown) WarnOf(all.unverified, row);
   for (const policy::ResultRow* next = NextFailure(row); next != nullptr;
        next = NextFailure(*next)) {
     const Judgement later = Judge(*next);
+    if (is_shown) WarnOf(later.unverified, row);
     if (later.reason.empty()) all.others.push_back(*next);
     all.others.insert(all.others.end(), later.others.begin(), later.others.end());
     all.suppressed += later.suppressed;

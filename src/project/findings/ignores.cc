@@ -208,6 +208,16 @@ const std::string* Ignores::ReasonFor(std::string_view policy, std::string_view 
   return reason;
 }
 
+void Ignores::WarnOfUnverified(std::string_view policy, const std::string& path,
+                               const std::vector<std::string>& fields) {
+  constexpr std::size_t kMostFields = 3;
+  Warn("the ignore may hide other violations: " + std::string(policy) + " stops at " + path +
+           ", and also reads " + base::JoinSome(fields, kMostFields),
+       "check each field in a validation or rule of its own, or move the ignore up so that it "
+       "covers those fields too",
+       document_.Locate(doc::ParsePath(path).value_or({})));
+}
+
 void Ignores::Finish() {
   WarnUnused(annotations_);
   WarnUnused(comments_);

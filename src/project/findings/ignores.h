@@ -35,11 +35,15 @@ class Ignores {
   const std::string* ReasonFor(std::string_view policy, std::string_view rule,
                                std::string_view path);
 
+  // Warns that the ignore at `path` may hide violations of the policy in `fields`.
+  void WarnOfUnverified(std::string_view policy, const std::string& path,
+                        const std::vector<std::string>& fields);
+
   // The objects have all been there, or the text of another one begins.
   void Finish();
 
-  // Ignores without a reason, and those that excused nothing, in the order in which they were
-  // found.
+  // Ignores without a reason, and those that excused nothing or may hide more, in the order in
+  // which they were found.
   const input::Diagnostics& problems() const { return problems_; }
 
  private:

@@ -93,6 +93,7 @@ const std::vector<Violation>& ViolationSearch::Run(CheckResult first) {
   current_ = std::move(first);
   while (current_.is_finding() && reported_.insert(rest_.Original(current_.path)).second) {
     AddReported(rest_.Original(current_.path));
+    obstacles_.push_back({violations_.back().path});
     const doc::Path path = doc::ParsePath(current_.path).value_or({});
     if (path.empty() && current_.state == CheckState::kError) break;
     if (evaluations_ > kMaxEvaluations) {
@@ -107,6 +108,7 @@ const std::vector<Violation>& ViolationSearch::Run(CheckResult first) {
       bool was_skipped = false;
       if (std::optional<CheckResult> next = Repair(path, was_skipped)) {
         current_ = std::move(*next);
+        obstacles_.pop_back();
         continue;
       }
       // The rule never gets past this field, so the fields around it are unverified.
@@ -125,6 +127,10 @@ const std::vector<Violation>& ViolationSearch::Run(CheckResult first) {
       AddDetail(path, Digest(rest_.root()));
       break;
     }
+    obstacles_.back().has_seen_other_items =
+        !current_.is_finding() || !reported_.contains(rest_.Original(current_.path));
+    // Removing a reported item repairs it.
+    if (path.back().is_index() && obstacles_.back().has_seen_other_items) obstacles_.pop_back();
   }
   return violations_;
 }

@@ -55,6 +55,16 @@ struct Violation {
   doc::Value object;
 };
 
+// A reported field that the search could not repair, such as one that must match a regular
+// expression. The rule stops there, so other fields may violate it unseen.
+struct Obstacle {
+  // The path of the field in the original object.
+  std::string path;
+  // True if the search went on without the list item around the field, and so has seen the other
+  // items.
+  bool has_seen_other_items = false;
+};
+
 class ViolationSearch {
  public:
   using Check = std::function<CheckResult(const doc::Value&)>;
@@ -67,6 +77,8 @@ class ViolationSearch {
   // Returns the violations. `first` is the rule's result for the unchanged object, and becomes the
   // first violation.
   const std::vector<Violation>& Run(CheckResult first);
+  // Call it after Run.
+  const std::vector<Obstacle>& obstacles() const { return obstacles_; }
 
  private:
   CheckResult Evaluate(const doc::Value& object);
@@ -92,6 +104,7 @@ class ViolationSearch {
   std::vector<std::string> items_;  // the paths of the list items that have a counted violation
   bool only_details_ = false;
   std::vector<Violation> violations_;
+  std::vector<Obstacle> obstacles_;
 };
 
 }  // namespace portcullis::project
