@@ -115,6 +115,11 @@ const std::string* Comparison::Take(const Identity& id, const Observation& obser
 
 bool Comparison::Accept(const Identity& id, const Observation& observed, const Fallback& fallback) {
   const std::string* reason = Take(id, observed);
+  if (reason == nullptr && observed.former_digest) {
+    Identity former = id;
+    former.digest = observed.former_digest();
+    reason = Take(former, observed);
+  }
   if (reason == nullptr && fallback && !Has(id) && !IsRecordedByCommand(id)) reason = fallback(id);
   Entry& seen =
       observed_.try_emplace(id, Entry{.id = id, .scope = scope_, .count = 0}).first->second;

@@ -62,8 +62,11 @@ std::set<std::string> FilesOfInput(project::Graph& graph, const std::string& pat
   return files;
 }
 
-std::vector<std::string> AllWithoutPasswords(std::vector<std::string> texts) {
-  for (std::string& text : texts) text = WithoutPasswords(text);
+std::vector<std::string> AllWithoutPasswords(std::vector<std::string> texts,
+                                             const InputFiles& files) {
+  for (std::string& text : texts)
+    text =
+        WithoutPasswords(files.patches == nullptr ? text : files.patches->Hide(text, files.graph));
   return texts;
 }
 
@@ -81,8 +84,8 @@ std::vector<std::string> TextsWithoutSecretPatches(project::Graph& graph,
 }
 
 std::string DigestOfFiles(const InputFiles& files, const std::string& path) {
-  return TextsDigest(
-      AllWithoutPasswords(TextsWithoutSecretPatches(files.graph, files.WithoutSecrets(path))));
+  return TextsDigest(AllWithoutPasswords(
+      TextsWithoutSecretPatches(files.graph, files.WithoutSecrets(path)), files));
 }
 
 }  // namespace
@@ -147,10 +150,11 @@ Identity IdentityOfUnchecked(const project::UncheckedInput& unchecked, const Inp
               .source = std::string(unchecked.file)};
   const doc::Value& object = unchecked.unread;
   if (!object.is_map()) {
-    std::string parts = DigestOfUnread(reason.gap, AllWithoutPasswords(reason.unread), rules);
+    std::string parts =
+        DigestOfUnread(reason.gap, AllWithoutPasswords(reason.unread, files), rules);
     if (!reason.verbatim.empty()) parts += TextsDigest(reason.verbatim);
     if (reason.possible)
-      parts += " and " + UnreadDigest(AllWithoutPasswords(*reason.possible), rules);
+      parts += " and " + UnreadDigest(AllWithoutPasswords(*reason.possible, files), rules);
     if (!reason.unbuilt.empty()) parts += DigestOfFiles(files, reason.unbuilt);
     id.digest = StoredDigest(parts);
   } else if (reason.gap == project::Gap::kSchema) {

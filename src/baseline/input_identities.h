@@ -18,6 +18,7 @@
 #include "base/error.h"
 #include "baseline/digests.h"
 #include "baseline/entry.h"
+#include "baseline/secret_patches.h"
 #include "input/document.h"
 #include "project/files/input_record.h"
 #include "project/graph/graph.h"
@@ -42,6 +43,8 @@ struct InputFiles {
   project::Graph& graph;
   // The path of the baseline file. It is never returned, even if it lies inside a chart.
   const std::string& baseline;
+  // Null gives the digests of Portcullis 0.5, which may depend on a patched value of a Secret.
+  SecretPatches* patches = nullptr;
 };
 
 // Returns the contents of the files, sorted by content so that their paths do not matter.

@@ -163,6 +163,11 @@ doc::Value SecretValues::Hide(const doc::Value& value, Hiding hiding, base::Aren
 }
 
 std::string WithoutPasswords(std::string_view text) {
+  return HideInDocuments(text, WithPasswordsHidden);
+}
+
+std::string HideInDocuments(std::string_view text,
+                            doc::Value (*hide)(const doc::Value&, base::Arena&)) {
   if (project::HasTemplateActions(text) || project::HasActionsInComments(text))
     return std::string(text);
   std::string out;
@@ -173,8 +178,7 @@ std::string WithoutPasswords(std::string_view text) {
     if (!splitter.Next(&chunk).ok()) return std::string(text);
     base::Arena arena;
     const doc::Value root = yaml::Parse(chunk.text, arena).value_or(doc::Value::Null());
-    const doc::Value hidden =
-        root.is_map() || root.is_list() ? WithPasswordsHidden(root, arena) : root;
+    const doc::Value hidden = root.is_map() || root.is_list() ? hide(root, arena) : root;
     const bool differs = !doc::DataEqual(root, hidden);
     out.append(out.empty() ? "" : "\n---\n");
     out.append(differs ? yaml::ToString(hidden, {.sort_keys = true}) : std::string(chunk.text));

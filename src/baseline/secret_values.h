@@ -57,6 +57,11 @@ class SecretValues {
 // template, is returned unchanged.
 std::string WithoutPasswords(std::string_view text);
 
+// Applies `hide` to each YAML document of the text. A text in which that changes nothing, or that
+// is a template, is returned unchanged.
+std::string HideInDocuments(std::string_view text,
+                            doc::Value (*hide)(const doc::Value&, base::Arena&));
+
 }  // namespace portcullis::baseline
 
 #endif  // PORTCULLIS_BASELINE_SECRET_VALUES_H_

@@ -174,18 +174,21 @@ project::UncheckedInput Gate::WithoutSecrets(project::UncheckedInput unchecked,
 
 baseline::Match Gate::ObserveUnchecked(const project::UncheckedInput& unchecked) {
   if (options_.apply.baseline.empty() || unchecked.file.empty()) return baseline::Match::kNew;
-  const baseline::InputFiles files{reader_->graph(), options_.apply.baseline};
+  const baseline::InputFiles files{reader_->graph(), options_.apply.baseline, &secret_patches_};
+  const baseline::InputFiles old_files{files.graph, files.baseline};
   base::Arena arena;
+  const project::UncheckedInput recorded =
+      WithoutSecrets(unchecked, HidingFor(unchecked.file), arena);
   baseline::Observation observed{
-      .id = baseline::IdentityOfUnchecked(
-          WithoutSecrets(unchecked, HidingFor(unchecked.file), arena), files),
-      .reason = secrets_.Masked(unchecked.reason.text)};
+      .id = baseline::IdentityOfUnchecked(recorded, files),
+      .reason = secrets_.Masked(unchecked.reason.text),
+      .former_digest = [&] { return baseline::IdentityOfUnchecked(recorded, old_files).digest; }};
   if (options_.apply.update_baseline) {
     if (std::string file = FileOf(unchecked); file != unchecked.file)
       observed.file = std::move(file);
   }
   return Observe(std::move(observed), [&](baseline::Hiding hiding) {
-    return baseline::OldIdentitiesOfUnchecked(WithoutSecrets(unchecked, hiding, arena), files);
+    return baseline::OldIdentitiesOfUnchecked(WithoutSecrets(unchecked, hiding, arena), old_files);
   });
 }
 
@@ -208,7 +211,8 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
   if (options_.apply.baseline.empty()) return false;
   const base::Error& error = problem.error;
   const bool is_error = problem.severity == input::Severity::kError;
-  const baseline::InputFiles files{reader_->graph(), options_.apply.baseline};
+  const baseline::InputFiles files{reader_->graph(), options_.apply.baseline, &secret_patches_};
+  const baseline::InputFiles old_files{files.graph, files.baseline};
   base::Arena arena;
   input::Document copy;
   const auto hidden = [&](baseline::Hiding hiding) -> const input::Document* {
@@ -221,7 +225,7 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
   const baseline::Identity id = is_error ? baseline::IdentityOfError(error, about, files)
                                          : warnings_.IdentityOf(error, about);
   const auto old = [&](baseline::Hiding hiding) {
-    return is_error ? baseline::OldIdentitiesOfError(error, hidden(hiding), files)
+    return is_error ? baseline::OldIdentitiesOfError(error, hidden(hiding), old_files)
                     : baseline::OldIdentitiesOfWarning(warnings_.IdentityOf(error, hidden(hiding)));
   };
   const bool has_path = error.message.find(error.path) != std::string::npos;
@@ -230,7 +234,12 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
       object == nullptr && is_error && project::IsDirectory(error.span.file);
   const std::string reason =
       is_failed_build ? "it fails to build" : (has_path ? "" : error.path + ": ") + error.message;
-  bool is_recorded = Observe({id, reason}, old) == baseline::Match::kAccepted;
+  baseline::Observation observed{id, reason};
+  if (is_error)
+    observed.former_digest = [&] {
+      return baseline::IdentityOfError(error, about, old_files).digest;
+    };
+  bool is_recorded = Observe(std::move(observed), old) == baseline::Match::kAccepted;
   // The YAML reader tells all repeated keys of a document in one problem, a line for each.
   const auto lines =
       error.code == base::ErrorCode::kDuplicate ? std::ranges::count(reason, '\n') : 0;

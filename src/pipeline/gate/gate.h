@@ -85,6 +85,7 @@ class Gate {
   baseline::Excuses* excuses_ = nullptr;  // of the current environment, as is the next
   project::RepositoryReader* reader_ = nullptr;
   baseline::WarningObserver warnings_;
+  baseline::SecretPatches secret_patches_;
   report::Summary summary_;
   report::Ending ending_;
   std::array<report::Cause, project::kGapNames.size()> unchecked_;  // that fail the run

@@ -55,17 +55,21 @@ std::vector<std::string> OwnChangesIn(const Kustomization& kustomization) {
   return texts;
 }
 
-// The kind of a target may be missing or a pattern. A patch that cannot be read has no fields.
+// A patch that cannot be read has no fields.
 bool MaySetSecretValues(const PatchFields& patch) {
-  const std::string_view kind = patch.target.StringAt("kind");
-  if (!kind.empty() && kind.find_first_of(".*|[(") == std::string_view::npos)
-    return kind == "Secret";
+  if (!MaySelectSecrets(patch.target)) return false;
+  if (patch.target.StringAt("kind") == "Secret") return true;
   return patch.fields.empty() || std::ranges::any_of(patch.fields, [](const PatchedField& field) {
            return field.pointer.starts_with("/data") || field.pointer.starts_with("/stringData");
          });
 }
 
 }  // namespace
+
+bool MaySelectSecrets(const doc::Value& target) {
+  const std::string_view kind = target.StringAt("kind");
+  return kind.empty() || kind == "Secret" || kind.find_first_of(".*|[(") != std::string_view::npos;
+}
 
 std::string WithoutSecretPatches(const Kustomization& kustomization, std::set<std::string>& files) {
   const std::string text = FileText(kustomization.file);

@@ -29,8 +29,11 @@ std::vector<std::string> FormerChangesIn(const Kustomization& kustomization);
 // Also removes the files of those patches from `files`.
 std::string WithoutSecretPatches(const Kustomization& kustomization, std::set<std::string>& files);
 
+// Returns true unless the target of a patch names another kind. It may have no kind, or a pattern.
+bool MaySelectSecrets(const doc::Value& target);
+
 // Returns true if an item of `patches`, in a kustomization or a Flux or Argo CD object, targets
-// Secrets.
+// only Secrets. Stored digests leave out all of such a patch.
 inline bool PatchesSecret(const doc::Value& patch) {
   const doc::Value* target = patch.Find("target");
   return target != nullptr && target->StringAt("kind") == "Secret";
