@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shrink.h"
 #include "doc/accessors.h"
 #include "doc/path.h"
 #include "go/url.h"
@@ -232,7 +233,7 @@ void Reflector::OnEvents(net::HttpResponse& response) {
     silence_.Start(kBookmarksMissedAfter);
   }
   response.body.erase(0, at);
-  if (response.body.empty()) response.body.shrink_to_fit();
+  if (response.body.empty()) base::ShrinkToFit(response.body);
   scanned_ = response.body.size();
   if (changed) changed_();
 }

@@ -4,6 +4,7 @@
 #include <functional>
 #include <mutex>
 
+#include "base/shrink.h"
 #include "doc/accessors.h"
 #include "json/json.h"
 
@@ -18,7 +19,7 @@ RbacEntry RbacEntryOf(std::string_view kind, const doc::Value& object) {
   StoredRole role{std::string(metadata.StringAt("namespace")),
                   std::string(metadata.StringAt("name")),
                   json::ToString(doc::Value::List(doc::Items(object, "rules")))};
-  role.rules.shrink_to_fit();
+  base::ShrinkToFit(role.rules);
   return role;
 }
 

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/shrink.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "go/encoding.h"
@@ -67,7 +68,7 @@ std::string CrdText(const Value& crd, bool with_schemas) {
 void StoreCrd(const Value& crd, controllers::ClusterObject& out) {
   out.text = CrdText(crd, false);
   out.packed = go::GzipCompress(CrdText(crd, true));
-  out.packed.shrink_to_fit();
+  base::ShrinkToFit(out.packed);
 }
 
 CrdSchemas::CrdSchemas(std::shared_ptr<const schema::TypeTable> types,

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/shrink.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/path.h"
@@ -84,8 +85,7 @@ StoredDocument StoreDocument(const lookup::ClusterResource& resource, const Valu
     made.text = json::ToString(doc::WithoutEntry(
         arena, Typed(resource, object, {"managedFields", "resourceVersion"}, arena), "status"));
     if (const Value* status = doc::Member(object, "status")) out.status = json::ToString(*status);
-    made.text.shrink_to_fit();
-    out.status.shrink_to_fit();
+    base::ShrinkToFit(made.text, out.status);
   } else if (name.ends_with(".kyverno.io")) {  // discovery says enough about these
     out.defines_policies = DefinesPolicies(object);
     return out;

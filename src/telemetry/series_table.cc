@@ -1,6 +1,7 @@
 #include "telemetry/series_table.h"
 
 #include "base/hash.h"
+#include "base/shrink.h"
 
 namespace portcullis::telemetry {
 namespace {
@@ -51,7 +52,7 @@ SeriesTable::Series& SeriesTable::Find(const Key& key) {
     series.has_detail_ = true;
     ++detailed_;
   }
-  series.labels_.shrink_to_fit();
+  base::ShrinkToFit(series.labels_);
   return series;
 }
 

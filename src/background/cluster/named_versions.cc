@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/join.h"
+#include "base/shrink.h"
 #include "base/text.h"
 
 namespace portcullis::background {
@@ -24,7 +25,7 @@ NamedVersions::NamedVersions(const policy::IndexEntry& index) : kinds_(index.kin
     all_.push_back({use.group, use.version, use.kind.empty() ? use.pattern : use.kind});
   if (std::ranges::all_of(all_, [](const Named& named) { return named.version == "*"; }))
     all_.clear();
-  all_.shrink_to_fit();
+  base::ShrinkToFit(all_);
 }
 
 std::string NamedVersions::Problem(const ApiResources& served) const {

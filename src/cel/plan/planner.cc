@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "base/hash.h"
+#include "base/shrink.h"
 #include "cel/eval/value_ops.h"
 #include "cel/plan/plan.h"
 #include "cel/plan/planner_internal.h"
@@ -347,11 +348,7 @@ bool Planner::Run(std::string& failure) {
 bool BuildPlan(Plan& plan, std::string& failure) {
   Planner planner(plan);
   if (!planner.Run(failure)) return false;
-  // Not shrink_to_fit, which libstdc++ ignores in a build without exceptions.
-  const auto trim = [](auto&... lists) {
-    ((lists = std::remove_reference_t<decltype(lists)>(lists)), ...);
-  };
-  trim(plan.nodes, plan.children, plan.constants, plan.attributes, plan.qualifiers);
+  base::ShrinkToFit(plan.nodes, plan.children, plan.constants, plan.attributes, plan.qualifiers);
   return true;
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "background/triggers/leader/trigger_queue.h"
+#include "base/shrink.h"
 
 namespace portcullis::background {
 
@@ -107,7 +108,7 @@ void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, Trigge
     ++awaited;
   }
   search.is_running = awaited != 0;
-  if (!search.is_running) search.unqueued.shrink_to_fit();
+  if (!search.is_running) base::ShrinkToFit(search.unqueued);
 }
 
 void TriggerQueue::AdvanceSearches() {
