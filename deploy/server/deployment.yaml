@@ -52,7 +52,7 @@ spec: # how many replicas there are says scaling.yaml
           startupProbe:
             httpGet: {path: /readyz, port: webhook, scheme: HTTPS}
             periodSeconds: 1
-            failureThreshold: 60
+            failureThreshold: 300
           readinessProbe:
             httpGet: {path: /readyz, port: webhook, scheme: HTTPS}
             periodSeconds: 2

@@ -47,7 +47,7 @@ spec:
           startupProbe:
             httpGet: {path: /readyz, port: webhook, scheme: HTTPS}
             periodSeconds: 1
-            failureThreshold: 60
+            failureThreshold: 300
           readinessProbe:
             httpGet: {path: /readyz, port: webhook, scheme: HTTPS}
             periodSeconds: 2
