@@ -91,6 +91,7 @@ class IgnoreScope(Scenario):
             self.cli(APPLY, 0)
 
     def test_a_rule_about_one_field_gives_no_warning(self):
+        ignored = {"image": "web:latest" + IGNORE}
         lists = "(object.spec.containers + object.spec.?initContainers.orValue([]))"
         matches = {"key": "{{ regex_match(':v[0-9]+$', element.image) }}", "operator": "Equals", "value": False}
         loop = {
@@ -103,7 +104,7 @@ class IgnoreScope(Scenario):
         ):
             self.write("policy.yaml", policy)
             for more in "", "  initContainers: [{name: init, image: 'web:v1'}]\n":
-                self.write("pod.yaml", manifest({"image": "web:latest" + IGNORE}, {}) + more)
+                self.write("pod.yaml", manifest(ignored, {}, ignored) + more)
                 self.cli(APPLY, 0)
 
     def test_a_baseline_accepts_the_other_fields_only_as_they_are(self):

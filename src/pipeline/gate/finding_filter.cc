@@ -180,7 +180,7 @@ FindingFilter::Ignored FindingFilter::IgnoreForAll(const policy::ResultRow& fail
     reason = excuses_.IgnoreFor({failed.policy->name, failed.rule, violation.path});
     if (reason == nullptr) break;
   }
-  return {reason, search.obstacles()};
+  return {reason, search.Obstacles()};
 }
 
 std::vector<FindingFilter::Unverified> FindingFilter::UnverifiedBehind(
@@ -326,9 +326,10 @@ std::size_t FindingFilter::SearchHidden(const Searched& searched, Report report)
         if (!reports_all_) report = nullptr;
       }
     }
-    const std::vector<Unverified> unverified = UnverifiedBehind(*failed, search.obstacles());
-    if (searched.is_shown) WarnOf(unverified, row);
     visible.clear();
+    if (!excuses_.has_ignores()) continue;
+    const std::vector<Unverified> unverified = UnverifiedBehind(*failed, search.Obstacles());
+    if (searched.is_shown) WarnOf(unverified, row);
   }
   return suppressed;
 }

@@ -135,6 +135,17 @@ const std::vector<Violation>& ViolationSearch::Run(CheckResult first) {
   return violations_;
 }
 
+// Removing a field can look like a repair, because CEL drops the error while another item fails.
+// The search then ends with that error, and has blamed later fields for it. So it is repeated with
+// care.
+std::vector<Obstacle> ViolationSearch::Obstacles() const {
+  if (current_.state != CheckState::kError) return obstacles_;
+  ViolationSearch careful(object_, terms_, check_);
+  careful.trusts_removals_ = false;
+  careful.Run(check_(object_));
+  return std::ranges::includes(reported_, careful.reported_) ? careful.obstacles_ : obstacles_;
+}
+
 // A rule may accept a setting on the Pod or on every container, and report the Pod's. Repairing
 // that covers all containers, so those that lack the setting are recorded first.
 void ViolationSearch::AddDependentItems(const doc::Path& path) {
@@ -173,6 +184,7 @@ std::optional<CheckResult> ViolationSearch::Repair(const doc::Path& path, bool& 
       return false;
     }
     if (result.is_finding()) {
+      if (!trusts_removals_ && doc::Lookup(*changed, path) == nullptr) return false;
       if (IsFieldAtOrBelow(current_.path, result.path) && result.state == CheckState::kError)
         return false;
       if (reported_.contains(rest_.Original(result.path))) return false;

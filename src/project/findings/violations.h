@@ -72,13 +72,13 @@ class ViolationSearch {
   // `check` evaluates the rule on a copy of `object`, and `terms` holds the rule's field names and
   // constants. `object` and `terms` must outlive the search.
   ViolationSearch(const doc::Value& object, const RuleTerms& terms, Check check)
-      : rest_(object), terms_(terms), check_(std::move(check)) {}
+      : object_(object), rest_(object), terms_(terms), check_(std::move(check)) {}
 
   // Returns the violations. `first` is the rule's result for the unchanged object, and becomes the
   // first violation.
   const std::vector<Violation>& Run(CheckResult first);
-  // Call it after Run.
-  const std::vector<Obstacle>& obstacles() const { return obstacles_; }
+  // Call it after Run. It may evaluate the rule again.
+  std::vector<Obstacle> Obstacles() const;
 
  private:
   CheckResult Evaluate(const doc::Value& object);
@@ -93,6 +93,7 @@ class ViolationSearch {
   doc::Value Subset(const doc::Value& node, const std::vector<bool>& keep);
   std::string Digest(const doc::Value& node) const;
 
+  doc::Value object_;
   // The object with the repairs and removals made so far.
   Remainder rest_;
   const RuleTerms& terms_;
@@ -103,6 +104,8 @@ class ViolationSearch {
   std::set<std::string> reported_;
   std::vector<std::string> items_;  // the paths of the list items that have a counted violation
   bool only_details_ = false;
+  // If false, removing a field counts as its repair only if the rule then passes.
+  bool trusts_removals_ = true;
   std::vector<Violation> violations_;
   std::vector<Obstacle> obstacles_;
 };
