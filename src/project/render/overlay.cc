@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <set>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -25,34 +24,20 @@ namespace {
 namespace fs = std::filesystem;
 using doc::Value;
 
-std::set<fs::path> DirectoryEntries(const fs::path& directory, std::error_code& error) {
-  std::set<fs::path> entries;
-  for (fs::directory_iterator at(directory, error); !error && at != fs::directory_iterator();
-       at.increment(error)) {
-    if (at->path().filename() != ".git") entries.insert(at->path());
-  }
-  return entries;
-}
-
 // Copies the directory below `scratch`, and links what surrounds it so that `../base` resolves.
 // Linking its own files would need Kustomize's load restrictions to be turned off.
 base::Result<fs::path> MirrorDirectory(const fs::path& directory, const fs::path& scratch) {
   const auto mirrored = [&](const fs::path& path) { return scratch / path.relative_path(); };
   std::error_code error;
   fs::create_directories(mirrored(directory), error);
-  for (const fs::path& entry : DirectoryEntries(directory, error)) {
+  for (const std::string& entry : AllEntriesOf(directory, error)) {
     if (!error && entry != scratch)
       fs::copy(entry, mirrored(entry),
                fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
   }
   if (error)
     return base::OutputError(directory.string(), "cannot copy the directory: " + error.message());
-  const fs::path repository = RepositoryOf(directory.string());
-  for (fs::path at = directory; at != repository && at.has_relative_path(); at = at.parent_path()) {
-    // Kustomize reports a missing link if it needs one.
-    for (const fs::path& sibling : DirectoryEntries(at.parent_path(), error))
-      fs::create_symlink(sibling, mirrored(sibling), error);
-  }
+  LinkSurroundings(directory, RepositoryOf(directory), scratch);
   return mirrored(directory);
 }
 

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_PROJECT_SYSTEM_CACHE_H_
 #define PORTCULLIS_PROJECT_SYSTEM_CACHE_H_
 
-// The cache on disk for downloaded schemas and charts, and for built kustomizations
+// The cache on disk for downloaded schemas and charts, and for the output of Helm and Kustomize
 // (docs/repository.md, "The cache"). If its directory cannot be used, every read misses. Entries
 // appear atomically, so threads and processes may share it.
 

@@ -7,6 +7,7 @@
 #include <map>
 #include <system_error>
 
+#include "absl/strings/str_split.h"
 #include "input/files.h"
 #include "input/source_names.h"
 
@@ -64,11 +65,17 @@ std::string JoinPath(const std::string& directory, std::string_view name) {
 
 std::vector<std::string_view> Split(std::string_view text, char separator) {
   std::vector<std::string_view> parts;
-  for (std::size_t at = 0, end = 0; at < text.size(); at = end + 1) {
-    end = std::min(text.find(separator, at), text.size());
-    if (end != at) parts.push_back(text.substr(at, end - at));
-  }
+  // Debian builds Abseil with a string_view of its own.
+  for (const absl::string_view part :
+       absl::StrSplit(absl::string_view(text.data(), text.size()), separator, absl::SkipEmpty()))
+    parts.emplace_back(part.data(), part.size());
   return parts;
+}
+
+bool IsAtOrBelow(std::string_view path, std::string_view directory) {
+  if (directory.ends_with('/')) directory.remove_suffix(1);
+  return path.starts_with(directory) &&
+         (path.size() == directory.size() || path[directory.size()] == '/');
 }
 
 bool HasAtOrBelow(const PathSet& paths, const std::string& path) {
@@ -97,13 +104,19 @@ std::string FileText(const std::string& path) {
   return text.ok() ? std::move(*text) : "";
 }
 
-std::vector<std::string> VisibleEntriesOf(const std::string& directory) {
+std::vector<std::string> AllEntriesOf(const std::string& directory, std::error_code& error) {
   std::vector<std::string> entries;
-  std::error_code error;
   for (fs::directory_iterator at(directory, error), end; !error && at != end; at.increment(error)) {
-    if (!FileNameOf(at->path().native()).starts_with('.')) entries.push_back(at->path().string());
+    if (FileNameOf(at->path().native()) != ".git") entries.push_back(at->path().string());
   }
   std::ranges::sort(entries);
+  return entries;
+}
+
+std::vector<std::string> VisibleEntriesOf(const std::string& directory) {
+  std::error_code ignored;
+  std::vector<std::string> entries = AllEntriesOf(directory, ignored);
+  std::erase_if(entries, [](const std::string& path) { return FileNameOf(path).starts_with('.'); });
   return entries;
 }
 
@@ -117,6 +130,16 @@ std::vector<std::string> VisibleFilesBelow(const std::string& directory) {
     }
   }
   return files;
+}
+
+void LinkSurroundings(const std::string& directory, const std::string& top,
+                      const std::string& prefix) {
+  std::error_code ignored;
+  for (fs::path at = directory; at != top && at.has_relative_path(); at = at.parent_path()) {
+    for (const std::string& sibling : AllEntriesOf(at.parent_path(), ignored)) {
+      if (sibling != prefix) fs::create_symlink(sibling, prefix + sibling, ignored);
+    }
+  }
 }
 
 }  // namespace portcullis::project

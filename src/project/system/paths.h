@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <vector>
 
 namespace portcullis::project {
@@ -30,6 +31,9 @@ inline std::string_view FileNameOf(std::string_view path) {
 // Splits the text at the separator, and drops empty parts.
 std::vector<std::string_view> Split(std::string_view text, char separator);
 
+// Returns true if `path` is `directory` or lies below it. It only compares the two names.
+bool IsAtOrBelow(std::string_view path, std::string_view directory);
+
 using PathSet = std::set<std::string, std::less<>>;
 // Returns true if `paths` contains `path`, or a path below it.
 bool HasAtOrBelow(const PathSet& paths, const std::string& path);
@@ -42,11 +46,19 @@ bool IsFile(const std::string& path);
 bool IsDirectory(const std::string& path);
 bool IsLink(const std::string& path);
 std::string FileText(const std::string& path);
+// Returns the sorted paths of the directory's entries, with the hidden ones but without `.git`.
+std::vector<std::string> AllEntriesOf(const std::string& directory, std::error_code& error);
 // Returns the sorted paths of the directory's entries, without those whose names begin with a dot.
 std::vector<std::string> VisibleEntriesOf(const std::string& directory);
 // Returns the files below the directory at any depth. It skips names that begin with a dot, and
 // links to directories.
 std::vector<std::string> VisibleFilesBelow(const std::string& directory);
+
+// Makes relative paths such as `../base` work in a copy of `directory` that is at `prefix +
+// directory`. For that it links to the other entries of each parent, up to and including `top`.
+// All three paths are absolute. Whoever needs a link that could not be made reports it as missing.
+void LinkSurroundings(const std::string& directory, const std::string& top,
+                      const std::string& prefix);
 
 }  // namespace portcullis::project
 
