@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "base/output_file.h"
 #include "go/text.h"
@@ -273,6 +274,9 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted,
     RecordOtherValues(output, inputs, index_, found_, repairs_);
     for (std::vector<input::InputFile>& installation : output.installations)
       AddAsWarnings(RepeatsInChart(std::move(installation)), problems);
+  } else if (use == InputUse::kPolicies) {
+    for (const std::string& file : UnrenderedPolicyTemplates(output, graph_))
+      unrendered_policies_.push_back(ShownPath(file));
   }
   files = std::move(output.files);
   for (const std::string& path : output.replaced)
@@ -341,6 +345,14 @@ bool RepositoryReader::AcceptsUnreadableOutput(const base::Error& error) {
 base::ErrorList RepositoryReader::Notes(bool lists) const {
   constexpr std::size_t kMostNames = 3;
   base::ErrorList notes = found_.Notes(lists);
+  if (const std::size_t count = unrendered_policies_.size(); count != 0) {
+    notes.emplace_back(base::ErrorCode::kUnsupported,
+                       "the policies of " + base::CountText(count, "template", "templates") +
+                           " were not rendered with these values and APIs: " +
+                           base::JoinSome(unrendered_policies_, lists ? count : kMostNames));
+    notes.back().hint =
+        "if your cluster has them, pass --helm-values, or pipe the output of `helm template`";
+  }
   const std::vector<std::string> forks(index_.forks().begin(), index_.forks().end());
   if (!forks.empty()) {
     notes.emplace_back(

@@ -139,6 +139,8 @@ class RepositoryReader {
   std::set<std::string> bases_;
   // Maps the absolute path of each deployed file and directory to the releases that deploy it.
   std::optional<std::map<std::string, Deployers>> deployers_as_written_;
+  // The templates among the policies that left a policy out, as messages show them.
+  std::vector<std::string> unrendered_policies_;
   Repairs repairs_;
   MissingPaths missing_paths_;
   RenderContext context_;

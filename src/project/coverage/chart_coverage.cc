@@ -25,7 +25,17 @@ using ValuesFiles = std::map<std::string, std::vector<std::string>>;
 struct IdleTemplates {
   std::vector<std::string> whole;
   std::vector<std::string> partly;
+  // The absolute paths of those that left out a policy, binding or exception.
+  std::vector<std::string> with_policies;
 };
+
+RenderedSources RenderedSourcesOf(const ReleaseRenderer::Output& output) {
+  RenderedSources rendered;
+  for (const input::InputFile& file : output.files) {
+    if (IsRendered(file.path)) rendered.emplace(SourcePath(file.path), file.text.value_or(""));
+  }
+  return rendered;
+}
 
 // The files below `part` of the chart, relative to the chart.
 std::vector<std::string> ChartFilesIn(const std::string& chart, const std::string& part) {
@@ -43,6 +53,24 @@ bool HasIdleObjects(const std::string& file, std::string_view output) {
   return !std::ranges::includes(KindsInTemplate(output), KindsInTemplate(text));
 }
 
+// The kind alone decides, because templates often compute the API version.
+bool IsKindOfPolicy(std::string_view kind) {
+  // The last test is for ValidatingPolicy and the other kinds of policies.kyverno.io.
+  return input::IsPolicyRole(input::RoleOf("admissionregistration.k8s.io/v1", kind)) ||
+         input::IsPolicyRole(input::RoleOf("kyverno.io/v1", kind)) || kind.ends_with("ingPolicy");
+}
+
+// A template that names no kind may compute one, so it counts if it rendered nothing.
+bool HasIdlePolicies(const std::string& file, std::string_view output) {
+  const std::string text = FileText(file);
+  const std::multiset<std::string_view> written = KindsInTemplate(text);
+  const std::multiset<std::string_view> rendered = KindsInTemplate(output);
+  if (written.empty()) return output.empty();
+  return std::ranges::any_of(written, [&](std::string_view kind) {
+    return IsKindOfPolicy(kind) && rendered.count(kind) < written.count(kind);
+  });
+}
+
 // `output` is the directory after which the chart's output is named: Helm names that of a subchart
 // by its name or alias. `shown` is the same, relative to the top chart.
 void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string& output,
@@ -51,8 +79,10 @@ void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string
   for (const std::string& file : ChartFilesIn(chart, "/templates")) {
     const auto text = rendered.find(AbsolutePath(output + "/" + file));
     const std::string_view given = text == rendered.end() ? "" : text->second;
-    if (!file.ends_with("NOTES.txt") && HasIdleObjects(chart + "/" + file, given))
-      (given.empty() ? idle.whole : idle.partly).push_back(shown + file);
+    const std::string path = chart + "/" + file;
+    if (file.ends_with("NOTES.txt") || !HasIdleObjects(path, given)) continue;
+    (given.empty() ? idle.whole : idle.partly).push_back(shown + file);
+    if (HasIdlePolicies(path, given)) idle.with_policies.push_back(path);
   }
   std::map<std::string, std::string, std::less<>> directories;  // by the name of the subchart
   for (const std::string& entry : VisibleEntriesOf(chart + "/charts")) {
@@ -204,10 +234,7 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
                        GitOpsIndex& index, FoundFiles& found, Repairs& repairs) {
   constexpr std::size_t kMostNames = 3;
   if (output.local_charts.empty()) return;
-  RenderedSources rendered;
-  for (const input::InputFile& file : output.files) {
-    if (IsRendered(file.path)) rendered.emplace(SourcePath(file.path), file.text.value_or(""));
-  }
+  const RenderedSources rendered = RenderedSourcesOf(output);
   const ValuesFiles loose = LooseValuesFiles(output.files);
   const std::set<std::string> of_releases = ValuesFilesOfReleases(index);
   const std::vector<ToolFile> installers = InstallersAround(resources, index);
@@ -269,6 +296,19 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
                         tools.empty() ? ShownPath(JoinPath(root, unused.front())) : tools.front());
     if (!phrases.empty()) found.AddPartlyRenderedChart(chart, base::Join(phrases, "; "));
   }
+}
+
+std::vector<std::string> UnrenderedPolicyTemplates(const ReleaseRenderer::Output& output,
+                                                   Graph& graph) {
+  const RenderedSources rendered = RenderedSourcesOf(output);
+  IdleTemplates idle;
+  for (const auto& [chart, use] : output.local_charts) {
+    const std::string root = AbsolutePath(chart);
+    // The output of a post-renderer is named after the chart, and not after its templates.
+    if (!rendered.contains(root) && graph.ChartIn(root) != nullptr)
+      FindIdleTemplates(graph, root, root, "", rendered, idle);
+  }
+  return std::move(idle.with_policies);
 }
 
 void RecordRemoteInstallers(const InputPaths& resources, SearchFilter& filter, FoundFiles& found) {

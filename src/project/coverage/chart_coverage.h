@@ -28,6 +28,11 @@ std::multiset<std::string_view> KindsInTemplate(std::string_view text);
 void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& resources,
                        GitOpsIndex& index, FoundFiles& found, Repairs& repairs);
 
+// Returns the templates of the local charts in `output` that hold a policy, binding or exception,
+// but did not render it.
+std::vector<std::string> UnrenderedPolicyTemplates(const ReleaseRenderer::Output& output,
+                                                   Graph& graph);
+
 // Reports each file below `resources` that is not YAML and installs a remote chart, such as a
 // Terraform file with a `helm_release`.
 void RecordRemoteInstallers(const InputPaths& resources, SearchFilter& filter, FoundFiles& found);
