@@ -46,6 +46,9 @@ struct SearchOptions {
   // Leaves unchecked what the releases that wrote baseline versions 1 and 2 left unchecked, such as
   // ApplicationSets. Such a baseline has no entries for what is behind those inputs.
   bool reads_as_version_2 = false;
+  // True if the run writes objects that may be deployed. Rendered charts are then neither read from
+  // the cache nor stored in it, because every installation would get the same random passwords.
+  bool deploys_objects = false;
 
   // Whether to take what kubectl and Flux take, although YAML and Kustomize do not: a repeated key,
   // and a kustomization that lists a file outside its directory.

@@ -14,7 +14,6 @@
 #include "project/files/file_kind.h"
 #include "project/render/chart_features.h"
 #include "project/render/downloads.h"
-#include "project/render/overlay.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -118,8 +117,8 @@ void RemoveTests(std::vector<RenderedText>& texts, bool is_argo) {
 class PreparedChart {
  public:
   PreparedChart(const ReleasePlan::Chart& chart, std::string directory, const std::string& shown,
-                ChartStore& store)
-      : graph_(store.graph()),
+                ChartStore& store, BuildCache& builds)
+      : builds_(builds),
         chart_(chart),
         directory_(std::move(directory)),
         shown_(shown),
@@ -162,20 +161,25 @@ class PreparedChart {
     return edits;
   }
 
+  base::Result<std::vector<RenderedText>> Template(const HelmOptions& options) const {
+    PC_ASSIGN(const std::string text, builds_.Template(directory_, features_, options));
+    return SplitBySource(text, shown_);
+  }
+
   // After Helm has failed: whether only a schema that refers to URLs can be the cause.
   bool FailsOnRemoteSchema(HelmOptions options) const {
     if (features_.remote_schemas.empty() || std::ranges::count(options.flags, kSkipSchema) != 0)
       return false;
     options.flags.emplace_back(kSkipSchema);
-    return RenderChart(directory_, options, shown_).ok();
+    return Template(options).ok();
   }
 
   // The error is kRefused if Helm rejects the chart, and kIo if it may have met an outage.
   base::Result<std::vector<RenderedText>> RunHelm(const HelmOptions& options) const {
-    auto texts = RenderChart(directory_, options, shown_);
+    auto texts = Template(options);
     if (!texts.ok() && FailsOnRemoteSchema(options)) {
       if (!std::ranges::all_of(features_.remote_schemas, HasLastingAnswer)) return texts;
-      texts = RenderChart(directory_, options, shown_);  // an outage may just have ended
+      texts = Template(options);  // an outage may just have ended
     }
     if (texts.ok() || texts.error().code != base::ErrorCode::kIo) return texts;
     return base::Error(base::ErrorCode::kRefused, texts.error().message);
@@ -192,7 +196,7 @@ class PreparedChart {
     if (chart_.post_renderers.empty() || texts->empty()) return texts;
     std::string all = base::Join(*texts, "", [](const RenderedText& text) { return text.text; });
     for (const std::string& edits : chart_.post_renderers) {
-      PC_ASSIGN(all, PostRender(graph_, all, edits, chart_.post_renders_hooks));
+      PC_ASSIGN(all, builds_.ApplyPostRenderer(all, edits, chart_.post_renders_hooks));
     }
     return std::vector<RenderedText>{{shown_, std::move(all)}};
   }
@@ -231,7 +235,7 @@ class PreparedChart {
              "it may deploy more if the cluster serves " + apis + "; use --crd or --from-cluster"}};
   }
 
-  Graph& graph_;
+  BuildCache& builds_;
   const ReleasePlan::Chart& chart_;
   std::string directory_;
   const std::string& shown_;
@@ -244,7 +248,8 @@ class PreparedChart {
 }  // namespace
 
 base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::string& shown,
-                                           bool may_lack_apis, ChartStore& store) {
+                                           bool may_lack_apis, ChartStore& store,
+                                           BuildCache& builds) {
   if (chart.directory.empty()) {
     PC_ASSIGN(chart.directory, store.Fetch(chart.remote));
     PC_TRY(LocateValuesFiles(chart, chart.options.values_files));
@@ -256,13 +261,14 @@ base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::
   }
   TemporaryDirectory scratch;
   auto directory = store.Prepare(chart.directory, defaults, scratch);
-  if (directory.ok()) return PreparedChart(chart, *directory, shown, store).Render(may_lack_apis);
+  if (directory.ok())
+    return PreparedChart(chart, *directory, shown, store, builds).Render(may_lack_apis);
   if (directory.error().code != base::ErrorCode::kUnsupported) return directory.TakeError();
   // The values may turn the dependency off, and the chart's own templates may not need it.
   TemporaryDirectory other;
   PC_ASSIGN(const std::string copy,
             store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));
-  auto rendering = PreparedChart(chart, copy, shown, store).Render(may_lack_apis);
+  auto rendering = PreparedChart(chart, copy, shown, store, builds).Render(may_lack_apis);
   if (rendering.ok() ? !rendering->lacks_dependency
                      : rendering.error().code == base::ErrorCode::kNotFound)
     return rendering;

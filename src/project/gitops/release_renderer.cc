@@ -45,13 +45,11 @@ std::function<base::Result<std::string>()> ReleaseRenderer::BuilderOf(const std:
   const auto is_flux = [](const GitOpsIndex::Object& one) {
     return IsRelease(one.document.api_version, one.document.kind);
   };
-  if (!options_.IsLenient() || !options_.kustomize_flags.empty() ||
-      !KustomizeBuild(graph, root, edits).NeedsWholeRepository() ||
-      std::ranges::none_of(index_.OfKind("Kustomization"), is_flux))
-    return [this, directory, edits] { return context_.builds.Build(directory, edits); };
-  return [&graph, directory, edits] {
-    return BuildCache(graph, {.kustomize_flags = {"--load-restrictor=LoadRestrictionsNone"}})
-        .Build(directory, edits);
+  const bool is_unrestricted = options_.IsLenient() && options_.kustomize_flags.empty() &&
+                               std::ranges::any_of(index_.OfKind("Kustomization"), is_flux) &&
+                               KustomizeBuild(graph, root, edits).NeedsWholeRepository();
+  return [this, directory, edits, is_unrestricted] {
+    return context_.builds.Build(directory, edits, is_unrestricted);
   };
 }
 
@@ -338,7 +336,8 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
     if (complete.options.api_versions.empty())
       complete.options.api_versions.assign(context_.api_versions.begin(),
                                            context_.api_versions.end());
-    return RenderPlannedChart(std::move(complete), shown, may_lack_apis, context_.charts);
+    return RenderPlannedChart(std::move(complete), shown, may_lack_apis, context_.charts,
+                              context_.builds);
   };
   Build& shared = round.builds.try_emplace(shown + '\0' + key, std::move(build)).first->second;
   shared.Add(std::move(release));

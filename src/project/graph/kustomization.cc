@@ -163,7 +163,6 @@ class KustomizationParser {
   // `key` is the nearest one above the value, in lower case.
   void AddFiles(const Value& value, std::string_view key, std::string_view description) {
     if (std::ranges::count(kKeysOfData, key) != 0) return;
-    out_.reads_variables |= key == "env" || key == "envs";
     if (value.is_list()) {
       for (const Value& item : value.as_list()) AddFiles(item, key, description);
     } else if (value.is_map()) {
@@ -177,6 +176,7 @@ class KustomizationParser {
         out_.urls.emplace_back(name);
       } else {
         out_.files.push_back({JoinPath(out_.directory, name), description});
+        if (key == "env" || key == "envs") out_.env_files.push_back(out_.files.back().path);
       }
     }
   }

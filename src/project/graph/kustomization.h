@@ -49,14 +49,13 @@ struct Kustomization {
   std::vector<std::string> components;  // only the components
   std::vector<std::string> plugins;     // the directories whose objects configure plugins
   std::vector<File> files;              // the patch, data and configuration files
+  std::vector<std::string> env_files;   // those of `files` that generators read as KEY=VALUE lines
   std::vector<std::string> urls;
 
   // True if the kustomization changes or generates objects, rather than only listing them.
   bool changes_objects = false;
   // True if the build renders Helm charts, as with `helmCharts`.
   bool has_charts = false;
-  // True if a generator has an env file, which can take values from environment variables.
-  bool reads_variables = false;
   // True if the build may read files that are not listed here, for example through a plugin.
   bool is_opaque = false;
 

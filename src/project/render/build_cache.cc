@@ -1,8 +1,11 @@
 #include "project/render/build_cache.h"
 
 #include <sys/stat.h>
+#include <algorithm>
 #include <cstddef>
 #include <cstdio>
+#include <filesystem>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -10,8 +13,11 @@
 #include <utility>
 
 #include "base/platform.h"
+#include "base/read_files.h"
 #include "functions/crypto.h"
+#include "go/text.h"
 #include "project/graph/build.h"
+#include "project/render/charts.h"
 #include "project/render/overlay.h"
 #include "project/render/render.h"
 #include "project/system/process.h"
@@ -20,7 +26,9 @@ namespace portcullis::project {
 namespace {
 
 // Change it when the same inputs are built differently.
-constexpr std::string_view kBuildFormat = "2";
+constexpr std::string_view kBuildFormat = "3";
+
+constexpr std::string_view kUnrestrictedFlag = "--load-restrictor=LoadRestrictionsNone";
 
 // The first file of this name in PATH.
 std::string FindProgram(const std::string& name) {
@@ -29,6 +37,41 @@ std::string FindProgram(const std::string& name) {
     if (std::string file = JoinPath(std::string(directory), name); IsFile(file)) return file;
   }
   return {};
+}
+
+// The length keeps the parts of a key apart, whatever they contain.
+void AddToKey(std::string& key, std::string_view part) {
+  key.append(std::to_string(part.size())).append(":").append(part);
+}
+
+// Returns true for the Kustomize flags that only permit what a kustomization visibly asks for.
+bool IsCacheableFlag(const std::string& flag) {
+  return flag == kUnrestrictedFlag || flag == "--enable-helm";
+}
+
+// Before version 5, Kustomize takes the value for a line without `=` from the environment.
+bool NamesEnvironmentVariable(const std::string& env_file) {
+  const std::string text = FileText(env_file);
+  return std::ranges::any_of(Split(text, '\n'), [](std::string_view line) {
+    line = go::TrimSpace(line);
+    return !line.empty() && !line.starts_with('#') && line.find('=') == std::string_view::npos;
+  });
+}
+
+// Returns the cached output, or else calls `run` and stores its output. `key_of` returns an empty
+// string for output that cannot be cached.
+base::Result<std::string> ReadOrRun(Cache& cache, const std::function<std::string()>& key_of,
+                                    const std::function<base::Result<std::string>()>& run) {
+  const std::string key = cache.PathOf({}).empty() ? "" : key_of();
+  if (key.empty()) return run();
+  if (auto entry = cache.Read(key)) {
+    cache.Touch(key);
+    return std::move(entry->text);
+  }
+  auto text = run();
+  // A file may have changed while the program ran.
+  if (text.ok() && key == key_of()) cache.Write(key, *text);
+  return text;
 }
 
 }  // namespace
@@ -54,50 +97,117 @@ std::optional<std::string> BuildCache::DigestOf(const std::string& file) {
   return digests_[state] = functions::Sha256(bytes).view();
 }
 
-std::string BuildCache::KeyOf(const std::string& directory, const std::string& edits) {
-  if (cache_.PathOf({}).empty()) return {};
-  // The digest tells wrapper scripts apart, and the version what they run.
-  std::call_once(identified_, [this] {
-    const bool has_kubectl = !FindProgram("kubectl").empty();
-    const auto version = has_kubectl ? RunTool({"kubectl", "version", "--client"})
-                                     : RunTool({"kustomize", "version"});
-    if (version.ok())
-      tool_ = *version + DigestOf(FindProgram(has_kubectl ? "kubectl" : "kustomize")).value_or("");
-  });
-  const std::string root = AbsolutePath(directory);
-  const KustomizeBuild build(graph_, root, edits);
-  if (tool_.empty() || !build.IsSelfContained()) return {};
-  std::string key = std::string(kBuildFormat) + '\0' + tool_ + '\0' + root + '\0' + edits + '\0';
+// The digest tells wrapper scripts apart, and the version what they run.
+std::string BuildCache::IdentityOf(const std::vector<std::string>& version_command) {
+  const auto version = RunTool(version_command);
+  if (!version.ok()) return {};
+  std::string identity;
+  AddToKey(identity, kBuildFormat);
+  AddToKey(identity, *version);
+  AddToKey(identity, DigestOf(FindProgram(version_command.front())).value_or(""));
+  return identity;
+}
+
+const std::string& BuildCache::KustomizeIdentity() {
+  static const std::string identity = FindProgram("kubectl").empty()
+                                          ? IdentityOf({"kustomize", "version"})
+                                          : IdentityOf({"kubectl", "version", "--client"});
+  return identity;
+}
+
+std::string BuildCache::KeyOfBuild(const KustomizeBuild& build, const std::string& root,
+                                   const std::string& edits,
+                                   const std::vector<std::string>& flags) {
+  if (!build.IsSelfContained() || !std::ranges::all_of(flags, IsCacheableFlag) ||
+      KustomizeIdentity().empty())
+    return {};
+  const auto relative = [directory = std::filesystem::path(root)](const std::string& path) {
+    return std::filesystem::path(path).lexically_relative(directory).string();
+  };
+  std::string key = KustomizeIdentity();
+  for (const std::string& flag : flags) AddToKey(key, flag);
+  AddToKey(key, edits);
+  // A build with edits runs in a copy, which sees nothing outside the repository.
+  if (!edits.empty()) AddToKey(key, relative(RepositoryOf(root)));
   for (const Kustomization* one : build.kustomizations()) {
-    if (one->reads_variables) return {};
+    if (std::ranges::any_of(one->env_files, NamesEnvironmentVariable)) return {};
     // Its file may have changed since it was parsed.
-    key.append(one->document.source.text()) += '\0';
+    AddToKey(key, one->document.source.text());
   }
   for (const std::string& path : build.paths()) {
     const std::optional<std::string> content = IsDirectory(path) ? "directory"
                                                : Exists(path)    ? DigestOf(path)
                                                                  : "none";
     if (!content) return {};
-    key += path + '\0' + *content + (IsLink(path) ? AbsolutePath(path) : "") + '\0';
+    AddToKey(key, relative(path));
+    AddToKey(key, *content);
+    // Kustomize refuses a file if a link leads it out of the kustomization.
+    const std::string target = AbsolutePath(path);
+    AddToKey(key, target == path ? "" : relative(target));
   }
   return key;
 }
 
-base::Result<std::string> BuildCache::Build(const std::string& directory,
-                                            const std::string& edits) {
-  const std::string key = KeyOf(directory, edits);
-  if (auto entry = key.empty() ? std::nullopt : cache_.Read(key)) {
-    cache_.Touch(key);
-    return std::move(entry->text);
+std::string BuildCache::KeyOfChart(const std::string& chart, const HelmOptions& options) {
+  static const std::string helm = IdentityOf({"helm", "version"});
+  const ChartListing listing = ListChart(chart);
+  if (helm.empty() || !listing.is_complete) return {};
+  std::string key = helm;
+  for (const std::string& argument : HelmArguments(chart, options)) AddToKey(key, argument);
+  const auto add_file = [&](std::string_view name, const std::string& file) {
+    const std::optional<std::string> digest = DigestOf(file);
+    AddToKey(key, name);
+    AddToKey(key, digest.value_or(""));
+    return digest.has_value();
+  };
+  for (const std::string& file : listing.files) {
+    if (!add_file(file.substr(chart.size()), file)) return {};
   }
+  for (const std::string& file : options.values_files) {
+    // Helm reads the flag as CSV, so such a name would stand for other files.
+    if (file.find_first_of(",\"\n") != std::string::npos || !add_file("--values", file)) return {};
+  }
+  for (const std::string& values : options.values) AddToKey(key, "values " + values);
+  return key;
+}
+
+base::Result<std::string> BuildCache::Build(const std::string& directory, const std::string& edits,
+                                            bool is_unrestricted) {
+  std::vector<std::string> flags = flags_;
+  if (is_unrestricted) flags.emplace_back(kUnrestrictedFlag);
   const std::string root = AbsolutePath(directory);
-  auto text = edits.empty() ? RenderKustomization(directory, flags_)
-                            : BuildWithEdits(graph_, root, edits, flags_);
-  if (!text.ok())
-    return KustomizeBuild(graph_, root, edits).Classified(text.TakeError(), !flags_.empty());
-  // A file may have changed during the build.
-  if (!key.empty() && key == KeyOf(directory, edits)) cache_.Write(key, *text);
+  const KustomizeBuild build(graph_, root, edits);
+  for (const std::string& path : build.paths()) base::NoteRead(path);
+  const auto key_of = [&] { return KeyOfBuild(build, root, edits, flags); };
+  auto text = ReadOrRun(builds_, key_of, [&] {
+    return edits.empty() ? RenderKustomization(directory, flags)
+                         : BuildWithEdits(graph_, root, edits, flags);
+  });
+  if (!text.ok()) return build.Classified(text.TakeError(), !flags.empty());
   return text;
+}
+
+base::Result<std::string> BuildCache::Template(const std::string& chart,
+                                               const ChartFeatures& features,
+                                               const HelmOptions& options) {
+  for (const std::string& file : options.values_files) base::NoteRead(file);
+  const auto key_of = [&] {
+    return features.has_external_schema ? std::string() : KeyOfChart(chart, options);
+  };
+  return ReadOrRun(charts_, key_of, [&] { return RunHelmTemplate(chart, options); });
+}
+
+base::Result<std::string> BuildCache::ApplyPostRenderer(std::string_view manifests,
+                                                        const std::string& edits, bool with_hooks) {
+  const auto key_of = [&] {
+    std::string key = KeyOfBuild(KustomizeBuild(graph_, {}, edits), {}, edits, {});
+    if (key.empty()) return key;
+    AddToKey(key, with_hooks ? "with hooks" : "without hooks");
+    AddToKey(key, manifests);
+    return key;
+  };
+  return ReadOrRun(charts_, key_of,
+                   [&] { return PostRender(graph_, manifests, edits, with_hooks); });
 }
 
 }  // namespace portcullis::project

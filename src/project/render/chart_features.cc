@@ -128,15 +128,44 @@ bool IsCustomApi(std::string_view api) {
                               [group](const schema::Kind& kind) { return kind.group == group; });
 }
 
+// Records the references to other documents in a JSON Schema, at any depth.
+void AddSchemaReferences(const doc::Value& schema, ChartFeatures& features) {
+  if (schema.is_list()) {
+    for (const doc::Value& item : schema.as_list()) AddSchemaReferences(item, features);
+  }
+  if (!schema.is_map()) return;
+  for (const auto& entry : schema.as_map()) AddSchemaReferences(entry.value, features);
+  for (const char* key : {"$ref", "$dynamicRef", "$recursiveRef"}) {
+    const std::string_view reference = schema.StringAt(key);
+    const std::string_view document = reference.substr(0, reference.find('#'));
+    features.has_external_schema |= !document.empty();
+    if (document.starts_with("http")) features.remote_schemas.emplace(document);
+  }
+  // Helm has the standard dialects built in, and downloads any other.
+  const std::string_view dialect = schema.StringAt("$schema");
+  features.has_external_schema |= !dialect.empty() &&
+                                  !dialect.starts_with("http://json-schema.org/") &&
+                                  !dialect.starts_with("https://json-schema.org/");
+}
+
+void AddValuesSchema(std::string_view text, ChartFeatures& features) {
+  base::Arena arena;
+  if (const auto schema = json::Parse(text, arena); schema.ok())
+    return AddSchemaReferences(*schema, features);
+  // Helm may still be able to read it, and must not download anything unasked.
+  features.has_external_schema = true;
+  for (const std::string_view reference : QuotedAfter(text, "\"$ref\"")) {
+    if (reference.starts_with("http"))
+      features.remote_schemas.emplace(reference.substr(0, reference.find('#')));
+  }
+}
+
 }  // namespace
 
 ChartFeatures FeaturesOf(const std::string& chart) {
   ChartFeatures features;
   for (const auto& [path, text] : ReadChartFiles(chart)) {
-    for (const std::string_view reference : QuotedAfter(text, "\"$ref\"")) {
-      if (FileNameOf(path) == "values.schema.json" && reference.starts_with("http"))
-        features.remote_schemas.emplace(reference.substr(0, reference.find('#')));
-    }
+    if (FileNameOf(path) == "values.schema.json") AddValuesSchema(text, features);
     for (const char* name : {".IsUpgrade", ".IsInstall"})
       features.tells_upgrades |= text.find(name) != std::string::npos;
     for (const std::string_view api : AskedApis(text)) {

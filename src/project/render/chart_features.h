@@ -15,6 +15,8 @@ namespace portcullis::project {
 struct ChartFeatures {
   // The URLs that a values.schema.json refers to with `$ref`.
   std::set<std::string> remote_schemas;
+  // True if a values.schema.json may refer to any other document, on a server or on this machine.
+  bool has_external_schema = false;
   // True if a template reads `.Release.IsUpgrade` or `.Release.IsInstall`.
   bool tells_upgrades = false;
   // The custom APIs that templates look for in `.Capabilities`, such as `monitoring.coreos.com/v1`.

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/output_file.h"
+#include "base/read_files.h"
 #include "go/semver.h"
 #include "json/json.h"
 #include "project/render/downloads.h"
@@ -125,10 +126,29 @@ base::Result<void> WriteStandIn(const Value& dependency, const std::string& dire
                           "kind: " + std::string(ChartStore::kStandInMark) + "\n");
 }
 
+// Keeps the run from writing its output over a file that only Helm reads.
+void NoteChartRead(const std::string& chart) {
+  for (const std::string& file : ListChart(chart).files) base::NoteRead(file);
+}
+
 }  // namespace
 
 bool IsExactVersion(std::string_view version) {
   return go::ParseSemver(version.substr(version.starts_with('v') ? 1 : 0)).ok();
+}
+
+ChartListing ListChart(const std::string& chart) {
+  constexpr std::size_t kMostEntries = 20'000;
+  ChartListing listing;
+  std::vector<std::string> directories = {chart};
+  for (std::size_t next = 0; next < directories.size(); ++next) {
+    std::error_code error;
+    for (std::string& entry : AllEntriesOf(directories[next], error))
+      (IsDirectory(entry) ? directories : listing.files).push_back(std::move(entry));
+    if (error || directories.size() + listing.files.size() > kMostEntries) return listing;
+  }
+  listing.is_complete = true;
+  return listing;
 }
 
 base::Result<void> CopyChart(const std::string& chart, const std::string& copy) {
@@ -239,6 +259,7 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
     }
     PC_ASSIGN(const std::string source, std::move(located));
     if (!added.insert(source).second) continue;
+    NoteChartRead(source);
     PC_TRY(CopyWithDependencies(source, copy + "/charts/dependency" + std::to_string(added.size()),
                                 depth + 1, stands_in));
   }
@@ -257,6 +278,7 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
 base::Result<std::string> ChartStore::Prepare(const std::string& chart,
                                               const std::optional<std::string>& values,
                                               TemporaryDirectory& scratch, bool stands_in) {
+  NoteChartRead(chart);
   if (!values && MissingDependencies(chart, graph_).empty()) return chart;
   PC_ASSIGN(std::string copy, scratch.Path());
   copy += "/" + fs::path(chart).filename().string();

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/error.h"
 #include "doc/value.h"
@@ -18,6 +19,15 @@
 #include "project/system/temporary_directory.h"
 
 namespace portcullis::project {
+
+struct ChartListing {
+  std::vector<std::string> files;
+  // False if a directory is unreadable, or if the chart is huge or has links that form a loop.
+  bool is_complete = false;
+};
+
+// Lists the files that Helm can read in a chart. Like Helm, it follows links.
+ChartListing ListChart(const std::string& chart);
 
 // Copies a chart's directory. Symbolic links become real files, so writing to the copy never
 // changes the original.

@@ -90,14 +90,23 @@ std::vector<RenderedText> SplitBySource(std::string_view text, const std::string
   return out;
 }
 
-base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
-                                                    const HelmOptions& options,
-                                                    const std::string& shown) {
+std::vector<std::string> HelmArguments(const std::string& folder, const HelmOptions& options) {
   const std::string name = std::filesystem::path(AbsolutePath(folder)).filename().string();
   std::vector<std::string> words = {
-      "helm", "template", "--include-crds",
-      ReleaseName(options.release.empty() ? name : options.release, !options.release.empty()),
-      FolderWord(folder)};
+      ReleaseName(options.release.empty() ? name : options.release, !options.release.empty())};
+  words.insert(words.end(), options.flags.begin(), options.flags.end());
+  if (!options.kube_version.empty()) words.push_back("--kube-version=" + options.kube_version);
+  words.push_back("--namespace=" + (options.ns.empty() ? "default" : options.ns));
+  for (const std::string& version : options.api_versions)
+    words.push_back("--api-versions=" + version);
+  return words;
+}
+
+base::Result<std::string> RunHelmTemplate(const std::string& folder, const HelmOptions& options) {
+  const std::vector<std::string> arguments = HelmArguments(folder, options);
+  const std::string& release = arguments.front();
+  std::vector<std::string> words = {"helm", "template", "--include-crds", release,
+                                    FolderWord(folder)};
   for (const std::string& file : options.values_files) words.push_back("--values=" + file);
   TemporaryDirectory scratch;
   for (const std::string& values : options.values) {
@@ -106,14 +115,16 @@ base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
     PC_TRY(base::WriteWhole(file, values));
     words.push_back("--values=" + file);
   }
-  words.insert(words.end(), options.flags.begin(), options.flags.end());
-  if (!options.kube_version.empty()) words.push_back("--kube-version=" + options.kube_version);
-  words.push_back("--namespace=" + (options.ns.empty() ? "default" : options.ns));
-  for (const std::string& version : options.api_versions)
-    words.push_back("--api-versions=" + version);
+  words.insert(words.end(), arguments.begin() + 1, arguments.end());
   auto text = RunTool(words);
   if (!text.ok()) return RenderError(text.TakeError(), folder, "helm");
-  return SplitBySource(*text, shown.empty() ? folder : shown);
+  return text;
+}
+
+base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
+                                                    const HelmOptions& options) {
+  PC_ASSIGN(const std::string text, RunHelmTemplate(folder, options));
+  return SplitBySource(text, folder);
 }
 
 base::Result<std::string> RenderKustomization(const std::string& folder,

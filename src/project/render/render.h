@@ -43,10 +43,12 @@ struct HelmOptions {
   std::vector<std::string> api_versions = {};
 };
 
-// The texts are named after `shown`, if `folder` is only a copy of it.
+// Returns the release's name, followed by the flags that `options` gives Helm besides its values.
+std::vector<std::string> HelmArguments(const std::string& folder, const HelmOptions& options);
+// Returns the output of `helm template` as one text.
+base::Result<std::string> RunHelmTemplate(const std::string& folder, const HelmOptions& options);
 base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
-                                                    const HelmOptions& options = {},
-                                                    const std::string& shown = {});
+                                                    const HelmOptions& options = {});
 base::Result<std::string> RenderKustomization(const std::string& folder,
                                               std::span<const std::string> flags = {});
 
