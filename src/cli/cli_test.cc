@@ -2,11 +2,13 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
 #include <sstream>
 
 #include "base/arena.h"
 #include "cel/check/environments.h"
 #include "cel/eval/program.h"
+#include "cli/args/revision_flags.h"
 #include "cli/declarations/declarations.h"
 #include "json/json.h"
 #include "pipeline/changes/mutated_output.h"
@@ -43,6 +45,30 @@ TEST(ProjectConfigTest, EveryKeyHasItsOption) {
     const std::string option(key.option.empty() ? "policies" : key.option);
     EXPECT_NE(apply.Find(option.substr(0, option.find('='))), nullptr) << key.name;
   }
+}
+
+TEST(DeclarationsTest, EveryFlagOfDiffSaysWhetherItComesFromTheRevision) {
+  Parsed parsed;
+  Command program(About{});
+  DeclareDiff(program, parsed);
+  const Command& diff = program.commands.front();
+  std::map<const Flag*, int> declared;
+  for (const std::string_view name : FlagsFromThisRun()) ++declared[diff.Find(name)];
+  for (const RevisionFlag& one : FlagsFromRevision(parsed.args)) {
+    SCOPED_TRACE(std::string(one.name));
+    const Flag* flag = diff.Find(one.name);
+    ASSERT_NE(flag, nullptr);
+    ++declared[flag];
+    if (!flag->value.starts_with("PATH") && !flag->value.starts_with("FILE")) continue;
+    if (flag->is_list()) {
+      EXPECT_EQ(one.paths, std::get<std::vector<std::string>*>(flag->target));
+    } else {
+      EXPECT_EQ(one.path, std::get<std::string*>(flag->target));
+    }
+  }
+  EXPECT_FALSE(declared.contains(nullptr));
+  for (const Flag& flag : diff.flags)
+    EXPECT_EQ(declared[&flag], 1) << "list this flag once in revision_flags.cc: " << flag.help;
 }
 
 void ExpectWhole(const Command& command) {

@@ -72,14 +72,18 @@ base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
       std::ranges::any_of(args.resources, project::IsGitUrl))
     return base::Error(base::ErrorCode::kInvalid,
                        "--fix cannot write to a git URL; clone the repository first");
-  for (auto* paths :
-       {&args.policies, &args.resources, &args.exceptions, &args.crds, &args.test.paths}) {
+  for (std::vector<std::string>* paths : ClonablePathsOf(args)) {
     for (std::string& path : *paths) {
       if (!project::IsGitUrl(path)) continue;
-      PC_ASSIGN(path, sources.Fetch(path));
+      PC_ASSIGN(const std::string clone, sources.Fetch(path));
+      args.clones_by_url[path] = clone;
+      path = clone;
     }
   }
-  for (Args& environment : args.environments) PC_TRY(FetchGitSources(environment, sources));
+  for (Args& environment : args.environments) {
+    PC_TRY(FetchGitSources(environment, sources));
+    args.clones_by_url.merge(environment.clones_by_url);
+  }
   return {};
 }
 

@@ -276,6 +276,6 @@ class Search(Scenario):
     def test_bad_options(self):
         self.write("old.yaml", PINNED)
         self.write("new.yaml", PINNED)
-        self.cli(SEARCH + " --counterexamples old.yaml", 2, "overwrite")
+        self.cli(SEARCH + " --counterexamples old.yaml", 2, "not overwritten")
         self.cli(SEARCH + " --counterexamples absent/found.yaml", 2, "cannot write")
         self.cli(SEARCH + " --operation CONNECT", 2, "CONNECT")

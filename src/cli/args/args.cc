@@ -15,6 +15,10 @@ std::string_view Variable(const char* name) {
 
 }  // namespace
 
+std::vector<std::vector<std::string>*> ClonablePathsOf(Args& args) {
+  return {&args.policies, &args.resources, &args.exceptions, &args.crds, &args.test.paths};
+}
+
 bool UseColor(const Args& args, int descriptor) {
   if (args.color != "auto") return args.color == "always";
   if (!Variable("NO_COLOR").empty()) return false;

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,6 +22,10 @@ class DiagnosticSink;
 class Inputs;
 class Session;
 }  // namespace portcullis::pipeline
+
+namespace portcullis::project {
+class Checkout;
+}  // namespace portcullis::project
 
 namespace portcullis::cli {
 
@@ -92,6 +97,8 @@ struct CreateArgs {
   std::map<std::string, std::vector<std::string>> options;  // by long name, without dashes
 };
 
+struct Args;
+
 struct DiffArgs {
   std::vector<std::string> old_resources;  // empty: the same as now
   std::string since;                       // a git revision: what policies and resources were there
@@ -101,6 +108,9 @@ struct DiffArgs {
   std::string counterexamples;
   std::size_t seed = 1;
   std::size_t max_objects = 0;  // 0: the default of the search
+  // Parses the same command line again, with the checkout's portcullis.yaml. Paths in the result
+  // still name files of the working tree. Returns nullopt after printing an error.
+  std::function<std::optional<Args>(const project::Checkout&)> parse_at_revision;
 };
 
 struct TestArgs {
@@ -172,6 +182,8 @@ struct Args : pipeline::Options {
   std::vector<Args> environments;     // of portcullis.yaml that are to be checked, each whole
   bool ignores_environments = false;  // there are some, but the command line names the manifests
   std::vector<std::string> warnings;  // about flags that do not have the effect that they suggest
+  // Maps each git URL among the paths to the local path that has replaced it.
+  std::map<std::string, std::string> clones_by_url;
 
   bool detailed_results = false;
   bool report_as_json = false;           // -o report: JSON instead of YAML
@@ -213,6 +225,9 @@ struct Args : pipeline::Options {
 // Whether the inputs make sense together, which no parser of options can check. If not, it prints
 // why.
 bool CheckInputs(const Args& args);
+
+// Returns the lists of paths that may contain git URLs.
+std::vector<std::vector<std::string>*> ClonablePathsOf(Args& args);
 
 // The standard streams, with problems on standard error.
 pipeline::Console ConsoleOf(const Args& args);

@@ -304,7 +304,10 @@ std::string SettleWords(const Command& command, Parsed& parsed) {
     return "--helm-values, --helm-set and --kustomize-flag need --render";
   if (args.search.fetch_charts && !args.search.render) return "--fetch-charts needs --render";
   WarnOfNewerVersions(args);
-  return SettleOutputs(command, parsed);
+  std::string problem = SettleOutputs(command, parsed);
+  args.search.deploys_objects = args.apply.fix || args.apply.post_renderer ||
+                                args.results.only_objects || !args.output_path.empty();
+  return problem;
 }
 
 // The command line alone was accepted, so an error lies in the configuration. It is printed.
@@ -331,17 +334,9 @@ bool ParseWithProject(const std::vector<std::string>& words, const ProjectWords&
   return false;
 }
 
-}  // namespace
-
-std::string OneValue(std::string value) {
-  if (IsBracketed(value)) value += ' ';
-  std::ranges::replace(value, ',', kCommaInName);
-  return value;
-}
-
-Args ParseArgs(int argc, char** argv, Declare declare) {
-  bool verbose = false;
-  const std::vector<std::string> words = Words(argc, argv, &verbose);
+// `revision` is null, except for the old side of `diff --since`.
+Args ParseWords(const std::vector<std::string>& words, bool verbose, Declare declare,
+                const project::Checkout* revision) {
   Reading given(declare);
   const Reading::End end = given.Read(words);
   const Command& command = given.command();
@@ -357,7 +352,7 @@ Args ParseArgs(int argc, char** argv, Declare declare) {
   // The configuration describes a repository, not a cluster.
   const bool reads_config = command.config != ConfigUse::kNothing && !command.IsGiven("--cluster");
   const ProjectWords project =
-      reads_config ? ReadProjectWords(command, given.parsed) : ProjectWords();
+      reads_config ? ReadProjectWords(command, given.parsed, revision) : ProjectWords();
   const auto complete = [&](const ProjectWords& added, Args& out) {
     Parsed whole = given.parsed;
     if (!added.words.empty() && !ParseWithProject(words, added, declare, whole)) return false;
@@ -368,6 +363,9 @@ Args ParseArgs(int argc, char** argv, Declare declare) {
     whole.args.environment = added.environment;
     whole.args.ignores_environments = added.ignores_environments;
     whole.args.verbose = whole.args.verbose || verbose;
+    // The revision may have values for charts that this run does not render.
+    if (revision != nullptr && !whole.args.search.render)
+      whole.args.search.helm_values = whole.args.search.helm_set = {};
     const std::string problem = SettleWords(command, whole);
     if (!problem.empty()) report::PrintLine("error: " + problem, stderr);
     out = std::move(whole.args);
@@ -378,6 +376,26 @@ Args ParseArgs(int argc, char** argv, Declare declare) {
   for (const ProjectWords& environment : project.environments) {
     if (!complete(environment, args.environments.emplace_back())) return nothing;
   }
+  return args;
+}
+
+}  // namespace
+
+std::string OneValue(std::string value) {
+  if (IsBracketed(value)) value += ' ';
+  std::ranges::replace(value, ',', kCommaInName);
+  return value;
+}
+
+Args ParseArgs(int argc, char** argv, Declare declare) {
+  bool verbose = false;
+  const std::vector<std::string> words = Words(argc, argv, &verbose);
+  Args args = ParseWords(words, verbose, declare, nullptr);
+  if (args.diff.since.empty()) return args;
+  args.diff.parse_at_revision = [words, verbose, declare](const project::Checkout& revision) {
+    Args old = ParseWords(words, verbose, declare, &revision);
+    return old.run == nullptr ? std::nullopt : std::optional(std::move(old));
+  };
   return args;
 }
 

@@ -43,7 +43,9 @@ struct ProjectWords {
   std::vector<ProjectWords> environments;  // that are to be checked, each whole
   bool ignores_environments = false;
 };
-ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed);
+// If `revision` is not null, the keys that change decisions come from its configuration.
+ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
+                              const project::Checkout* revision);
 
 // Turns the words behind -o into formats, files and a place for mutated objects. Returns what is
 // wrong with them, or nothing.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -10,7 +11,9 @@
 
 #include "base/join.h"
 #include "cli/args/parser.h"
+#include "cli/args/revision_flags.h"
 #include "project/config/config.h"
+#include "project/git/checkout.h"
 #include "report/output.h"
 #include "report/results.h"
 #include "schema/kubernetes_version.h"
@@ -42,6 +45,11 @@ std::vector<Setting> WithSettings(std::vector<Setting> shared, const std::vector
   return shared;
 }
 
+std::string FlagNameOf(const Setting& setting) {
+  const std::string_view option = setting.key->option;
+  return std::string(option.empty() ? "policies" : option.substr(0, option.find('=')));
+}
+
 void AddWords(const Command& command, const Parsed& parsed, const std::vector<Setting>& settings,
               ProjectWords& out) {
   const auto is_given = [&command](const std::string& name) {
@@ -50,7 +58,7 @@ void AddWords(const Command& command, const Parsed& parsed, const std::vector<Se
   };
   for (const Setting& setting : settings) {
     const std::string option(setting.key->option);
-    const std::string name = option.empty() ? "policies" : option.substr(0, option.find('='));
+    const std::string name = FlagNameOf(setting);
     // Both give values, and only one of them can.
     const bool is_values = name == "--set" || name == "--values-file";
     const bool has_form = parsed.table || is_given("--table") || is_given("--policy-report");
@@ -100,13 +108,47 @@ std::vector<Setting> WithAllRoots(const project::Config& config) {
   return settings;
 }
 
+// Returns the configuration that the revision has, which may be empty, and sets `file` to its path.
+project::Config ReadConfigAt(const project::Checkout& revision, const Parsed& parsed,
+                             std::string& file) {
+  const std::string path =
+      parsed.config.empty() ? project::FindConfig(revision.PathOf(".").value()) : parsed.config;
+  const auto located = revision.PathOf(path);
+  file = located.value_or("");
+  project::Config config;
+  if (!located.ok()) config.problems.push_back({input::Severity::kError, located.error()});
+  if (!project::IsFile(file)) {
+    file.clear();
+    return config;
+  }
+  config = project::ReadConfig(path, {.path = file});
+  for (input::Diagnostic& problem : config.problems) problem.error.span.file = revision.Shown(file);
+  for (Setting& setting : config.settings) setting.place.file = revision.Shown(file);
+  return config;
+}
+
+// Returns `old` with those settings of `current` that a revision may not choose.
+project::Config WithSettingsOfThisRun(project::Config old, const project::Config& current,
+                                      const Command& command) {
+  const auto is_of_this_run = [&command](const Setting& setting) {
+    return std::ranges::any_of(FlagsFromThisRun(), [&](std::string_view name) {
+      return command.Find(name) == command.Find(FlagNameOf(setting));
+    });
+  };
+  std::erase_if(old.settings, is_of_this_run);
+  std::ranges::copy_if(current.settings, std::back_inserter(old.settings), is_of_this_run);
+  return old;
+}
+
 }  // namespace
 
-ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed) {
+ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
+                              const project::Checkout* revision) {
   ProjectWords out;
   if (!parsed.no_config) out.file = parsed.config.empty() ? project::FindConfig() : parsed.config;
-  const project::Config config =
-      out.file.empty() ? project::Config() : project::ReadConfig(out.file);
+  project::Config config = out.file.empty() ? project::Config() : project::ReadConfig(out.file);
+  if (revision != nullptr && !parsed.no_config)
+    config = WithSettingsOfThisRun(ReadConfigAt(*revision, parsed, out.file), config, command);
   out.folder = config.folder;
   const bool only_target = command.config == ConfigUse::kVersion;
   if (only_target && parsed.args.kubernetes != 0) return out;

@@ -4,12 +4,9 @@
 #include <unistd.h>
 #include <algorithm>
 #include <cstdio>
-#include <filesystem>
-#include <map>
-#include <memory>
+#include <deque>
 #include <set>
 #include <string>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -17,10 +14,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_side.h"
 #include "doc/accessors.h"
-#include "go/time.h"
-#include "input/oci_inputs.h"
 #include "mistakes/replaced_values.h"
-#include "project/git/revisions.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "search/controller_settings.h"
@@ -28,62 +22,17 @@
 namespace portcullis::cli {
 namespace {
 
-// Paths of older revisions, `main:policies`, as folders that can be read.
-class Revisions {
- public:
-  // False after a message.
-  bool Resolve(std::vector<std::string>& paths, const std::string& revision) {
-    for (std::string& path : paths) {
-      if (input::IsOciUrl(path)) continue;  // it is refused when it is read
-      std::error_code error;
-      std::string name = revision;
-      std::string rest = path;
-      const std::size_t colon = path.find(':');
-      if (revision.empty()) {
-        if (colon == std::string::npos || std::filesystem::exists(path, error)) continue;
-        name = path.substr(0, colon);
-        rest = path.substr(colon + 1);
-      }
-      auto found = PathIn(name, rest);
-      if (!found.ok()) {
-        std::fputs(report::DiagnosticText({input::Severity::kError, found.error()}, false).c_str(),
-                   stderr);
-        return false;
-      }
-      path = std::move(found).value();
-    }
-    return true;
-  }
-
-  std::string Shown(std::string path) const {
-    for (const auto& [name, checkout] : checkouts_) path = checkout->Shown(path);
-    return path;
-  }
-
- private:
-  base::Result<std::string> PathIn(const std::string& revision, const std::string& path) {
-    auto [known, is_new] = checkouts_.try_emplace(revision);
-    if (is_new) {
-      known->second = std::make_unique<project::Checkout>();
-      PC_TRY(known->second->Open(revision, "."));
-    }
-    return known->second->PathOf(path.empty() ? "." : path);
-  }
-
-  std::map<std::string, std::unique_ptr<project::Checkout>> checkouts_;
-};
-
 // Shows problems of both sides, each text once. Those of loading wait until both are loaded.
 class ProblemWriter final : public report::Writer {
  public:
-  ProblemWriter(const Revisions& revisions, bool color) : revisions_(revisions), color_(color) {}
+  ProblemWriter(const DiffInputs& inputs, bool color) : inputs_(inputs), color_(color) {}
 
   void Add(const report::ResourceResults&) override {}
   void Add(const report::Diagnostic& diagnostic) override {
     if (is_loading_) return held_.push_back(diagnostic);
     const report::Diagnostic shown = report::Printable(diagnostic);
-    const std::string text = revisions_.Shown(report::DiagnosticText(shown, color_));
-    if (told_.insert(text).second) std::fputs(text.c_str(), stderr);
+    const std::string text = inputs_.Shown(report::DiagnosticText(shown, color_));
+    if (told_.insert(text).second) report::PrintText(text, stderr);
   }
   void Finish(const report::Summary&) override {}
 
@@ -103,7 +52,7 @@ class ProblemWriter final : public report::Writer {
   }
 
  private:
-  const Revisions& revisions_;
+  const DiffInputs& inputs_;
   bool color_;
   bool is_loading_ = true;
   std::vector<report::Diagnostic> held_;
@@ -127,42 +76,18 @@ void WarnOfReplacedValues(DiffSide& before, DiffSide& after) {
 
 class DiffRun {
  public:
-  explicit DiffRun(const Args& args)
-      : args_(args), problems_(revisions_, UseColor(args, STDERR_FILENO)) {}
+  DiffRun(const Args& args, const DiffInputs& inputs)
+      : args_(args), inputs_(inputs), problems_(inputs, UseColor(args, STDERR_FILENO)) {}
 
   int Run() {
-    Args after = args_;
-    // Both sides see the same moment, unless they are given their own.
-    if (after.now.empty()) after.now = go::FormatRfc3339({RunTime(args_) / 1'000'000'000, 0});
-    Args before = after;
-    if (!args_.diff.old_now.empty()) before.now = args_.diff.old_now;
-    if (args_.diff.since.empty()) {
-      before.policies = {args_.policies.front()};
-      after.policies = {args_.policies.back()};
-    }
-    if (!args_.diff.old_resources.empty()) before.resources = args_.diff.old_resources;
-    for (auto* paths : {&before.policies, &before.resources, &before.exceptions}) {
-      if (!revisions_.Resolve(*paths, args_.diff.since)) return kExitInput;
-    }
-    for (auto* paths : {&after.policies, &after.resources, &after.exceptions}) {
-      if (!revisions_.Resolve(*paths, {})) return kExitInput;
-    }
-    const auto is_read_once = [&after](const std::string& path) {
-      std::error_code error;
-      return (path == "-" || std::filesystem::is_fifo(path, error)) &&
-             std::ranges::count(after.resources, path) != 0;
-    };
-    if (std::ranges::any_of(before.resources, is_read_once)) {
-      std::fputs(
-          "error: both sides read the manifests: pass a file, not a pipe or standard input\n",
-          stderr);
-      return kExitInput;
-    }
-    const auto shown = [this](const std::string& path) { return revisions_.Shown(path); };
-    DiffSide old_side(std::move(before), problems_, shown);
-    DiffSide new_side(std::move(after), problems_, shown);
-    problems_.Correct(old_side.IgnorePoliciesBoundBy(new_side));
-    problems_.Correct(new_side.IgnorePoliciesBoundBy(old_side));
+    Load(inputs_.before(), old_results_, before_);
+    Load(inputs_.after(), new_results_, after_);
+    // All environments of a side have the same policy files.
+    DiffSide& old_side = before_.front();
+    DiffSide& new_side = after_.front();
+    for (DiffSide& side : before_) problems_.Correct(side.IgnorePoliciesBoundBy(new_side));
+    for (DiffSide& side : after_) problems_.Correct(side.IgnorePoliciesBoundBy(old_side));
+    for (const base::Error& warning : inputs_.Warnings()) old_side.sink().Advice(warning);
     problems_.EndLoading();
     for (const std::string& name :
          search::ChangedControllerSettings(old_side.Documents(), new_side.Documents()))
@@ -170,13 +95,12 @@ class DiffRun {
           {base::ErrorCode::kUnsupported,
            "the sides differ in " + name + ", whose later effects are not compared"});
     WarnOfReplacedValues(old_side, new_side);
-    RunOutcome outcome = args_.diff.search ? SearchDifferences(args_, old_side, new_side)
-                                           : Compare(old_side, new_side);
-    outcome.input_errors += old_side.sink().errors() + new_side.sink().errors();
-    for (DiffSide* side : {&old_side, &new_side}) {
+    RunOutcome outcome = args_.diff.search ? SearchDifferences(args_, before_, after_) : Compare();
+    for (DiffSide* side : all_) {
+      outcome.input_errors += side->sink().errors();
       side->sink().Finish();
       for (const std::string& example : side->sink().error_examples())
-        outcome.error_examples.push_back(revisions_.Shown(example));
+        outcome.error_examples.push_back(inputs_.Shown(example));
     }
     outcome.failure = "difference";
     outcome.several_failures = "differences";
@@ -184,13 +108,22 @@ class DiffRun {
   }
 
  private:
-  RunOutcome Compare(DiffSide& before, DiffSide& after) const {
+  void Load(const std::vector<Args>& environments, DiffResults& results,
+            std::deque<DiffSide>& sides) {
+    for (const Args& environment : environments) {
+      TargetClusterOf(environment);
+      all_.push_back(&sides.emplace_back(environment, inputs_, problems_, results));
+    }
+  }
+
+  RunOutcome Compare() {
+    DiffSide& before = before_.front();
+    DiffSide& after = after_.front();
     DiffReport diff;
     if (args_.scan.enabled) {
       diff = CompareInCluster(before, after);
     } else {
-      before.EvaluateManifests();
-      after.EvaluateManifests();
+      for (DiffSide* side : all_) side->EvaluateManifests();
       diff = DiffSide::Compare(before, after);
     }
     for (const DecisionChange& pair : diff.undecided) {
@@ -204,12 +137,11 @@ class DiffRun {
     }
     if (diff.rows == 0 && diff.resources != 0)
       after.sink().Advice({base::ErrorCode::kNotFound, "no policy applied to any object"});
-    before.sink().Finish();
-    after.sink().Finish();
+    for (DiffSide* side : all_) side->sink().Finish();
     if (args_.format == "text") {
       const std::string text = DiffText(diff, report::Style(UseColor(args_, STDOUT_FILENO)),
                                         TerminalWidth(STDOUT_FILENO));
-      std::fwrite(text.data(), 1, text.size(), stdout);
+      report::PrintText(text, stdout);
     } else {
       base::Arena arena;
       PrintMachineDocument(args_, DiffDocument(diff, arena).Build(arena));
@@ -224,29 +156,21 @@ class DiffRun {
   }
 
   const Args& args_;
-  Revisions revisions_;
+  const DiffInputs& inputs_;
   ProblemWriter problems_;
+  DiffResults old_results_;
+  DiffResults new_results_;
+  // Each side has an element for each of its environments.
+  std::deque<DiffSide> before_;
+  std::deque<DiffSide> after_;
+  std::vector<DiffSide*> all_;
 };
 
 }  // namespace
 
 int RunDiff(const Args& args) {
-  if (!CheckInputs(args)) return kExitInput;
-  if (args.diff.since.empty() && args.policies.size() != 2) {
-    std::fputs(
-        "error: diff needs two sets of policies: pass two files or directories, or --since\n",
-        stderr);
-    return kExitInput;
-  }
-  for (const auto* inputs : {&args.policies, &args.resources, &args.exceptions}) {
-    for (const std::string& input : *inputs) {
-      std::error_code error;
-      if (!std::filesystem::equivalent(input, args.diff.counterexamples, error)) continue;
-      std::fputs("error: --counterexamples would overwrite an input\n", stderr);
-      return kExitInput;
-    }
-  }
-  return DiffRun(args).Run();
+  DiffInputs inputs;
+  return inputs.Open(args) ? DiffRun(args, inputs).Run() : kExitInput;
 }
 
 }  // namespace portcullis::cli

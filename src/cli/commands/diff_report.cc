@@ -128,7 +128,8 @@ std::string ChangeEntry(const DecisionChange& change, const report::Style& style
   const std::string position =
       place.line == 0 ? "" : std::to_string(place.line) + ":" + std::to_string(place.column) + "  ";
   std::string out =
-      "  " + position + style.Bold(report::PrintableLine(change.resource)) + "  " + headline + "\n";
+      "  " + position + style.Bold(report::PrintableLine(change.resource)) + "  " + headline;
+  out += change.environment.empty() ? "\n" : "  [" + change.environment + "]\n";
   if (details.empty()) return out;
   details.pop_back();
   return out + report::Indent(details, kDetailIndent, width);
@@ -292,6 +293,7 @@ doc::MapBuilder DiffDocument(const DiffReport& diff, base::Arena& arena) {
   for (const DecisionChange& change : diff.decisions) {
     doc::MapBuilder item;
     item.Set("resource", Value::String(change.resource));
+    if (!change.environment.empty()) item.Set("environment", Value::String(change.environment));
     SetPlaceMembers(change.place(), item);
     SetDecisionMembers(change.changes(), change.before ? &change.before->decision : nullptr,
                        change.after ? &change.after->decision : nullptr, item, arena);

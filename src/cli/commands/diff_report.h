@@ -27,6 +27,7 @@ struct PlacedDecision {
 
 struct DecisionChange {
   std::string resource;
+  std::string environment;  // its name in portcullis.yaml, or empty
   // A side is absent if only the other side has the manifest.
   std::optional<PlacedDecision> before;
   std::optional<PlacedDecision> after;

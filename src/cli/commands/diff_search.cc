@@ -1,11 +1,14 @@
 // `diff --search`: hands both sides to the search, and shows what it found.
 
 #include <unistd.h>
+#include <algorithm>
 #include <cstdio>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "base/count_text.h"
+#include "base/read_files.h"
 #include "base/shorten.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_side.h"
@@ -48,14 +51,11 @@ std::string CounterexampleYaml(const search::Counterexample& example) {
   return out;
 }
 
-bool WriteCounterexamples(const std::string& path, const search::Result& result) {
+base::Result<void> WriteCounterexamples(const std::string& path, const search::Result& result) {
   std::string text;
   for (const search::Counterexample& example : result.counterexamples)
     text += (text.empty() ? "" : "---\n") + CounterexampleYaml(example);
-  std::FILE* file = std::fopen(path.c_str(), "we");
-  if (file == nullptr) return false;
-  const bool is_written = std::fwrite(text.data(), 1, text.size(), file) == text.size();
-  return std::fclose(file) == 0 && is_written;
+  return base::WriteUnlessRead(path, text);
 }
 
 const char* NeverText(const search::Condition& condition) {
@@ -82,7 +82,8 @@ class SearchReport {
     }
     const std::size_t count = result_.counterexamples.size();
     out += "tried " + base::CountText(result_.objects, "object", "objects") + " with seed " +
-           std::to_string(args_.diff.seed) + ": " +
+           std::to_string(args_.diff.seed) +
+           (args_.environment.empty() || count == 0 ? "" : " in " + args_.environment) + ": " +
            (count == 0 ? "found no difference"
                        : base::CountText(count, "counterexample", "counterexamples")) +
            "\n";
@@ -135,7 +136,7 @@ class SearchReport {
   base::SourceSpan PlaceOf(std::size_t side, const search::Condition& condition) const {
     base::SourceSpan place =
         sides_[side]->session().policies().Locate(*condition.policy, condition.path);
-    place.file = sides_[side]->shown()(place.file);
+    place.file = sides_[side]->inputs().Shown(place.file);
     return place;
   }
 
@@ -144,10 +145,18 @@ class SearchReport {
   const search::Result& result_;
 };
 
-}  // namespace
-
-RunOutcome SearchDifferences(const Args& args, DiffSide& before, DiffSide& after) {
-  base::Arena arena;
+search::Result SearchEnvironment(DiffSide& before, DiffSide& after, base::Arena& arena) {
+  const Args& args = after.args();
+  TargetClusterOf(args);
+  const auto requests_of = [](const Args& side) {
+    return std::tuple(side.operation, side.kubernetes, side.default_namespace, side.defaulting,
+                      project::FileText(side.userinfo));
+  };
+  if (requests_of(before.args()) != requests_of(args)) {
+    after.sink().Advice({base::ErrorCode::kUnsupported,
+                         "the settings for requests have changed, but the search sends the same "
+                         "requests to both sides; also compare without --search"});
+  }
   search::Options options;
   options.seed = args.diff.seed;
   if (args.diff.max_objects != 0) options.max_objects = args.diff.max_objects;
@@ -166,19 +175,24 @@ RunOutcome SearchDifferences(const Args& args, DiffSide& before, DiffSide& after
       options.manifests.push_back(doc::DeepCopy(arena, manifest));
     });
   }
-  const search::Result result =
+  search::Result result =
       search::FindDifferences(SearchSideOf(before), SearchSideOf(after), options, arena);
   for (const std::string& gap : result.gaps)
     after.sink().Advice({base::ErrorCode::kUnsupported, gap});
   if (result.matched == 0)
     after.sink().Advice({base::ErrorCode::kNotFound, "no policy applied to any object tried"});
-  const std::string& path = args.diff.counterexamples;
-  if (!path.empty() && !WriteCounterexamples(path, result))
-    after.sink().Error({base::ErrorCode::kIo, "cannot write " + path});
+  return result;
+}
+
+RunOutcome ReportSearch(const Args& args, DiffSide& before, DiffSide& after,
+                        const search::Result& result, base::Arena& arena) {
+  if (const std::string& path = args.diff.counterexamples; !path.empty()) {
+    if (const auto written = WriteCounterexamples(path, result); !written.ok())
+      after.sink().Error(written.error());
+  }
   const SearchReport report(before, after, result);
   if (args.format == "text") {
-    const std::string text = report.Text();
-    std::fwrite(text.data(), 1, text.size(), stdout);
+    report::PrintText(report.Text(), stdout);
   } else {
     PrintMachineDocument(args, report.Document(arena));
   }
@@ -188,6 +202,23 @@ RunOutcome SearchDifferences(const Args& args, DiffSide& before, DiffSide& after
   outcome.nothing_evaluated = result.matched == 0 && (!args.diff.one_operation ||
                                                       after.session().set().policy_count() == 0);
   return outcome;
+}
+
+}  // namespace
+
+RunOutcome SearchDifferences(const Args& args, std::deque<DiffSide>& before,
+                             std::deque<DiffSide>& after) {
+  for (DiffSide& new_side : after) {
+    const auto same = std::ranges::find_if(before, [&](const DiffSide& side) {
+      return side.args().environment == new_side.args().environment;
+    });
+    DiffSide& old_side = same == before.end() ? before.front() : *same;
+    base::Arena arena;
+    const search::Result result = SearchEnvironment(old_side, new_side, arena);
+    if (!result.counterexamples.empty() || &new_side == &after.back())
+      return ReportSearch(args, old_side, new_side, result, arena);
+  }
+  return {};
 }
 
 }  // namespace portcullis::cli

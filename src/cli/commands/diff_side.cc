@@ -6,6 +6,8 @@
 
 #include "input/source_names.h"
 #include "policy/native/common/core.h"
+#include "schema/version_table.h"
+#include "world/lookups.h"
 
 namespace portcullis::cli {
 namespace {
@@ -53,16 +55,58 @@ project::Verdict VerdictOfRow(const policy::ResultRow& row) {
   return out;
 }
 
+// Pairs the old and the new objects of one name, and moves them out of the results. They are paired
+// by their file first, and what is left has moved. An object can move to another environment only
+// if one of the two environments was added or removed.
+std::vector<DecisionChange> PairDecisions(const std::string& resource, DiffResults& before,
+                                          DiffResults& after) {
+  using Recorded = DiffResults::Recorded;
+  std::vector<Recorded>& old_ones = before.decisions[resource];
+  std::vector<Recorded>& new_ones = after.decisions[resource];
+  std::vector<DecisionChange> pairs;
+  for (Recorded& one : new_ones)
+    pairs.push_back({resource, one.environment, std::nullopt, std::move(one.placed)});
+  const auto pair_up = [&](bool by_environment, bool by_file) {
+    for (std::size_t i = 0; i < new_ones.size(); ++i) {
+      if (pairs[i].before) continue;
+      const auto old = std::ranges::find_if(old_ones, [&](const Recorded& one) {
+        if (by_file && one.file != new_ones[i].file) return false;
+        if (by_environment) return one.environment == new_ones[i].environment;
+        return !after.environments.contains(one.environment) ||
+               !before.environments.contains(new_ones[i].environment);
+      });
+      if (old == old_ones.end()) continue;
+      pairs[i].before = std::move(old->placed);
+      old_ones.erase(old);
+    }
+  };
+  for (const bool by_environment : {true, false}) {
+    for (const bool by_file : {true, false}) pair_up(by_environment, by_file);
+  }
+  for (Recorded& one : old_ones)
+    pairs.push_back({resource, one.environment, std::move(one.placed), std::nullopt});
+  return pairs;
+}
+
 }  // namespace
 
-DiffSide::DiffSide(Args args, report::Writer& problems, ShownPath shown)
+void TargetClusterOf(const Args& side) {
+  if (side.scan.enabled) return;  // a live cluster reports its own version
+  schema::TargetVersion(side.kubernetes != 0 ? side.kubernetes : schema::kNewestKubernetes);
+  world::SetDefaultNamespace(side.default_namespace);
+}
+
+DiffSide::DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems,
+                   DiffResults& results)
     : args_(std::move(args)),
-      shown_(std::move(shown)),
+      inputs_(inputs),
+      results_(results),
       secrets_(!args_.show_secrets),
       sink_(&problems, {.progress = stderr, .shows_counter = ConsoleOf(args_).shows_counter},
             &secrets_),
       session_(args_, sink_) {
   args_.shows_objects = false;  // or the session would spell out defaults in mutated objects
+  results_.environments.insert(args_.environment);
   session_.Load();
 }
 
@@ -96,6 +140,7 @@ std::vector<doc::Value> DiffSide::Documents() {
 }
 
 void DiffSide::EvaluateManifests() {
+  TargetClusterOf(args_);
   Session::Trial trial;
   trial.only = only();
   base::Arena arena;
@@ -110,11 +155,12 @@ void DiffSide::EvaluateManifests() {
     }
     const auto locate = [&](std::string_view path) {
       base::SourceSpan place = document.LocateField(path);
-      place.file = input::WithCloneUrls(shown_(place.file));
+      place.file = input::WithCloneUrls(inputs_.Shown(place.file));
       return place;
     };
-    Record(project::PathBelow(document.file, args_.resources), session_.IdOf(document).ToString(),
-           result.answer, std::move(decision), locate, secrets_);
+    Record(inputs_.CommonName(args_, std::string(document.file)),
+           session_.IdOf(document).ToString(), result.answer, std::move(decision), locate,
+           secrets_);
   });
 }
 
@@ -122,47 +168,34 @@ void DiffSide::Record(const std::string& file, const std::string& resource,
                       const engine::Answer& answer, search::Decision decision,
                       const std::function<base::SourceSpan(std::string_view)>& locate,
                       input::SecretMask& secrets) {
-  ++resources_;
+  ++results_.resources;
   if (answer.mutated) secrets.Learn(answer.object);
   for (const policy::ProducedObject& produced : answer.produced) secrets.Learn(produced.object);
   for (const policy::ResultRow& row : answer.rows) {
-    ++rows_;
+    ++results_.rows;
     project::Verdict verdict = VerdictOfRow(row);
     verdict.message = report::PrintableText(secrets.Masked(std::move(verdict.message)));
     verdict.place = locate(row.path);
-    verdicts_.Add({file, resource, row.policy->name, std::string(row.rule)}, std::move(verdict));
+    results_.verdicts.Add(
+        {args_.environment + ":" + file, resource, row.policy->name, std::string(row.rule)},
+        std::move(verdict));
   }
   MaskDecision(secrets, decision);
   base::SourceSpan place =
       locate(decision.objections.empty() ? std::string_view() : decision.objections.front().path);
-  decisions_[resource].push_back({file, {std::move(decision), std::move(place)}});
+  results_.decisions[resource].push_back(
+      {args_.environment, file, {std::move(decision), std::move(place)}});
 }
 
 DiffReport DiffSide::Compare(DiffSide& before, DiffSide& after) {
   DiffReport out;
-  out.resources = after.resources_;
-  out.rows = before.rows_ + after.rows_;
+  out.resources = after.results_.resources;
+  out.rows = before.results_.rows + after.results_.rows;
   std::set<std::string> changed;
-  for (const auto& [resource, recorded] : before.decisions_) after.decisions_.try_emplace(resource);
-  for (auto& [resource, new_ones] : after.decisions_) {
-    std::vector<Recorded>& old_ones = before.decisions_[resource];
-    std::vector<DecisionChange> pairs(new_ones.size());
-    // Objects of one name are paired by their file first. What is left has moved.
-    for (const bool by_file : {true, false}) {
-      for (std::size_t i = 0; i < new_ones.size(); ++i) {
-        if (pairs[i].before) continue;
-        const auto old = by_file ? std::ranges::find(old_ones, new_ones[i].file, &Recorded::file)
-                                 : old_ones.begin();
-        if (old == old_ones.end()) continue;
-        pairs[i].before = std::move(old->placed);
-        old_ones.erase(old);
-      }
-    }
-    for (std::size_t i = 0; i < new_ones.size(); ++i)
-      pairs[i].after = std::move(new_ones[i].placed);
-    for (Recorded& old : old_ones) pairs.emplace_back().before = std::move(old.placed);
-    for (DecisionChange& pair : pairs) {
-      pair.resource = resource;
+  for (const auto& [resource, recorded] : before.results_.decisions)
+    after.results_.decisions.try_emplace(resource);
+  for (const auto& [resource, recorded] : after.results_.decisions) {
+    for (DecisionChange& pair : PairDecisions(resource, before.results_, after.results_)) {
       if (pair.changes().empty()) {
         if (IsUndecided(pair.before) && IsUndecided(pair.after))
           out.undecided.push_back(std::move(pair));
@@ -175,7 +208,7 @@ DiffReport DiffSide::Compare(DiffSide& before, DiffSide& after) {
   std::ranges::stable_sort(out.decisions, {}, [](const DecisionChange& change) {
     return std::tie(change.place().file, change.place().line);
   });
-  out.verdicts = project::Verdicts::Compare(before.verdicts_, after.verdicts_);
+  out.verdicts = project::Verdicts::Compare(before.results_.verdicts, after.results_.verdicts);
   project::DropRenamedVerdicts(out.verdicts, changed);
   return out;
 }

@@ -1,9 +1,11 @@
 #ifndef PORTCULLIS_CLI_COMMANDS_DIFF_SIDE_H_
 #define PORTCULLIS_CLI_COMMANDS_DIFF_SIDE_H_
 
-// One side of `diff`: its policies, loaded as for `apply`, and what they decide. One thread.
+// One side of `diff` in one environment: its policies, loaded as for `apply`, and what they decide.
+// One thread.
 
 #include <cstddef>
+#include <deque>
 #include <functional>
 #include <map>
 #include <set>
@@ -12,18 +14,31 @@
 #include <vector>
 
 #include "cli/commands/commands.h"
+#include "cli/commands/diff_inputs.h"
 #include "cli/commands/diff_report.h"
 #include "pipeline/session/session.h"
 
 namespace portcullis::cli {
 
+// What one side has decided, in all its environments.
+struct DiffResults {
+  struct Recorded {
+    std::string environment;
+    std::string file;
+    PlacedDecision placed;
+  };
+
+  std::set<std::string> environments;
+  project::Verdicts verdicts;
+  std::map<std::string, std::vector<Recorded>> decisions;  // by resource
+  std::size_t resources = 0;
+  std::size_t rows = 0;
+};
+
 class DiffSide {
  public:
-  // Turns a path in the checkout of a git revision back into what the user wrote.
-  using ShownPath = std::function<std::string(const std::string&)>;
-
-  // Loads the policies. `problems` is borrowed.
-  DiffSide(Args args, report::Writer& problems, ShownPath shown);
+  // Loads the policies. The references must outlive this object.
+  DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems, DiffResults& results);
 
   // A native policy without a binding is normally evaluated as if it denied. If the other side
   // binds it, the binding is the change, and the policy does nothing on this side. Returns the
@@ -42,38 +57,35 @@ class DiffSide {
               search::Decision decision,
               const std::function<base::SourceSpan(std::string_view)>& locate,
               input::SecretMask& secrets);
-  // Compares what both sides have recorded.
+  // Compares what both sides have recorded, in all their environments.
   static DiffReport Compare(DiffSide& before, DiffSide& after);
 
   const Args& args() const { return args_; }
   Session& session() { return session_; }
   DiagnosticSink& sink() { return sink_; }
-  const ShownPath& shown() const { return shown_; }
+  const DiffInputs& inputs() const { return inputs_; }
 
  private:
-  struct Recorded {
-    std::string file;
-    PlacedDecision placed;
-  };
-
   Args args_;
-  ShownPath shown_;
+  const DiffInputs& inputs_;
+  DiffResults& results_;
   input::SecretMask secrets_;
   DiagnosticSink sink_;
   Session session_;
   std::set<std::pair<std::string, std::string>> ignored_;  // kind and name
-  project::Verdicts verdicts_;
-  std::map<std::string, std::vector<Recorded>> decisions_;  // by resource
-  std::size_t resources_ = 0;
-  std::size_t rows_ = 0;
 };
+
+// Sets the Kubernetes version and the default namespace of the process to those of a side. Call it
+// before loading or evaluating that side.
+void TargetClusterOf(const Args& side);
 
 // Evaluates each object of the cluster on both sides, and previews the next Pod of each running
 // workload. It never writes to the cluster.
 DiffReport CompareInCluster(DiffSide& before, DiffSide& after);
 
-// Runs `--search`, and prints its result.
-RunOutcome SearchDifferences(const Args& args, DiffSide& before, DiffSide& after);
+// Runs `--search`, and prints its result. It stops at the first environment with a difference.
+RunOutcome SearchDifferences(const Args& args, std::deque<DiffSide>& before,
+                             std::deque<DiffSide>& after);
 
 }  // namespace portcullis::cli
 

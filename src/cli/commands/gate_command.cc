@@ -18,9 +18,7 @@ int RunGate(const Args& args) {
   const std::span<const Args> environments =
       args.environments.empty() ? std::span(&args, 1) : std::span(args.environments);
   if (!std::ranges::all_of(environments, CheckInputs)) return kExitInput;
-  const bool gives_objects = args.apply.fix || args.apply.post_renderer ||
-                             args.results.only_objects || !args.output_path.empty();
-  if (gives_objects && environments.size() > 1) {
+  if (args.search.deploys_objects && environments.size() > 1) {
     std::fputs(
         "error: objects are written for one environment at a time: choose it with --environment\n",
         stderr);

@@ -129,7 +129,8 @@ void DeclareDiff(Command& program, Parsed& parsed) {
   sides.Add("--old-resource,--old-resources PATH...", &args.diff.old_resources,
             "manifests for the old policies (default: same as -r)");
   sides.Add("--since REVISION", &args.diff.since,
-            "compare with the same policies and manifests at this git revision");
+            "compare with the policies, manifests, other inputs and portcullis.yaml at this git "
+            "revision");
   sides
       .Add("--old-now TIME", &args.diff.old_now,
            "time seen by the old policies (default: same as --now)")
@@ -157,6 +158,7 @@ void DeclareDiff(Command& program, Parsed& parsed) {
         .weighs_exceptions = false,
         .unread_hint = "pass manifests with -r, or leave it out of the policies with --exclude",
         .no_resources = "no resources given: pass them with -r, or use --search or --cluster"};
+    if (!args.diff.since.empty()) command.config = ConfigUse::kEnvironments;
     args.diff.one_operation = command.IsGiven("--operation");
     FinishClusterFlag(command, parsed);
     if (args.scan.enabled && args.operation != "CREATE" && args.operation != "UPDATE")

@@ -52,6 +52,8 @@ constexpr ConfigKey kKeys[] = {
     {"fluxVariables", ConfigType::kMap, "--flux-var",
      "Values of Flux variables; they override postBuild."},
     {"exceptions", ConfigType::kPaths, "--exception", "Files and directories of PolicyExceptions."},
+    {"exceptionNamespaces", ConfigType::kTexts, "--exception-namespace",
+     "Namespaces whose PolicyExceptions apply, as on the server (default: all)."},
     {"params", ConfigType::kPaths, "--params", "Parameter objects for a binding's paramRef."},
     {"crds", ConfigType::kPaths, "--crd", "CustomResourceDefinitions."},
     {"namespaces", ConfigType::kPaths, "--namespaces", "Namespace objects, used only for lookups."},
@@ -128,12 +130,12 @@ namespace {
 
 class ConfigReader {
  public:
-  explicit ConfigReader(const std::string& path) : path_(path) {
+  explicit ConfigReader(const std::string& path) {
     out_.folder = fs::path(path).parent_path().string();
   }
 
-  Config Read() {
-    input::DocumentStream stream({{.path = path_}},
+  Config Read(const input::InputFile& file) {
+    input::DocumentStream stream({file},
                                  {.keep_limit = input::kKeepAll, .shape = input::Shape::kValues});
     input::Document document;
     std::size_t count = 0;
@@ -238,6 +240,8 @@ class ConfigReader {
         for (const Value& item : value.as_list()) {
           if (item.is_string()) values.emplace_back(item.as_string());
         }
+        // As in the chart, an empty list trusts no namespace. Without the flag, all are trusted.
+        if (values.empty() && key.name == "exceptionNamespaces") values.emplace_back();
         break;
       case ConfigType::kOutputs:
         for (const Value& item : value.as_list()) {
@@ -280,7 +284,6 @@ class ConfigReader {
     return std::string(output.substr(0, equals + 1)) + PathOf(output.substr(equals + 1));
   }
 
-  const std::string& path_;
   Config out_;
 };
 
@@ -288,11 +291,11 @@ class ConfigReader {
 
 std::span<const ConfigKey> ConfigKeys() { return kKeys; }
 
-std::string FindConfig() {
-  const std::string repository = RepositoryOf(".");
+std::string FindConfig(const std::string& start) {
+  const std::string repository = RepositoryOf(start);
   std::error_code error;
   std::string up;
-  for (fs::path at = AbsolutePath(".");; at = at.parent_path()) {
+  for (fs::path at = AbsolutePath(start);; at = at.parent_path()) {
     for (const char* name : {"portcullis.yaml", "portcullis.yml"}) {
       if (fs::is_regular_file(at / name, error)) return up + name;
     }
@@ -312,6 +315,10 @@ std::string KubernetesVersionProblem(const std::string& word) {
   return text;
 }
 
-Config ReadConfig(const std::string& path) { return ConfigReader(path).Read(); }
+Config ReadConfig(const std::string& path) { return ReadConfig(path, {.path = path}); }
+
+Config ReadConfig(const std::string& path, const input::InputFile& file) {
+  return ConfigReader(path).Read(file);
+}
 
 }  // namespace portcullis::project

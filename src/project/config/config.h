@@ -17,6 +17,7 @@
 
 #include "doc/fields.h"
 #include "input/document.h"
+#include "input/files.h"
 
 namespace portcullis::project {
 
@@ -60,9 +61,12 @@ struct Config {
 
 // The configuration that holds for the working folder: in it, or in the nearest folder above it up
 // to the root of the repository. Empty when there is none.
-std::string FindConfig();
+// For another `start` than the working folder, the result is relative to `start`.
+std::string FindConfig(const std::string& start = ".");
 
 Config ReadConfig(const std::string& path);
+// Reads `file` as if it were at `path`, so that the paths in it are relative to that place.
+Config ReadConfig(const std::string& path, const input::InputFile& file);
 
 // What is wrong with a value of `kubernetesVersion` or its flag; empty if nothing is.
 std::string KubernetesVersionProblem(const std::string& word);

@@ -10,7 +10,6 @@
 #include "project/system/process.h"
 
 namespace portcullis::project {
-namespace {
 
 base::Result<std::string> RepositoryWith(const std::string& folder) {
   std::string repository = RepositoryOf(folder);
@@ -42,6 +41,8 @@ base::Result<std::string> CommitOf(const std::string& revision, const std::strin
                    : "several remotes have that branch; name one, as REMOTE/" + revision;
   return error;
 }
+
+namespace {
 
 // The target of a pull request, or else the branch that is built: CI systems detach HEAD.
 constexpr const char* kBranchVariables[] = {"GITHUB_BASE_REF",
@@ -129,46 +130,6 @@ std::vector<ChangedFiles::OldFile> ChangedFiles::Before(
 
 bool ChangedFiles::Contains(const std::string& path) const {
   return HasAtOrBelow(files_, AbsolutePath(path));
-}
-
-base::Result<void> Checkout::Open(const std::string& revision, const std::string& folder) {
-  PC_ASSIGN(repository_, RepositoryWith(folder));
-  PC_ASSIGN(const std::string commit, CommitOf(revision, repository_));
-  revision_ = revision;
-  PC_ASSIGN(folder_, directory_.Path());
-  // An index of its own: that of the repository belongs to its user.
-  const std::string index = "GIT_INDEX_FILE=" + folder_ + "/index";
-  PC_TRY(RunGit(repository_, {"read-tree", commit}, {index}));
-  PC_TRY(
-      RunGit(repository_, {"checkout-index", "--all", "--prefix=" + folder_ + "/files/"}, {index}));
-  return {};
-}
-
-base::Result<std::string> Checkout::PathOf(const std::string& path) const {
-  const std::string absolute = AbsolutePath(path);
-  const std::string root = repository_.ends_with('/') ? repository_ : repository_ + "/";
-  if (absolute != repository_ && !absolute.starts_with(root)) {
-    return base::Error(base::ErrorCode::kNotFound,
-                       path + " is not in the repository " + repository_);
-  }
-  std::string out = folder_ + "/files";
-  if (absolute != repository_) out += "/" + absolute.substr(root.size());
-  return out;
-}
-
-std::string Checkout::Shown(std::string text) const {
-  if (folder_.empty()) return text;
-  const std::string name = revision_ + ":";
-  const std::string relative = ShownPath(folder_);
-  // The longer one may end with the other.
-  for (const std::string& folder : {relative.size() > folder_.size() ? relative : folder_,
-                                    relative.size() > folder_.size() ? folder_ : relative}) {
-    const std::string files = folder + "/files/";
-    for (std::size_t at = text.find(files); at != std::string::npos;
-         at = text.find(files, at + name.size()))
-      text.replace(at, files.size(), name);
-  }
-  return text;
 }
 
 WorkingTree::WorkingTree(const std::string& repository) {

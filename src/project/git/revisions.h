@@ -11,9 +11,13 @@
 
 #include "base/error.h"
 #include "project/system/paths.h"
-#include "project/system/temporary_directory.h"
 
 namespace portcullis::project {
+
+// Returns the root of the repository that contains the directory, or an error if there is none.
+base::Result<std::string> RepositoryWith(const std::string& folder);
+// Returns the ID of the commit that a branch, tag or other revision names.
+base::Result<std::string> CommitOf(const std::string& revision, const std::string& repository);
 
 // The files that differ from a revision: committed since, changed or deleted in the working tree,
 // or new and not ignored.
@@ -40,23 +44,6 @@ class ChangedFiles {
   std::string repository_;
   std::string commit_;
   PathSet old_files_;  // those that were there before
-};
-
-// The files of one revision in a temporary folder, which is removed at the end.
-class Checkout {
- public:
-  base::Result<void> Open(const std::string& revision, const std::string& folder);
-
-  // Where the file or folder lies in the checkout that is at `path` in the working tree.
-  base::Result<std::string> PathOf(const std::string& path) const;
-  // A text with the files of the checkout named for people: `main:deploy/web.yaml`.
-  std::string Shown(std::string text) const;
-
- private:
-  std::string revision_;
-  std::string repository_;
-  std::string folder_;
-  TemporaryDirectory directory_;
 };
 
 // The revisions that a working tree stands for: what is checked out, and the branches that a change

@@ -1,0 +1,224 @@
+#include "cli/commands/diff_inputs.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <optional>
+#include <system_error>
+#include <utility>
+
+#include "base/output_file.h"
+#include "cli/args/revision_flags.h"
+#include "go/time.h"
+#include "input/oci_inputs.h"
+#include "project/findings/verdicts.h"
+#include "report/output.h"
+#include "report/results.h"
+
+namespace portcullis::cli {
+namespace {
+
+bool RefuseDiff(const base::Error& error) {
+  report::PrintText(
+      report::DiagnosticText(report::Printable({input::Severity::kError, error}), false), stderr);
+  return false;
+}
+
+bool IsReadOnce(const std::string& path) {
+  std::error_code error;
+  return path == "-" || std::filesystem::is_fifo(path, error);
+}
+
+base::Error SharedPipeError(const std::string& path) {
+  return {base::ErrorCode::kInvalid,
+          "both sides read " + path + ": pass a file, not a pipe or standard input"};
+}
+
+// Returns true if the path does not exist, or is a directory or glob without manifests.
+bool NamesNoFile(const std::string& path, const project::SearchOptions& search) {
+  if (project::Exists(path) && !project::IsDirectory(path)) return false;
+  project::SearchFilter filter(search);
+  input::Diagnostics problems;
+  return input::ExpandPaths({&path, 1}, &problems, &filter).empty() &&
+         std::ranges::all_of(problems, [](const input::Diagnostic& problem) {
+           return problem.error.code == base::ErrorCode::kNotFound;
+         });
+}
+
+// Returns options that exclude the same paths in the checkout as `search` does in the working tree.
+base::Result<project::SearchOptions> SearchInCheckout(project::SearchOptions search,
+                                                      const project::Checkout& checkout) {
+  const std::string folder = project::AbsolutePath(search.exclude_folder);
+  for (std::string& pattern : search.excludes) {
+    if (pattern.starts_with(folder + "/")) pattern.erase(0, folder.size());
+  }
+  PC_ASSIGN(search.exclude_folder, checkout.PathOf(folder));
+  return search;
+}
+
+// An old portcullis.yaml must not choose a server to which this run sends its credentials.
+base::Result<void> ReuseClones(std::vector<std::string>& paths, const Args& current) {
+  for (std::string& path : paths) {
+    if (!project::IsGitUrl(path)) continue;
+    const auto clone = current.clones_by_url.find(path);
+    if (clone == current.clones_by_url.end()) {
+      base::Error error(base::ErrorCode::kUnsupported,
+                        "the configuration at " + current.diff.since +
+                            " names a git URL that this run does not download");
+      error.hint = "to compare two URLs, pass both instead of --since: portcullis diff OLD NEW";
+      return error;
+    }
+    path = clone->second;
+  }
+  return {};
+}
+
+}  // namespace
+
+bool DiffInputs::Open(const Args& args) {
+  if (args.diff.since.empty()) {
+    if (!CheckInputs(args)) return false;
+    if (args.policies.size() != 2) {
+      return RefuseDiff(
+          {base::ErrorCode::kInvalid,
+           "diff needs two sets of policies: pass two files or directories, or --since"});
+    }
+    before_.emplace_back(args).policies = {args.policies.front()};
+    after_.emplace_back(args).policies = {args.policies.back()};
+  } else if (!ReadEnvironments(args)) {
+    return false;
+  }
+  // Both sides see the same moment, unless they are given their own.
+  const std::string now =
+      args.now.empty() ? go::FormatRfc3339({RunTime(args) / 1'000'000'000, 0}) : args.now;
+  for (Args& side : before_) side.now = args.diff.old_now.empty() ? now : args.diff.old_now;
+  for (Args& side : after_) side.now = now;
+  const auto located = LocateFiles(args);
+  return located.ok() || RefuseDiff(located.error());
+}
+
+bool DiffInputs::ReadEnvironments(const Args& args) {
+  if (IsReadOnce(args.config_file)) return RefuseDiff(SharedPipeError(args.config_file));
+  const auto checkout = CheckoutOf(args.diff.since);
+  if (!checkout.ok()) return RefuseDiff(checkout.error());
+  since_ = *checkout;
+  if (const auto added = since_->AddUnversionedFiles(); !added.ok())
+    return RefuseDiff(added.error());
+  const std::optional<Args> old = args.diff.parse_at_revision(*since_);
+  if (!old) return false;
+  before_ = old->environments.empty() ? std::vector{*old} : old->environments;
+  after_ = args.environments.empty() ? std::vector{args} : args.environments;
+  // A change may add the first manifests to the configuration, or remove the last.
+  const auto has_manifests = [](const Args& side) { return !side.resources.empty(); };
+  if (std::ranges::none_of(before_, has_manifests) && std::ranges::none_of(after_, has_manifests))
+    return CheckInputs(args);
+  return std::ranges::all_of(
+      after_, [&](const Args& side) { return !has_manifests(side) || CheckInputs(side); });
+}
+
+base::Result<void> DiffInputs::LocateFiles(const Args& args) {
+  for (Args& side : before_) {
+    for (std::vector<std::string>* paths : ClonablePathsOf(side)) PC_TRY(ReuseClones(*paths, args));
+    if (!args.diff.old_resources.empty()) side.resources = args.diff.old_resources;
+  }
+  for (std::vector<Args>* sides : {&before_, &after_}) {
+    for (Args& side : *sides) {
+      for (auto* paths : {&side.policies, &side.resources, &side.exceptions})
+        PC_TRY(ResolveRevisionPaths(*paths));
+      if (since_ != nullptr) PC_TRY(SelectFiles(side, /*is_old=*/sides == &before_));
+    }
+  }
+  return RefuseSharedPipes();
+}
+
+base::Result<const project::Checkout*> DiffInputs::CheckoutOf(const std::string& revision) {
+  const auto [known, is_new] = checkouts_.try_emplace(revision);
+  if (is_new) PC_TRY(known->second.Open(revision, "."));
+  return &std::as_const(known->second);
+}
+
+base::Result<void> DiffInputs::ResolveRevisionPaths(std::vector<std::string>& paths) {
+  for (std::string& path : paths) {
+    const std::size_t colon = path.find(':');
+    // An OCI URL is refused when it is read.
+    if (colon == std::string::npos || input::IsOciUrl(path) || project::Exists(path) ||
+        (since_ != nullptr && project::Exists(since_->PathOf(path).value_or(""))))
+      continue;
+    PC_ASSIGN(const project::Checkout* checkout, CheckoutOf(path.substr(0, colon)));
+    const std::string name = path.substr(colon + 1);
+    PC_ASSIGN(path, checkout->PathOf(name));
+    if (!project::IsAtOrBelow(path, checkout->root())) {
+      return base::Error(base::ErrorCode::kNotFound,
+                         name + " is not in the repository " + checkout->repository());
+    }
+  }
+  return {};
+}
+
+base::Result<void> DiffInputs::SelectFiles(Args& side, bool is_old) const {
+  const project::SearchOptions new_search = side.search;
+  PC_ASSIGN(const project::SearchOptions old_search, SearchInCheckout(new_search, *since_));
+  // Makes the path empty if only the other side has it. One that neither has stays, as an error.
+  const auto select = [&](std::string& path) -> base::Result<void> {
+    if (path.empty() || IsReadOnce(path) || input::IsOciUrl(path)) return {};
+    PC_ASSIGN(const std::string old_path, since_->PathOf(path));
+    const auto has_files = [&](bool in_revision) {
+      return in_revision ? !NamesNoFile(old_path, old_search) : !NamesNoFile(path, new_search);
+    };
+    if (!has_files(is_old) && has_files(!is_old)) {
+      path.clear();
+    } else if (is_old) {
+      path = old_path;
+    }
+    return {};
+  };
+  // Policies that are missing on this side are not replaced by the Pod Security Standards.
+  if (!side.policies.empty()) side.evaluation.assumes_pss = false;
+  if (is_old) side.search = old_search;
+  for (const RevisionFlag& flag : FlagsFromRevision(side)) {
+    if (flag.path != nullptr) PC_TRY(select(*flag.path));
+    if (flag.paths == nullptr) continue;
+    for (std::string& path : std::exchange(*flag.paths, {})) {
+      const bool is_blank = path.empty();  // which is reported when it is read
+      PC_TRY(select(path));
+      if (is_blank || !path.empty()) flag.paths->push_back(std::move(path));
+    }
+  }
+  return {};
+}
+
+base::Result<void> DiffInputs::RefuseSharedPipes() const {
+  const std::vector<std::string> others = pipeline::InputPathsOf(after_.front());
+  for (const std::string& path : pipeline::InputPathsOf(before_.front())) {
+    if (IsReadOnce(path) && path != after_.front().config_file &&
+        std::ranges::count(others, path) != 0)
+      return SharedPipeError(path);
+  }
+  return {};
+}
+
+std::string DiffInputs::Shown(std::string text) const {
+  for (const auto& [revision, checkout] : checkouts_) text = checkout.Shown(std::move(text));
+  return text;
+}
+
+std::string DiffInputs::CommonName(const Args& side, const std::string& file) const {
+  if (since_ == nullptr || !side.diff.old_resources.empty())
+    return project::PathBelow(file, side.resources);
+  std::error_code ignored;
+  return project::PathBelow(std::filesystem::absolute(file, ignored).native(),
+                            {since_->root(), since_->repository()});
+}
+
+base::ErrorList DiffInputs::Warnings() const {
+  base::ErrorList warnings;
+  if (since_ == nullptr) return warnings;
+  for (const std::string& submodule : since_->missing_submodules()) {
+    warnings.push_back(base::OutputError(project::ShownPath(submodule),
+                                         "this submodule lacks its old commit, so it is empty on "
+                                         "the old side; run `git fetch` in it"));
+  }
+  return warnings;
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,54 @@
+#ifndef PORTCULLIS_CLI_COMMANDS_DIFF_INPUTS_H_
+#define PORTCULLIS_CLI_COMMANDS_DIFF_INPUTS_H_
+
+// Works out the options of the two sides of `diff`, and checks out the Git revisions that they read
+// (docs/diff.md). Not thread-safe.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/error.h"
+#include "cli/args/args.h"
+#include "project/git/checkout.h"
+
+namespace portcullis::cli {
+
+class DiffInputs {
+ public:
+  // Returns false after printing an error.
+  bool Open(const Args& args);
+
+  // With --since, a side has options for each environment of its portcullis.yaml. Otherwise it has
+  // one set. Their paths are valid as long as this object lives.
+  const std::vector<Args>& before() const { return before_; }
+  const std::vector<Args>& after() const { return after_; }
+
+  // Replaces the paths of checkouts in a message with names such as `main:deploy/web.yaml`.
+  std::string Shown(std::string text) const;
+  // Returns a name for a manifest's file that is the same on both sides. `side` is the element of
+  // before() or after() that has read the file.
+  std::string CommonName(const Args& side, const std::string& file) const;
+  // Returns a warning for each part of the repository that the old side lacks.
+  base::ErrorList Warnings() const;
+
+ private:
+  base::Result<const project::Checkout*> CheckoutOf(const std::string& revision);
+  bool ReadEnvironments(const Args& args);
+  base::Result<void> LocateFiles(const Args& args);
+  // Replaces each `REVISION:PATH` with a path in a checkout.
+  base::Result<void> ResolveRevisionPaths(std::vector<std::string>& paths);
+  // For --since: points the old side's paths into the checkout, and removes those paths from either
+  // side for which only the other side has files.
+  base::Result<void> SelectFiles(Args& side, bool is_old) const;
+  base::Result<void> RefuseSharedPipes() const;
+
+  std::map<std::string, project::Checkout> checkouts_;
+  const project::Checkout* since_ = nullptr;
+  std::vector<Args> before_;
+  std::vector<Args> after_;
+};
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_COMMANDS_DIFF_INPUTS_H_
