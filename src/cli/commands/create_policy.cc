@@ -11,6 +11,7 @@
 #include "base/output_file.h"
 #include "cli/commands/create_parts.h"
 #include "go/text.h"
+#include "report/output.h"
 #include "schema/names.h"
 
 namespace portcullis::cli {
@@ -266,7 +267,7 @@ base::Result<void> WriteExamplePolicy(const CreateArgs& args) {
   fs::create_directories(folder, ignored);
   for (const auto& [file, text] : files) {
     PC_TRY(base::WriteWhole((folder / file).string(), text));
-    std::printf("wrote %s\n", (folder / file).c_str());
+    report::PrintLine("wrote " + (folder / file).string(), stdout);
   }
   return {};
 }

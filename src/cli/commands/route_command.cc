@@ -234,13 +234,14 @@ class RouteRun {
     const Call* before = nullptr;
     for (const Call& call : first) {
       out += "  " + std::string(call.hook->mutating ? "mutating    " : "validating  ") +
-             LineOf(call, request) + "\n";
+             report::PrintableLine(LineOf(call, request)) + "\n";
       if (before != nullptr) out += ChangesSince(*before, call);
       before = &call;
     }
-    for (const Call& call : again) out += "  reinvoked   " + LineOf(call, request) + "\n";
+    for (const Call& call : again)
+      out += "  reinvoked   " + report::PrintableLine(LineOf(call, request)) + "\n";
     for (const auto& [hook, reason] : routed.not_called)
-      out += "  not called  " + TitleOf(*hook) + ": " + report::PrintableLine(reason) + "\n";
+      out += "  not called  " + report::PrintableLine(TitleOf(*hook) + ": " + reason) + "\n";
     if (!routed.allowed) {
       out += "  " + style_.Red("denied") + ": " + report::PrintableText(routed.message) + "\n";
     }
@@ -252,7 +253,7 @@ class RouteRun {
                "\n";
       }
     }
-    std::fwrite(out.data(), 1, out.size(), stdout);
+    report::PrintText(out, stdout);
   }
 
   std::string TitleOf(const webhooks::Hook& hook) const {

@@ -5,6 +5,7 @@
 #include "cli/commands/commands.h"
 #include "doc/edit.h"
 #include "go/time.h"
+#include "report/output.h"
 #include "schema/names.h"
 #include "server/server.h"
 
@@ -18,8 +19,9 @@ bool ReadDuration(const char* name, const std::string& text, std::chrono::millis
     *out = std::chrono::milliseconds(nanoseconds / kNanosPerMilli);
     return true;
   }
-  std::fprintf(stderr, "error: %s %s: a duration is expected, such as 500ms or 10s\n", name,
-               text.c_str());
+  report::PrintLine(
+      "error: " + std::string(name) + " " + text + ": a duration is expected, such as 500ms or 10s",
+      stderr);
   return false;
 }
 
@@ -47,14 +49,14 @@ bool ReadKyvernoConfig(const std::string& given, server::ServerOptions& options)
   if (schema::IsDns1123Label(options.kyverno_config_namespace) &&
       schema::IsDns1123Subdomain(options.kyverno_config_name))
     return true;
-  std::fprintf(stderr, "error: --kyverno-config: expected NAMESPACE/NAME, got \"%s\"\n",
-               given.c_str());
+  report::PrintLine("error: --kyverno-config: expected NAMESPACE/NAME, got \"" + given + "\"",
+                    stderr);
   return false;
 }
 
 bool ReadControllers(const ServeArgs& given, server::ServerOptions& options) {
   const auto fail = [](const std::string& text) {
-    std::fprintf(stderr, "error: %s\n", text.c_str());
+    report::PrintLine("error: " + text, stderr);
     return false;
   };
   const auto selection = controllers::Selection::Parse(given.controllers);
@@ -171,8 +173,8 @@ int RunServe(const Args& args) {
   options.kyverno_namespace =
       given.kyverno_namespace.empty() ? options.kyverno_config_namespace : given.kyverno_namespace;
   if (!schema::IsDns1123Label(options.kyverno_namespace)) {
-    std::fprintf(stderr, "error: --kyverno-namespace: not a namespace: %s\n",
-                 options.kyverno_namespace.c_str());
+    report::PrintLine("error: --kyverno-namespace: not a namespace: " + options.kyverno_namespace,
+                      stderr);
     return kExitInput;
   }
   if (options.service && options.controllers.generate && given.tuning.protects_generation_labels)
@@ -196,7 +198,7 @@ int RunServe(const Args& args) {
   options.log_format = is_text ? telemetry::LogFormat::kText : telemetry::LogFormat::kJson;
   const base::Result<void> served = server::Serve(options);
   if (served.ok()) return kExitClean;
-  std::fprintf(stderr, "error: %s\n", served.error().message.c_str());
+  report::PrintText("error: " + served.error().message + "\n", stderr);
   return kExitInput;
 }
 

@@ -62,7 +62,7 @@ class GenerateRun {
   }
 
   static bool Fail(const std::string& text) {
-    std::fprintf(stderr, "error: %s\n", text.c_str());
+    report::PrintLine("error: " + text, stderr);
     return false;
   }
 

@@ -5,6 +5,7 @@
 #include "cli/commands/commands.h"
 #include "controllers/registration/unregister.h"
 #include "kube/config.h"
+#include "report/output.h"
 #include "webhooks/generate.h"
 
 namespace portcullis::cli {
@@ -26,17 +27,15 @@ int RunWebhooksRemove(const Args& args) {
                                                             kube::Attendance::kAttended));
     return controllers::Unregister(
         cluster, target.service_namespace, target.service_name,
-        [](std::string_view path) {
-          std::printf("deleted %.*s\n", static_cast<int>(path.size()), path.data());
-        },
+        [](std::string_view path) { report::PrintLine("deleted " + std::string(path), stdout); },
         [](std::string_view problem) {
-          std::fprintf(stderr, "warning: policies may still look ready: %.*s\n",
-                       static_cast<int>(problem.size()), problem.data());
+          report::PrintLine("warning: policies may still look ready: " + std::string(problem),
+                            stderr);
         });
   };
   const base::Result<void> removed = remove();
   if (removed.ok()) return kExitClean;
-  std::fprintf(stderr, "error: %s\n", removed.error().message.c_str());
+  report::PrintLine("error: " + removed.error().message, stderr);
   return kExitInput;
 }
 
