@@ -27,9 +27,9 @@ COLOURED = [
     "check policies",
     "validate apps --strict",
     "test . --detailed-results --coverage",
+    "diff before.yaml policies -r apps",
 ]
 PLAIN = [
-    "diff before.yaml policies -r apps",
     APPLY + " -q",
     APPLY + " --fix --dry-run",
     *(f"{APPLY} -o {form}" for form in ("github", "markdown", "junit")),
