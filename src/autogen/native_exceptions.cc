@@ -166,7 +166,9 @@ FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::V
           images.empty() && values.empty() && !IgnoresFailures(policy)) {
         folded.alternatives.push_back(all.expression);
       } else {
-        folded.refusals.push_back(title + " may fail to evaluate; guard its fields with has()");
+        folded.refusals.push_back(title +
+                                  " may fail to evaluate; make every step to a field optional, as "
+                                  "in object.?metadata.?labels.?role.orValue('')");
       }
       continue;
     }

@@ -9,6 +9,7 @@
 #include "cel/check/checker.h"
 #include "cel/syntax/ast.h"
 #include "cel/syntax/parser.h"
+#include "guide/hyphenated_keys.h"
 #include "guide/signatures.h"
 #include "guide/syntax_help.h"
 
@@ -438,12 +439,12 @@ const cel::Issue& FirstOf(const cel::Issues& issues) {
 std::string HelpForExpression(const cel::Env& env, std::string_view source) {
   cel::Ast ast;
   cel::Issues issues;
-  if (!cel::Parse(source, env.options.parser, ast, issues)) {
-    return issues.empty() ? std::string() : HelpForSyntax(source, FirstOf(issues).message);
-  }
   cel::CheckedAst checked;
-  if (cel::Check(env, std::move(ast), checked, issues) || issues.empty()) return {};
-  return CheckHelp(env, checked).For(FirstOf(issues));
+  const bool parses = cel::Parse(source, env.options.parser, ast, issues);
+  if ((parses && cel::Check(env, std::move(ast), checked, issues)) || issues.empty()) return {};
+  const cel::Issue& first = FirstOf(issues);
+  if (std::string help = HelpForHyphenInCel(source, first.position); !help.empty()) return help;
+  return parses ? CheckHelp(env, checked).For(first) : HelpForSyntax(source, first.message);
 }
 
 }  // namespace portcullis::guide

@@ -21,6 +21,8 @@ class JmespathWalk {
     const auto child = [&](std::size_t i) -> const Node& { return *node.children[i]; };
     switch (node.kind) {
       case Kind::kField:
+        // In `protocol == null` it is a field that nothing has, which gives what the author means.
+        if (node.name == "null") return Members::Nothing();
         if (current != nullptr) return current->Member(node.name, unknown);
         return Variable(node.name);
       case Kind::kSubexpression:

@@ -13,6 +13,7 @@
 #include "cel/syntax/parser.h"
 #include "doc/accessors.h"
 #include "doc/path.h"
+#include "guide/hyphenated_keys.h"
 #include "jmespath/jmespath.h"
 #include "model/field_names.h"
 #include "policy/kyverno/classic/policy_checks.h"
@@ -93,17 +94,20 @@ class BrokenExpressionFinder {
   }
 
  private:
-  void Add(const std::string& path, std::string message) {
+  void Add(const std::string& path, std::string message, std::string hint = {}) {
     const auto is_here = [&](const base::Error& error) { return error.path == path; };
     if (std::ranges::any_of(report_.errors, is_here) || std::ranges::any_of(found_, is_here) ||
         std::ranges::any_of(report_.notes, is_here, &policy::LoadReport::Note::error))
       return;
     base::Error& error = found_.emplace_back(base::ErrorCode::kSyntax, std::move(message), path);
+    error.hint = std::move(hint);
     error.span = world::LocateError(document_, error);
   }
 
-  void AddQueryProblem(const std::string& path, const std::string& problem) {
-    if (!problem.empty()) Add(path, "invalid JMESPath expression: " + problem);
+  void AddQueryProblem(const std::string& path, std::string_view query,
+                       const std::string& problem) {
+    if (!problem.empty())
+      Add(path, "invalid JMESPath expression: " + problem, guide::HelpForHyphenInJmespath(query));
   }
 
   void CheckVariables(const Value& spec) {
@@ -112,11 +116,11 @@ class BrokenExpressionFinder {
     for (const variables::Hole& hole : whole.holes()) {
       if (hole.expression != nullptr && hole.expression->unknown_functions().empty()) continue;
       const std::string path = "spec." + policy::kyverno::classic::FieldPath(spec, hole.path);
-      AddQueryProblem(path, hole.error);
+      AddQueryProblem(path, hole.text, hole.error);
       const variables::ScannedText scanned = variables::ScanText(hole.text);
       for (const variables::Piece& piece : scanned.pieces) {
         if (!piece.hole.empty())
-          AddQueryProblem(path, ProblemAroundVariables(piece.hole.front().pieces));
+          AddQueryProblem(path, hole.text, ProblemAroundVariables(piece.hole.front().pieces));
       }
     }
   }
@@ -147,9 +151,9 @@ class BrokenExpressionFinder {
       if (!cel::Parse(text, cel::KyvernoBase()->options.parser, ast, issues))
         Add(path, issues.Render(text));
     } else if (field == "jmesPath") {
-      AddQueryProblem(path, ProblemAroundVariables(variables::ScanText(text).pieces));
+      AddQueryProblem(path, text, ProblemAroundVariables(variables::ScanText(text).pieces));
     } else if (field == "list") {
-      AddQueryProblem(path, ProblemOfQuery(text));
+      AddQueryProblem(path, text, ProblemOfQuery(text));
     }
   }
 

@@ -116,7 +116,7 @@ void Builder::Report(Severity severity, base::Error error) {
 
 void Builder::ReportAt(const Document& document, Severity severity, base::Error error) {
   error.span = LocateError(document, error);
-  AddHintForYamlTag(document, error);
+  AddHintForMissingQuotes(document, error);
   Report(severity, std::move(error));
 }
 

@@ -3,7 +3,10 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "doc/accessors.h"
 #include "doc/path.h"
+#include "guide/hyphenated_keys.h"
+#include "variables/scan.h"
 
 namespace portcullis::world {
 
@@ -19,6 +22,8 @@ std::string HintForMissingPolicy(const input::Document& referrer, std::string_vi
   return hint;
 }
 
+namespace {
+
 void AddHintForYamlTag(const input::Document& document, base::Error& error) {
   const doc::Path path = doc::ParsePath(error.path).value_or({});
   const std::string_view text = document.source.text();
@@ -29,6 +34,22 @@ void AddHintForYamlTag(const input::Document& document, base::Error& error) {
       value.starts_with('!') && !value.starts_with("!!"))
     error.hint =
         "put the value in quotes: YAML reads a word that starts with ! as a tag, and drops it";
+}
+
+void AddHintForHyphenatedKey(const input::Document& document, base::Error& error) {
+  const doc::Value text = doc::ValueAt(document.root, doc::ParsePath(error.path).value_or({}));
+  if (!text.is_string() || !document.api_version.starts_with("kyverno.io/")) return;
+  for (const variables::Piece& piece : variables::ScanText(text.as_string()).pieces) {
+    if (!piece.hole.empty() && error.hint.empty())
+      error.hint = guide::HelpForHyphenInJmespath(piece.hole.front().source);
+  }
+}
+
+}  // namespace
+
+void AddHintForMissingQuotes(const input::Document& document, base::Error& error) {
+  AddHintForYamlTag(document, error);
+  AddHintForHyphenatedKey(document, error);
 }
 
 }  // namespace portcullis::world

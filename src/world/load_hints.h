@@ -17,8 +17,9 @@ namespace portcullis::world {
 std::string HintForMissingPolicy(const input::Document& referrer, std::string_view name,
                                  const std::vector<std::string>& policies);
 
-// Advises quotes if the error is about a field such as `expression: !has(object.spec.hostPID)`.
-void AddHintForYamlTag(const input::Document& document, base::Error& error);
+// Advises quotes if the error is about a field such as `expression: !has(object.spec.hostPID)`, or
+// about one with a variable such as `{{ labels.cost-center }}`.
+void AddHintForMissingQuotes(const input::Document& document, base::Error& error);
 
 }  // namespace portcullis::world
 

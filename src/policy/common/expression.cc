@@ -126,6 +126,8 @@ Expression CompileExpression(const std::shared_ptr<const cel::Env>& environment,
     const std::string got =
         program == nullptr ? failure.result_type : cel::RuntimeName(program->result_type());
     out.error = wording({Kind::kResult, {}, wanted, got});
+    if (wanted == ResultType::kBool && got == "dyn")
+      out.help = "the type of a field is not known in advance: add `== true` if it is a bool";
     if (wanted == ResultType::kObject)
       out.help = "write `Object{metadata: Object.metadata{labels: {'team': 'web'}}}`";
   } else if (program == nullptr) {
