@@ -287,6 +287,14 @@ class Scaffold {
     Append(root_, {"spec", "matchConditions"}, condition);
   }
 
+  // While it is mutated, the Pod of a controller has only a `generateName`.
+  static std::string NamePrefixTest(std::string_view prefix) {
+    const std::string name = R"(request.?name.orValue(""))";
+    const std::string test = ".startsWith(" + go::GoQuote(prefix) + ")";
+    return "(" + name + test + " || " + name +
+           R"( == "" && object.?metadata.?generateName.orValue(""))" + test + ")";
+  }
+
   std::string FilterExpression(const Value& filter) {
     return base::Join(filter.as_map(), " && ", [this](const doc::MapEntry& entry) {
       const std::string_view key = entry.key.as_string();
@@ -302,6 +310,7 @@ class Scaffold {
         if (key == "kinds" && text.find('/') != std::string_view::npos)
           error_ =
               "with --policy, write a kind without its group and version: " + std::string(text);
+        if (is_prefix && key == "names") return NamePrefixTest(text);
         return is_prefix ? field + ".startsWith(" + go::GoQuote(text) + ")"
                          : field + " == " + go::GoQuote(text);
       });
