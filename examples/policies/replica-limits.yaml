@@ -12,9 +12,9 @@ spec:
       - apiGroups: [apps]
         apiVersions: [v1]
         operations: [CREATE, UPDATE]
-        resources: [deployments]
+        resources: [deployments, deployments/scale]
   validations:
-    - expression: object.spec.replicas <= int(params.data.maxReplicas)
+    - expression: object.spec.?replicas.orValue(0) <= int(params.data.maxReplicas)
       messageExpression: >-
         string(object.spec.replicas) + ' replicas, at most ' + params.data.maxReplicas + ' here'
 ---

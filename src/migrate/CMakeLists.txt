@@ -1,4 +1,4 @@
-pc_library(migrate DEPS pc_background pc_differences pc_report)
+pc_library(migrate DEPS pc_background pc_differences pc_mistakes pc_report)
 
 file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/scripts scripts/*.sh scripts/*.yaml)
 set(templates "")

@@ -3,50 +3,18 @@
 #include <algorithm>
 
 #include "doc/accessors.h"
-#include "model/policy.h"
+#include "mistakes/template_reads.h"
 #include "model/template_entries.h"
-#include "variables/stored_template.h"
-#include "variables/template.h"
 
 namespace portcullis::migrate {
 namespace {
 
-// Whether the rule, or a template in `data`, may read a template of the entry in another way than
-// by a plain `{{ ENTRY.data.KEY }}`. An expression that cannot be parsed in advance may.
+// Whether the rule, or a template in `data`, may read a template that only Kyverno fills in.
 bool ReadsTemplateAsText(const doc::Value& rule, std::string_view entry, const doc::Value& data) {
-  const auto leads_to_template = [&](const jmespath::KeyPath& path) {
-    if (!path.empty() && path[0] != entry) return false;
-    return path.size() < 3 || data.StringAt(path[2]).find("{{") != std::string_view::npos;
-  };
-  const auto may_read = [&](const jmespath::Expression* expression) {
-    return expression == nullptr || expression->reads_whole_root() ||
-           std::ranges::any_of(expression->root_paths(), leads_to_template);
-  };
-  const auto has_other_use = [&](const doc::Value& part, bool keeps_whole_values) {
-    base::Arena arena;
-    const auto compiled = variables::Template::Compile(part, {}, arena);
-    return std::ranges::any_of(compiled.holes(), [&](const variables::Hole& hole) {
-      const bool is_plain =
-          hole.expression != nullptr && variables::IsPlainDataKey(*hole.expression);
-      return may_read(hole.expression) && (!is_plain || (keeps_whole_values && !hole.is_embedded));
-    });
-  };
-  const auto is_queried_by = [&](std::string_view query) {
-    const auto parsed = jmespath::Expression::Parse(query);
-    return !query.empty() && may_read(parsed.ok() ? &*parsed : nullptr);
-  };
-  for (const doc::Value& part : model::DecodeRule(rule).Scopes()) {
-    if (is_queried_by(part.StringAt("list"))) return true;
-    // Kyverno also fills in a template that a `variable` entry has copied.
-    for (const doc::Value& other : doc::Items(part, "context")) {
-      const doc::Value variable = doc::MapAt(other, "variable");
-      if (is_queried_by(variable.StringAt("jmesPath")) ||
-          has_other_use(variable, /*keeps_whole_values=*/true))
-        return true;
-    }
-  }
-  return has_other_use(rule, /*keeps_whole_values=*/false) ||
-         has_other_use(data, /*keeps_whole_values=*/false);
+  using Way = mistakes::TemplateRead::Way;
+  return std::ranges::any_of(mistakes::TemplateReadsOf(rule, entry, data), [](const auto& read) {
+    return read.way == Way::kCopied || read.way == Way::kExpression || read.way == Way::kUnknown;
+  });
 }
 
 bool FillsAllTemplatesOf(const doc::Value& config_map, const doc::Value& policy) {

@@ -8,7 +8,7 @@
 #include "autogen/generate.h"
 #include "doc/accessors.h"
 #include "guide/cel_trees.h"
-#include "match/match_resources.h"
+#include "mistakes/matched_objects.h"
 #include "policy/common/kinds.h"
 #include "webhooks/needs.h"
 
@@ -19,15 +19,7 @@ using doc::Value;
 using match::Operation;
 
 bool MatchesPods(const Value& spec, Operation operation, std::string_view subresource) {
-  match::AdmissionRequest request;
-  request.operation = operation;
-  request.resource = {"", "v1", "pods"};
-  request.sub_resource = subresource;
-  request.ns = "default";
-  return std::ranges::any_of(
-      doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules"), [&](const Value& rule) {
-        return match::Rule::FromValue(rule).MatchesResource(request, request.resource);
-      });
+  return MatchesRequest(spec, operation, {"", "v1", "pods"}, subresource);
 }
 
 bool SelectsEphemeralImages(const Value& entry) {

@@ -1,10 +1,12 @@
 #include "mistakes/matched_objects.h"
 
+#include <algorithm>
 #include <string_view>
 #include <vector>
 
 #include "base/text.h"
 #include "doc/accessors.h"
+#include "match/match_resources.h"
 #include "policy/kyverno/classic/match.h"
 
 namespace portcullis::mistakes {
@@ -24,30 +26,6 @@ const schema::Kind* KindOf(std::string_view group, std::string_view version,
   if (kind == nullptr || slash == std::string_view::npos) return kind;
   const schema::Subresource* part = kind->FindSubresource(resource.substr(slash + 1));
   return part == nullptr ? nullptr : types.FindKind(part->group, part->version, part->kind);
-}
-
-// Null stands for what is not known.
-Kinds KindsOfConstraints(const Value& spec, const schema::TypeTable& types) {
-  Kinds out;
-  const Value* constraints = doc::Member(spec, "matchConstraints");
-  if (constraints == nullptr) return out;
-  for (const Value& rule : doc::Items(*constraints, "resourceRules")) {
-    if (!rule.is_map()) continue;
-    constexpr std::size_t kMaxCombinations = 2048;
-    if (doc::StringViewsAt(rule, "apiGroups").size() *
-            doc::StringViewsAt(rule, "apiVersions").size() *
-            doc::StringViewsAt(rule, "resources").size() >
-        kMaxCombinations)
-      return {};
-    for (const std::string_view group : doc::StringViewsAt(rule, "apiGroups")) {
-      for (const std::string_view version : doc::StringViewsAt(rule, "apiVersions")) {
-        for (const std::string_view resource : doc::StringViewsAt(rule, "resources")) {
-          out.push_back(KindOf(group, version, resource, types));
-        }
-      }
-    }
-  }
-  return out;
 }
 
 Kinds KindsOfRule(const Value& rule, const schema::TypeTable& types) {
@@ -75,8 +53,59 @@ Kinds KindsOfRule(const Value& rule, const schema::TypeTable& types) {
 
 }  // namespace
 
+Kinds KindsOfConstraints(const Value& spec, const schema::TypeTable& types) {
+  Kinds out;
+  const Value* constraints = doc::Member(spec, "matchConstraints");
+  if (constraints == nullptr) return out;
+  for (const Value& rule : doc::Items(*constraints, "resourceRules")) {
+    if (!rule.is_map()) continue;
+    constexpr std::size_t kMaxCombinations = 2048;
+    if (doc::StringViewsAt(rule, "apiGroups").size() *
+            doc::StringViewsAt(rule, "apiVersions").size() *
+            doc::StringViewsAt(rule, "resources").size() >
+        kMaxCombinations)
+      return {};
+    for (const std::string_view group : doc::StringViewsAt(rule, "apiGroups")) {
+      for (const std::string_view version : doc::StringViewsAt(rule, "apiVersions")) {
+        for (const std::string_view resource : doc::StringViewsAt(rule, "resources")) {
+          out.push_back(KindOf(group, version, resource, types));
+        }
+      }
+    }
+  }
+  return out;
+}
+
+bool MatchesRequest(const Value& spec, match::Operation operation,
+                    const match::GroupVersionResource& resource, std::string_view subresource) {
+  match::AdmissionRequest request;
+  request.operation = operation;
+  request.resource = resource;
+  request.sub_resource = subresource;
+  request.ns = "default";
+  return std::ranges::any_of(
+      doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules"), [&](const Value& rule) {
+        return match::Rule::FromValue(rule).MatchesResource(request, resource);
+      });
+}
+
 Members ObjectOfConstraints(const Value& spec, const schema::TypeTable& types) {
   return Members::OfObject(KindsOfConstraints(spec, types));
+}
+
+bool IsAboutRequests(const Value& spec) {
+  const std::string_view mode = doc::MapAt(spec, "evaluation").StringAt("mode");
+  return (mode.empty() || mode == "Kubernetes") &&
+         doc::Member(spec, "targetMatchConstraints") == nullptr;
+}
+
+guide::KnownVariables VariablesOfRequest(const Members& object, const schema::TypeTable& types) {
+  const schema::Kind* ns[] = {types.FindKind("v1", "Namespace")};
+  return {{"object", object},
+          {"oldObject", object},
+          {"request.object", object},
+          {"request.oldObject", object},
+          {"namespaceObject", Members::OfObject(ns)}};
 }
 
 Members ObjectOfRule(const Value& rule, const schema::TypeTable& types) {

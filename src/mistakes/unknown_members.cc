@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "cel/syntax/parser.h"
+#include "doc/accessors.h"
 #include "doc/path.h"
 #include "guide/members.h"
 #include "mistakes/matched_objects.h"
@@ -41,12 +42,7 @@ class Finder {
 
   // A policy whose texts are expressions of CEL.
   void CelPolicy(const Value& spec) {
-    const Value* evaluation = doc::Member(spec, "evaluation");
-    const std::string_view mode = evaluation == nullptr ? "" : evaluation->StringAt("mode");
-    if (!mode.empty() && mode != "Kubernetes") return;
-    // Existing objects take the place of the one that is admitted.
-    if (doc::Member(spec, "targetMatchConstraints") != nullptr) return;
-    CelPart(spec, "spec", ObjectOfConstraints(spec, types_));
+    if (IsAboutRequests(spec)) CelPart(spec, "spec", ObjectOfConstraints(spec, types_));
   }
 
   void ClassicRule(const Value& rule, const std::string& path) {
@@ -57,6 +53,11 @@ class Finder {
     for (const model::Field& target : targets)
       patched = Members::Either(patched, ObjectNamed(target.value, types_));
     Part(rule, path, variables, {object, patched, object});
+  }
+
+  void ExceptionConditions(const Members& object) {
+    Part(doc::FieldAt(document_.root, {"spec", "conditions"}), "spec.conditions",
+         {{"request.object", object}, {"request.oldObject", object}}, {});
   }
 
   std::vector<base::Error> Take() {
@@ -79,12 +80,7 @@ class Finder {
   }
 
   void CelPart(const Value& part, const std::string& path, const Members& object) {
-    const schema::Kind* ns[] = {types_.FindKind("v1", "Namespace")};
-    KnownVariables variables = {{"object", object},
-                                {"oldObject", object},
-                                {"request.object", object},
-                                {"request.oldObject", object},
-                                {"namespaceObject", Members::OfObject(ns)}};
+    KnownVariables variables = VariablesOfRequest(object, types_);
     if (const Value* kind = doc::Member(part, "paramKind")) {
       variables.emplace("params", ObjectNamed(*kind, types_));
     }
@@ -241,6 +237,14 @@ std::vector<base::Error> FindUnknownMembers(const input::Document& policy,
       if (rules[i].is_map()) finder.ClassicRule(rules[i], Index("spec.rules", i));
     }
   }
+  return finder.Take();
+}
+
+std::vector<base::Error> FindUnknownMembersOfConditions(const input::Document& exception,
+                                                        const guide::Members& object,
+                                                        const schema::TypeTable& types) {
+  Finder finder(exception, types);
+  finder.ExceptionConditions(object);
   return finder.Take();
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "guide/members.h"
 #include "input/document.h"
 #include "schema/schema.h"
 
@@ -17,6 +18,11 @@ namespace portcullis::mistakes {
 // match kinds which `types` does not know. Pure.
 std::vector<base::Error> FindUnknownMembers(const input::Document& policy,
                                             const schema::TypeTable& types);
+
+// The same for the `conditions` of a classic exception, whose policies match `object`.
+std::vector<base::Error> FindUnknownMembersOfConditions(const input::Document& exception,
+                                                        const guide::Members& object,
+                                                        const schema::TypeTable& types);
 
 }  // namespace portcullis::mistakes
 

@@ -11,12 +11,16 @@
 #include "cli/commands/check_writes.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/static_manifests.h"
+#include "doc/accessors.h"
 #include "guide/cel_trees.h"
 #include "guide/error_help.h"
 #include "mistakes/broken_expressions.h"
+#include "mistakes/exception_mistakes.h"
 #include "mistakes/policy_mistakes.h"
 #include "mistakes/subresource_selectors.h"
+#include "mistakes/template_reads.h"
 #include "mistakes/unknown_members.h"
+#include "mistakes/unseen_scaling.h"
 #include "pipeline/inputs/exception_expiry.h"
 #include "pipeline/inputs/inputs.h"
 #include "policy/native/validating/type_check.h"
@@ -111,6 +115,7 @@ class CheckCheckRun {
       for (const base::Error& mistake : mistakes::FindMistakes(document, *snapshot_->types))
         sink_.Warning(mistake);
       WarnOfFields(document, mistakes::FindSelectorsOnSubresources(document.root));
+      CheckBesideOthers(document);
       CheckVariables(document);
       CheckParamKind(document);
       WarnOfFields(document, analysis::KeysOf(document.root).unusable);
@@ -174,6 +179,26 @@ class CheckCheckRun {
     for (const base::Error& error : unknown) sink_.Warning(error);
   }
 
+  // What shows only when a document is read together with other policies or with a ConfigMap.
+  void CheckBesideOthers(const input::Document& document) {
+    const world::PolicySources& policies = inputs_.builder().policies();
+    if (document.role == input::DocumentRole::kException) {
+      for (const base::Error& mistake :
+           mistakes::FindExceptionMistakes(document, policies, *snapshot_->types))
+        sink_.Warning(mistake);
+      return;
+    }
+    const auto data_of = [this](std::string_view ns, std::string_view name) {
+      for (const auto& [other, given] : inputs_.policy_documents()) {
+        if (other.kind == "ConfigMap" && other.namespace_name() == ns && other.name() == name)
+          return doc::MapAt(other.root, "data");
+      }
+      return Value();
+    };
+    WarnOfFields(document, mistakes::FindUnfilledTemplates(document.root, data_of));
+    WarnOfFields(document, mistakes::FindUnseenScaling(document.root, policies, *snapshot_->types));
+  }
+
   // Takes from `unknown` what it tells.
   void CheckTypes(const input::Document& document, std::vector<base::Error>& unknown) {
     if (document.kind != "ValidatingAdmissionPolicy") return;
@@ -182,8 +207,7 @@ class CheckCheckRun {
       base::Error error(base::ErrorCode::kInvalid, warning.warning, warning.field_ref);
       while (error.message.ends_with('\n')) error.message.pop_back();
       error.span = world::LocateError(document, error);
-      error.hint =
-          "the API server reports this in status.typeChecking; it does not affect verdicts";
+      error.hint = "the API server reports this in status.typeChecking";
       if (!warning.is_false_alarm) {
         const auto same = std::ranges::find(unknown, error.path, &base::Error::path);
         if (same != unknown.end()) error.hint = same->hint;

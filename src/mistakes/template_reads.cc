@@ -1,0 +1,167 @@
+#include "mistakes/template_reads.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "doc/accessors.h"
+#include "model/policy.h"
+#include "model/template_entries.h"
+#include "policy/common/field_errors.h"
+#include "policy/kyverno/classic/policy_checks.h"
+#include "variables/scan.h"
+#include "variables/stored_template.h"
+#include "variables/template.h"
+
+namespace portcullis::mistakes {
+namespace {
+
+using doc::Value;
+
+class TemplateReadFinder {
+ public:
+  TemplateReadFinder(std::string_view entry, const Value& data) : entry_(entry), data_(data) {}
+
+  std::vector<TemplateRead> Find(const Value& rule) {
+    AddVariables(rule, Way::kWholeValue);
+    if (data_.is_map()) AddVariables(data_, Way::kFilled);
+    for (const Value& part : model::DecodeRule(rule).Scopes()) {
+      AddQuery(part.StringAt("list"));
+      for (const Value& other : doc::Items(part, "context")) {
+        const Value variable = doc::MapAt(other, "variable");
+        AddQuery(variable.StringAt("jmesPath"));
+        AddVariables(variable, Way::kCopied);
+      }
+    }
+    return std::move(found_);
+  }
+
+ private:
+  using Way = TemplateRead::Way;
+  static constexpr std::string_view kComputedKey = "COMPUTED";
+
+  bool LeadsToTemplate(const jmespath::KeyPath& path) const {
+    const auto is_template = [](const Value& value) {
+      return value.is_string() && value.as_string().find("{{") != std::string_view::npos;
+    };
+    if (path.empty() || path[0] != entry_ || (path.size() > 1 && path[1] != "data")) return false;
+    if (!data_.is_map()) return true;
+    if (path.size() > 2 && path[2].find(kComputedKey) == std::string_view::npos)
+      return is_template(doc::FieldAt(data_, path[2]));
+    return std::ranges::any_of(data_.as_map(), is_template, &doc::MapEntry::value);
+  }
+
+  // `read.way` says how a plain `ENTRY.data.KEY` is read at this place.
+  void Add(const std::vector<variables::Piece>& pieces, TemplateRead read) {
+    std::string text;
+    bool is_computed = false;
+    for (const variables::Piece& piece : pieces) {
+      text += piece.hole.empty() ? std::string_view(piece.text) : kComputedKey;
+      is_computed = is_computed || !piece.hole.empty();
+    }
+    const auto parsed = jmespath::Expression::Parse(text);
+    const auto leads_there = [this](const jmespath::KeyPath& path) {
+      return LeadsToTemplate(path);
+    };
+    if (parsed.ok() && std::ranges::any_of(parsed->root_paths(), leads_there)) {
+      if (read.way != Way::kShallow && (is_computed || !variables::IsPlainDataKey(*parsed)))
+        read.way = Way::kExpression;
+    } else if (!parsed.ok() || is_computed || parsed->reads_whole_root()) {
+      read.way = Way::kUnknown;
+    } else {
+      return;
+    }
+    found_.push_back(std::move(read));
+  }
+
+  void AddQuery(std::string_view query) {
+    if (!query.empty())
+      Add(variables::ScanText(query).pieces, {Way::kExpression, std::string(query), {}});
+  }
+
+  // `alone` says how `part` reads a variable that has no text around it.
+  void AddVariables(const Value& part, Way alone) {
+    base::Arena arena;
+    const auto compiled = variables::Template::Compile(part, {}, arena);
+    for (const variables::Hole& hole : compiled.holes()) {
+      // The search of the whole rule has found the other variables of a `variable` entry.
+      if (alone == Way::kCopied && hole.is_embedded) continue;
+      const variables::ScannedText scanned = variables::ScanText(hole.text);
+      for (const variables::Piece& piece : scanned.pieces) {
+        if (piece.hole.empty()) continue;
+        const variables::ScannedHole& variable = piece.hole.front();
+        if (variable.pieces.size() == 1 && variable.pieces[0].text == "@") continue;  // the object
+        const Way way = variable.is_shallow ? Way::kShallow
+                        : hole.is_embedded  ? Way::kFilled
+                                            : alone;
+        Add(variable.pieces,
+            {way, hole.text,
+             alone == Way::kWholeValue ? policy::kyverno::classic::FieldPath(part, hole.path)
+                                       : ""});
+      }
+    }
+  }
+
+  std::string_view entry_;
+  Value data_;
+  std::vector<TemplateRead> found_;
+};
+
+base::Error UnfilledTemplateWarning(std::string message, std::string path, std::string_view entry) {
+  base::Error warning(base::ErrorCode::kInvalid, std::move(message), std::move(path));
+  warning.hint = "a template is filled in only by a plain `{{ " + std::string(entry) +
+                 ".data.KEY }}` inside a longer string";
+  return warning;
+}
+
+// The warnings about one name in the annotation.
+base::ErrorList UnfilledTemplatesOf(std::string_view name, std::span<const Value> rules,
+                                    const ConfigMapData& data_of) {
+  using Way = TemplateRead::Way;
+  base::ErrorList out;
+  bool has_effect = false;
+  for (std::size_t i = 0; i < rules.size(); ++i) {
+    for (const Value& entry : model::ContextEntriesOf(rules[i])) {
+      if (entry.StringAt("name") != name) continue;
+      const std::vector<TemplateRead> of_any_key = TemplateReadsOf(rules[i], name, {});
+      has_effect =
+          has_effect || std::ranges::count(of_any_key, Way::kFilled, &TemplateRead::way) != 0;
+      const Value source = doc::MapAt(entry, "configMap");
+      const Value data = data_of(source.StringAt("namespace"), source.StringAt("name"));
+      // Only the ConfigMap tells its templates from its plain values, which may be read in any way.
+      if (!data.is_map()) continue;
+      for (const TemplateRead& read : TemplateReadsOf(rules[i], name, data)) {
+        if (read.way != Way::kWholeValue && read.way != Way::kExpression) continue;
+        out.push_back(UnfilledTemplateWarning(
+            "`" + read.text + "` reads a template as text, so its variables are not filled in",
+            policy::Index("spec.rules", i) + (read.path.empty() ? "" : ".") + read.path, name));
+      }
+    }
+  }
+  if (out.empty() && !has_effect) {
+    out.push_back(UnfilledTemplateWarning(
+        "the annotation portcullis/templates has no effect: no rule fills in a template of " +
+            std::string(name),
+        std::string(model::kTemplatesPath), name));
+  }
+  return out;
+}
+
+}  // namespace
+
+std::vector<TemplateRead> TemplateReadsOf(const Value& rule, std::string_view entry,
+                                          const Value& data) {
+  return TemplateReadFinder(entry, data).Find(rule);
+}
+
+base::ErrorList FindUnfilledTemplates(const Value& policy, const ConfigMapData& data_of) {
+  base::ErrorList out;
+  const std::span<const Value> rules = doc::Items(doc::MapAt(policy, "spec"), "rules");
+  if (rules.empty()) return out;  // the loaders of other kinds warn of the annotation
+  for (const std::string_view name : model::TemplateEntryNames(policy)) {
+    for (base::Error& warning : UnfilledTemplatesOf(name, rules, data_of))
+      out.push_back(std::move(warning));
+  }
+  return out;
+}
+
+}  // namespace portcullis::mistakes
