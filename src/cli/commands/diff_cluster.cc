@@ -10,7 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "apiserver/complete.h"
 #include "cli/commands/diff_side.h"
+#include "go/time.h"
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/cluster/workloads.h"
 #include "report/findings.h"
@@ -28,9 +30,12 @@ class ClusterSide {
         cluster_(*side.session().cluster()),
         evaluator_(cluster_.client(), cluster_.view(), background::Evaluator::Use::kReport) {}
 
-  // Valid until the next call. Nothing: the failure was reported.
-  std::optional<engine::Answer> Evaluate(const match::AdmissionRequest& request) {
+  // Valid until the next call. Nothing: the failure was reported. `server` completes an object
+  // that is not stored yet, for example with its generated name.
+  std::optional<engine::Answer> Evaluate(const match::AdmissionRequest& request,
+                                         const apiserver::ServerFacts* server = nullptr) {
     engine::Options options;
+    options.server = server;
     options.purpose = policy::Purpose::kReport;
     options.places = true;
     options.manifest = request.object;
@@ -42,8 +47,9 @@ class ClusterSide {
     return std::nullopt;
   }
 
-  std::optional<search::Decision> Decide(const match::AdmissionRequest& request) {
-    const auto answer = Evaluate(request);
+  std::optional<search::Decision> Decide(const match::AdmissionRequest& request,
+                                         const apiserver::ServerFacts* server) {
+    const auto answer = Evaluate(request, server);
     if (!answer) return std::nullopt;
     search::Decision decision = search::DecisionOf(*answer, request.object, answer->object);
     MaskDecision(secrets(), decision);
@@ -90,7 +96,8 @@ class ClusterComparison {
       : session_(after.session()),
         before_(before),
         after_(after),
-        facts_(session_.request_facts()) {}
+        facts_(session_.request_facts()),
+        now_(go::FormatRfc3339({RunTime(after.args()) / 1'000'000'000, 0})) {}
 
   std::vector<BlockedWorkload> Run() {
     std::map<std::string, background::ResourcePtr> kinds;
@@ -136,7 +143,9 @@ class ClusterComparison {
       const auto request = engine::RequestOf(session_.snapshot(), next.object, {}, arena_, options);
       if (!request.ok()) continue;
       has_previews_ = true;
-      if (auto denial = NewDenial(*request)) blocked_.try_emplace(name, std::move(*denial));
+      const apiserver::ServerFacts server = apiserver::OfflineFacts(*request, now_, arena_);
+      if (auto denial = NewDenial(*request, &server))
+        blocked_.try_emplace(name, std::move(*denial));
     }
   }
 
@@ -159,10 +168,11 @@ class ClusterComparison {
   }
 
   // The new decision, if it denies a request that the old policies admit.
-  std::optional<search::Decision> NewDenial(const match::AdmissionRequest& request) {
-    std::optional<search::Decision> after = after_.Decide(request);
+  std::optional<search::Decision> NewDenial(const match::AdmissionRequest& request,
+                                            const apiserver::ServerFacts* server = nullptr) {
+    std::optional<search::Decision> after = after_.Decide(request, server);
     if (!after || after->admission != search::Admission::kDenied) return std::nullopt;
-    const std::optional<search::Decision> before = before_.Decide(request);
+    const std::optional<search::Decision> before = before_.Decide(request, server);
     if (!before || before->admission == search::Admission::kDenied) return std::nullopt;
     return after;
   }
@@ -171,6 +181,7 @@ class ClusterComparison {
   ClusterSide before_;
   ClusterSide after_;
   engine::RequestFacts facts_;
+  std::string now_;
   base::Arena arena_;
   std::set<std::string> matched_;    // resources that policies are about
   std::set<std::string> workloads_;  // whose template was read
