@@ -22,6 +22,7 @@
 #include "policy/common/kinds.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/ttl.h"
+#include "report/created_kind.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/writers.h"
@@ -226,8 +227,9 @@ class ExceptionWriter final : public FileWriter {
           result.rule.substr(std::string_view(is_cron ? "autogen-cronjob-" : "autogen-").size());
       if (is_cron) rules.push_back(arena_.Join({"autogen-", pod_rule}));
       rules.push_back(pod_rule);
-      filters.push_back(Filter(ChildKinds(kind), resource.name + "-*", resource.ns));
     }
+    if (rules.size() > 1 || !CreatedKindOf(result).empty())
+      filters.push_back(Filter(ChildKinds(kind), resource.name + "-*", resource.ns));
     const policy::PolicyInfo& info = result.info();
     Members target;
     target.Add("policyName",

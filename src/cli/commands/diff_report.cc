@@ -265,18 +265,18 @@ std::string DiffText(const DiffReport& diff, const report::Style& style, std::si
     }
     out += ChangeEntry(change, style, width);
   }
-  if (!diff.workloads.empty()) {
-    out +=
-        (out.empty() ? "" : "\n") +
-        style.Bold(base::CountText(diff.workloads.size(), "running workload", "running workloads") +
-                   " could no longer replace " + (diff.workloads.size() == 1 ? "its" : "their") +
-                   " Pods") +
-        "\n";
+  if (const std::size_t count = diff.shown_workloads().size(); count != 0) {
+    out += (out.empty() ? "" : "\n") +
+           style.Bold(std::to_string(count) + (diff.workloads.empty() ? "" : " running") +
+                      (count == 1 ? " workload could no longer replace its Pods"
+                                  : " workloads could no longer replace their Pods")) +
+           "\n";
   }
-  for (const BlockedWorkload& workload : diff.workloads) {
+  for (const BlockedWorkload& workload : diff.shown_workloads()) {
     std::string lines = ObjectionLines(workload.decision);
     if (!lines.empty()) lines.pop_back();
-    out += "  " + style.Bold(report::PrintableLine(workload.resource)) + "\n" +
+    out += "  " + style.Bold(report::PrintableLine(workload.resource)) +
+           (workload.environment.empty() ? "\n" : "  [" + workload.environment + "]\n") +
            report::Indent(lines, kDetailIndent, width);
   }
   return out + (out.empty() ? "" : "\n") + DiffSummary(diff);
@@ -300,9 +300,10 @@ doc::MapBuilder DiffDocument(const DiffReport& diff, base::Arena& arena) {
     decisions.Add(item.Build(arena));
   }
   doc::ListBuilder workloads;
-  for (const BlockedWorkload& workload : diff.workloads) {
+  for (const BlockedWorkload& workload : diff.shown_workloads()) {
     doc::MapBuilder item;
     item.Set("resource", Value::String(workload.resource));
+    if (!workload.environment.empty()) item.Set("environment", Value::String(workload.environment));
     item.Set("after", DecisionDocument(workload.decision, arena));
     workloads.Add(item.Build(arena));
   }

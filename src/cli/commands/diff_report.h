@@ -23,6 +23,8 @@ namespace portcullis::cli {
 struct PlacedDecision {
   search::Decision decision;
   base::SourceSpan place;  // of the strongest objection, or of the object
+  // Set for the manifest of an admitted workload whose Pods would be rejected.
+  std::optional<search::Decision> of_pods = {};
 };
 
 struct DecisionChange {
@@ -37,10 +39,11 @@ struct DecisionChange {
   const base::SourceSpan& place() const;
 };
 
-// A running workload whose next Pod the new policies would deny.
+// A workload whose next Pod the new policies would deny.
 struct BlockedWorkload {
   std::string resource;
   search::Decision decision;
+  std::string environment = {};  // its name in portcullis.yaml, or empty
 };
 
 struct DiffReport {
@@ -50,6 +53,12 @@ struct DiffReport {
   std::vector<DecisionChange> undecided;  // the same on both sides, but errors may hide a change
   std::vector<project::VerdictChange> verdicts;
   std::vector<BlockedWorkload> workloads;
+  // The same among manifests. They are shown in the same way, but do not change the exit status.
+  std::vector<BlockedWorkload> manifest_workloads;
+
+  const std::vector<BlockedWorkload>& shown_workloads() const {
+    return workloads.empty() ? manifest_workloads : workloads;
+  }
 };
 
 // Masks the values of Secrets in all texts of a decision. Comparisons are not affected.

@@ -161,6 +161,17 @@ void DiffSide::EvaluateManifests() {
     Record(inputs_.CommonName(args_, std::string(document.file)),
            session_.IdOf(document).ToString(), result.answer, std::move(decision), locate,
            secrets_);
+    engine::Options chosen;
+    chosen.only = trial.only;
+    session_.FollowWorkload(result, chosen, [&](const auto&, const auto&, auto rejections) {
+      if (rejections.empty()) return;
+      engine::Answer denial;
+      denial.allowed = false;
+      denial.rows = rejections;
+      PlacedDecision& recorded =
+          results_.decisions[session_.IdOf(document).ToString()].back().placed;
+      MaskDecision(secrets_, recorded.of_pods.emplace(search::DecisionOf(denial, {}, {})));
+    });
   });
 }
 
@@ -196,6 +207,8 @@ DiffReport DiffSide::Compare(DiffSide& before, DiffSide& after) {
     after.results_.decisions.try_emplace(resource);
   for (const auto& [resource, recorded] : after.results_.decisions) {
     for (DecisionChange& pair : PairDecisions(resource, before.results_, after.results_)) {
+      if (pair.after && pair.after->of_pods && !(pair.before && pair.before->of_pods))
+        out.manifest_workloads.push_back({resource, *pair.after->of_pods, pair.environment});
       if (pair.changes().empty()) {
         if (IsUndecided(pair.before) && IsUndecided(pair.after))
           out.undecided.push_back(std::move(pair));

@@ -9,6 +9,7 @@
 #include "doc/edit.h"
 #include "pipeline/session/explainer.h"
 #include "pipeline/session/session.h"
+#include "pipeline/session/validation_results.h"
 #include "report/output.h"
 
 namespace portcullis::cli {
@@ -33,8 +34,9 @@ class ExplainRun {
     session_.EvaluateAll(
         [this](const input::Document& document, const engine::ManifestResult& result) {
           explainer_.Take(document, result);
-          Show(document);
+          failed_ = Show(document) || failed_;
           explainer_.Clear();
+          if (args_.check_pods) ShowRollout(result);
         },
         &explainer_, &explainer_);
     if (machine_) PrintDocument();
@@ -47,7 +49,25 @@ class ExplainRun {
   }
 
  private:
-  void Show(const input::Document& document) {
+  void ShowRollout(const engine::ManifestResult& result) {
+    explainer_.FollowWorkload(
+        result, [this](const input::Document& created, const auto&, auto rejections) {
+          Show(created);
+          for (const policy::ResultRow& row : rejections) {
+            failed_ = true;
+            if (row.policy != &pipeline::ValidationPolicy()) continue;
+            base::Error invalid(base::ErrorCode::kInvalid, "the API server would reject " +
+                                                               session_.IdOf(created).ToString() +
+                                                               ": " + std::string(row.message));
+            invalid.span = created.Locate({});
+            sink_.Advice(invalid);
+          }
+        });
+  }
+
+  // Returns whether the object fails a policy.
+  bool Show(const input::Document& document) {
+    bool fails = false;
     std::vector<const policy::PolicyInfo*> silent;
     for (const policy::PolicyInfo* policy : explainer_.policies()) {
       if (!explainer_.HasRows(*policy)) {
@@ -55,14 +75,14 @@ class ExplainRun {
         continue;
       }
       ++matched_;
-      failed_ = failed_ || explainer_.Fails(*policy);
+      fails = fails || explainer_.Fails(*policy);
       if (machine_) {
         decisions_.Add(explainer_.Data(*policy, arena_));
       } else {
         Print(explainer_.Text(*policy));
       }
     }
-    if (silent.empty()) return;
+    if (silent.empty()) return fails;
     if (machine_) {
       for (const policy::PolicyInfo* policy : silent) {
         unmatched_.Add(explainer_.Data(*policy, arena_));
@@ -70,6 +90,7 @@ class ExplainRun {
     } else {
       Print(SilentText(document, silent));
     }
+    return fails;
   }
 
   // One line for each policy that is not about the resource, and for each of its rules.

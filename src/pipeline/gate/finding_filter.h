@@ -13,6 +13,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -123,7 +124,8 @@ class FindingFilter {
   Session& session_;
   baseline::Excuses& excuses_;
   bool reports_all_;
-  std::map<std::pair<const policy::PolicyInfo*, baseline::Check>, KnownCheck> checks_;
+  // The string is the path of the template if the check is about the Pod or Job of a workload.
+  std::map<std::tuple<const policy::PolicyInfo*, baseline::Check, std::string>, KnownCheck> checks_;
   base::Arena checks_arena_;
 
   // Of the current resource.

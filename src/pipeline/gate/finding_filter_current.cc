@@ -11,8 +11,10 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "pipeline/cluster/workloads.h"
 #include "pipeline/gate/finding_filter.h"
 #include "pipeline/session/validation_results.h"
+#include "report/created_kind.h"
 #include "report/validation_errors.h"
 
 namespace portcullis::pipeline {
@@ -115,13 +117,24 @@ FindingFilter::Ask FindingFilter::AskAbout(const Value& object, const Normalize&
 
 const FindingFilter::KnownCheck& FindingFilter::KnownCheckOf(const policy::ResultRow& failed) {
   const std::size_t validation = ValidationOf(failed);
-  const baseline::Check check{std::string(failed.rule), validation, std::string(document_->kind),
+  const std::string_view created = report::CreatedKindOf(failed);
+  const doc::Path source_path =
+      created.empty() ? doc::Path() : TemplatePathOf(document_->root, created);
+  const baseline::Check check{std::string(failed.rule), validation,
+                              std::string(created.empty() ? document_->kind : created),
                               failed.outcome == policy::Outcome::kError && validation == 0};
-  const auto [known, is_new] = checks_.try_emplace({failed.policy, check});
+  const auto [known, is_new] =
+      checks_.try_emplace({failed.policy, check, doc::RenderPath(source_path)});
   if (is_new) {
     const world::PolicySource* source = session_.policies().Find(failed.policy->span);
     known->second.reads =
         baseline::ReadsOf(source == nullptr ? Value::EmptyMap() : source->document.root, check);
+    // What the check reads of a workload's Pod stands in the template.
+    for (std::size_t i = source_path.size(); i-- != 0;) {
+      baseline::ReadFields parent;
+      parent.members[source_path[i].key] = std::move(known->second.reads.object);
+      known->second.reads.object = std::move(parent);
+    }
     known->second.candidates =
         baseline::CandidatesFor(known->second.reads.constants, checks_arena_);
   }

@@ -28,6 +28,7 @@
 #include "pipeline/cluster/workloads.h"
 #include "pipeline/gate/finding_filter.h"
 #include "pipeline/gate/gate.h"
+#include "pipeline/gate/policy_selection.h"
 #include "pipeline/gate/result_maker.h"
 #include "pipeline/inputs/exception_expiry.h"
 #include "pipeline/inputs/pod_security.h"
@@ -36,9 +37,11 @@
 #include "pipeline/session/graph_findings.h"
 #include "pipeline/session/helm_mark.h"
 #include "pipeline/session/policy_uses.h"
+#include "pipeline/session/rollout.h"
 #include "pipeline/session/session.h"
 #include "pipeline/session/validation_results.h"
 #include "policy/common/kinds.h"
+#include "report/created_kind.h"
 #include "report/findings.h"
 #include "report/results.h"
 #include "report/validation_errors.h"
@@ -107,7 +110,7 @@ class ApplyRun {
       }
     }
     if (options_.apply.validate >= ValidateMode::kStrict) excuses_.Have(ValidationPolicy().name);
-    CheckOnly();
+    CheckPolicySelection(options_, session_.policies(), sink_);
     summary_.is_loaded = sink_.errors() == 0 && session_.cluster() == nullptr;
     summary_.policies = std::max(summary_.policies, session_.set().policy_count());
     const bool explains =
@@ -198,10 +201,23 @@ class ApplyRun {
   void ShowWhy(const input::Document& document, const engine::ManifestResult& result) {
     why_.Take(document, result);
     sink_.console().FlushResults();
-    for (const policy::PolicyInfo* policy : why_.policies()) {
-      sink_.console().ShowProgress("why: " + why_.Text(*policy));
-    }
+    const auto show = [this](const auto&...) {
+      for (const policy::PolicyInfo* policy : why_.policies())
+        sink_.console().ShowProgress("why: " + why_.Text(*policy));
+    };
+    show();
     why_.Clear();
+    if (options_.check_pods) why_.FollowWorkload(result, show);
+  }
+
+  void ReportRollout(const input::Document& document) {
+    std::vector<policy::ResultRow> shown;
+    for (const policy::ResultRow& row : session_.rollout_rows()) {
+      if (options_.check_pods) uses_.Note(row, secrets_);
+      if (!options_.check_pods && IsSelectedPolicy(options_, *row.policy)) shown.push_back(row);
+    }
+    if (shown.empty()) return;
+    sink_.Notice(RejectedPodsWarning(document, session_.IdOf(document).ToString(), shown));
   }
 
   void Report(const input::Document& document, const engine::ManifestResult& result) {
@@ -222,7 +238,8 @@ class ApplyRun {
     MutationCheck mutations(document.root, result.answer, session_.types());
     for (const policy::ResultRow& row : result.answer.rows) {
       if (PolicyUses::IsAboutOthers(row)) continue;
-      if (row.policy != &ValidationPolicy()) uses_.Note(row, secrets_);
+      if (row.policy != &ValidationPolicy() && report::CreatedKindOf(row).empty())
+        uses_.Note(row, secrets_);
       if (std::string refusal = mutations.RefusalOf(row); !refusal.empty()) {
         // Kyverno's verdict is about the rule; whether its object can be stored is told beside it.
         WarnOfPolicy(
@@ -233,9 +250,10 @@ class ApplyRun {
       }
       Outcome outcome = Counted(row);
       std::string ignored;
-      if (report::IsFinding(outcome)) ignored = filter_.ReasonFor(row, IsAskedFor(*row.policy));
+      if (report::IsFinding(outcome))
+        ignored = filter_.ReasonFor(row, IsSelectedPolicy(options_, *row.policy));
       if (IsOnlyRemark(document, row, !ignored.empty(), out)) continue;
-      if (!IsAskedFor(*row.policy)) {
+      if (!IsSelectedPolicy(options_, *row.policy)) {
         explained = explained || report::IsFinding(outcome);
         if (report::IsFinding(outcome) && ignored.empty()) ++left_out_;
         continue;
@@ -250,6 +268,7 @@ class ApplyRun {
                   row.outcome == Outcome::kWarn;
       AddResult(document, row, outcome, std::move(ignored), out);
     }
+    ReportRollout(document);
     if (!explained) {
       // A refusal that belongs to no policy, such as a Namespace that does not exist.
       report::Result refusal;
@@ -362,7 +381,7 @@ class ApplyRun {
   static const policy::ResultRow* FailedMutation(std::span<const policy::ResultRow> rows) {
     const auto found = std::ranges::find_if(rows, [](const policy::ResultRow& row) {
       return row.outcome == Outcome::kError && row.policy->type != nullptr &&
-             row.policy->type->verb == policy::Verb::kMutate;
+             row.policy->type->verb == policy::Verb::kMutate && report::CreatedKindOf(row).empty();
     });
     return found == rows.end() ? nullptr : &*found;
   }
@@ -451,41 +470,6 @@ class ApplyRun {
     const bool refuses =
         row.action == "Enforce" || row.action.find("Deny") != std::string_view::npos;
     return refuses ? Outcome::kFail : Outcome::kWarn;
-  }
-
-  // --only and --severity
-  bool IsAskedFor(const policy::PolicyInfo& policy) const {
-    if (!options_.severity.empty() &&
-        report::SeverityRank(policy.severity) > report::SeverityRank(options_.severity)) {
-      return false;
-    }
-    return options_.only.empty() ||
-           std::ranges::any_of(options_.only, [&](const std::string& name) {
-             return IsNamed(name, policy.ns, policy.name);
-           });
-  }
-  static bool IsNamed(std::string_view pattern, const std::string& ns, const std::string& name) {
-    return base::WildcardMatch(pattern, name) ||
-           (!ns.empty() && base::WildcardMatch(pattern, ns + "/" + name));
-  }
-
-  // A name that is written wrong must not look like a run without findings.
-  void CheckOnly() {
-    std::vector<std::string> names;
-    for (const std::string& only : options_.only) {
-      bool known = false;
-      names.clear();
-      for (const world::PolicySource& source : session_.policies().all()) {
-        const input::Document& policy = source.document;
-        names.emplace_back(policy.name());
-        known = known || IsNamed(only, std::string(policy.namespace_name()), names.back());
-      }
-      if (known) continue;
-      base::Error error(base::ErrorCode::kNotFound, "--only: no policy is named " + only);
-      const std::string_view near = base::ClosestName(only, names);
-      if (!near.empty()) error.hint = "did you mean " + std::string(near) + "?";
-      sink_.Error(error);
-    }
   }
 
   void TellLeftOut() {

@@ -166,6 +166,19 @@ void Explainer::Clear() {
   silences_.clear();
 }
 
+void Explainer::FollowWorkload(const engine::ManifestResult& result,
+                               const Session::TakeCreation& show) {
+  engine::Options options;
+  options.observer = this;
+  options.silences = this;
+  session_.FollowWorkload(result, options,
+                          [&](const auto& document, const auto& created, auto rejections) {
+                            Take(document, created);
+                            show(document, created, rejections);
+                            Clear();
+                          });
+}
+
 std::vector<const policy::PolicyInfo*> Explainer::policies() const {
   std::vector<const policy::PolicyInfo*> out;
   for (const engine::PolicySet::Member& member : session_.set().families()) {

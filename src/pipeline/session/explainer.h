@@ -54,6 +54,8 @@ class Explainer final : public policy::ExpressionObserver, public policy::Silenc
   // The same as data: a member of `decisions`, or of `unmatched`.
   doc::Value Data(const policy::PolicyInfo& policy, base::Arena& arena) const;
   void Clear();
+  // After Clear: Session::FollowWorkload, during whose `show` this explains the Job or the Pod.
+  void FollowWorkload(const engine::ManifestResult& result, const Session::TakeCreation& show);
 
   void Observe(const policy::ObservedExpression& expression, cel::Activation& activation,
                policy::RequestContext& context) override;

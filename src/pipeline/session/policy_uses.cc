@@ -9,12 +9,16 @@
 #include "base/arena.h"
 #include "model/policy.h"
 #include "policy/kyverno/common/report.h"
+#include "report/created_kind.h"
 #include "world/policy_notes.h"
 
 namespace portcullis::pipeline {
 
 void PolicyUses::Note(const policy::ResultRow& row, const input::SecretMask& secrets) {
-  policies_.insert(row.policy);
+  if (policies_.insert(row.policy).second && !report::CreatedKindOf(row).empty())
+    only_of_controllers_.insert(row.policy);
+  if (!only_of_controllers_.empty() && report::CreatedKindOf(row).empty())
+    only_of_controllers_.erase(row.policy);
   if (row.ignored_error) {
     Ignored& known = ignored_[row.policy];
     if (known.times++ == 0) {
@@ -196,7 +200,8 @@ void PolicyUses::WarnOfUsers(const engine::PolicySet& set, world::PolicySources&
     for (std::size_t i = 0; i < member.set->size(); ++i) {
       const policy::PolicyInfo& info = member.set->info(i);
       const world::PolicySource* source = sources.Find(info.span);
-      if (!policies_.contains(&info) || source == nullptr || source->report.user_path.empty()) {
+      if (!policies_.contains(&info) || only_of_controllers_.contains(&info) || source == nullptr ||
+          source->report.user_path.empty()) {
         continue;
       }
       base::Error note(

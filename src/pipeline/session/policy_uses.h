@@ -88,6 +88,8 @@ class PolicyUses final : public policy::SilenceObserver {
   };
 
   std::unordered_set<const policy::PolicyInfo*> policies_;
+  // Those of them that have seen only the requests of controllers, whose user is known.
+  std::unordered_set<const policy::PolicyInfo*> only_of_controllers_;
   std::unordered_set<const policy::PolicyInfo*> excluded_;
   std::set<std::string, std::less<>> exceptions_;             // "namespace/name"
   std::map<std::string, std::string, std::less<>> withheld_;  // the same -> why, the first time

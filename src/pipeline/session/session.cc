@@ -16,6 +16,7 @@
 #include "pipeline/session/deployment_checks.h"
 #include "pipeline/session/graph_findings.h"
 #include "pipeline/session/helm_mark.h"
+#include "pipeline/session/rollout.h"
 #include "pipeline/session/stray_manifests.h"
 #include "pipeline/session/validation_results.h"
 #include "world/object_checks.h"
@@ -167,6 +168,7 @@ void Session::Load() {
     inputs_.AddPolicyText(podsecurity::PolicyText(*standard));
   }
   snapshot_ = cluster_ != nullptr ? cluster_->Load(inputs_) : inputs_.Build();
+  rollout_policies_ = PoliciesThatDecideRollouts(*snapshot_, policies());
   ReportStrayManifests(options_.after_resources, inputs_, sink_);
   catalog_ = LoadSchemas(options_, *snapshot_, *stream_, sink_);
   if (changed_ && HasChangedLookUps()) changed_.reset();
@@ -353,6 +355,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         Worker& worker = workers[number];
         if (Check(visit, worker)) work(visit, worker);
         AddValidation(visit, worker);
+        AddRollout(visit, worker);
         if (checks_rivals) CheckWithRivals(visit, worker, work);
         for (base::Error& doubt : worker.outlook.TakeDoubts())
           visit.doubts.push_back(std::move(doubt));
@@ -435,7 +438,9 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
 }
 
 Session::Worker::Worker(const Inputs& inputs, bool hides)
-    : secrets(hides), outlook(inputs.NewOutlook(&secrets)) {}
+    : secrets(hides),
+      outlook(inputs.NewOutlook(&secrets)),
+      offline(inputs.NewOfflineOutlook(&secrets)) {}
 
 bool Session::Check(Visit& visit, Worker& worker) const {
   visit.arena.Reset();

@@ -10,7 +10,9 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 #include "base/arena.h"
@@ -65,16 +67,28 @@ class Session {
     bool for_output = false;             // the mutated object is needed, not only the rows
     std::string_view default_namespace;  // of an object that names none; empty: as in the run
     std::string_view definitions;        // see Visit
+    // "Pod" or "Job": the rows are about that object of the workload. Empty: about the resource.
+    std::string_view created_kind;
     // It is shown the object's Namespace, and each object that a policy looks up.
     std::function<void(const doc::Value&)> on_lookup;
   };
   // One policy, and those that may mutate the object before it.
   Trial TrialOf(const policy::PolicyInfo& policy);
-  // The same with the definitions that gave this result.
+  // The same with the definitions that gave this result, and for the object that it is about.
   Trial TrialOf(const policy::ResultRow& row);
   engine::ManifestResult Try(const input::Document& document, const Trial& trial,
                              base::Arena& arena);
   const project::RuleTerms& TermsOf(const policy::PolicyInfo& policy, std::string_view rule);
+
+  // While `take` runs: if `result` admits a workload, evaluates the Job and the Pod that its
+  // controllers would create (rollout.h). `chosen` may have `only`, `observer` and `silences`.
+  using TakeCreation = std::function<void(const input::Document&, const engine::ManifestResult&,
+                                          std::span<const policy::ResultRow> rejections)>;
+  void FollowWorkload(const engine::ManifestResult& result, engine::Options chosen,
+                      const TakeCreation& take);
+  // While `take` runs, with Evaluation::warns_of_pods: why that Job or Pod would be rejected. With
+  // --check-pods the result has those rows itself, and these are the rows of all policies.
+  const std::vector<policy::ResultRow>& rollout_rows() const { return current_->rollout_rows; }
 
   // While `take` runs: the Flux variables of the resource, and the resource before substitution.
   const project::Substituted& variables() const { return current_->variables; }
@@ -167,6 +181,7 @@ class Session {
     input::Diagnostics problems;
     std::vector<std::string> server_warnings;
     std::optional<engine::ManifestResult> result;  // none: it cannot be evaluated
+    std::vector<policy::ResultRow> rollout_rows;
     std::vector<base::Error> doubts;
     input::SecretMask secrets;
     SilenceLog silences;
@@ -192,6 +207,7 @@ class Session {
     Worker(const Inputs& inputs, bool hides);
     input::SecretMask secrets;  // of the current visit
     Outlook outlook;
+    Outlook offline;   // for advice, which must not contact anything
     PolicyUses known;  // what its visits have told of policies
   };
 
@@ -207,6 +223,12 @@ class Session {
   static void MergeOthers(Visit& visit);
   void AddDocumentErrors(Visit& visit) const;
   void AddValidation(Visit& visit, const Worker& worker) const;
+  bool StartsRollout(const Visit& visit, const engine::Answer& answer) const;
+  void AddRollout(Visit& visit, Worker& worker) const;
+  std::span<const policy::ResultRow> TryRollout(const input::Document& document,
+                                                const doc::Value& mutated, const Trial& trial,
+                                                const provider::Providers& providers,
+                                                base::Arena& arena) const;
   void LoadResources(const std::vector<std::string>& paths, const std::vector<ClusterCrd>& crds);
   void ChooseSchemas(Visit& visit) const;
   void ValidateWithCatalog(Visit& visit, const doc::Value& old_object,
@@ -257,6 +279,7 @@ class Session {
   const Visit* current_ = &idle_;
   std::optional<policy::DocumentForm> payload_form_;  // while payloads are evaluated
   std::map<std::pair<const policy::PolicyInfo*, std::string>, project::RuleTerms> terms_;
+  std::unordered_set<const policy::PolicyInfo*> rollout_policies_;  // may deny or mutate Pods
   bool any_rows_ = false;  // some policy had something to say
 };
 

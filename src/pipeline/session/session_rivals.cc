@@ -59,6 +59,7 @@ void Session::CheckWithRivals(Visit& visit, Worker& worker, const Work& work) co
     other.definitions = visit.rivals[i];
     if (Check(other, worker)) work(other, worker);
     AddValidation(other, worker);
+    if (options_.check_pods) AddRollout(other, worker);
     add_rivals(other.rivals);
   }
   if (!visit.others.empty()) MergeOthers(visit);

@@ -9,6 +9,7 @@
 #include "pipeline/cluster/object_check.h"
 #include "pipeline/session/session.h"
 #include "policy/common/kinds.h"
+#include "report/created_kind.h"
 #include "report/findings.h"
 
 namespace portcullis::pipeline {
@@ -31,6 +32,7 @@ Session::Trial Session::TrialOf(const policy::PolicyInfo& policy) {
 Session::Trial Session::TrialOf(const policy::ResultRow& row) {
   Trial trial = TrialOf(*row.policy);
   trial.definitions = report::DefinitionsOf(row);
+  trial.created_kind = report::CreatedKindOf(row);
   return trial;
 }
 
@@ -77,6 +79,8 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
                  .Evaluate(current_->snapshot != nullptr ? *current_->snapshot : *snapshot_,
                            document, OldObject(current_->document, reported), arena, options)
                  .value_or(result);
+    if (!trial.created_kind.empty())
+      result.answer.rows = TryRollout(document, result.answer.object, trial, providers, arena);
   }
   outlook.TakeDoubts();
   return result;

@@ -156,8 +156,10 @@ void Session::DropRepairableWarning(Visit& visit) {
 void Session::AccountForRepairs(Visit& visit) {
   std::string first;                           // without the value, which may be a secret
   std::map<std::string, std::string> reasons;  // by code
-  if (inputs_.reader().found().HasActions(visit.document.input))
+  if (inputs_.reader().found().HasActions(visit.document.input)) {
     SkipTemplatedFields(visit.document, *visit.result, visit.arena);
+    if (!options_.check_pods) visit.rollout_rows.clear();
+  }
   visit.repairer = WithdrawRepairableErrors(
       [&](const project::InvalidField& field) {
         std::string repairer = inputs_.reader().RepairerOf(visit.document, field);

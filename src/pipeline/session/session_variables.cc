@@ -11,6 +11,7 @@
 #include "baseline/check_reads.h"
 #include "baseline/digests.h"
 #include "baseline/violation_list.h"
+#include "pipeline/cluster/workloads.h"
 #include "pipeline/session/session.h"
 #include "pipeline/session/unknown_values.h"
 #include "project/gitops/releases.h"
@@ -41,6 +42,7 @@ bool Session::MayBeRead(Visit& visit) {
     return variable.path.size() == 1;
   };
   if (validate_mode() >= ValidateMode::kStrict || IsLookedUp(document) ||
+      (options_.check_pods && IsWorkload(document.root)) ||
       inputs_.builder().reads().IsParam(document.api_version, document.kind) ||
       project::IsRelease(document.api_version, document.kind) ||
       std::ranges::any_of(visit.variables.unresolved, may_change_kind))

@@ -32,6 +32,7 @@ class SilenceLog final : public policy::SilenceObserver {
   // Forgets everything. `known` is what the thread's requests gave: nobody wonders about that any
   // more. Both are borrowed until the last note.
   void Start(PolicyUses& known, const engine::PolicySet& set);
+  bool is_started() const { return known_ != nullptr; }
   // While the request lives.
   void Replay(policy::SilenceObserver& observer) const;
 

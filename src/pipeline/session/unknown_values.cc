@@ -14,6 +14,7 @@
 #include "doc/edit.h"
 #include "pipeline/session/validation_results.h"
 #include "policy/common/kinds.h"
+#include "report/created_kind.h"
 #include "report/findings.h"
 #include "schema/quantity.h"
 
@@ -72,16 +73,17 @@ class UnknownValues {
                                   doc::RenderPath(field.path).starts_with(row.stable_path());
       if (is_blind && (is_reported || (names_path && is_about_field))) return &field;
     }
+    Session::Trial trial = session_.TrialOf(*row.policy);
+    trial.created_kind = report::CreatedKindOf(row);
     return Probe(
-        *row.policy, terms,
-        [&](std::span<const ResultRow> rows) { return !KeepsVerdict(rows, row); },
+        trial, terms, [&](std::span<const ResultRow> rows) { return !KeepsVerdict(rows, row); },
         is_finding ? &row : nullptr);
   }
 
   // The field that may decide whether a policy without results matches.
   const UnknownField* CauseOfNoMatch(const policy::PolicyInfo& policy) {
     return Probe(
-        policy, session_.TermsOf(policy, {}),
+        session_.TrialOf(policy), session_.TermsOf(policy, {}),
         [&](std::span<const ResultRow> rows) {
           return std::ranges::any_of(rows, [&](const ResultRow& row) {
             return row.policy == &policy && report::IsFinding(row.outcome);
@@ -113,7 +115,7 @@ class UnknownValues {
     return candidate;
   }
 
-  const UnknownField* Probe(const policy::PolicyInfo& policy, const project::RuleTerms& terms,
+  const UnknownField* Probe(const Session::Trial& trial, const project::RuleTerms& terms,
                             const std::function<bool(std::span<const ResultRow>)>& differs,
                             const ResultRow* finding) {
     std::vector<Value> candidates(terms.candidates().begin(), terms.candidates().end());
@@ -127,7 +129,7 @@ class UnknownValues {
       input::Document changed = document_;
       changed.root = object;
       results_.Reset();
-      return session_.Try(changed, session_.TrialOf(policy), results_).answer.rows;
+      return session_.Try(changed, trial, results_).answer.rows;
     };
     const auto with = [&](const Value& object, const UnknownField& field, const Value& candidate) {
       const std::optional<Value> value = Fit(field, candidate);

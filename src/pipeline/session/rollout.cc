@@ -1,0 +1,326 @@
+#include "pipeline/session/rollout.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "apiserver/complete.h"
+#include "base/join.h"
+#include "doc/accessors.h"
+#include "engine/manifest.h"
+#include "engine/validate_object.h"
+#include "go/time.h"
+#include "lookup/outages.h"
+#include "model/policy.h"
+#include "pipeline/cluster/workloads.h"
+#include "pipeline/session/missing_inputs.h"
+#include "pipeline/session/validation_results.h"
+#include "report/created_kind.h"
+#include "report/findings.h"
+#include "validation/deployment_rules.h"
+#include "webhooks/needs.h"
+#include "world/object_checks.h"
+
+namespace portcullis::pipeline {
+namespace {
+
+using doc::Value;
+using policy::Outcome;
+using policy::ResultRow;
+
+// The policies of --pss have no file. They have checked the template already.
+bool JudgesRollouts(const policy::PolicyInfo& policy) {
+  return !policy.span.file.empty() && !policy.background_only;
+}
+
+bool CanDenyOrMutate(const policy::PolicyKind& kind, const Value& spec) {
+  if (!kind.has_rules) return kind.verb != policy::Verb::kValidate || !webhooks::NeverDenies(spec);
+  const model::Policy decoded = model::DecodePolicy(spec);
+  return std::ranges::any_of(decoded.rules, [&](const model::Rule& rule) {
+    return rule.type == model::RuleType::kValidate ? decoded.settings.MayEnforce(rule.actions)
+                                                   : !rule.runs_later();
+  });
+}
+
+// What a Values file gives for a workload holds for its Pod too, but the request is another one.
+class ValuesOfWorkload final : public provider::VariableValues {
+ public:
+  ValuesOfWorkload(const provider::VariableValues* given, std::string_view workload)
+      : given_(given), workload_(workload) {}
+
+  std::optional<Value> Give(const Asker& asker, std::string_view name, const Value& otherwise,
+                            base::Arena& arena) const override {
+    if (name == "request") return std::nullopt;
+    Asker renamed = asker;
+    renamed.resource = workload_;
+    return given_->Give(renamed, name, otherwise, arena);
+  }
+  bool ReplacesCalls() const override { return given_->ReplacesCalls(); }
+
+ private:
+  const provider::VariableValues* given_;
+  std::string_view workload_;
+};
+
+ResultRow RejectionByServer(std::string_view message, std::string_view path = {}) {
+  ResultRow row;
+  row.policy = &ValidationPolicy();
+  row.outcome = Outcome::kFail;
+  row.action = "Deny";
+  row.message = message;
+  row.path = path;
+  return row;
+}
+
+// The rows that explain why `answer` denies its request. If an ignored outage has lifted a denial,
+// `was_denied` is still true, and the other rows decide.
+std::vector<ResultRow> RejectionsIn(const engine::Answer& answer, bool was_denied,
+                                    engine::Part part) {
+  std::vector<ResultRow> out;
+  if (!was_denied) return out;
+  for (const ResultRow& row : answer.rows) {
+    const bool is_tolerated = row.outcome == Outcome::kError && row.policy->fails_open;
+    if (report::IsFinding(row.outcome) && policy::Refuses(row.action) && !is_tolerated)
+      out.push_back(row);
+  }
+  if (out.empty() && answer.allowed) return out;
+  // A mutation that fails denies the request whatever its action is, and so do some errors.
+  for (const ResultRow& row : answer.rows.first(out.empty() ? answer.rows.size() : 0)) {
+    if (row.outcome == Outcome::kError ||
+        (part == engine::Part::kMutation && report::IsFinding(row.outcome)))
+      out.push_back(row);
+  }
+  if (out.empty()) out.push_back(RejectionByServer(answer.status.message));
+  for (ResultRow& row : out) {
+    if (row.outcome == Outcome::kWarn) row.outcome = Outcome::kFail;  // of an unscored policy
+    if (row.action.empty() || !policy::Refuses(row.action)) row.action = "Deny";
+  }
+  return out;
+}
+
+// One request of a controller. All arguments are borrowed.
+class CreationRun {
+ public:
+  CreationRun(const engine::Snapshot& snapshot, const match::AdmissionRequest& request,
+              const RolloutOptions& options, base::Arena& arena)
+      : snapshot_(snapshot), request_(request), options_(options), arena_(arena) {}
+
+  // Nothing if a missing input leaves open what the mutations would make of the object.
+  std::optional<Creation> Run() {
+    const Value sent = request_.object;
+    if (options_.is_advice) {
+      // Most Pods are admitted, and to learn that takes no rows.
+      const engine::Answer quick = engine::Evaluate(snapshot_, request_, options_.engine, arena_);
+      out_.object = quick.object;
+      if (quick.allowed) AddServerChecks(quick.mutated);
+      if (quick.allowed && out_.rejections.empty()) return std::move(out_);
+      out_ = {};
+    }
+    // In these two parts, a report names every policy that objects, and runs no generate rule.
+    if (!Evaluate(engine::Part::kMutation)) return std::nullopt;
+    request_.object = out_.object;
+    AddServerChecks(!doc::DataEqual(sent, out_.object));
+    Evaluate(engine::Part::kValidation);
+    return std::move(out_);
+  }
+
+ private:
+  // Returns false if this is advice, and a policy has lacked an object.
+  bool Evaluate(engine::Part part) {
+    engine::Options options = options_.engine;
+    options.purpose = policy::Purpose::kReport;
+    options.part = part;
+    options.rows = options.places = true;
+    lookup::OutageWatch outages(options_.runner);
+    options.limits.timer = outages.timer();
+    std::optional<MissingInputs> missing;
+    if (options_.is_advice) missing.emplace(options);
+    engine::Answer answer = engine::Evaluate(snapshot_, request_, options, arena_);
+    const bool was_denied = !answer.allowed;
+    outages.MarkIgnored(answer, arena_);
+    out_.has_outage = out_.has_outage ||
+                      std::ranges::any_of(outages.unanswered(), &lookup::Unanswered::is_remote);
+    out_.object = answer.object;
+    for (const ResultRow& row : RejectionsIn(answer, was_denied, part)) {
+      if (!missing || !missing->Affects(row)) out_.rejections.push_back(row);
+    }
+    if (missing) return !missing->AnyLacksObject(answer.rows);
+    for (const ResultRow& row : answer.rows) {
+      out_.rows.push_back(row);
+      if (part == engine::Part::kValidation && !report::IsFinding(row.outcome) &&
+          policy::Refuses(row.action))
+        out_.approvals.push_back(row);
+    }
+    return true;
+  }
+
+  void AddServerChecks(bool is_mutated) {
+    const auto add = [&](std::span<const validation::FieldError> errors) {
+      for (const validation::FieldError& error : errors) {
+        out_.rejections.push_back(RejectionByServer(
+            arena_.Join({is_mutated ? "after mutation: " : "", error.ToString()}), error.source));
+      }
+    };
+    const bool is_pod = request_.kind.kind == "Pod";
+    // A valid template gives a valid Pod, except in a StatefulSet. That names its Pods, and copies
+    // the name into labels and the hostname, for which it can be too long.
+    if (options_.validates && (is_mutated || (is_pod && !request_.name.empty()))) {
+      const std::string undecodable =
+          is_mutated ? world::CheckChangedObject(out_.object, *snapshot_.types).refusal : "";
+      if (!undecodable.empty()) {
+        out_.rejections.push_back(
+            RejectionByServer(arena_.Join({"after mutation: ", undecodable})));
+        return;
+      }
+      match::AdmissionRequest request = request_;
+      request.object = out_.object;
+      request.object = apiserver::CompleteForValidation(request, *snapshot_.types, arena_,
+                                                        *options_.engine.server);
+      add(engine::ValidateObject(request, /*completed=*/!is_mutated, *snapshot_.types, arena_)
+              .errors);
+    }
+    if (!options_.checks_pod_security || !is_pod) return;
+    const Value ns = options_.engine.providers->namespaces->Find(request_.ns).object;
+    if (!ns.is_map()) return;
+    validation::Context found(out_.object, {}, arena_);
+    validation::CheckPodSecurity(validation::Node(found), ns);
+    add(found.errors);
+  }
+
+  const engine::Snapshot& snapshot_;
+  match::AdmissionRequest request_;
+  const RolloutOptions& options_;
+  base::Arena& arena_;
+  Creation out_;
+};
+
+// The path in the manifest from which a field of `created` comes. It is empty for a list item that
+// Kubernetes or a mutation has added. Those can shift the other items, so items are found by name.
+std::string PathInManifest(std::string_view path, Value created, const Value& manifest) {
+  const doc::Path steps = doc::ParsePath(path).value_or({});
+  if (steps.empty()) return {};
+  doc::Path out = TemplatePathOf(manifest, created.StringAt("kind"));
+  for (doc::PathStep step : steps) {
+    created = doc::ValueAt(created, {&step, 1});
+    if (step.is_index()) {
+      const Value list = doc::ValueAt(manifest, out);
+      const std::span<const Value> items =
+          list.is_list() ? list.as_list() : std::span<const Value>();
+      const auto is_same = [&](const Value& item) {
+        return item.StringAt("name") == created.StringAt("name");
+      };
+      const auto index = static_cast<std::size_t>(step.index);
+      if (!created.StringAt("name").empty() && (index >= items.size() || !is_same(items[index])))
+        step.index = std::ranges::find_if(items, is_same) - items.begin();
+      if (step.index >= std::ssize(items)) return {};
+    }
+    out.push_back(std::move(step));
+  }
+  return doc::RenderPath(out);
+}
+
+}  // namespace
+
+std::unordered_set<const policy::PolicyInfo*> PoliciesThatDecideRollouts(
+    const engine::Snapshot& snapshot, const world::PolicySources& sources) {
+  base::Arena arena;
+  match::AdmissionRequest pod;
+  pod.operation = match::Operation::kCreate;
+  pod.request_kind = pod.kind = {"", "v1", "Pod"};
+  pod.request_resource = pod.resource = {"", "v1", "pods"};
+  match::AdmissionRequest job = pod;
+  job.request_kind = job.kind = {"batch", "v1", "Job"};
+  job.request_resource = job.resource = {"batch", "v1", "jobs"};
+  std::unordered_set<const policy::PolicyInfo*> out;
+  for (const engine::PolicySet::Member& family : snapshot.policies->families()) {
+    base::ArenaVector<std::uint32_t> found{base::ArenaAllocator<std::uint32_t>(arena)};
+    family.index.Find(pod, found);
+    family.index.Find(job, found);
+    for (const std::uint32_t number : found) {
+      const policy::PolicyInfo& info = family.set->info(number);
+      if (!JudgesRollouts(info) || info.type == nullptr || out.contains(&info)) continue;
+      const world::PolicySource* source = sources.FindPolicy(info);
+      if (source == nullptr ||
+          CanDenyOrMutate(*info.type, doc::MapAt(source->document.root, "spec")))
+        out.insert(&info);
+    }
+  }
+  return out;
+}
+
+void FollowRollout(const engine::Snapshot& snapshot, const Value& workload,
+                   const RolloutOptions& options, base::Arena& arena,
+                   const std::function<void(const Creation&)>& take) {
+  // A paused Deployment still replaces its old Pods, but starts none from this template.
+  if (doc::BoolAt(workload, {"spec", "paused"})) return;
+  const std::vector<Replacement> replacements = ReplacementsOf(workload, arena);
+  if (replacements.empty()) return;
+  provider::Providers providers = *options.engine.providers;
+  const ValuesOfWorkload values(providers.variables,
+                                doc::MapAt(workload, "metadata").StringAt("name"));
+  if (providers.variables != nullptr) providers.variables = &values;
+  const std::string_view now =
+      arena.CopyString(go::FormatRfc3339({providers.clock->NowNanoseconds() / 1'000'000'000, 0}));
+  apiserver::ServerFacts server;
+  RolloutOptions own = options;
+  own.engine.providers = &providers;
+  own.engine.server = &server;
+  own.engine.only = [&only = options.engine.only](const policy::PolicyInfo& policy) {
+    return JudgesRollouts(policy) && (!only || only(policy));
+  };
+  for (std::optional<Replacement> next = replacements.front(); next;) {
+    engine::ManifestOptions sender;
+    sender.facts.user_info = next->user_info;
+    sender.providers = &providers;
+    const auto request = engine::RequestOf(snapshot, next->object, {}, arena, sender);
+    if (!request.ok()) return;
+    server = apiserver::OfflineFacts(*request, now, arena);
+    server.manager = "kube-controller-manager";
+    const std::optional<Creation> creation = CreationRun(snapshot, *request, own, arena).Run();
+    if (!creation) return;
+    take(*creation);
+    // The Pod of a CronJob comes from its Job as the policies have mutated it.
+    next = creation->rejections.empty() ? NextObjectOf(creation->object, arena) : std::nullopt;
+  }
+}
+
+ResultRow AsRowOfWorkload(ResultRow row, const Value& created, const Value& manifest,
+                          base::Arena& arena) {
+  const std::string_view kind = created.StringAt("kind");
+  policy::TextPairs properties(row.properties.begin(), row.properties.end(),
+                               base::ArenaAllocator<policy::TextPair>(arena));
+  properties.emplace_back(report::kCreatedKindProperty, kind);
+  row.properties = properties;
+  row.object = {};
+  if (!report::IsFinding(row.outcome)) return row;
+  if (row.coarse_path)
+    row.coarse_path = arena.CopyString(PathInManifest(*row.coarse_path, created, manifest));
+  row.path = arena.CopyString(PathInManifest(row.path, created, manifest));
+  if (row.path.empty() || row.policy == &ValidationPolicy()) {
+    row.coarse_path = row.stable_path();
+    row.path = arena.CopyString(doc::RenderPath(TemplatePathOf(manifest, kind)));
+    row.value = "{...}";
+    row.expected = row.expression = {};  // a remedy would be about the wrong field
+  }
+  return row;
+}
+
+base::Error RejectedPodsWarning(const input::Document& workload, std::string_view name,
+                                std::span<const ResultRow> rejections) {
+  std::vector<std::string> causes;
+  for (const ResultRow& row : rejections) {
+    std::string cause = row.policy == &ValidationPolicy() ? "the API server" : row.policy->name;
+    if (std::ranges::count(causes, cause) == 0) causes.push_back(std::move(cause));
+  }
+  const std::string kind(report::CreatedKindOf(rejections.front()));
+  base::Error warning(
+      base::ErrorCode::kForbidden,
+      "the " + kind + "s of " + std::string(name) + " would be rejected by " + base::Join(causes));
+  warning.span = workload.Locate(TemplatePathOf(workload.root, kind));
+  warning.hint = std::string(rejections.front().message) + " (--check-pods makes this a failure)";
+  return warning;
+}
+
+}  // namespace portcullis::pipeline
