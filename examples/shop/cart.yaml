@@ -13,8 +13,8 @@ spec:
       app: cart
   template:
     metadata:
-      labels:
-        app: cart
+      # The policy team-label checks the Pods too.
+      labels: {app: cart, team: checkout}
     spec:
       containers:
         - name: cart

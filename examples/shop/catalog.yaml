@@ -13,8 +13,8 @@ spec:
       app: catalog
   template:
     metadata:
-      labels:
-        app: catalog
+      # The policy team-label checks the Pods too.
+      labels: {app: catalog, team: storefront}
     spec:
       containers:
         - name: catalog

@@ -13,8 +13,8 @@ spec:
       app: checkout
   template:
     metadata:
-      labels:
-        app: checkout
+      # The policy team-label checks the Pods too.
+      labels: {app: checkout, team: checkout}
     spec:
       containers:
         - name: checkout

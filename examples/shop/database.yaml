@@ -14,8 +14,8 @@ spec:
       app: database
   template:
     metadata:
-      labels:
-        app: database
+      # The policy team-label checks the Pods too.
+      labels: {app: database, team: platform}
     spec:
       containers:
         - name: postgres

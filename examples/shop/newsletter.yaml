@@ -10,6 +10,9 @@ spec:
   jobTemplate:
     spec:
       template:
+        metadata:
+          labels:
+            team: storefront
         spec:
           restartPolicy: OnFailure
           containers:

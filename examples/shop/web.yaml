@@ -13,8 +13,8 @@ spec:
       app: web
   template:
     metadata:
-      labels:
-        app: web
+      # The policy team-label checks the Pods too.
+      labels: {app: web, team: storefront}
     spec:
       containers:
         - name: web
