@@ -13,6 +13,7 @@
 #include "apiserver/complete.h"
 #include "cli/commands/diff_side.h"
 #include "go/time.h"
+#include "kube/reflector.h"
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/cluster/workloads.h"
 #include "report/findings.h"
@@ -30,12 +31,11 @@ class ClusterSide {
         cluster_(*side.session().cluster()),
         evaluator_(cluster_.client(), cluster_.view(), background::Evaluator::Use::kReport) {}
 
-  // Valid until the next call. Nothing: the failure was reported. `server` completes an object
-  // that is not stored yet, for example with its generated name.
+  // Valid until the next call. Nothing: the failure was reported.
   std::optional<engine::Answer> Evaluate(const match::AdmissionRequest& request,
-                                         const apiserver::ServerFacts* server = nullptr) {
+                                         engine::Part part = engine::Part::kAll) {
     engine::Options options;
-    options.server = server;
+    options.part = part;
     options.purpose = policy::Purpose::kReport;
     options.places = true;
     options.manifest = request.object;
@@ -47,9 +47,20 @@ class ClusterSide {
     return std::nullopt;
   }
 
-  std::optional<search::Decision> Decide(const match::AdmissionRequest& request,
+  // With `server`, the object is new, and gets its generated name and UID after the mutations.
+  // engine::Options::server would also run plugins, whose PriorityClasses this side has not read.
+  std::optional<search::Decision> Decide(match::AdmissionRequest request,
                                          const apiserver::ServerFacts* server) {
-    const auto answer = Evaluate(request, server);
+    base::Arena arena;
+    auto answer =
+        Evaluate(request, server == nullptr ? engine::Part::kAll : engine::Part::kMutation);
+    if (server != nullptr && answer && answer->allowed) {
+      request.object = doc::DeepCopy(arena, answer->object);
+      request.object =
+          apiserver::CompleteForValidation(request, side_.session().types(), arena, *server);
+      request.name = kube::MetadataField(request.object, "name");
+      answer = Evaluate(request, engine::Part::kValidation);
+    }
     if (!answer) return std::nullopt;
     search::Decision decision = search::DecisionOf(*answer, request.object, answer->object);
     MaskDecision(secrets(), decision);

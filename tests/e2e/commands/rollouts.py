@@ -11,7 +11,7 @@ import sys
 sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
 import stage
 from framework import programs
-from framework.objects import rules, thing
+from framework.objects import rules, thing, validating
 from operators import Kubectl
 from stage import check
 
@@ -82,10 +82,10 @@ WORKLOADS = [
 
 
 @contextlib.contextmanager
-def workload_controllers(cluster):
+def workload_controllers(kubeconfig):
     command = [
         programs.component("kube-controller-manager"),
-        f"--kubeconfig={Kubectl(cluster).config}",
+        f"--kubeconfig={kubeconfig}",
         "--controllers=deployment,replicaset,replicationcontroller,statefulset,daemonset,job,cronjob",
         "--use-service-account-credentials",
         "--leader-elect=false",
@@ -161,6 +161,16 @@ def created_by(cluster, kind, name):
     return found()[0]
 
 
+def blocked_by(cluster, kubeconfig, expression):
+    """The workloads that `diff --cluster` names if a policy for Pods gets this validation."""
+    for name, text in ("old", "true"), ("new", expression):
+        policy = validating("pods", text, match=rules("pods"), autogen={"podControllers": {"controllers": []}})
+        (cluster.folder / f"{name}.json").write_text(json.dumps(policy))
+    command = [stage.BINARY, "diff", "old.json", "new.json", "--cluster", f"--kubeconfig={kubeconfig}", "-o", "json"]
+    done = subprocess.run(command, cwd=cluster.folder, capture_output=True, text=True, check=False)
+    return [one["resource"] for one in json.loads(done.stdout)["workloads"]]
+
+
 def main():
     stage.DISABLED = "TaintNodesByCondition"  # no kubelet makes the node ready
     with stage.api_server() as cluster:
@@ -171,9 +181,12 @@ def main():
         cluster.namespace(NAMESPACE)
         for o in (thing("Node", "node-1"), thing("ServiceAccount", "default", NAMESPACE), *WORKLOADS):
             cluster.must_create(o)
+        kubeconfig = Kubectl(cluster).config
+        blocked = blocked_by(cluster, kubeconfig, "!object.metadata.name.matches('^web-[a-z0-9]+-[a-z0-9]{5}$')")
+        check("diff --cluster sees the generated name", blocked == [f"Deployment/{NAMESPACE}/web"], blocked)
         # A CronJob that has missed its schedule starts at once.
         cluster.patch(WORKLOADS[-1], {"status": {"lastScheduleTime": "2020-01-01T00:00:00Z"}}, "/status")
-        with workload_controllers(cluster):
+        with workload_controllers(kubeconfig):
             for kind, name, request in requests:
                 real, ours = fields_of(created_by(cluster, kind, name)), fields_of(request["object"])
                 check(f"the {kind} of {name}", real == ours, {"missing": real - ours, "extra": ours - real})
