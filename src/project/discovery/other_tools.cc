@@ -186,10 +186,12 @@ std::set<std::string> ChartsOfScript(const std::string& file, std::string text) 
                     });
   }
   std::set<std::string> charts;
+  std::set<std::pair<std::string_view, bool>> tried;  // each takes several system calls
   for (std::size_t i = 1; gives_values && i + 1 < words.size(); ++i) {
     const auto word =
         words[i].substr(words[i - 1] == "$" ? std::min(words[i].find('/'), words[i].size()) : 0);
     const bool is_open = word.ends_with('/') && IsOneOf(words[i + 1], "$ *");
+    if (!tried.emplace(word, is_open).second) continue;
     const std::string found = PathNamedIn(file, word, is_open ? "" : "Chart.yaml");
     if (!found.empty()) charts.insert(is_open ? JoinPath(found, "*") : found);
   }

@@ -52,8 +52,12 @@ std::string ShownPath(const std::string& path) {
 }
 
 std::string RepositoryOf(const std::string& folder) {
+  // Many files share their directories, so each directory is looked at once.
+  thread_local std::map<std::string, bool> is_root;
   for (std::string at = AbsolutePath(folder);; at.resize(std::max<std::size_t>(at.rfind('/'), 1))) {
-    if (Exists(at + "/.git")) return at;
+    const auto [known, is_new] = is_root.try_emplace(at);
+    if (is_new) known->second = Exists(at + "/.git");
+    if (known->second) return at;
     if (at.size() < 2 || !at.starts_with('/')) return {};
   }
 }
