@@ -151,6 +151,12 @@ class DrawnEdits(Counted):
             ]
         )
 
+    def test_a_built_in_transformer(self):
+        self.write("apps/kustomization.yaml", {"resources": ["pod.yaml"], "transformers": ["tag.yaml"]})
+        self.write("apps/pod.yaml", pod())
+        plugin = obj("builtin", "ImageTagTransformer", "tag")
+        self.hold([lambda n: self.write("apps/tag.yaml", plugin | {"imageTag": {"name": "app", "newTag": f"v{n}"}})])
+
 
 class NotCached(Counted):
     def test_a_failure(self):

@@ -85,7 +85,7 @@ base::Error KustomizeBuild::Classified(base::Error error, bool has_flags) const 
 
 bool KustomizeBuild::IsSelfContained() const {
   return std::ranges::none_of(kustomizations_, [](const Kustomization* one) {
-    return one->is_opaque || !one->urls.empty();
+    return one->is_opaque || !one->urls.empty() || !doc::Items(one->root, "transformers").empty();
   });
 }
 

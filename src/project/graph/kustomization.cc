@@ -74,6 +74,21 @@ constexpr std::string_view kKeysOfData[] = {
     "options",    "literals", "behavior", "type",        "version",   "patch",        "jsonop",
     "target",     "targets",  "source",   "sourcevalue", "imagetag",  "valuesinline", "repo"};
 
+// Returns true if the file configures only built-in transformers that read no further files.
+bool HasOnlyPlainTransformers(const input::InputFile& file) {
+  constexpr std::string_view kKinds[] = {"AnnotationsTransformer",  "ImageTagTransformer",
+                                         "LabelTransformer",        "NamespaceTransformer",
+                                         "PrefixSuffixTransformer", "PrefixTransformer",
+                                         "ReplicaCountTransformer", "SuffixTransformer"};
+  input::DocumentStream stream({file}, {.shape = input::Shape::kValues});
+  for (input::Document plugin; stream.Next(&plugin);) {
+    if (plugin.root.StringAt("apiVersion") != "builtin" ||
+        std::ranges::count(kKinds, plugin.root.StringAt("kind")) == 0)
+      return false;
+  }
+  return stream.diagnostics().empty();
+}
+
 bool IsHttpUrl(std::string_view name) {
   const std::string start = go::ToLower(name.substr(0, name.find(':') + 1));
   return (start == "http:" || start == "https:") && name.find('\n') == std::string_view::npos;
@@ -127,7 +142,8 @@ class KustomizationParser {
   void Add(const KustomizeMember& member, const Value& value) {
     out_.changes_objects |= member.changes_objects;
     out_.has_charts |= member.holds == KustomizeMember::kCharts;
-    out_.is_opaque |= member.holds >= KustomizeMember::kPlugins;
+    out_.is_opaque |= member.holds >= KustomizeMember::kPlugins &&
+                      !(member.name == "transformers" && value.is_list());
     const bool has_plugins = member.holds == KustomizeMember::kPlugins;
     if (!value.is_list() || (member.holds != KustomizeMember::kParts && !has_plugins)) {
       if (member.holds != KustomizeMember::kData) AddFiles(value, {}, member.description);
@@ -148,12 +164,14 @@ class KustomizationParser {
         out_.files.push_back({path, kConfigurationFile});
         AddPlugins({.path = path});
       } else {
+        out_.is_opaque = true;
         out_.plugins.push_back(path);
       }
     }
   }
 
   void AddPlugins(const input::InputFile& file) {
+    out_.is_opaque |= !HasOnlyPlainTransformers(file);
     for (const input::Document& plugin : ReadValues(file, arena_)) {
       out_.has_charts |= plugin.root.StringAt("kind") == "HelmChartInflationGenerator";
       AddFiles(plugin.root, {}, plugin.root.StringAt("apiVersion") == "builtin" ? kPatchFile : "");

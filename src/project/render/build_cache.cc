@@ -118,9 +118,7 @@ const std::string& BuildCache::KustomizeIdentity() {
 std::string BuildCache::KeyOfBuild(const KustomizeBuild& build, const std::string& root,
                                    const std::string& edits,
                                    const std::vector<std::string>& flags) {
-  if (!build.IsSelfContained() || !std::ranges::all_of(flags, IsCacheableFlag) ||
-      KustomizeIdentity().empty())
-    return {};
+  if (!std::ranges::all_of(flags, IsCacheableFlag) || KustomizeIdentity().empty()) return {};
   const auto relative = [directory = std::filesystem::path(root)](const std::string& path) {
     return std::filesystem::path(path).lexically_relative(directory).string();
   };
@@ -130,7 +128,9 @@ std::string BuildCache::KeyOfBuild(const KustomizeBuild& build, const std::strin
   // A build with edits runs in a copy, which sees nothing outside the repository.
   if (!edits.empty()) AddToKey(key, relative(RepositoryOf(root)));
   for (const Kustomization* one : build.kustomizations()) {
-    if (std::ranges::any_of(one->env_files, NamesEnvironmentVariable)) return {};
+    if (one->is_opaque || !one->urls.empty() ||
+        std::ranges::any_of(one->env_files, NamesEnvironmentVariable))
+      return {};
     // Its file may have changed since it was parsed.
     AddToKey(key, one->document.source.text());
   }
