@@ -2,13 +2,48 @@
 
 #include "functions/random_text.h"
 
+#include <openssl/rand.h>
+
 #include <algorithm>
+#include <array>
+#include <functional>
 #include <string>
 
 #include "base/text.h"
 
 namespace portcullis::functions {
 namespace {
+
+// OpenSSL's random numbers, in the form that the distributions of <random> take.
+class SecretNumbers {
+ public:
+  using result_type = std::uint64_t;
+  static constexpr result_type min() { return 0; }
+  static constexpr result_type max() { return UINT64_MAX; }
+
+  result_type operator()() {
+    if (left_ == 0 &&
+        RAND_bytes(reinterpret_cast<unsigned char*>(batch_.data()), sizeof batch_) != 1) {
+      has_failed_ = true;
+      return RandomSource()();  // a distribution could reject a constant forever
+    }
+    if (left_ == 0) left_ = batch_.size();
+    return batch_[--left_];
+  }
+  // If this is true, the caller must discard what it has drawn.
+  bool has_failed() const { return has_failed_; }
+
+ private:
+  std::array<result_type, 32> batch_ = {};
+  std::size_t left_ = 0;
+  bool has_failed_ = false;
+};
+
+auto PickerOf(auto& numbers) {
+  return [&numbers](std::uint64_t last) {
+    return std::uniform_int_distribution<std::uint64_t>(0, last)(numbers);
+  };
+}
 
 struct PosixClass {
   std::string_view name;
@@ -439,15 +474,11 @@ base::Result<RandomPattern> RandomPattern::Parse(std::string_view text) {
 }
 
 struct RandomPattern::Run {
-  std::mt19937_64& random;
+  // Returns a number from 0 to `last`.
+  std::function<std::uint64_t(std::uint64_t last)> pick;
   std::size_t max_size;
   std::string& out;
   std::size_t steps = 0;
-
-  // A number from 0 to `last`.
-  std::uint64_t Pick(std::uint64_t last) {
-    return std::uniform_int_distribution<std::uint64_t>(0, last)(random);
-  }
 };
 
 // As deep as the pattern, whose height the parser limits.
@@ -466,7 +497,7 @@ bool RandomPattern::Append(Run& run, std::uint32_t id) const {
         total += range.second - range.first + 1;
       }
       if (total == 0) return true;
-      std::uint64_t at = run.Pick(total - 1);
+      std::uint64_t at = run.pick(total - 1);
       const Range* range = &ranges_[node.first];
       for (; at > range->second - range->first; ++range) at -= range->second - range->first + 1;
       base::AppendUtf8(run.out, range->first + static_cast<char32_t>(at));
@@ -478,11 +509,11 @@ bool RandomPattern::Append(Run& run, std::uint32_t id) const {
       }
       return true;
     case Kind::kAlternate:
-      return Append(run, children_[node.first + run.Pick(node.count - 1)]);
+      return Append(run, children_[node.first + run.pick(node.count - 1)]);
     case Kind::kRepeat: {
       const std::int32_t max = node.max < 0 ? kUnbounded : node.max;
       const auto more = static_cast<std::uint64_t>(max - node.min);
-      const std::uint64_t count = static_cast<std::uint64_t>(node.min) + run.Pick(more);
+      const std::uint64_t count = static_cast<std::uint64_t>(node.min) + run.pick(more);
       for (std::uint64_t i = 0; i < count; ++i) {
         if (!Append(run, children_[node.first])) return false;
       }
@@ -492,9 +523,15 @@ bool RandomPattern::Append(Run& run, std::uint32_t id) const {
   return true;
 }
 
+bool RandomPattern::Generate(std::size_t max_size, std::string& out) const {
+  SecretNumbers numbers;
+  Run run{PickerOf(numbers), max_size, out};
+  return Append(run, root_) && out.size() <= max_size && !numbers.has_failed();
+}
+
 bool RandomPattern::Generate(std::mt19937_64& random, std::size_t max_size,
                              std::string& out) const {
-  Run run{random, max_size, out};
+  Run run{PickerOf(random), max_size, out};
   return Append(run, root_) && out.size() <= max_size;
 }
 

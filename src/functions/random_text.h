@@ -6,11 +6,10 @@
 //
 //   const auto pattern = functions::RandomPattern::Parse("[a-z]{8}");
 //   std::string text;
-//   if (pattern.ok()) pattern->Generate(functions::RandomSource(), 1000, text);  // "kqhvbzpa"
+//   if (pattern.ok()) pattern->Generate(1000, text);  // "kqhvbzpa"
 //
 // The syntax is Go's, without the classes of Perl and Unicode (`\\d`, `\\pL`), and so are the error
-// texts. A pattern never changes once it is read; any thread may use it, each with its own source
-// of random numbers. A test that needs the same text twice seeds its own.
+// texts. A pattern never changes once it is read; any thread may use it.
 
 #include <cstdint>
 #include <random>
@@ -28,8 +27,11 @@ class RandomPattern {
   // Error: "error parsing regexp: invalid escape sequence: `\d`".
   static base::Result<RandomPattern> Parse(std::string_view text);
 
-  // Appends a text that matches. False when it would be longer than `max_size` or takes too many
-  // steps; `out` is then unspecified.
+  // Appends a text that matches, drawn from OpenSSL, so that it can be a password. False when it
+  // would be longer than `max_size`, takes too many steps, or OpenSSL has no entropy; `out` is then
+  // unspecified.
+  bool Generate(std::size_t max_size, std::string& out) const;
+  // The same with predictable numbers, for a caller that needs the same text twice.
   bool Generate(std::mt19937_64& random, std::size_t max_size, std::string& out) const;
 
  private:
@@ -56,7 +58,8 @@ class RandomPattern {
   std::uint32_t root_ = 0;
 };
 
-// The random numbers of the calling thread, seeded by the system.
+// The random numbers of the calling thread, seeded by the system. They are predictable once
+// some are known, so use them for names and delays, and never for secrets.
 std::mt19937_64& RandomSource();
 
 }  // namespace portcullis::functions

@@ -239,7 +239,7 @@ bool Random(Call& call, Value& out) {
   const auto pattern = functions::RandomPattern::Parse(call.Text(0));
   if (!pattern.ok()) return call.Fail(pattern.error().message);
   std::string text;
-  if (!pattern->Generate(functions::RandomSource(), call.arena.Room(kMaxResultBytes), text)) {
+  if (!pattern->Generate(call.arena.Room(kMaxResultBytes), text)) {
     call.arena.Outgrow(kMaxResultBytes);
     return call.Refuse("result is too large");
   }

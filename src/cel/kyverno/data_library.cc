@@ -284,7 +284,7 @@ namespace {
 
 Value RandomText(CallContext& context, const functions::RandomPattern& pattern) {
   std::string text;
-  if (!pattern.Generate(functions::RandomSource(), context.arena.Room(kMaxResultBytes), text)) {
+  if (!pattern.Generate(context.arena.Room(kMaxResultBytes), text)) {
     context.arena.Outgrow(kMaxResultBytes);
     return TooLarge(context, "random");
   }
@@ -304,8 +304,8 @@ Value FromPattern(CallContext& context, Args args) noexcept {
 constexpr Overload kRandomOverloads[] = {
     {"random_default_expr_non_prefixed", "random", "() -> string", DefaultRandom, kRandom},
     {"random_string_non_prefixed", "random", "(string) -> string", FromPattern, kRandom},
-    {"random_default_expr_prefixed", "random.random", "() -> string", DefaultRandom},
-    {"random_string_prefixed", "random.random", "(string) -> string", FromPattern},
+    {"random_default_expr_prefixed", "random.random", "() -> string", DefaultRandom, kRandom},
+    {"random_string_prefixed", "random.random", "(string) -> string", FromPattern, kRandom},
 };
 
 constexpr Library kRandomLibrary{"kyverno.random", kRandomOverloads};
