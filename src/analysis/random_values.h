@@ -18,6 +18,13 @@ namespace portcullis::analysis {
 // rule, or the spec of the CEL policy.
 doc::Value PartsBehindValues(const doc::Value& rule, bool is_classic, base::Arena& arena);
 
+// Whether an object of this kind of the core group has data that no rule can generate again.
+// `has_password` says that the object is no clone, and that its rule may call `random`.
+inline bool IsIrreplaceableKind(std::string_view kind, bool has_password) {
+  return kind == "PersistentVolumeClaim" || kind == "PersistentVolume" || kind == "Namespace" ||
+         (kind == "Secret" && has_password);
+}
+
 // `rule` without `synchronize`, `generateExisting` and `orphanDownstreamOnPolicyDelete`.
 // Checkpoints store a digest of the result, so its form must not change.
 doc::Value WithoutSyncSettings(const doc::Value& rule, bool is_classic, base::Arena& arena);

@@ -165,7 +165,9 @@ void ReadFilters(const Value& rule, TriggerRule& out) {
   };
 }
 
-TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& document) {
+// `reads` is what the whole policy reads. A classic rule has reads of its own.
+TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& document,
+                          policy::Reads reads) {
   const policy::PolicyKind& kind = *policy::FindPolicyKind(document.StringAt("kind"));
   const std::string_view ns =
       kind.namespaced ? MapAt(document, "metadata").StringAt("namespace", "default") : "";
@@ -176,7 +178,12 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
   if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
   if (out.generates) out.generated_kinds = ReadGeneratedKinds(document, follow_up.written);
-  if (out.generates && out.is_volatile) SetValueDigests(follow_up, kind.has_rules, out);
+  if (out.generates && out.is_volatile) {
+    SetValueDigests(follow_up, kind.has_rules, out);
+    if (kind.has_rules) reads = policy::kyverno::classic::ReadsOfRule(follow_up.written);
+    out.is_random = reads.random;
+    out.reads_clock = reads.clock;
+  }
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
   out.could_follow_watch = out.follows_watch();
   if (kind.has_rules) ReadFilters(follow_up.written, out);
@@ -249,7 +256,7 @@ struct PolicyAnalysis {
     digest = static_cast<std::int64_t>(HashOf(Value::List(identity)));
     denies = DeniesViolations(*info.type, MapAt(policy.value, "spec"));
     for (const policy::FollowUp& follow_up : policy.report.facts.follow_ups)
-      rules.push_back(TriggerRuleOf(follow_up, policy.value));
+      rules.push_back(TriggerRuleOf(follow_up, policy.value, info.reads));
     runs_in_background =
         !rules.empty() && (!info.type->has_rules || !NeedsRequests(policy.report.facts));
   }
@@ -388,12 +395,14 @@ std::vector<TriggerRule> ReadTriggerRules(const Value& policy) {
   std::vector<TriggerRule> out;
   if (kind == nullptr) return out;
   base::Arena arena;
-  const policy::PolicyFacts facts =
-      kind->family == policy::Family::kKyvernoClassic
-          ? policy::kyverno::classic::FactsOf(policy, arena)
-          : policy::kyverno::FactsOf(policy, policy::Reads::WholeRequest());
+  policy::Reads cel_reads = policy::Reads::WholeRequest();
+  cel_reads.random = kind->verb == policy::Verb::kGenerate &&
+                     std::ranges::any_of(analysis::RulesOf(policy), &analysis::Rule::IsRandom);
+  const policy::PolicyFacts facts = kind->family == policy::Family::kKyvernoClassic
+                                        ? policy::kyverno::classic::FactsOf(policy, arena)
+                                        : policy::kyverno::FactsOf(policy, cel_reads);
   for (const policy::FollowUp& follow_up : facts.follow_ups)
-    out.push_back(TriggerRuleOf(follow_up, policy));
+    out.push_back(TriggerRuleOf(follow_up, policy, cel_reads));
   return out;
 }
 

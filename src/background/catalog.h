@@ -95,6 +95,8 @@ struct TriggerRule : policy::FollowUpRule {
   std::string source_selector;
   Deletes with_trigger = Deletes::kAlways;
   Deletes after_update = Deletes::kAlways;  // that makes the downstream obsolete
+  bool is_random = false;                   // it is a generate rule that may call `random`
+  bool reads_clock = false;                 // it is a generate rule that may read the time
   bool has_loops = false;         // Kyverno keeps what an element of `foreach` has generated
   bool names_operations = false;  // it is classic, and has `operations` in `match` or `exclude`
   // Its preconditions read more than the trigger. When they turn false, Kyverno deletes only if

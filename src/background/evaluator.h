@@ -78,8 +78,10 @@ class Evaluator {
   // The newest resourceVersion of a Namespace that a policy has read so far; 0: none.
   std::int64_t namespace_version() const { return namespace_version_; }
   // All later evaluations get the same responses to those lookups, and the same time.
-  void PinLookups() {
-    pinned_ = memo_;
+  void PinLookups() { PinLookups(memo_); }
+  // The same for the lookups of another evaluator. Call it before the first evaluation.
+  void PinLookups(const lookup::Memo& memo) {
+    pinned_ = memo;
     pinned_.counts.clear();
   }
 

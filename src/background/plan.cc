@@ -63,7 +63,9 @@ class Planner {
     cause_ = "generated objects";
     ListLabelled(kPolicyNameLabel, [&](const ResourcePtr& resource, const Value& object) {
       downstreams_[Owner::Of(object, *view_.catalog)].push_back(
-          {ObjectRef::Of(resource, object), std::string(MetadataField(object, "uid"))});
+          {.ref = ObjectRef::Of(resource, object),
+           .uid = std::string(MetadataField(object, "uid")),
+           .is_clone = !GenerateLabel(object, "source-uid").empty()});
     });
   }
 

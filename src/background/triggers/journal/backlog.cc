@@ -22,7 +22,7 @@ std::string Remedy::Lines() const {
 
 void Backlog::Add(BacklogState state, const std::string& rule, const ObjectRef& object,
                   std::string_view detail, const Remedy& remedy) {
-  constexpr std::size_t kMaxDetail = 600;
+  constexpr std::size_t kMaxDetail = 1000;  // room for a command with long names
   const auto index = static_cast<std::size_t>(state);
   const auto described = [&] {
     return Item{state, rule, object.resource == nullptr ? "a deleted object" : object.Describe(),

@@ -90,13 +90,23 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
                                              .limit = env_.watch_limit,
                                              .is_urgent = true},
                            store, [this, &watched, was_synced = false]() mutable {
-                             if (!std::exchange(was_synced, watched.informer->is_synced()))
-                               callbacks_.synced();
+                             if (std::exchange(was_synced, watched.informer->is_synced())) return;
+                             callbacks_.synced();
+                             if (was_synced) NotifyExpecting(*watched.resource);
                            });
   watched.informer->Observe(
       [this, &watched](const Key& key, const Seen* before, const Seen* after) {
         OnDownstream({watched.resource, key.first, key.second}, before, after);
       });
+}
+
+void GeneratedObjects::NotifyExpecting(const ApiResource& resource) {
+  const auto is_expected = [&resource](const Downstream& object) {
+    return object.minutes_expected && object.ref.resource->name() == resource.name();
+  };
+  for (const auto& [owner, state] : states_.all()) {
+    if (std::ranges::any_of(state.objects, is_expected)) callbacks_.notify(owner, kResync, nullptr);
+  }
 }
 
 void GeneratedObjects::WatchResourcesOf(const RuleRecord& record) {
@@ -190,6 +200,12 @@ Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) co
   return object;
 }
 
+bool GeneratedObjects::IsContestedBy(const ObjectRef& object,
+                                     const std::function<bool(const Owner&)>& which) const {
+  const auto found = contenders_.find(object.Key());
+  return found != contenders_.end() && std::ranges::any_of(found->second, which);
+}
+
 bool GeneratedObjects::Shows(const Owner& owner, const Downstream& object) const {
   const Seen* seen = Find(object.ref);
   return (seen != nullptr && seen->uid == object.uid) ||
@@ -215,10 +231,10 @@ void GeneratedObjects::ForEach(
 
 void GeneratedObjects::ForEachUnpaired(
     const std::string& rule,
-    const std::function<void(const Owner&, const ObjectRef&)>& visit) const {
+    const std::function<void(const Owner&, const Downstream&)>& visit) const {
   for (const auto& [owner, state] : states_.OfRule(rule)) {
     for (const Downstream& object : state.objects) {
-      if (!object.minutes_expected && !object.is_paired) visit(owner, object.ref);
+      if (!object.minutes_expected && !object.is_paired) visit(owner, object);
     }
   }
 }
@@ -266,12 +282,16 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
       const Downstream* former =
           seen == nullptr ? nullptr : states_.Of(seen->owner).Find(object.uid);
       if (former != nullptr) known->synced = former->synced;
+      // Or another trigger has it by now, and the first list came before the end of this run.
+      if (former != nullptr && seen->owner.rule == owner.rule)
+        callbacks_.notify(owner, kResync, nullptr);
     }
     known->is_confirmed = true;
     known->confirmed_incarnation = object.confirmed_incarnation;
     known->confirmed_digest = object.confirmed_digest;
     known->left_because.reset();
-    known->is_dropped = false;
+    known->is_dropped = known->is_kept = false;
+    known->was_clone = known->was_clone && object.was_clone;
     known->saw_source = object.saw_source;
     known->is_unknown_to_kyverno = known->is_unknown_to_kyverno && object.is_unknown_to_kyverno;
     if (!object.synced.is_known()) continue;
@@ -284,6 +304,7 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
       Pair(owner, {known});  // the run has seen both, even if the answer to its write was lost
     }
     if (outcome.dropped.contains(known.uid)) known.is_dropped = true;
+    if (outcome.kept.contains(known.uid)) known.is_kept = true;
     if (outcome.has_decided_all) known.left_because.reset();
     if (outcome.left_behind.contains(known.uid))
       known.left_because = outcome.left_behind.at(known.uid);

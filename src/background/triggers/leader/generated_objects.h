@@ -81,6 +81,8 @@ class GeneratedObjects {
   // Returns `object` with the fields filled in that are computed on demand, such as whether it is a
   // clone, and which other trigger contests it.
   Downstream Completed(const Owner& owner, Downstream object) const;
+  // Returns whether `which` holds for one of the owners that contest the object.
+  bool IsContestedBy(const ObjectRef& object, const std::function<bool(const Owner&)>& which) const;
   // Returns whether the watch shows the object with this UID, or is expected to show it for
   // `owner`.
   bool Shows(const Owner& owner, const Downstream& object) const;
@@ -103,7 +105,7 @@ class GeneratedObjects {
   // Makes all objects of the owner unpaired, so that they outlive the trigger.
   void Unpair(const Owner& owner);
   void ForEachUnpaired(const std::string& rule,
-                       const std::function<void(const Owner&, const ObjectRef&)>& visit) const;
+                       const std::function<void(const Owner&, const Downstream&)>& visit) const;
   // Writes to `record` which of the rule's objects are paired, for each resource that has been
   // listed.
   void NotePairing(const std::string& rule, RuleRecord& record) const;
@@ -178,6 +180,9 @@ class GeneratedObjects {
   // Returns the stored Pairing if it says that the object is paired, or else null. It applies only
   // during the first list of the resource.
   const Pairing* StoredPairingOf(const ObjectRef& ref, const Seen& seen) const;
+  // An object can pass to another trigger before its watch has begun, and no event tells that. So
+  // after the first list, this notifies each owner that still expects an object of the resource.
+  void NotifyExpecting(const ApiResource& resource);
   // Handles a watch event. `before` is null for a new object, and `after` for a deleted one.
   void OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after);
   // Notifies the owner that the object's content has changed, unless this leader has changed it.

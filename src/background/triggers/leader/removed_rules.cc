@@ -7,6 +7,7 @@
 #include "background/name_patterns.h"
 #include "background/triggers/leader/grace_periods.h"
 #include "background/triggers/model/inherited_request.h"
+#include "background/triggers/model/irreplaceable.h"
 #include "background/triggers/run/object_advice.h"
 
 namespace portcullis::background {
@@ -14,12 +15,12 @@ namespace {
 
 constexpr std::uint64_t kSlowRemovalRetry = 60'000;
 
-void ListLeftover(const std::string& id, const RuleRecord& record, const ObjectRef& object,
+void ListLeftover(const std::string& id, const RuleRecord& record, const Downstream& object,
                   Backlog& out) {
   std::string detail = "its rule was removed, and no rule has taken it over";
   if (record.is_recorded)
     detail += "; it was made for a request, so if you delete it, it does not come back";
-  out.Add(BacklogState::kUnclaimed, id, object, detail, KeepOrDelete(object));
+  ListUnclaimed(id, object, HasPasswords(record), std::move(detail), out);
 }
 
 }  // namespace
@@ -221,6 +222,7 @@ void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, cons
           removed.deletes = (*last)->deletes;
           removed.clones_list = (*last)->clones_list;
           removed.lists_objects = (*last)->lists_objects;
+          removed.content_digest = (*last)->content_digest;
           removed.is_recorded = (*last)->is_recorded;
         }
         removed.is_removed = true;
@@ -241,7 +243,7 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
   callbacks_.changed();
   std::size_t count = 0;
   for (const auto& [uid, one] : RemnantsOf(id))
-    count += !one.is_left_for_successor &&
+    count += !one.is_left_for_successor && !IsIrreplaceable(one, HasPasswords(record)) &&
                      FateOfRemnant(id, record, one, *env_.view).action == Action::kDelete
                  ? 1
                  : 0;
@@ -283,6 +285,20 @@ bool RemovedRules::CannotTell(const TriggerRule& successor, const Owner& owner,
   return LacksRequestFor(successor, states_, owner, object);
 }
 
+bool RemovedRules::WasOnlyKept(const TriggerRule& successor, const Owner& owner,
+                               const Downstream& object) const {
+  const std::vector<Downstream>& taken = states_.Of({successor.id, owner.trigger_uid}).objects;
+  if (taken.empty() || !records_.contains(successor.id)) return false;
+  if (object.left_because && states_.Of(owner).successor == successor.id) return true;
+  // A new leader has seen neither. But if both rules generate one object under the same template
+  // for its name, and the successor has taken that object, then all others were only kept.
+  return successor.has_one_target &&
+         successor.target_digest == records_.at(owner.rule).target_digest &&
+         std::ranges::any_of(taken, [&](const Downstream& one) {
+           return one.created <= records_.at(successor.id).since.seconds;
+         });
+}
+
 std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) const {
   std::map<std::string, Remnant> out;
   const RuleRecord& record = records_.at(id);
@@ -293,7 +309,7 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
       const TriggerRule& rule = *successor.first;
       return rule.CanGenerate(one.ref.resource->group, one.ref.resource->kind) &&
              generated_.MayHaveTriggerOf(one.ref, *successor.second) &&
-             CannotTell(rule, owner, one);
+             (CannotTell(rule, owner, one) || WasOnlyKept(rule, owner, one));
     };
     Remnant& remnant = out[one.uid] = Remnant::Of(one, states_.Of(owner), record);
     remnant.is_left_for_successor = std::ranges::any_of(successors, may_want_it);
@@ -414,7 +430,7 @@ void RemovedRules::List(Backlog& out) const {
       } else if (kept.object.is_applied) {
         ListApplied(id, kept.object.ref, out);
       } else {
-        ListLeftover(id, record, kept.object.ref, out);
+        ListLeftover(id, record, kept.object, out);
       }
     }
   }
@@ -435,6 +451,8 @@ void RemovedRules::List(Backlog& out) const {
         // A takeover may still be under way, so this entry offers no command to delete it.
         out.Add(BacklogState::kUnclaimed, item.first, one.ref,
                 "its rule was removed; it stays, because a newer rule may generate it");
+      } else if (is_due && IsIrreplaceable(one, HasPasswords(record->second))) {
+        ListLeftover(item.first, record->second, one, out);
       } else if (is_due) {
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
       }

@@ -123,6 +123,10 @@ class RemovedRules {
   // Whether `successor` may want the object, but cannot be evaluated for its trigger. That happens
   // if it lacks the request, or if a PolicyException covers the trigger.
   bool CannotTell(const TriggerRule& successor, const Owner& owner, const Downstream& object) const;
+  // Whether `successor` has taken the trigger over, and the removed rule had only kept the object.
+  // An example is a binding that is named after an earlier requester.
+  bool WasOnlyKept(const TriggerRule& successor, const Owner& owner,
+                   const Downstream& object) const;
   // Returns the generate rules that may be meant to replace the rule `id`. Each appears once for
   // every resource that it matches.
   std::vector<std::pair<const TriggerRule*, ResourcePtr>> SuccessorsOf(const std::string& id) const;

@@ -359,6 +359,8 @@ void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downs
 // A hold belongs to the object, so neither a new trigger nor a new name of the rule ends it.
 void TriggerController::OnMoved(const Owner& from, const Owner& to, const std::string& uid) {
   if (!rules_.contains(to.rule)) return;
+  if (!rules_.contains(from.rule) && from.trigger_uid == to.trigger_uid)
+    states_.Edit(from).successor = to.rule;
   store_->CopyHold(from, to, uid);
   OfferRequests(rules_.at(to.rule), from.rule);
 }

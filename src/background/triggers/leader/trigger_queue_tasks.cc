@@ -45,8 +45,14 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
     if (former.ref.resource != nullptr && task.state.Find(former.uid) == nullptr)
       task.state.objects.push_back(std::move(former));
   }
+  const auto is_waiting = [&](const Owner& other) {
+    return other.trigger_uid != uid && HasScopeOf(other.rule, active.id) &&
+           parts_.triggers.Find(other.trigger_uid) != nullptr &&
+           std::ranges::count(env_.view->catalog->rules(), other.rule, &TriggerRule::id) != 0;
+  };
   for (Downstream& object : task.state.objects) {
     object = parts_.generated.Completed(owner, object);
+    object.is_awaited = parts_.generated.IsContestedBy(object.ref, is_waiting);
     object.may_have_unknown_heir =
         active.IsNewerThan(object) &&
         (!active.searched_objects.contains(object.uid) || active.heir_search.Delays(object));

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "background/name_patterns.h"
+#include "background/triggers/model/irreplaceable.h"
 #include "background/triggers/run/object_advice.h"
 
 namespace portcullis::background {
@@ -16,9 +17,9 @@ void UnattendedObjects::List(const std::vector<const TriggerRule*>& rules, Backl
   for (const TriggerRule* rule : rules) {
     if (rule->synchronizes && !rule->MatchesEvents()) {
       ListWithoutTrigger(*rule, had_no_trigger, out);
-      ListLeftBehind(*rule, out);
       ListStaleClones(*rule, out);
     }
+    if (rule->synchronizes) ListLeftBehind(*rule, out);
     if (!DependsOnRequest(*rule)) continue;
     ListWithoutRequest(*rule, had_no_request, out);
     ListUnrestored(*rule, out);
@@ -45,19 +46,23 @@ void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) co
   for (const auto& [owner, state] : parts_.states.OfRule(rule.id)) {
     for (const Downstream& object : state.objects) {
       const bool is_applied = state.marks.applied.contains(object.uid);
-      if (!(is_applied || object.left_because) ||
-          parts_.triggers.Find(owner.trigger_uid) == nullptr ||
+      if (!(is_applied || object.left_because || object.is_kept) ||
           parts_.held.Has(rule.id, object.ref))
         continue;
+      // A rule that was edited to match another kind no longer watches the triggers of its objects.
+      const bool has_trigger = parts_.triggers.Find(owner.trigger_uid) != nullptr ||
+                               (object.is_paired && IsIrreplaceable(object, rule.is_random));
+      if (!has_trigger || (rule.MatchesEvents() && !object.is_kept)) continue;
       if (is_applied) {
         ListApplied(rule.id, object.ref, out);
       } else {
-        out.Add(BacklogState::kUnclaimed, rule.id, object.ref,
-                "it is kept, but not updated: " +
-                    (state.exception.empty()
-                         ? std::string(Explain(*object.left_because))
-                         : "the PolicyException " + state.exception + " covers its trigger"),
-                KeepOrDelete(object.ref));
+        ListUnclaimed(rule.id, object, rule.is_random,
+                      "it is kept, but not updated: " +
+                          (state.exception.empty()
+                               ? std::string(Explain(
+                                     object.left_because.value_or(Reason::kNoLongerGenerated)))
+                               : "the PolicyException " + state.exception + " covers its trigger"),
+                      out);
       }
     }
   }
@@ -119,7 +124,8 @@ void UnattendedObjects::ListUnrestored(const TriggerRule& rule, Backlog& out) co
 
 void UnattendedObjects::ListWithoutTrigger(const TriggerRule& rule, const Keys& logged,
                                            Backlog& out) {
-  parts_.generated.ForEachUnpaired(rule.id, [&](const Owner& owner, const ObjectRef& object) {
+  parts_.generated.ForEachUnpaired(rule.id, [&](const Owner& owner, const Downstream& known) {
+    const ObjectRef& object = known.ref;
     const bool is_logged = logged.contains(object.Key());
     // A new hold is listed only after a moment, and the object must not vanish from the list until
     // then.
@@ -130,8 +136,7 @@ void UnattendedObjects::ListWithoutTrigger(const TriggerRule& rule, const Keys& 
         (parts_.held.Has(rule.id, object) && !awaits_hold) ||
         (!is_logged && !env_.paused && queue_.IsWorkingOn(owner.trigger_uid)))
       return;
-    out.Add(BacklogState::kUnclaimed, rule.id, object, "its trigger is unknown, so it is kept",
-            KeepOrDelete(object));
+    ListUnclaimed(rule.id, known, rule.is_random, "its trigger is unknown, so it is kept", out);
     without_trigger_.insert(object.Key());
     if (!is_logged)
       env_.log.Write(

@@ -125,9 +125,13 @@ struct Downstream {
   bool is_of_deleted_policy = false;
   // Why the object stays, although its trigger exists and its rule no longer generates it.
   std::optional<Reason> left_because = {};
-  // The object was removed from a GeneratingPolicy that still matches the trigger, but that keeps
-  // such objects, as a policy with a selector does. Another rule may take the object over.
+  // The rule keeps the object without generating it, and another rule may take it over. Either
+  // `is_kept` is set, or the object was removed from a GeneratingPolicy with a selector.
   bool is_dropped = false;
+  // The object would have been deleted, but is irreplaceable (irreplaceable.h).
+  bool is_kept = false;
+  // Another trigger is waiting for the object's name.
+  bool is_awaited = false;
 };
 
 inline constexpr std::string_view kUnclaimedMessage =
@@ -221,10 +225,6 @@ bool ChangesRole(const ObjectRef& ref, const doc::Value& live, const doc::Value&
 // Returns the labels that make this rule and trigger an object's Owner. Some values may be empty.
 std::map<std::string, std::string> OwnerLabels(const TriggerRule& rule,
                                                const std::string& trigger_uid);
-// Returns the error for a rule that finds somebody else's object under the name that it generates.
-// The message says which labels would hand the object over to the rule.
-base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
-                        const std::string& trigger_uid);
 
 // Returns whether a user has approved a held update with the annotation portcullis/overwrite=true.
 bool IsReleased(const doc::Value& object);

@@ -304,8 +304,10 @@ struct RuleOutcome {
   std::vector<std::pair<Downstream, Reason>> obsolete;
   // Maps an object's UID to the reason why it stays although the rule no longer generates it.
   std::map<std::string, Reason> left_behind;
-  // The UIDs of the objects that were removed from a GeneratingPolicy which does not delete them.
+  // The UIDs of the objects that stay, and that other rules may take over.
   std::set<std::string> dropped;
+  // The UIDs of the objects that stay only because they are irreplaceable.
+  std::set<std::string> kept;
   // The "namespace/name" of a PolicyException that covers the trigger, or empty.
   std::string exception;
   Subject trigger;

@@ -14,7 +14,7 @@ bool LooksEdited(const SyncHistory::Inputs& in) {
   // After a takeover, the controllers have written it last, and only its hold shows the edit.
   const UpdateHold* hold = in.task.StoredHoldOf(std::string(MetadataField(in.live, "uid")));
   if (!in.is_own && hold != nullptr && hold->is_edit) return true;
-  if (in.task.rule->is_volatile) return in.prediction.HoldsOldEditOf(in.task, in.live);
+  if (in.is_volatile) return in.prediction.HoldsOldEditOf(in.task, in.live);
   if (IsWrittenByOthers(in.live)) return true;
   // The last leader may have written it from a source that was changing at that moment.
   if (IsOriginal(in.live) && !CanBeEdited(in.live, in.wanted, ObjectPart::kBody) &&
@@ -87,7 +87,7 @@ SyncHistory SyncHistory::Of(const Inputs& in) {
   if (!in.is_own && !in.prediction.FindsHoldsAgain() &&
       (in.task.state.marks.is_behind || in.task.StoredHoldOf(uid) != nullptr))
     return {kUpdateHeld};
-  const bool is_random = in.task.rule->is_volatile;
+  const bool is_random = in.is_volatile;
 
   if (const auto hold = in.task.state.marks.held_updates.find(uid);
       hold != in.task.state.marks.held_updates.end()) {
@@ -125,7 +125,7 @@ bool IsTakenByUser(const RuleTask& task, const ObjectRef& ref, const Value& live
                               hold->second.decision.reason != Reason::kSourceMissing &&
                               GrantsAccess(ref, live);
   const bool awaits_deletion =
-      known->grace || (task.state.MayHoldDeletionOf(*known) && !may_be_revoked);
+      known->grace || known->is_kept || (task.state.MayHoldDeletionOf(*known) && !may_be_revoked);
   // A new rule or source shows that there was a time without one.
   const bool was_ungenerated = awaits_deletion || task.HasUnsettled(kIntroduced) ||
                                known->is_of_deleted_policy || IsNewSourceOf(live, source);

@@ -31,6 +31,8 @@ struct SyncHistory {
     const doc::Value& source;
     // Whether `live` belongs to this rule and this trigger.
     bool is_own;
+    // Whether `wanted` may have random values or times, so that it cannot be compared with `live`.
+    bool is_volatile;
   };
   static SyncHistory Of(const Inputs& inputs);
 

@@ -114,6 +114,8 @@ struct TriggerState {
   // For a removed rule: the IDs of the rules that could not take its objects over, because a
   // PolicyException covers the trigger.
   std::set<std::string> excepted_successors;
+  // For a removed rule: the ID of the rule that has last taken over one of `objects`, or empty.
+  std::string successor;
   // Maps the ID of another rule that lacks a request for this trigger to the ObjectRef::Key of each
   // object here that it seems to generate. Such an object stays when its own rule gives it up.
   std::map<std::string, std::set<std::string>> likely_wanted_by;

@@ -16,7 +16,9 @@ using doc::Value;
 base::Error WithRemedy(base::Error error, bool changes_role) {
   if (error.code == base::ErrorCode::kInvalid &&
       (changes_role || error.message.find("immutable") != std::string::npos))
-    error.message += "; delete the object to have it generated again";
+    error.message +=
+        "; to keep the object, revert the change or turn synchronize off; or, if you can do "
+        "without its data, delete the object to have it generated again";
   return error;
 }
 

@@ -7,6 +7,7 @@
 
 #include "background/triggers/model/sync_history.h"
 #include "background/triggers/run/clone_sources.h"
+#include "background/triggers/run/object_advice.h"
 #include "background/triggers/run/rule_life.h"
 
 namespace portcullis::background {
@@ -54,12 +55,11 @@ base::Result<void> GenerateRun::OnEvaluated() {
   if (!update.empty()) {
     PC_ASSIGN(update_, RecordedUpdate::Evaluate(writer_.client, view_, rule_, update));
   }
-  draws_values_ = rule_.is_volatile && CallsForNewValues();
-  // Random values differ each time, and so may names. Then only what is missing is created.
-  keeps_values_ = rule_.is_volatile && !draws_values_ && task_.HasEvidence();
   const bool has_failed = out_.error.has_value();
+  if (rule_.is_volatile) DecideAboutValues();
   WriteProduced();
-  if (rule_.is_volatile && !keeps_values_ && out_.has_written && !out_.error && refusals_.empty())
+  if (rule_.is_volatile && !keeps_values_ && !has_kept_password_ && out_.has_written &&
+      !out_.error && refusals_.empty())
     out_.drawn_version = CreationOf(TriggerObject()).version;
   Situation situation = Described(task_.settled_causes);
   situation.result = ResultOfRun(has_failed);
@@ -80,20 +80,6 @@ bool GenerateRun::IsCreation() const {
   return task_.request.empty()
              ? Has(kCreated)
              : request_.operation == Operation::kCreate && request_.sub_resource.empty();
-}
-
-// A change that only a watch has shown is not enough: it may be a write to a subresource.
-bool GenerateRun::CallsForNewValues() const {
-  if (Has(kSourceChanged | kRuleChanged)) return true;
-  if (!IsCreation()) {
-    return !task_.request.empty() ||
-           (update_.matches && task_.state.drawn_version <= update_.replaced_version);
-  }
-  // Kyverno may have handled it during a cut-over, or a leader before it crashed. If they did not
-  // finish, all objects get new values, because they may share them.
-  const auto is_its = [this](const policy::ProducedObject& one) { return rule_.Owns(one.rule); };
-  return std::cmp_greater(std::ranges::count_if(answer_.produced, is_its),
-                          std::max<std::size_t>(downstreams().size(), 1));
 }
 
 const Downstream* GenerateRun::Known(const Value& live) const {
@@ -172,8 +158,8 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
   const bool is_own = situation.owner == Ownership::kOwn;
   if (only_adopts_ && situation.owner == Ownership::kForeign && !source.is_null())
     out_.stale_clones.emplace(MetadataField(live, "uid"), OwnerOf(live));
-  const SyncHistory history =
-      SyncHistory::Of({task_, prediction_, TriggerObject(), ref, live, wanted, source, is_own});
+  const SyncHistory history = SyncHistory::Of(
+      {task_, prediction_, TriggerObject(), ref, live, wanted, source, is_own, rule_.is_volatile});
   situation.history = Names().IsRestored(live) ? History::kInSync : history.state;
   situation.keeps_edits = history.is_edit_held;
   if (rule_.is_volatile) {
@@ -184,6 +170,7 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
   }
   prediction_.DescribeWanted(Evidence(), Known(live), situation);
   situation.is_unknown_to_kyverno = IsUnknownToKyverno(live);
+  PC_TRY(LetAccessFollow(ref, live, source, situation, wanted));
   const base::Result<void> settled = SettleWanted(situation, ref, live, wanted, source);
   if (!settled.ok() && !is_own) out_.failed_takeovers.insert(ref.Key());
   NoteIfRefused(settled);
@@ -209,7 +196,15 @@ base::Result<void> GenerateRun::Create(const ObjectRef& ref, const Value& wanted
                                        const Value& source) {
   const bool has_existed = std::ranges::any_of(
       downstreams(), [&](const Downstream& known) { return known.ref.Key() == ref.Key(); });
-  if (only_adopts_ || (keeps_values_ && !has_existed)) return {};
+  missing_.insert(ref.Key());
+  if (only_adopts_) return {};
+  if (keeps_values_ && !has_existed &&
+      !MayAdd({.ref = ref, .uid = {}, .is_clone = !source.is_null()})) {
+    PC_TRY(EvaluateAgain());
+    if (rule_.reads_clock || (*results_)[ref.Key()].second.is_null())
+      skipped_.insert(ref.resource->name());
+    return {};
+  }
   if (!IsFresh() && IsLeaving(ref.ns)) return {};
   if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
   return Store(ref, wanted, source, has_existed);
@@ -224,6 +219,7 @@ base::Result<void> GenerateRun::Store(const ObjectRef& ref, const Value& wanted,
                                                               : created.TakeError();
   out_.objects.push_back({.ref = ref,
                           .uid = std::string(MetadataField(*created, "uid")),
+                          .was_clone = !source.is_null(),
                           .saw_source = Evidence().FollowsSourceOfCreated(source, has_existed),
                           .created = CreationOf(*created).seconds,
                           .synced = Fingerprint::Of(*created)});
@@ -261,6 +257,7 @@ Downstream GenerateRun::Remembered(const ObjectRef& ref, const Value& live,
   const Downstream* known = Known(live);
   return {.ref = ref,
           .uid = std::string(MetadataField(live, "uid")),
+          .was_clone = !source.is_null(),
           .saw_source = Evidence().FollowsSourceOfFound(source, known),
           .is_unknown_to_kyverno = known != nullptr && known->is_unknown_to_kyverno && !IsFresh(),
           .created = CreationOf(live).seconds};
@@ -318,14 +315,14 @@ base::Result<void> GenerateRun::SettleWanted(const Situation& situation, const O
     case Action::kRestoreMetadata:
     case Action::kOverwrite: {
       const bool is_whole = decision.action == Action::kOverwrite;
+      PC_ASSIGN(wanted, is_whole ? WithPasswordsKept(ref, live, wanted)
+                                 : base::Result<Value>(WithMetadataRestored(live, wanted, arena_)));
       options.applies = options.applies && is_whole;
       options.takes_kyverno_fields =
           !Has(kIntroduced) && (situation.IsByTrigger() || Has(kRuleChanged | kSourceChanged));
       // A later run must not take this write for somebody's edit if its answer is lost.
       if (situation.history != History::kEdited) out_.maybe_updated.insert(object.uid);
-      PC_ASSIGN(result,
-                Overwrite(ref, live, is_whole ? wanted : WithMetadataRestored(live, wanted, arena_),
-                          options));
+      PC_ASSIGN(result, Overwrite(ref, live, wanted, options));
       out_.maybe_updated.erase(object.uid);
       if (!is_own && prediction_.LosesTakenOver(Evidence()))
         out_.unknown_to_kyverno[object.uid] = true;

@@ -14,6 +14,8 @@
 // `known` is what the leader remembers about the object, and `source` is what it is cloned from, or
 // null.
 
+#include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -46,8 +48,6 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<void> OnEvaluated() override;
   // Returns whether the rule runs because the trigger was created.
   bool IsCreation() const;
-  // Returns whether the reason for this run justifies new random values, such as a new password.
-  bool CallsForNewValues() const;
   // Returns what the leader remembers about `live` under this rule and trigger, or null.
   const Downstream* Known(const Value& live) const;
   // Returns whether Kyverno would have lost track of the object, and so would not delete it.
@@ -108,6 +108,29 @@ class GenerateRun final : public RuleEvaluation {
   // Fails if the policy in the cluster is no longer the version that this run evaluates.
   base::Result<void> CheckPolicyIsCurrent();
 
+  // The next methods deal with random values and times, and are in generate_run_values.cc.
+  //
+  // Sets the members that say what this run may do about such values.
+  void DecideAboutValues();
+  // Returns whether the reason for this run justifies new random values and times.
+  bool CallsForNewValues() const;
+  // Returns whether the run is for an update of the trigger that the rule matches.
+  bool IsMatchedUpdate() const;
+  // Returns whether a run that keeps its values may create an object that the trigger has not had.
+  bool MayAdd(const Downstream& missing) const;
+  // Fills in `results_`, by evaluating the rule again with the same lookups and the same time.
+  base::Result<void> EvaluateAgain();
+  // Returns whether the trigger's creation is being retried, has made `live`, and lacked an object
+  // with random values when this run began. The two objects may have to share a password.
+  base::Result<bool> IsOfUnfinishedCreation(const Value& live);
+  // Returns what to write over `live`: `wanted`, with the random keys that a Secret must keep.
+  base::Result<Value> WithPasswordsKept(const ObjectRef& ref, const Value& live,
+                                        const Value& wanted);
+  // Access must be revoked even if the rule keeps its values. So if `live` is a stale RBAC object
+  // or clone, this changes `situation` and `wanted` so that it follows outside its metadata.
+  base::Result<void> LetAccessFollow(const ObjectRef& ref, const Value& live, const Value& source,
+                                     Situation& situation, Value& wanted);
+
   // The remaining methods deal with unwanted objects, and are in generate_run_unwanted.cc.
   base::Result<void> OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) override;
   // Returns why the rule has not generated the unwanted objects, or kUnknown if the run cannot
@@ -124,6 +147,10 @@ class GenerateRun final : public RuleEvaluation {
   bool MayBeReplacedByRefused() const;
   // Reads one unwanted object, decides about it, and carries out the decision.
   base::Result<void> SettleObject(const Situation& of_run, const Downstream& known);
+  // Returns whether the object is irreplaceable, and this run has no cause that may delete it.
+  bool MustKeep(Downstream known, const Value& live) const;
+  // Returns whether the rule may still want the object, and has only drawn another name for it.
+  bool MayHaveOtherName(const Downstream& known) const;
   // Records a hold for a user's edit that must be kept if the rule generates the object again.
   void NoteIfEdited(const Downstream& known, const Value& live);
   // Records why an unwanted object stays, for `portcullis triggers list`.
@@ -146,7 +173,7 @@ class GenerateRun final : public RuleEvaluation {
   bool awaits_replacement_ = false;
   // This run has checked that the stored policy is the one that it evaluates.
   bool is_current_ = false;
-  // Some object stays, because a user has applied a manifest over it.
+  // Some object must outlive its trigger, for example because a user has applied it.
   bool is_kept_for_user_ = false;
   // What the rule makes of the trigger's UPDATE request, if the webhook has recorded one.
   RecordedUpdate update_;
@@ -154,6 +181,25 @@ class GenerateRun final : public RuleEvaluation {
   bool draws_values_ = false;
   // The objects have random values, and this run must not replace them.
   bool keeps_values_ = false;
+  // The run is for the one event that replaces or deletes passwords: a matched update.
+  bool rotates_passwords_ = false;
+  // Some Secret has kept a random key that the rule has drawn again.
+  bool has_kept_password_ = false;
+  // The rule has random values or times, and still generates each object that the trigger has.
+  bool generates_all_ = false;
+  // One object as two evaluations have generated it. What differs between them is random.
+  struct TwoResults {
+    ObjectRef ref;
+    Value first;
+    Value second;
+  };
+  // The key is the ObjectRef::Key. It is nullopt until EvaluateAgain has been called.
+  std::optional<std::map<std::string, TwoResults>> results_;
+  // The ObjectRef::Key of each wanted object that this run has found missing.
+  std::set<std::string> missing_;
+  // The ApiResource::name of each of those that it has not created, and whose name may be random
+  // or contain the time.
+  std::multiset<std::string> skipped_;
   // The trigger is gone, so an object may be deleted only if a leader saw it while the trigger
   // existed.
   bool needs_pairing_ = false;

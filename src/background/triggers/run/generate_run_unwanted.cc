@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
+#include "background/triggers/model/irreplaceable.h"
 #include "background/triggers/model/sync_history.h"
 #include "background/triggers/run/clone_sources.h"
 #include "background/triggers/run/generate_run.h"
@@ -125,7 +127,15 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
   situation.owner = OwnershipOfUnwanted(known, live);
   PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
   const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
-  situation.history = HistoryOfUnwanted(task_, known, is_dropped);
+  // The trigger matches again, and this may be its current object under a random name.
+  if (known.is_kept && keeps_values_ && !skipped_.empty() && MayHaveOtherName(known)) {
+    out_.objects.push_back(known);
+    return {};
+  }
+  // What is kept needs no grace period, and once it is kept, its cause is not judged again.
+  const bool must_keep = MustKeep(known, live);
+  const bool is_judged = known.is_kept && (must_keep || out_.takes_trigger_for_deleted);
+  situation.history = is_judged ? History::kGraceOver : HistoryOfUnwanted(task_, known, is_dropped);
   situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
   situation.is_unknown_to_kyverno = IsUnknownToKyverno(live) && !Has(kDeletedUnderKyverno);
   if (known.saw_source && situation.source == Source::kMissing) {
@@ -152,7 +162,7 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
     situation.history = History::kDeletionHeld;
     decision = Decide(situation);
   }
-  if (decision.action == Action::kDeleteAfterGrace && !task_.has_grace_period) {
+  if (decision.action == Action::kDeleteAfterGrace && (must_keep || !task_.has_grace_period)) {
     situation.history = History::kGraceOver;
     decision = Decide(situation);
   }
@@ -161,6 +171,27 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
                              of_run.event != Situation::Event::kGone);
   NoteIfLeft(situation, decision, known);
   return CarryOut(decision, known, live);
+}
+
+bool GenerateRun::MustKeep(Downstream known, const Value& live) const {
+  known.is_clone = known.is_clone || !GenerateLabel(live, "source-uid").empty();
+  if (out_.takes_trigger_for_deleted)
+    return known.is_awaited && IsIrreplaceable(known, rule_.is_random);
+  // Only a matched update can have begun the grace period of a password.
+  const bool is_rotated = rotates_passwords_ || (known.grace && out_.matched);
+  return IsIrreplaceable(known, rule_.is_random && !is_rotated);
+}
+
+// Each object that the run has not created stands for one of the newest that it has not generated.
+bool GenerateRun::MayHaveOtherName(const Downstream& known) const {
+  if (!rule_.is_volatile || !out_.matched) return false;
+  if (!rule_.is_cel() || !IsIrreplaceable(known, rule_.is_random)) return true;
+  const std::string resource = known.ref.resource->name();
+  const auto newer = std::ranges::count_if(downstreams(), [&](const Downstream& other) {
+    return other.created > known.created && other.ref.resource->name() == resource &&
+           !wanted_.contains(other.ref.Key());
+  });
+  return std::cmp_less(newer, skipped_.count(resource));
 }
 
 // The rule may generate the object again after the prediction has ended.
@@ -178,7 +209,7 @@ void GenerateRun::NoteIfLeft(const Situation& situation, const Decision& decisio
       is_certain)
     out_.dropped.insert(known.uid);
   // A random name differs in each run, and "if it does not exist yet" is meant to turn false.
-  if (decision.action != Action::kLeave || (rule_.is_volatile && out_.matched) ||
+  if (decision.action != Action::kLeave || MayHaveOtherName(known) ||
       situation.result == Result::kNoMatchByOwnOutput)
     return;
   if (decision.reason == Reason::kKeptByRule)
@@ -213,11 +244,21 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
     is_kept_for_user_ = true;
     return {};
   }
-  // Without its source, no trigger generates a clone.
+  const bool is_kept = decision.action == Action::kDelete && MustKeep(known, live);
+  // Without its source, no trigger generates a clone. And the heir of a kept object can be found by
+  // a later run, whose retry draws no random names.
   if (known.may_have_unknown_heir && decision.action == Action::kDelete &&
-      decision.reason != Reason::kSourceMissing) {
+      decision.reason != Reason::kSourceMissing && !(is_kept && draws_values_)) {
     out_.awaits_heirs = true;
     return Transient("older triggers may need " + known.ref.Describe());
+  }
+  if (is_kept) {
+    NoteIfEdited(known, live);
+    is_kept_for_user_ = true;
+    out_.kept.insert(known.uid);
+    out_.left_behind[known.uid] = decision.reason;
+    if (decision.reason != Reason::kSourceMissing) out_.dropped.insert(known.uid);
+    return {};
   }
   if (!task_.other_triggers_evaluated)
     return Transient("other triggers may need " + known.ref.Describe());

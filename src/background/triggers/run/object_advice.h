@@ -23,6 +23,14 @@ Remedy KeepOrDelete(const ObjectRef& object);
 // Returns the command that relabels `object` so that it belongs to this rule and trigger.
 std::string HandOverCommand(const ObjectRef& object, const TriggerRule& rule,
                             const std::string& trigger_uid);
+// Returns the error for a rule that finds somebody else's object under the name that it generates.
+base::Error NameIsTaken(const ObjectRef& object, const TriggerRule& rule,
+                        const std::string& trigger_uid);
+// Adds an entry to `out` for an object that stays although no rule generates it. If the object is
+// irreplaceable, the entry also says what follows from keeping it. `has_passwords` is as for
+// IsIrreplaceable.
+void ListUnclaimed(const std::string& rule, const Downstream& object, bool has_passwords,
+                   std::string detail, Backlog& out);
 // Adds an entry to `out` for a generated object that is kept because a user has edited it or
 // applied a manifest over it. `rule` is the ID of the object's rule.
 void ListApplied(const std::string& rule, const ObjectRef& object, Backlog& out);

@@ -21,13 +21,7 @@ std::string GeneratedName(std::string_view kind, std::string_view ns, std::strin
 
 base::Result<GeneratedNames> NamesGeneratedFor(Evaluator& evaluator, const TriggerRule& rule,
                                                const match::AdmissionRequest& request) {
-  const policy::Reconciling reconciling{.rule = rule.name};
-  engine::Options options;
-  options.purpose = policy::Purpose::kBackground;
-  options.reinvoke = false;
-  options.reconciling = &reconciling;
-  options.only = [&rule](const policy::PolicyInfo& info) { return &info == rule.policy->info; };
-  PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
+  PC_ASSIGN(const engine::Answer answer, EvaluateGenerateRule(evaluator, rule, request));
   GeneratedNames out;
   for (const policy::ResultRow& row : answer.rows) {
     if (!rule.Owns(row.rule)) continue;
@@ -46,6 +40,17 @@ base::Result<GeneratedNames> NamesGeneratedFor(Evaluator& evaluator, const Trigg
 }
 
 }  // namespace
+
+base::Result<engine::Answer> EvaluateGenerateRule(Evaluator& evaluator, const TriggerRule& rule,
+                                                  const match::AdmissionRequest& request) {
+  const policy::Reconciling reconciling{.rule = rule.name};
+  engine::Options options;
+  options.purpose = policy::Purpose::kBackground;
+  options.reinvoke = false;
+  options.reconciling = &reconciling;
+  options.only = [&rule](const policy::PolicyInfo& info) { return &info == rule.policy->info; };
+  return evaluator.Evaluate(request, options);
+}
 
 base::Result<RecordedUpdate> RecordedUpdate::Evaluate(ClusterClient& client, const PolicyView& view,
                                                       const TriggerRule& rule,

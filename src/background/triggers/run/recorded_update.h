@@ -18,6 +18,10 @@ inline bool IsUpdateOfObject(const match::AdmissionRequest& request) {
   return request.operation == match::Operation::kUpdate && request.sub_resource.empty();
 }
 
+// Evaluates only this generate rule. The answer is valid until the next use of `evaluator`.
+base::Result<engine::Answer> EvaluateGenerateRule(Evaluator& evaluator, const TriggerRule& rule,
+                                                  const match::AdmissionRequest& request);
+
 struct RecordedUpdate {
   // Evaluates the rule for the new trigger in `request`, an AdmissionRequest as JSON, and if needed
   // for the old one. It writes nothing. It blocks on the API server, so call it from a job.

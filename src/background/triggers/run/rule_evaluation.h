@@ -95,6 +95,8 @@ class RuleEvaluation {
   // Evaluates the rule for `request` into `answer_`, without changing `out_`.
   base::Result<void> RunEngine(const match::AdmissionRequest& request,
                                const policy::Reconciling& reconciling);
+  // Returns the ObjectRef::Key of each of the rule's objects in `answer_`.
+  std::set<std::string> ProducedKeys();
   // Calls Write for each of the rule's objects in `answer_`, and goes on after a failure.
   void WriteProduced();
   // Sets the run's error. Only a transient error replaces an earlier one, as it is retried for
@@ -147,8 +149,6 @@ class RuleEvaluation {
                                                       const doc::Value& object);
   // Evaluates the rule for a made-up request without a user, and sets RuleOutcome::likely_objects.
   base::Result<void> FindLikelyObjects(const ObjectRef& trigger, const doc::Value& object);
-  // Returns the ObjectRef::Key of each of the rule's objects in `answer_`.
-  std::set<std::string> ProducedKeys();
   // Returns whether the rule's `match` selects the request, whatever its preconditions say.
   base::Result<bool> Selects(const match::AdmissionRequest& request);
 };

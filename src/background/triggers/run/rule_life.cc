@@ -7,6 +7,7 @@
 
 #include "background/policy_key.h"
 #include "background/triggers/model/inherited_request.h"
+#include "background/triggers/model/irreplaceable.h"
 #include "background/triggers/model/kyverno_prediction.h"
 #include "background/triggers/run/downstream_calls.h"
 #include "background/triggers/run/object_advice.h"
@@ -31,6 +32,8 @@ bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record
     if (rule.id != id) continue;
     record.deletes = rule.synchronizes && !rule.orphans;
     record.clones_list = rule.clones_list;
+    // The rule may have generated passwords before any leader stored its digest.
+    if (record.content_digest == 0 && rule.is_random) record.content_digest = rule.content_digest;
     // The objects of a `clone` stay, so its end needs no permission. If the rule has made others
     // before an edit, they are listed.
     record.lists_objects =
@@ -93,12 +96,15 @@ base::Result<bool> IsRevoked(ClusterClient& client, const ObjectRef& ref, const 
 }
 
 // Adds what only the object and its trigger can tell, and deletes it if that is the decision.
-base::Result<void> SettleRemnant(const Writer& writer, const std::string& id, const ObjectRef& ref,
-                                 const Value& object, const Remnant& known, Situation situation) {
+base::Result<void> SettleRemnant(const Writer& writer, const std::string& id,
+                                 const RuleRecord& record, const Value& object,
+                                 const Remnant& known, Situation situation) {
+  const ObjectRef& ref = known.ref;
   const Decision at_most = Decide(situation);
   if (at_most.action == Action::kHoldDeletion && writer.log != nullptr)
     Announce(*writer.log, PolicyKey::OfRule(id).Describe(), {{ref, known.uid}, at_most});
-  if (at_most.action != Action::kDelete || known.is_applied || known.is_left_for_successor)
+  if (at_most.action != Action::kDelete || known.is_applied || known.is_left_for_successor ||
+      IsIrreplaceable(known, HasPasswords(record)))
     return {};
   if (!known.is_confirmed && !IsOriginal(object)) {
     situation.owner = Situation::Owner::kCopy;
@@ -218,15 +224,14 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       }
       const auto seen = known.find(std::string(MetadataField(object, "uid")));
       Remnant remnant = seen == known.end() ? Remnant() : seen->second;
+      remnant.ref = ObjectRef::Of(resource, object);
       remnant.is_clone = !GenerateLabel(object, "source-uid").empty();
-      remnant.is_applied = had_grace_period
-                               ? remnant.is_applied || IsAppliedByOthers(object)
-                               : HasOwnContent(ObjectRef::Of(resource, object), object);
+      remnant.is_applied = had_grace_period ? remnant.is_applied || IsAppliedByOthers(object)
+                                            : HasOwnContent(remnant.ref, object);
       remnant.is_unknown_to_kyverno =
           remnant.is_unknown_to_kyverno || is_unnoticed || record.lacks_marks;
-      const base::Result<void> deleted =
-          SettleRemnant(writer, id, ObjectRef::Of(resource, object), object, remnant,
-                        AfterRemoval(id, record, remnant, view));
+      const base::Result<void> deleted = SettleRemnant(writer, id, record, object, remnant,
+                                                       AfterRemoval(id, record, remnant, view));
       if (!deleted.ok()) failure = deleted.error();
       return !writer.may_write || writer.may_write();
     });

@@ -56,8 +56,12 @@ struct Remnant : Downstream {
   static Remnant Of(const Downstream& object, const TriggerState& state, const RuleRecord& record);
 };
 
-// Returns whether the object will be deleted, held or left after the grace period. It calls no API,
-// so DeleteWithRule may still find a reason to keep the object.
+// Returns whether the Secrets of a removed rule count as passwords. The record does not tell random
+// values from times.
+inline bool HasPasswords(const RuleRecord& record) { return record.content_digest != 0; }
+
+// Returns whether the object will be deleted, held or left after the grace period. DeleteWithRule
+// may still find a reason to keep the object, for example that it is irreplaceable.
 Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Remnant& remnant,
                        const PolicyView& view);
 

@@ -1,0 +1,137 @@
+// The part of GenerateRun that deals with random values and times.
+
+#include <algorithm>
+#include <cstddef>
+#include <string_view>
+#include <utility>
+
+#include "background/triggers/model/irreplaceable.h"
+#include "background/triggers/model/sync_history.h"
+#include "background/triggers/run/generate_run.h"
+
+namespace portcullis::background {
+
+void GenerateRun::DecideAboutValues() {
+  draws_values_ = CallsForNewValues();
+  rotates_passwords_ = out_.matched && IsMatchedUpdate();
+  // Random values differ each time, and so may names. Then only what is missing is created.
+  keeps_values_ = !draws_values_ && task_.HasEvidence();
+  const std::set<std::string> produced = ProducedKeys();
+  generates_all_ = std::ranges::all_of(
+      downstreams(), [&](const Downstream& known) { return produced.contains(known.ref.Key()); });
+}
+
+// A change that only a watch has shown is not enough: it may be a write to a subresource.
+bool GenerateRun::IsMatchedUpdate() const {
+  if (!task_.request.empty()) return request_.operation == match::Operation::kUpdate;
+  return update_.matches && task_.state.drawn_version <= update_.replaced_version;
+}
+
+bool GenerateRun::CallsForNewValues() const {
+  if (Has(kSourceChanged | kRuleChanged)) return true;
+  if (!IsCreation()) return !task_.request.empty() || IsMatchedUpdate();
+  // Kyverno may have handled it during a cut-over, or a leader before it crashed. If they did not
+  // finish, all objects get new values, because they may share them.
+  const auto is_its = [this](const policy::ProducedObject& one) { return rule_.Owns(one.rule); };
+  return std::cmp_greater(std::ranges::count_if(answer_.produced, is_its),
+                          std::max<std::size_t>(downstreams().size(), 1));
+}
+
+// If only irreplaceable objects are left, the others went while the rule did not apply.
+bool GenerateRun::MayAdd(const Downstream& missing) const {
+  // A policy that returns also finds its clones, and its Secrets even if it only uses the time.
+  const bool has_returned = Has(kIntroduced);
+  const auto is_irreplaceable = [&](const Downstream& one) {
+    return IsIrreplaceable(one, rule_.is_random || has_returned);
+  };
+  const auto has_stayed = [&](const Downstream& one) {
+    return is_irreplaceable(one) || (has_returned && one.is_clone);
+  };
+  const bool has_kept = std::ranges::any_of(downstreams(), is_irreplaceable);
+  if (has_kept && std::ranges::all_of(downstreams(), has_stayed))
+    return generates_all_ || !is_irreplaceable(missing);
+  // An earlier attempt may have brought back only some, because a write failed or a name was taken.
+  const bool has_failed = has_kept && task_.settled_causes != 0;
+  return generates_all_ && (has_failed || task_.state.contested.contains(missing.ref.Key()));
+}
+
+base::Result<void> GenerateRun::EvaluateAgain() {
+  if (results_) return {};
+  Evaluator evaluator(writer_.client, view_, Evaluator::Use::kWrite);
+  evaluator.PinLookups(evaluator_.memo());
+  PC_ASSIGN(const engine::Answer again, EvaluateGenerateRule(evaluator, rule_, request_));
+  std::map<std::string, TwoResults> results;
+  const auto add = [&](const engine::Answer& answer, Value TwoResults::* place) {
+    for (const policy::ProducedObject& one : answer.produced) {
+      if (!rule_.Owns(one.rule)) continue;
+      const base::Result<ResourcePtr> resource =
+          writer_.client.ResourceOf(one.object.StringAt("apiVersion"), one.object.StringAt("kind"));
+      if (!resource.ok()) continue;  // Write reports that
+      const ObjectRef ref = ObjectRef::Of(*resource, one.object);
+      TwoResults& both = results[ref.Key()];
+      both.ref = ref;
+      if ((both.*place).is_null())
+        both.*place = Storable(**resource, doc::DeepCopy(arena_, one.object), arena_);
+    }
+  };
+  add(answer_, &TwoResults::first);
+  add(again, &TwoResults::second);
+  results_ = std::move(results);
+  return {};
+}
+
+base::Result<bool> GenerateRun::IsOfUnfinishedCreation(const Value& live) {
+  // An older Secret has come from another trigger, and is in use.
+  if (!IsCreation() || OwnerOf(live) != owner_ ||
+      CreationOf(live).seconds < CreationOf(TriggerObject()).seconds)
+    return false;
+  for (const auto& [key, both] : *results_) {
+    if (both.first.is_null() || !both.ref.is_valid() || doc::DataEqual(both.first, both.second))
+      continue;
+    if (missing_.contains(key)) return true;
+    PC_ASSIGN(const Value found, writer_.client.Get(both.ref.Path(), arena_));
+    if (found.is_null()) return true;
+  }
+  return false;
+}
+
+base::Result<doc::Value> GenerateRun::WithPasswordsKept(const ObjectRef& ref, const Value& live,
+                                                        const Value& wanted) {
+  if (!rule_.is_random || !rule_.synchronizes || ref.resource->name() != "secrets" ||
+      IsReleased(live) || rotates_passwords_)
+    return wanted;
+  PC_TRY(EvaluateAgain());
+  PC_ASSIGN(const bool is_unfinished, IsOfUnfinishedCreation(live));
+  if (is_unfinished) return wanted;
+  const Value out = WithRandomKeysKept(live, wanted, (*results_)[ref.Key()].second, arena_);
+  has_kept_password_ = has_kept_password_ || !doc::DataEqual(out, wanted);
+  return out;
+}
+
+base::Result<void> GenerateRun::LetAccessFollow(const ObjectRef& ref, const Value& live,
+                                                const Value& source, Situation& situation,
+                                                Value& wanted) {
+  // Without `generates_all_`, a binding could come to name an account that is never created.
+  if (!generates_all_ || !GrantsAccess(ref, wanted)) return {};
+  const Decision decision = Decide(situation);
+  const bool restores_metadata = decision.action == Action::kRestoreMetadata;
+  if (decision != Decision{Action::kLeave, Reason::kKeepsValues} && !restores_metadata) return {};
+  const auto has_wanted_body = [body = Fingerprint::Of(wanted).body](const Value& object) {
+    return !object.is_null() && Fingerprint::Of(object).body == body;
+  };
+  if (has_wanted_body(live) || !(IsRbac(*ref.resource) || has_wanted_body(source))) return {};
+  PC_TRY(EvaluateAgain());
+  if (!has_wanted_body((*results_)[ref.Key()].second)) return {};
+
+  const Value kept = Relabelled(
+      restores_metadata ? WithMetadataRestored(live, wanted, arena_) : live, wanted, arena_);
+  for (const std::string_view field : {"labels", "annotations"})
+    wanted = WithMetadata(wanted, field, FieldAt(kept, {"metadata", field}), arena_);
+  situation.values = Values::kRepeatable;
+  situation.history = SyncHistory::Of({task_, prediction_, TriggerObject(), ref, live, wanted,
+                                       source, /*is_own=*/true, /*is_volatile=*/false})
+                          .state;
+  return {};
+}
+
+}  // namespace portcullis::background
