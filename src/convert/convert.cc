@@ -377,6 +377,7 @@ class PolicyConverter {
       return Decline(*job.refusal(), exception);
     }
     out_.hand_over = HandOverSteps(drafts_, exemptions, source);
+    out_.unsafe_in_kyverno = RulesUnsafeInKyverno(drafts_, source);
     return std::ranges::all_of(drafts_,
                                [&](Draft& draft) { return Write(draft, source, exemptions, job); });
   }

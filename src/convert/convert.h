@@ -82,6 +82,8 @@ struct Conversion {
   std::set<std::string> kinds_without_group;  // which no longer mean unknown kinds of these names
   std::size_t objects = 0;  // on which the search compared both; 0 if neither applied to any
   std::string unchecked;    // what the search could not exercise; empty if nothing
+  // The names of the synchronized rules for claims, volumes, Namespaces or passwords.
+  std::vector<std::string> unsafe_in_kyverno;
 
   bool is_converted() const { return state == State::kConverted; }
 };

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "analysis/random_values.h"
 #include "background/cluster/objects.h"
 #include "background/plan.h"
 #include "background/reports/results.h"
@@ -43,6 +44,17 @@ bool KyvernoRegenerates(const Kyverno& kyverno, const TriggerRule& rule) {
   if (!rule.is_cel() && kyverno.KnownVersion() >= MinorAndPatch(20, 0)) return false;
   return rule.generates && rule.is_volatile &&
          (rule.synchronizes || (rule.is_cel() && rule.on_existing));
+}
+
+// Kyverno deletes and recreates the objects of a synchronized GeneratingPolicy every hour
+// (pkg/policy/gpol.go). KyvernoRegenerates covers the passwords among them.
+bool KyvernoDeletesData(const TriggerRule& rule) {
+  const auto may_have_data = [](const background::GeneratedKind& one) {
+    return one.Matches("", one.kind) &&
+           (one.kind == "*" || analysis::IsIrreplaceableKind(one.kind, /*has_password=*/false));
+  };
+  return rule.is_cel() && rule.synchronizes &&
+         std::ranges::any_of(rule.generated_kinds, may_have_data);
 }
 
 using GeneratedVisitor =
@@ -81,6 +93,11 @@ void NoteRegeneration(const Kyverno& kyverno, const TriggerRule& rule, const std
         "whenever its background controller starts, and every hour. Portcullis keeps the values, "
         "but a rollback starts that controller, so rollback.sh asks first",
         object);
+  if (KyvernoDeletesData(rule))
+    findings.Attention("rollback-regenerates", rule.policy->Describe(),
+                       "it can generate claims, volumes or Namespaces, which Kyverno deletes and "
+                       "recreates every hour. Portcullis keeps them, so rollback.sh asks first",
+                       object);
 }
 
 }  // namespace
@@ -164,6 +181,12 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
 
 std::vector<std::string> RollbackObstacles(const Survey& survey) {
   std::vector<std::string> out;
+  for (const TriggerRule& rule : survey.catalog().rules()) {
+    if (KyvernoDeletesData(rule))
+      out.push_back(
+          "every hour, Kyverno deletes and recreates the claims, volumes and Namespaces that " +
+          rule.policy->Describe() + " generates");
+  }
   const auto regenerates = std::bind_front(KyvernoRegenerates, std::cref(survey.kyverno));
   if (std::ranges::none_of(survey.catalog().rules(), regenerates)) return out;
   ForEachGenerated(

@@ -18,7 +18,8 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
                            const std::function<void(const Value&)>& progress,
                            const std::function<void(const base::Error&)>& unreadable);
 
-// Names each generated object that Kyverno's background controller may overwrite when it starts.
+// Names each generated object that Kyverno's background controller may overwrite when it starts,
+// and each policy whose claims, volumes or Namespaces it would delete.
 std::vector<std::string> RollbackObstacles(const Survey& survey);
 
 // The sources of synchronized classic clones that lack the label by which Kyverno notices their

@@ -22,7 +22,7 @@ attention:
   kms-unknown: A policy uses a KMS key whose address is not written out
   controller-change: Objects that a generate or mutate-existing rule would create, change or delete. `scan --plan` shows them
   rule-fails: A generate or mutate-existing rule would fail. `scan --plan` shows each error
-  rollback-regenerates: Objects whose random values or times Kyverno can overwrite at each start, and so in a rollback
+  rollback-regenerates: Objects whose random values or times Kyverno can overwrite at each start, and so in a rollback. Also the claims, volumes and Namespaces of a synchronized GeneratingPolicy, which it deletes every hour
   not-synchronized: Objects of a generate rule with `synchronize` that would stop following it
   setting: A setting of Kyverno that the values cannot carry over completely, or a value of its ConfigMap that only Portcullis applies
   cloud-identity: A cloud identity or registry login of Kyverno that the values cannot carry over completely

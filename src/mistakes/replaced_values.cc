@@ -59,6 +59,23 @@ base::Error ValueWarning(std::string path, std::string message, std::string hint
   return out;
 }
 
+// The kinds in which a rule can have random values. A kind that it computes counts as both.
+struct KindsWithValues {
+  bool secrets = false;
+  bool others = false;
+
+  static KindsWithValues Of(const analysis::Rule& rule) {
+    if (!rule.IsRandom()) return {};
+    analysis::Texts kinds = rule.products;
+    for (const analysis::Objects& one : rule.written) kinds.insert(one.kind + one.resource);
+    const auto is_secret = [](const std::string& kind) {
+      return kind == "Secret" || kind == "secrets";
+    };
+    if (kinds.empty() || !std::ranges::all_of(kinds, analysis::IsKnown)) return {true, true};
+    return {std::ranges::any_of(kinds, is_secret), !std::ranges::all_of(kinds, is_secret)};
+  }
+};
+
 bool AreVersionsOfOnePolicy(const doc::Value& a, const doc::Value& b) {
   const auto agree = [&](std::string_view field) {
     return doc::MapAt(a, "metadata").StringAt(field) == doc::MapAt(b, "metadata").StringAt(field);
@@ -84,7 +101,8 @@ std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy) {
             effect,
         IsClassicRule(rule) ? "set `operations: [CREATE]`, in a renamed copy if the policy is "
                               "installed; the objects then outlive their trigger"
-                            : "set `operations: [CREATE]`"));
+                            : "set `operations: [CREATE]`, unless Kyverno runs the policy, because "
+                              "it then deletes the objects at each update"));
   }
   return out;
 }
@@ -96,27 +114,40 @@ std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before,
   const std::vector<analysis::Rule> old_rules = analysis::RulesOf(before);
   for (const analysis::Rule& rule : analysis::RulesOf(after)) {
     const auto old = std::ranges::find(old_rules, rule.name, &analysis::Rule::name);
-    if (old == old_rules.end() || !old->IsRandom() || !IsSynchronizedRule(rule)) continue;
+    if (old == old_rules.end() || !IsSynchronizedRule(rule)) continue;
     const auto changes = [&](const auto& parts_of) {
       base::Arena arena;
       return !doc::DataEqual(parts_of(old->spec, IsClassicRule(rule), arena),
                              parts_of(rule.spec, IsClassicRule(rule), arena));
     };
-    if (changes(analysis::PartsBehindValues)) {
-      out.push_back(ValueWarning(
-          PathOfRule(rule),
-          "this edit can replace the random values, such as passwords, in "
-          "all objects that the rule has generated",
-          "to keep them, apply the change in a renamed copy of the policy "
-          "instead, and then delete the old policy; each existing object, even a binding, then "
-          "stays as it is until you annotate it with portcullis/overwrite=true"));
-    } else if (changes(analysis::WithoutSyncSettings)) {
-      out.push_back(ValueWarning(
-          PathOfRule(rule),
-          "this edit keeps the generated values only if the controllers are running when you apply "
-          "it",
-          "during an outage or rollout of Portcullis, use a renamed copy of the policy instead"));
+    const auto warn = [&](const char* message, const char* hint) {
+      out.push_back(ValueWarning(PathOfRule(rule), message, hint));
+    };
+    const KindsWithValues had = KindsWithValues::Of(*old);
+    if (!changes(analysis::PartsBehindValues)) {
+      // Only a replica that has loaded both versions can tell that they generate the same.
+      if (had.others && changes(analysis::WithoutSyncSettings))
+        warn(
+            "this edit keeps random values outside Secrets only if the controllers are running "
+            "when you apply it",
+            "during an outage or rollout of Portcullis, use a renamed copy of the policy instead");
+      continue;
     }
+    if (KindsWithValues::Of(rule).secrets)
+      warn(
+          "existing Secrets keep each key that contains a random value, so a connection string "
+          "keeps its old host, and a fixed password stays when its rule turns random",
+          "to replace those keys, run `kubectl annotate secret NAME portcullis/overwrite=true`");
+    if (had.secrets && !rule.IsRandom())
+      warn(
+          "the rule no longer calls `random`, so its Secrets no longer count as passwords, and "
+          "this edit can overwrite or delete them",
+          "to keep them, leave them out of a renamed copy of the policy instead, and then delete "
+          "the old policy");
+    if (had.others)
+      warn("this edit can replace the random values in generated objects other than Secrets",
+           "to keep them, apply the change in a renamed copy of the policy instead, and then "
+           "delete the old policy");
   }
   return out;
 }

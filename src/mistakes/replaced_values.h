@@ -2,8 +2,8 @@
 #define PORTCULLIS_MISTAKES_REPLACED_VALUES_H_
 
 // Finds out when a synchronized generate rule would replace a password, or the user in a binding,
-// although its author may not expect that (docs/controllers.md, "Passwords and other random
-// values"). The warnings have a path and a hint, but no place. Pure.
+// although its author may not expect that (docs/controllers.md, "Claims and
+// passwords"). The warnings have a path and a hint, but no place. Pure.
 
 #include <vector>
 
@@ -15,9 +15,8 @@ namespace portcullis::mistakes {
 // A warning for each rule that generates a random value or the requester and also matches UPDATE.
 std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy);
 
-// A warning for each rule whose random values can be replaced when `before` is edited into `after`.
-// There is none if they are different policies. An edit of a CEL policy outside `variables` and
-// `generate` gets a milder one, because only a replica that has loaded both versions can tell that.
+// Warnings that say which random values stay, and which can be replaced, when `before` is edited
+// into `after`. There is none if they are different policies.
 std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before,
                                                   const doc::Value& after);
 

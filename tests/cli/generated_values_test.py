@@ -1,5 +1,7 @@
 """`check`, `diff` and `convert` say when a generate rule would replace a password or a user."""
 
+import json
+
 from scenario import Scenario, classic, obj
 
 RANDOM, USER = "random('[a-z]{16}')", "request.userInfo.username"
@@ -25,6 +27,10 @@ def cel(value, operations=("CREATE", "UPDATE"), synchronize=True, **more):
         "generate": [{"expression": f"generator.Apply(object.metadata.name, [{made}])"}],
     }
     return obj("policies.kyverno.io/v1", "GeneratingPolicy", "p", spec=spec | more)
+
+
+def of_kind(kind, policy):
+    return json.loads(json.dumps(policy).replace("ConfigMap", kind))
 
 
 def only_if(expression):
@@ -74,6 +80,29 @@ class GeneratedValues(Scenario):
             self.diff(make(RANDOM, synchronize=False), make(RANDOM), absent=AT_EDIT)
             self.diff(make(RANDOM), make(RANDOM + " ", synchronize=False), absent=AT_EDIT)
             self.diff(make(RANDOM), make(RANDOM + " ") | {"metadata": {"name": "renamed"}}, absent=AT_EDIT)
+
+    def test_diff_says_what_a_secret_keeps(self):
+        for make in (rule, cel):
+            fixed, drawn, edited = (of_kind("Secret", make(value)) for value in ("request.name", RANDOM, RANDOM + " "))
+            for before in (fixed, drawn):
+                self.diff(before, edited, "old host", "fixed password stays", "portcullis/overwrite", absent=AT_EDIT)
+            self.diff(drawn, fixed, "no longer count as passwords", absent="old host")
+        narrower = of_kind("Secret", cel(RANDOM, ["CREATE"]))
+        self.diff(drawn, narrower, absent="only if the controllers are running")
+
+    def test_convert_and_migrate_name_what_cannot_be_made_again(self):
+        hourly, unsafe, kept = "GeneratingPolicy every hour", "passwords: p (rule ", "not remove a tenant"
+        for kind, value in (("PersistentVolumeClaim", "request.name"), ("Secret", RANDOM)):
+            self.write("p.yaml", of_kind(kind, rule(value)))
+            self.cli("convert p.yaml", None, "kind: GeneratingPolicy", hourly, unsafe)
+            self.write("cel.yaml", of_kind(kind, cel(value)))
+            for file in ("p.yaml", "cel.yaml"):
+                self.cli(f"migrate check {file}", None, kept)
+            self.write("p.yaml", of_kind(kind, rule(value, synchronize=False)))
+            self.cli("convert p.yaml", None, "kind: GeneratingPolicy", absent="every hour")
+        self.write("p.yaml", of_kind("Secret", rule("request.name")))
+        self.cli("convert p.yaml", None, hourly, absent=unsafe)
+        self.cli("migrate check p.yaml", None, absent=kept)
 
     def test_convert_does_not_advise_matching_updates(self):
         for value in (RANDOM, USER):

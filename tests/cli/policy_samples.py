@@ -190,6 +190,7 @@ GIVE_AWAY = {
     "kept-with-trigger": [
         classic("p", "Namespace", exclude={"any": [{"clusterRoles": ["admin"]}]}, generate=SYNCHRONIZED)
     ],
+    "irreplaceable-objects": [classic("p", "Namespace", generate=SYNCHRONIZED | {"kind": "PersistentVolumeClaim"})],
     "existing-triggers-at-once": [generating(objectSelector={})],
     "versions-in-one-webhook": in_versions("v1", "v2"),
     "autogen-accesses": [validating("p", "!object['spec'].?hostPID.orValue(false)")],

@@ -92,7 +92,7 @@ std::vector<doc::Value> NeededEntries(const input::Document& exception, const In
 
 std::vector<std::string> RemainingInCluster(const Inputs& inputs,
                                             std::span<const Conversion> conversions) {
-  std::vector<std::string> replaced, handed_over, patched, kept;
+  std::vector<std::string> replaced, handed_over, patched, kept, unsafe;
   for (std::size_t i = 0; i < conversions.size(); ++i) {
     const input::Document& policy = inputs.policies()[i];
     (!conversions[i].is_converted()      ? kept
@@ -100,6 +100,8 @@ std::vector<std::string> RemainingInCluster(const Inputs& inputs,
      : inputs.PatchesOf(policy).empty()  ? replaced
                                          : patched)
         .push_back(KeyOfClassic(policy));
+    for (const std::string& rule : conversions[i].unsafe_in_kyverno)
+      unsafe.push_back(KeyOfClassic(policy) + " (rule " + rule + ")");
   }
   std::vector<std::string> unneeded, needed;
   for (const input::Document& exception : inputs.exceptions()) {
@@ -118,6 +120,12 @@ std::vector<std::string> RemainingInCluster(const Inputs& inputs,
   add("Follow the numbered steps below before you replace these policies, because simply deleting "
       "them deletes what they have generated: ",
       handed_over);
+  add("Kyverno 1.19 deletes and recreates the objects of a synchronized GeneratingPolicy every "
+      "hour. If Kyverno is to run the new policies, check that you can accept that for: ",
+      handed_over);
+  add("Under Kyverno, keep the classic version of these rules. Their new version is unsafe there, "
+      "because it would lose claims, volumes, Namespaces or passwords: ",
+      unsafe);
   add("Apply the new exceptions and policies, and then delete these classic policies: ", replaced);
   add("Once their classic policies are gone, delete these kyverno.io exceptions: ", unneeded);
   add("Keep these classic policies and their tests, or rewrite them: ", kept);

@@ -360,6 +360,22 @@ std::string RelabelCommand(const Draft& draft, const Source& source) {
 
 }  // namespace
 
+std::vector<std::string> RulesUnsafeInKyverno(const Drafts& drafts, const Source& source) {
+  std::vector<std::string> out;
+  for (const Draft& draft : drafts) {
+    if (!IsSynchronized(draft)) continue;
+    const analysis::Rule rule = analysis::ClassicRule(source.document, draft.rules[0].body);
+    const auto may_have_data = [&rule](const std::string& text) {
+      const std::string kind = text.substr(text.rfind('/') + 1);  // a cloneList has "v1/Secret"
+      return !analysis::IsKnown(kind) || HasVariables(Value::String(kind)) ||
+             analysis::IsIrreplaceableKind(kind, rule.IsRandom());
+    };
+    if (rule.products.empty() || std::ranges::any_of(rule.products, may_have_data))
+      out.push_back(draft.rules[0].name);
+  }
+  return out;
+}
+
 std::vector<std::string> HandOverSteps(const Drafts& drafts, std::span<const Value> exceptions,
                                        const Source& source) {
   std::vector<const Draft*> synchronized;
@@ -408,6 +424,10 @@ std::vector<std::string> HandOverSteps(const Drafts& drafts, std::span<const Val
   out.emplace_back(
       "If Kyverno runs the policies (in Portcullis, these steps end holds, so held edits are "
       "lost):");
+  if (!RulesUnsafeInKyverno(drafts, source).empty())
+    out.emplace_back(
+        "Stop here and keep the classic policy, unless you can do without the data in its objects. "
+        "Kyverno 1.19 would delete and recreate them every hour.");
   step(
       "Set generate.orphanDownstreamOnPolicyDelete: true in every synchronized rule, or the next "
       "step deletes their objects. Wait until the engine has loaded the change.");

@@ -112,6 +112,10 @@ void ConvertCleanup(const Source& source, Job& job, Drafts& out);
 std::vector<std::string> HandOverSteps(const Drafts& drafts, std::span<const doc::Value> exceptions,
                                        const Source& source);
 
+// The names of the synchronized rules whose objects lose data when Kyverno deletes and recreates
+// them, as it does every hour for a GeneratingPolicy.
+std::vector<std::string> RulesUnsafeInKyverno(const Drafts& drafts, const Source& source);
+
 // What stands before the names of an exception's policies: nothing, unless it is for containers.
 std::string PrefixOfNames(const doc::Value& exception);
 // The PolicyExceptions that give `exception`'s exemptions from these policies.

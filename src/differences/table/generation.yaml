@@ -74,6 +74,17 @@
   level: attention
   policy: rule.generation.synchronize && rule.generation.deletesSometimes && rule.kind != 'NamespacedGeneratingPolicy' && !('DELETE' in rule.operations)
   request: rule.family == 'classic' && m.?change.orValue('') == 'kept' && m.request.role == 'trigger'
+- id: irreplaceable-objects
+  about: A synchronized rule generates a claim, a volume, a Namespace or a password
+  peer: Kyverno also deletes them when the trigger stops matching or the policy is deleted, and draws new passwords whenever it runs the rule
+  what: Portcullis [deletes a generated claim, volume, Namespace or password only with its trigger](controllers.md#claims-and-passwords), so removing a label or a policy does not remove a tenant. A kept Namespace keeps its workloads, and loses its generated NetworkPolicy and quota. Kept passwords stay valid, and the next trigger that generates a kept name may get its data. Overwriting a Secret keeps its random keys, except at an update of the trigger that the rule matches
+  reason: Their data cannot be generated again
+  advice: To remove a tenant, delete its trigger, or the objects that `portcullis triggers list` shows as `unclaimed`
+  directions: [other-object]
+  level: attention
+  policy: >-
+    rule.generation.synchronize && rule.products.exists(p,
+    p in ['persistentvolumeclaims', 'persistentvolumes', 'namespaces'] || p == 'secrets' && 'random' in rule.calls)
 - id: stops-matching
   about: A synchronized object is no longer generated, for a reason that Kyverno does not act on
   peer: Kyverno does not react to some of these causes, and leaves the object as it is

@@ -54,10 +54,10 @@ if [[ $state == *'"hasUnacceptedPolicies":'* ]]; then
   status --before roll-back || fail "nothing was changed"
 fi
 
-# Kyverno draws random values again whenever its background controller starts.
+# Kyverno draws random values again whenever its background controller starts, and recreates the objects of GeneratingPolicies.
 if [[ ${MIGRATE_ACCEPT_NEW_VALUES:-} != yes ]]; then
   status --before roll-back ||
-    fail "nothing was changed. To keep random values or times, turn synchronize off in their rules, and generateExisting in" \
+    fail "nothing was changed. To keep these objects as they are, turn synchronize off in their rules, and generateExisting in" \
       "GeneratingPolicies. Or save the objects, and set MIGRATE_ACCEPT_NEW_VALUES=yes, which skips this check"
 fi
 
@@ -100,6 +100,7 @@ save() {
 }
 save 'pending|failed|deleting' unfinished-triggers.txt "Kyverno may never see the triggers in"
 save held held-objects.txt "Kyverno may overwrite, and will not delete, the held objects in"
+save unclaimed unclaimed-objects.txt "Kyverno may delete the unclaimed objects in"
 
 # Kyverno follows only the clone sources that have its label, which Portcullis does not need.
 status --unlabeled-sources | while read -r place source; do

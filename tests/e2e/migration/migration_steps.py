@@ -10,7 +10,7 @@ import urllib.parse
 
 sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
 import stage
-from framework.objects import classic, thing
+from framework.objects import CEL, classic, rules, thing
 from framework.plans.kyverno import Kyverno, Site, binding, rbac
 from framework.plans.runner import Runner, helm_record
 from operators import find_helm
@@ -49,6 +49,17 @@ PASSWORD = thing(
     "password",
     "default",
     labels={"generate.kyverno.io/policy-name": "passwords", "generate.kyverno.io/rule-name": "r"},
+)
+CLAIM = "{'apiVersion': dyn('v1'), 'kind': dyn('PersistentVolumeClaim'), 'metadata': dyn({'name': 'files'})}"
+CLAIMS = thing(
+    "GeneratingPolicy",
+    "claims",
+    version=CEL,
+    spec={
+        "evaluation": {"synchronize": {"enabled": True}},
+        "matchConstraints": rules("namespaces"),
+        "generate": [{"expression": f"generator.Apply('default', [{CLAIM}])"}],
+    },
 )
 
 
@@ -101,6 +112,9 @@ def test_gates():
     runner.succeeds("cut-over.sh", "portcullis", "portcullis")
     runner.is_refused("observe.sh", "no available Pod")
     write_plan()  # Kyverno's Deployments now have no replicas
+    site.put(CLAIMS)
+    runner.is_refused("rollback.sh", "claims, volumes and Namespaces that GeneratingPolicy claims generates")
+    cluster.remove(CLAIMS)
     site.put(PASSWORDS, PASSWORD)  # the plan does not know them
     runner.is_refused(
         "rollback.sh", "do not run ClusterPolicy passwords, so a rollback stops them", MIGRATE_ACCEPT_NEW_VALUES="yes"
