@@ -79,7 +79,7 @@ void BacklogPublisher::Publish(const Backlog& backlog, bool is_complete) {
   journal_.Set(kCheckpointShard, kBacklogKey, text.empty() ? "" : PackEntry(text),
                [this, text](bool is_stored) {
                  is_storing_ = false;
-                 if (is_stored) stored_ = text;
+                 stored_ = is_stored ? std::optional(text) : std::nullopt;
                });
 }
 

@@ -40,7 +40,8 @@ class BacklogPublisher {
 
   Environment& env_;
   JournalWriter journal_;
-  std::string stored_;
+  // It is nullopt after a failed write, which the API server may have carried out all the same.
+  std::optional<std::string> stored_;
   bool is_storing_ = false;
   // The key is a rule ID without the rule's name, such as "ClusterPolicy//defaults/".
   std::map<std::string, Status> statuses_;

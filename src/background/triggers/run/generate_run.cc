@@ -152,8 +152,12 @@ base::Result<void> GenerateRun::Write(const policy::ProducedObject& produced) {
   Situation situation = Described();
   situation.result = Result::kGenerates;
   PC_ASSIGN(situation.owner, Names().Of(ref, live, produced.object));
-  // A request that the rule does not match takes nothing from another trigger.
-  if (only_adopts_ && situation.owner == Ownership::kOtherTrigger)
+  // A request that the rule does not match takes nothing from another trigger. Nor does a failing
+  // trigger take back what it has lost, or two of them would take it from each other forever.
+  const bool has_had_its_turn = task_.quick_retries_exhausted && Known(live) != nullptr &&
+                                task_.request.empty() && task_.update.empty() &&
+                                !task_.HasUnsettled(kUpdated);
+  if ((only_adopts_ || has_had_its_turn) && situation.owner == Ownership::kOtherTrigger)
     situation.event = Situation::Event::kNone;
   const bool is_own = situation.owner == Ownership::kOwn;
   if (only_adopts_ && situation.owner == Ownership::kForeign && !source.is_null())

@@ -37,15 +37,16 @@ bool GenerateRun::CallsForNewValues() const {
                           std::max<std::size_t>(downstreams().size(), 1));
 }
 
-// If only irreplaceable objects are left, the others went while the rule did not apply.
+// If only irreplaceable objects are left, the others went while the rule did not apply. Clones may
+// be among them, because they outlive their policy too.
 bool GenerateRun::MayAdd(const Downstream& missing) const {
-  // A policy that returns also finds its clones, and its Secrets even if it only uses the time.
+  // A policy that returns finds its Secrets even if it only uses the time.
   const bool has_returned = Has(kIntroduced);
   const auto is_irreplaceable = [&](const Downstream& one) {
     return IsIrreplaceable(one, rule_.is_random || has_returned);
   };
   const auto has_stayed = [&](const Downstream& one) {
-    return is_irreplaceable(one) || (has_returned && one.is_clone);
+    return is_irreplaceable(one) || one.is_clone;
   };
   const bool has_kept = std::ranges::any_of(downstreams(), is_irreplaceable);
   if (has_kept && std::ranges::all_of(downstreams(), has_stayed))
