@@ -2,12 +2,13 @@
 
 # The product's calls of these functions reach seeded_scheduler.cc instead.
 set(simulated time uv_now uv_run uv_close uv_is_active uv_loop_init uv_loop_close uv_async_init uv_async_send
-              uv_timer_init uv_timer_start uv_timer_stop uv_timer_get_due_in)
+              uv_timer_init uv_timer_start uv_timer_stop uv_timer_get_due_in RAND_bytes)
 list(TRANSFORM simulated PREPEND "LINKER:--wrap=")
 
 add_library(simulation STATIC)
 pc_join(simulation api_server.cc causes.cc cluster.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc
-        shrink.cc change_history.cc change_invariants.cc team_history.cc team_invariants.cc verdict.cc)
+        shrink.cc change_history.cc change_invariants.cc team_history.cc team_invariants.cc
+        tenant_history.cc tenant_invariants.cc verdict.cc)
 target_link_libraries(simulation PUBLIC pc_background PRIVATE pc_warnings pc_test_warnings)
 target_link_options(simulation INTERFACE ${simulated})
 
@@ -16,11 +17,12 @@ target_link_libraries(controller_simulator PRIVATE simulation pc_warnings pc_tes
 add_test(NAME controller_simulation COMMAND controller_simulator $<IF:$<CONFIG:Release>,200,10>)
 add_test(NAME team_simulation COMMAND controller_simulator --teams $<IF:$<CONFIG:Release>,50,3>)
 add_test(NAME change_simulation COMMAND controller_simulator --changes $<IF:$<CONFIG:Release>,30,2>)
+add_test(NAME tenant_simulation COMMAND controller_simulator --tenants $<IF:$<CONFIG:Release>,40,2>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(hold_examples)
 pc_join(hold_examples change_examples.cc day_two_examples.cc deletion_examples.cc leader_change_examples.cc
-        waiting_examples.cc hold_examples.cc)
+        kept_examples.cc waiting_examples.cc hold_examples.cc)
 target_link_libraries(hold_examples PRIVATE simulation pc_warnings pc_test_warnings)
 add_test(NAME hold_examples COMMAND hold_examples WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 

@@ -236,7 +236,8 @@ Response ApiServer::Handle(const Request& request) {
     return {200, Discovery(request.target == "/api")};
   if (request.target == "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews")
     return {201, Parse(R"({"status":{"resourceRules":[{"verbs":["*"],"apiGroups":["","apps"],
-                                     "resources":["configmaps","secrets","deployments"]},
+                                     "resources":["configmaps","secrets","deployments",
+                                                  "persistentvolumeclaims"]},
         {"verbs":["*"],"apiGroups":["rbac.authorization.k8s.io"],"resources":["rolebindings"]}]}})")};
   if (request.target == "/apis/authentication.k8s.io/v1/selfsubjectreviews")
     return {201, Parse(R"({"status":{"userInfo":{"username":")" + request.user + R"("}}})")};

@@ -147,7 +147,7 @@ void ASharedObjectPassesOnIfItsTriggerGoesDuringAConversion() {
   c.Delete("deployments/team-0/bob");
   c.Apply(
       {.name = "new", .parts = old.parts, .is_cel = true, .revision = RequesterAsRevision(true)});
-  c.RunFor(2 * kGracePeriod);
+  c.RunFor(3 * kGracePeriod);  // until between two rechecks, which are listed as pending
   Expect(UidOf(shared()) == uid && MapAt(shared(), "data").StringAt("v") == "ann");
   Expect(c.Listed().empty());
 }
@@ -329,6 +329,39 @@ void MatchingOnlyCreationsKeepsTheObjects(bool is_cel) {
   Expect(!before.empty() && password() == before && c.Listed().empty());
 }
 
+// The binding is named after the requester, so the rule only keeps that of the first one.
+void WhatARuleOnlyKeptStaysIfItHasASuccessor(bool has_successor, Action fault) {
+  TeamCluster c(1);
+  const auto create = [&c](const Policy& policy) {
+    c.Create(JsonWith(policy, "{{request.userInfo.username}}-", "{{request.object.metadata.name"));
+    c.RunFor(kUntilListed);
+  };
+  const Policy old{"old", {"editor"}};
+  create(old);
+  c.Deploy("ann");
+  c.Update("ann", "bob");
+  if (has_successor) create({.name = "new", .parts = old.parts, .operations = R"(["CREATE"])"});
+  c.Delete(old.Key());
+  c.RunFor(kGracePeriod / 2);
+  PlayFault(c, fault);
+  c.RunFor(3 * kGracePeriod);
+  Expect(c.server().Find("rolebindings/team-0/editor-ann-ann").is_null() != has_successor);
+  Expect(ListedNames(c, BacklogState::kUnclaimed).contains("editor-ann-ann") == has_successor);
+}
+
+// The watch of ConfigMaps begins only when the first one has been generated.
+void TheFirstSharedObjectHasAnHeir(std::uint64_t seed) {
+  TeamCluster c(seed);
+  const auto shared = [&] { return c.server().Find("configmaps/team-0/shared"); };
+  c.Apply({"old", {"shared"}, /*is_cel=*/true});
+  c.Create(R"({"kind":"Deployment","metadata":{"namespace":"team-0","name":"ann"}})");
+  c.RunFor(seed % 8);
+  c.Deploy("bob");
+  const std::string uid = UidOf(shared());
+  c.Undeploy(std::string(LabelsOf(shared()).StringAt("generate.kyverno.io/trigger-name")));
+  Expect(!uid.empty() && UidOf(shared()) == uid);
+}
+
 void APolicyWithASelectorCanBeSplit(std::string_view remaining_part, bool removes_first) {
   TeamCluster c(1);
   const auto binding = [&] { return c.server().Find("rolebindings/team-0/access"); };
@@ -502,6 +535,11 @@ void RunChangeExamples() {
   }
   ASharedObjectPassesOnIfItsTriggerGoesDuringAConversion();
   ACloneIsListedIfItsSuccessorLacksTheRequest();
+  for (const bool has_successor : {false, true}) {
+    for (const Action fault : {kHeal, kRestart})
+      WhatARuleOnlyKeptStaysIfItHasASuccessor(has_successor, fault);
+  }
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) TheFirstSharedObjectHasAnHeir(seed);
   AnUnfinishedSplitOutlastsARecreation();
   ARuleForOtherNamesKeepsNothing();
   ATenantWaitsForAFailingSuccessor();

@@ -25,6 +25,9 @@ PartText TextOfPart(std::string_view part, std::string_view revision) {
   if (part == "claim" || part == "shared")
     return {"v1", "ConfigMap", Fill(R"("data":{"v":"%1"})", {revision}),
             Fill("'data': dyn({'v': '%1'})", {revision})};
+  if (part == "files")
+    return {"v1", "PersistentVolumeClaim", R"("spec":{"storageClassName":"slow"})",
+            "'spec': dyn({'storageClassName': 'slow'})"};
   if (part == "password")
     return {"v1", "Secret", R"x("stringData":{"v":"{{random('[a-z]{16}')}}"})x",
             "'stringData': dyn({'v': random('[a-z]{16}')})"};
@@ -58,7 +61,12 @@ std::string RuleForPart(const ChangeActor::Policy& policy, std::string_view part
 
 }  // namespace
 
-void ServeRoleBindings(ApiServer& server) {
+void ServeBindingsAndClaims(ApiServer& server) {
+  server.AddResource({.group = "",
+                      .version = "v1",
+                      .plural = "persistentvolumeclaims",
+                      .kind = "PersistentVolumeClaim",
+                      .namespaced = true});
   server.AddResource({.group = "rbac.authorization.k8s.io",
                       .version = "v1",
                       .plural = "rolebindings",
@@ -67,7 +75,7 @@ void ServeRoleBindings(ApiServer& server) {
 }
 
 void PrepareTeams(Cluster& cluster) {
-  ServeRoleBindings(cluster.server());
+  ServeBindingsAndClaims(cluster.server());
   for (const char* ns : {"team-0", "team-1"})
     cluster.Create(Fill(R"({"kind":"Namespace","metadata":{"name":"%1"}})", {ns}));
 }
@@ -95,7 +103,8 @@ ChangeHistory ChangeHistory::Draw(std::uint64_t seed) {
   using enum Action;
   constexpr int kSteps = 10;
   constexpr std::array<std::uint64_t, 5> kWaits = {0, 30, 300, 1000, 2000};
-  constexpr std::array kParts = {"claim", "shared", "access", "password", "owner", "editor"};
+  constexpr std::array kParts = {"claim",    "files", "shared", "access",
+                                 "password", "owner", "editor"};
   constexpr std::array kFaults = {kRestart, kCrash, kErrors, kLostAnswers, kLag, kHeal};
   Dice dice(~seed);
   ChangeHistory out{{.kyverno_compat = dice.Chance(20)}, dice.Chance(50), dice.Chance(30)};
@@ -142,7 +151,7 @@ std::string ChangeActor::Policy::Json() const {
 ChangeActor::ChangeActor(Cluster& cluster, const ChangeHistory& history) : cluster_(cluster) {
   constexpr std::uint64_t kUntilSettled = 5000;
   PrepareTeams(cluster);
-  Apply({Next("policy"), {"claim", "shared", "access"}, history.begins_with_cel});
+  Apply({Next("policy"), {"claim", "files", "shared", "access"}, history.begins_with_cel});
   for (const char* part : {"password", "owner", "editor"})
     Apply({Next("policy"), {part}, history.begins_with_cel});
   cluster.StartReplicas();
@@ -214,8 +223,7 @@ ChangeActor::Plan ChangeActor::PlanFor(const ChangeStep& step) {
     Policy moved = successor(old);
     moved.parts = {step.part};
     std::erase(edited.parts, step.part);
-    // An edit of what the password's policy generates would rightly replace the password.
-    if (old.is_cel && step.part != "owner") return {{moved}, {edited}, {}};
+    if (old.is_cel) return {{moved}, {edited}, {}};
     return {{moved, successor(edited)}, {}, {old}};
   }
   if (step.change != kMerge) return {};

@@ -5,6 +5,7 @@
 // policy generates each of these parts before and after every change:
 //
 //   claim-APP      a ConfigMap for each Deployment
+//   files-APP      a PersistentVolumeClaim for each
 //   shared         one ConfigMap for all Deployments of a namespace
 //   access         one RoleBinding for all of them
 //   password-APP   a Secret with a random value, for the creation of a Deployment
@@ -30,8 +31,8 @@ namespace portcullis::simulation {
 // A tenant's policy in team-0, which generates `shared` and `access` too.
 inline constexpr std::string_view kRivalPolicy = "rival";
 
-void ServeRoleBindings(ApiServer& server);
-// Creates the two namespaces, and lets the API server serve RoleBindings.
+void ServeBindingsAndClaims(ApiServer& server);
+// Creates the two namespaces, and lets the API server serve RoleBindings and claims.
 void PrepareTeams(Cluster& cluster);
 // The name of the RoleBinding's first subject, or empty.
 std::string_view BoundUser(const doc::Value& binding);

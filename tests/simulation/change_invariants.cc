@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "excuses.h"
@@ -27,24 +28,27 @@ class ChangeJudge {
   }
 
   void CheckAtRest() {
+    for (const auto& [uid, app] : apps_) {
+      if (app.deleted == 0) CheckHasObjects(app);
+    }
     const Listing listing = cluster_.Listed();
     for (const auto& [key, object] : cluster_.server().objects()) {
       if (PolicyOf(object).empty() || PolicyOf(object) == kRivalPolicy) continue;
-      const auto is_listed = [&, name = NameInList(object)](BacklogState state) {
+      const auto is_listed = [&, name = Described(object)](BacklogState state) {
         return ListedAs(state, listing).contains(name);
       };
-      if (Allow("held: Kyverno is predicted",
-                settings_.kyverno_compat && is_listed(BacklogState::kHeld)))
+      if (verdict.Allow("held: Kyverno is predicted",
+                        settings_.kyverno_compat && is_listed(BacklogState::kHeld)))
         continue;
-      const auto stays_held = [&, name = NameInList(object)](const auto& item) {
+      const auto stays_held = [&, name = Described(object)](const auto& item) {
         return item.object == name && item.detail.find("its update is held") != std::string::npos;
       };
-      if (Allow("left: a held object does not move in a split",
-                settings_.kyverno_compat && std::ranges::any_of(listing, stays_held)))
+      if (verdict.Allow("left: a held object does not move in a split",
+                        settings_.kyverno_compat && std::ranges::any_of(listing, stays_held)))
         continue;
-      if (Allow("left: it was merged into a rule that has no request for its trigger",
-                RuleOf(object) == "password" && is_listed(BacklogState::kUnclaimed) &&
-                    !apps_.at(TriggerUidOf(object)).has_owner))
+      if (verdict.Allow("left: it was merged into a rule that has no request for its trigger",
+                        RuleOf(object) == "password" && is_listed(BacklogState::kUnclaimed) &&
+                            !apps_.at(TriggerUidOf(object)).has_owner))
         continue;
       if (apps_.at(TriggerUidOf(object)).deleted == 0) {
         CheckFollows(key, object);
@@ -57,10 +61,15 @@ class ChangeJudge {
   Verdict verdict;
 
  private:
+  static constexpr std::string_view kParts[] = {"claim",    "files", "shared", "access",
+                                                "password", "owner", "editor"};
+
   struct App {
     std::string ns;
-    std::vector<std::string> writers;  // the first has created it
-    bool has_owner = false;            // a rule has run for the request that created it
+    std::string name;
+    std::set<std::string_view> changing_parts;  // their policies changed while it was created
+    std::vector<std::string> writers;           // the first has created it
+    bool has_owner = false;                     // a rule has run for the request that created it
     std::uint64_t created = 0;
     std::uint64_t deleted = 0;
   };
@@ -72,27 +81,21 @@ class ChangeJudge {
   static bool IsShared(const Value& object) {
     return RuleOf(object) == MetadataField(object, "name");
   }
-  static std::string NameInList(const Value& object) {
-    return Fill("%1 %2/%3", {object.StringAt("kind"), MetadataField(object, "namespace"),
-                             MetadataField(object, "name")});
-  }
-  bool Allow(const std::string& outcome, bool applies) {
-    if (applies) ++verdict.allowances[outcome];
-    return applies;
-  }
 
   void See(const Write& write) {
     if (write.resource->plural.ends_with("policies") && write.subresource.empty()) {
       const std::string name(MetadataField(write.object(), "name"));
+      policy_writes_.insert(write.time);
       deleted_policies_.erase(name);
       if (write.after.is_null()) deleted_policies_.insert(name);
-      if (write.request.method == "PATCH") edits_[name] = write.time;
+      if (write.resource->plural == "clusterpolicies") classic_policies_.insert(name);
     }
     if (write.resource->plural == "deployments") return SeeApp(write);
     if (!IsByControllers(write) || PolicyOf(write.object()).empty()) return;
     if (write.after.is_null()) return CheckDeletion(write);
     Generated& object = objects_[UidOf(write.after)];
     if (write.before.is_null()) object.created = write.time;
+    lost_.erase({std::string(MetadataField(write.after, "namespace")), RuleOf(write.after)});
     if (PolicyOf(write.before) != PolicyOf(write.after) ||
         TriggerUidOf(write.before) != TriggerUidOf(write.after))
       object.labelled = write.time;
@@ -102,27 +105,19 @@ class ChangeJudge {
     if (write.before.is_null()) return;
     if (PolicyOf(write.after) == kRivalPolicy && PolicyOf(write.before) != kRivalPolicy)
       verdict.Break(12, write.Key() + " passes to a tenant's policy");
-    if (RuleOf(write.after) == "password" && ChangesData(write) && !MayDrawAgain(write, app))
+    if (RuleOf(write.after) == "password" && ChangesData(write))
       verdict.Break(3, write.Key() + " has got a new password");
-  }
-
-  bool MayDrawAgain(const Write& write, const App& app) {
-    const ChangeActor::Period change = actor_.LastChangeOf("password");
-    const std::uint64_t created = objects_.at(UidOf(write.after)).created;
-    const auto edit = edits_.find(PolicyOf(write.after));
-    return Allow("new password: both the old and the new rule have run for the creation",
-                 app.created >= change.from && app.created <= change.to) ||
-           verdict.Excuse("a creation runs again", write.time < created + 2 * kGracePeriod &&
-                                                       excuses_.MayMiss(created, created)) ||
-           verdict.Excuse("a replica starts after an edit that no leader has stored",
-                          edit != edits_.end() && excuses_.MayMiss(edit->second, edit->second) &&
-                              excuses_.HasNewLeaderSince(edit->second));
   }
 
   void SeeApp(const Write& write) {
     App& app = apps_[UidOf(write.object())];
     app.ns = MetadataField(write.object(), "namespace");
+    app.name = MetadataField(write.object(), "name");
     if (write.before.is_null()) app.created = write.time;
+    for (const std::string_view part : kParts) {
+      const ChangeActor::Period change = actor_.LastChangeOf(part);
+      if (app.created >= change.from && app.created < change.to) app.changing_parts.insert(part);
+    }
     if (write.after.is_null()) app.deleted = write.time;
     if (!write.after.is_null() && write.subresource.empty())
       app.writers.push_back(write.request.user);
@@ -145,17 +140,57 @@ class ChangeJudge {
     if (trigger.deleted == 0)
       return verdict.Break(12, write.Key() + " is deleted, although its trigger still wants it");
     const ChangeActor::Period change = actor_.LastChangeOf(RuleOf(object));
-    const bool is_still_shared = std::ranges::any_of(apps_, [&](const auto& item) {
-      const App& other = item.second;
-      return other.ns == trigger.ns && other.deleted == 0 && other.created < change.from;
-    });
-    if (!IsShared(object) || !is_still_shared || objects_.at(UidOf(object)).created >= change.from)
-      return;
+    const bool is_wanted =
+        IsShared(object) && std::ranges::any_of(apps_, [&](const auto& item) {
+          const App& other = item.second;
+          return other.ns == trigger.ns && other.deleted == 0 &&
+                 !verdict.Excuse("the watch has not shown a new trigger",
+                                 excuses_.MayBeUnwatched(other.created, write.time)) &&
+                 !(other.created < objects_.at(UidOf(object)).created &&
+                   MayLack(other, RuleOf(object)));
+        });
+    if (!is_wanted) return;
+    lost_.emplace(trigger.ns, RuleOf(object));
     const bool awaits_takeover = PolicyOf(object) != actor_.PolicyFor(RuleOf(object)).name &&
                                  !deleted_policies_.contains(PolicyOf(object));
-    if (!Allow("deleted at once: its trigger went in the middle of a split",
-               awaits_takeover && trigger.deleted <= change.to))
+    if (!verdict.Allow("deleted at once: its trigger went in the middle of a split",
+                       awaits_takeover && trigger.deleted <= change.to))
       verdict.Break(12, write.Key() + " is deleted, although another trigger still wants it");
+  }
+
+  // Whether a policy may have changed before a leader could act on what happened at `time`.
+  bool MayBeOvertaken(std::uint64_t time) const {
+    const auto next = policy_writes_.lower_bound(time);
+    return next != policy_writes_.end() &&
+           (excuses_.MayBeUnwatched(time, *next) || excuses_.MayMiss(time, time));
+  }
+
+  // A rule without generateExisting never runs for a trigger that its predecessor has missed.
+  bool MayLack(const App& app, std::string_view part) {
+    return verdict.Allow("missing: its trigger came in the middle of a change",
+                         app.changing_parts.contains(part)) ||
+           verdict.Allow("missing: its policy changed before a leader ran it",
+                         MayBeOvertaken(app.created)) ||
+           verdict.Excuse("a request is not recorded",
+                          (part == "owner" || part == "editor" || part == "password") &&
+                              excuses_.MayMiss(app.created, app.created));
+  }
+
+  void CheckHasObjects(const App& app) {
+    std::set<std::string> found;
+    for (const auto& [key, object] : cluster_.server().objects()) {
+      if (MetadataField(object, "namespace") == app.ns &&
+          (IsShared(object) || key.ends_with(app.name)))
+        found.insert(RuleOf(object));
+    }
+    for (const std::string_view part : kParts) {
+      const std::string name(part);
+      if (!found.contains(name) &&
+          !verdict.Allow("missing: it went with another trigger during a change",
+                         lost_.contains({app.ns, name})) &&
+          !MayLack(app, part))
+        verdict.Break(12, Fill("%1 lacks its %2", {app.name, part}));
+    }
   }
 
   void CheckFollows(const std::string& key, const Value& object) {
@@ -167,11 +202,14 @@ class ChangeJudge {
   }
 
   bool MayOutliveTrigger(const Value& object) {
-    // The classic rules of the other parts name operations, and so keep their objects.
-    if (!IsShared(object) && RuleOf(object) != "claim") return true;
-    return Allow("unclaimed: Kyverno is predicted", settings_.kyverno_compat) ||
-           Allow("unclaimed: its trigger went before a new policy could take it over",
-                 RuleOf(object) != "access" && deleted_policies_.contains(PolicyOf(object))) ||
+    const std::string part = RuleOf(object);
+    const bool names_operations = part == "password" || part == "owner" || part == "editor";
+    return verdict.Allow("unclaimed: its classic rule names operations",
+                         names_operations && classic_policies_.contains(PolicyOf(object))) ||
+           verdict.Allow("unclaimed: Kyverno is predicted", settings_.kyverno_compat) ||
+           verdict.Allow("unclaimed: its trigger went before a new policy could take it over",
+                         object.StringAt("kind") != "RoleBinding" &&
+                             deleted_policies_.contains(PolicyOf(object))) ||
            verdict.Excuse(
                "the next leader does not know an object",
                excuses_.MayBeUnrecorded(objects_.at(UidOf(object)).labelled, cluster_.now()));
@@ -185,7 +223,10 @@ class ChangeJudge {
   std::map<std::string, App> apps_;           // by UID
   std::map<std::string, Generated> objects_;  // by UID
   std::set<std::string> deleted_policies_;
-  std::map<std::string, std::uint64_t> edits_;  // when each policy was last edited
+  std::set<std::uint64_t> policy_writes_;  // their times
+  // The namespace and name of each shared object that was deleted in the middle of a split.
+  std::set<std::pair<std::string, std::string>> lost_;
+  std::set<std::string> classic_policies_;
 };
 
 }  // namespace
@@ -212,6 +253,12 @@ Verdict Simulate(const ChangeHistory& history, std::uint64_t seed, telemetry::Lo
       play({.event = AppEvent::kDelete, .team = team, .app = team, .wait = 500});
   }
   play({.wait = kGracePeriod / 3});
+  judge.CheckAtRest();
+  // The new rules must create objects of their own, and pass the shared ones on too.
+  for (int app = 0; app < 3; ++app) play({.event = AppEvent::kCreate, .team = 1, .wait = 1000});
+  for (const int app : {2, 0})
+    play({.event = AppEvent::kDelete, .team = 1, .app = app, .wait = 1000});
+  play({.wait = kGracePeriod / 2});
   judge.CheckAtRest();
   Summarize(cluster, start, judge.verdict);
   return judge.verdict;

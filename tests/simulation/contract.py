@@ -236,6 +236,15 @@ def test_a_role_binding_gets_another_user_in_place(api):
     assert api.find(path + "/owner") is None
 
 
+def test_a_claim_gets_another_label_in_place(api):
+    path = f"/api/v1/namespaces/{NS}/persistentvolumeclaims"
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    made = api.create(path, "files", spec=spec)
+    changed = api.must("PATCH", path + "/files", {"metadata": {"labels": {"plan": "premium"}}})
+    assert (changed["spec"], changed["metadata"]["uid"]) == (made["spec"], made["metadata"]["uid"])
+    assert changed["metadata"]["labels"] == {"plan": "premium"}
+
+
 def results(api):
     """Yields the name of each check, and what is wrong; an empty text if nothing is."""
     api.create("/api/v1/namespaces", NS)

@@ -457,12 +457,12 @@ void AnEditJustAfterATakeoverIsUndone(Example& e) {
   };
   e.BeginAsGiven({.password = Form::kClassic});
   e.Do(kLag);
-  for (int round = 0; round < 100 && !e.IsEdited("password", 0); ++round) {
+  for (int round = 0; round < 100 && !e.ValueOf("password", 0).empty(); ++round) {
     e.DoAtOnce({{kRestoreNamespace}});
     for (std::uint64_t i = 0; i < kUntilListed && !is_taken_over(); ++i) e.cluster().RunFor(1);
-    e.DoAtOnce({{kEdit, 0, "password"}, {kScale, 0, "password", kUntilListed}});
+    e.DoAtOnce({{kRemoveKey, 0, "password"}, {kScale, 0, "password", kUntilListed}});
   }
-  Expect(is_taken_over() && !e.IsEdited("password", 0));
+  Expect(is_taken_over() && !e.ValueOf("password", 0).empty());
 }
 
 // These situations depend on the order of calls and events, which only a seed can choose.

@@ -33,6 +33,11 @@ class Excuses {
            (has_fault && Has({kNewLeader}, sent, now));
   }
 
+  // Whether a run that was under way at `time` may have failed, and be retried at `now`.
+  bool MayRetry(std::uint64_t time, std::uint64_t now) const {
+    return Has({kFailedCall}, time - kUnderWay, now) && time + kUntilRetried >= now;
+  }
+
   // Whether a later leader may know nothing of an object that a rule made or took over at `time`.
   // It can then prove neither that the trigger has existed, nor that somebody has removed a field.
   bool MayBeUnrecorded(std::uint64_t time, std::uint64_t now) const {
@@ -99,14 +104,13 @@ class Excuses {
   // Whether a rule may create an object at `now` for what it has read before `changed`. Unlike a
   // deletion, a creation is repeated without another look at its cause.
   bool MayCreateOnOldState(std::uint64_t changed, std::uint64_t now) const {
-    return MayActOnOldState(changed, now) ||
-           (Has({kFailedCall}, changed - kUnderWay, now) && changed + kUntilRetried >= now);
+    return MayActOnOldState(changed, now) || MayRetry(changed, now);
   }
 
-  // The same for a policy that was deleted then, because the watch of policies can be late.
-  bool MayUseOldPolicy(std::uint64_t deleted, std::uint64_t now) const {
-    constexpr std::uint64_t kUntilLoaded = 2700;
-    return deleted + kUntilLoaded + kUnderWay >= now || MayCreateOnOldState(deleted, now);
+  // Whether the leader may not have acted yet at `now` on a change, because its watch is late.
+  bool MayBeUnwatched(std::uint64_t changed, std::uint64_t now) const {
+    constexpr std::uint64_t kLongestLag = 2700;
+    return changed + kLongestLag + kUnderWay >= now || MayCreateOnOldState(changed, now);
   }
 
  private:

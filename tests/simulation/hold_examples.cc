@@ -153,7 +153,7 @@ void AKeyThatIsRemovedInAPauseIsAnEdit(Example& e) {
   Expect(e.Held() == Names{"password-web-0"});
 }
 
-void WithoutTheFlagEditsOfPasswordsInAnOutageAreUndone(Example& e) {
+void WithoutTheFlagOnlyANewPasswordOutlastsAnOutage(Example& e) {
   e.BeginAsGiven({.password = Form::kClassic});
   e.Do(kCreate, 2);
   const std::string labelled = e.ValueOf("password", 2);
@@ -163,7 +163,7 @@ void WithoutTheFlagEditsOfPasswordsInAnOutageAreUndone(Example& e) {
   e.Do(kLabel, 2, "password");
   e.Start();
   Expect(e.ValueOf("password", 0).size() == labelled.size());
-  Expect(!e.IsEdited("password", 1));
+  Expect(e.IsEdited("password", 1));
   Expect(e.ValueOf("password", 2) == labelled);
   Expect(kube::LabelsOf(e.cluster().server().Find(ObjectKey("password", 2))).StringAt("tier") ==
          "gold");
@@ -345,7 +345,7 @@ void CheckUpgradeFrom(const std::string& release) {
 }
 
 void AnUpgradeChangesNoObjectAndEndsNoHold() {
-  for (const char* release : {"44ec7724", "51595222", "8c449c8c", "dab00a1f"})
+  for (const char* release : {"44ec7724", "51595222", "8c449c8c", "dab00a1f", "a714e34b"})
     CheckUpgradeFrom(release);
 }
 
@@ -361,7 +361,7 @@ int RunExamples() {
                          WhatALeaderSawInAPauseDeletesAfterIt,
                          AKeyThatIsRemovedInAnOutageIsAnEdit,
                          AKeyThatIsRemovedInAPauseIsAnEdit,
-                         WithoutTheFlagEditsOfPasswordsInAnOutageAreUndone,
+                         WithoutTheFlagOnlyANewPasswordOutlastsAnOutage,
                          ASuccessorThatIsACloneSourceIsRefused,
                          AWriteInAnOutageDoesNotRepeatACreation,
                          WhatARenamedPolicyCannotTakeOverIsListed,
@@ -377,6 +377,7 @@ int RunExamples() {
   RunChangeExamples();
   RunDayTwoExamples();
   RunDeletionExamples();
+  RunKeptExamples();
   RunLeaderChangeExamples();
   RunWaitingExamples();
   AnUpgradeChangesNoObjectAndEndsNoHold();

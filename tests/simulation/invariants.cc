@@ -171,7 +171,7 @@ class Judge : private Model {
       if (!life.has_edit) life.edited = now_;
       life.has_edit = life.has_edit || ChangesData(write);
       life.is_applied = life.is_applied || write.request.user == kApplyingUser;
-      if (IsReleased(object) || (ChangesData(write) && !predicts_)) AddCredit(key);
+      if (IsReleased(object)) AddCredit(key);
     }
   }
 
@@ -184,7 +184,6 @@ class Judge : private Model {
     AddCredit(write.Key());
     if (write.before.is_null()) {
       creators_[uid] = write.request.user;
-      if (!Find(password).is_null()) AddCredit(password);  // it may take that object over
       return;
     }
     if (setup_.password != Form::kOperations) AddCredit(password);
@@ -232,12 +231,11 @@ class Judge : private Model {
     const std::string rule = RuleOf(write.object());
     if (write.before.is_null()) {
       lives_[UidOf(write.after)] = {.is_ours = true, .began = now_, .claimed = now_};
-      if (rule == "password") credits_[write.Key()].draws = {write};
       if (!HasPolicy(PolicyOf(write.after))) late_objects_.insert(UidOf(write.after));
       lost_.erase(write.Key());
       const std::string name(MetadataField(write.after, "name"));
       if (rule == "budget" && HasPolicy(rule) && !HasBudgetFor(name.substr(rule.size() + 1)) &&
-          excuses_.MayUseOldPolicy(deletions_[kBudgetKey], now_))
+          excuses_.MayBeUnwatched(deletions_[kBudgetKey], now_))
         excluded_objects_.insert(UidOf(write.after));
       if (rule == "tombstone" && !deleted_triggers_.contains(name.substr(rule.size() + 1)))
         Break(4, "a rejected deletion has generated " + write.Key());
@@ -258,7 +256,7 @@ class Judge : private Model {
       if (std::exchange(life.has_edit, false) && KeepsEdits(rule, write.before) && keeps_trigger &&
           !IsReleased(write.before) && !(lacks_key && (is_takeover || MayBeUnknown(life))))
         Break(1, write.Key() + " loses an edit that its rule keeps");
-      if (rule == "password") UseCredit(write, 3);
+      if (rule == "password" && !lacks_key) UseCredit(write, 3);
       held_at_switch_.erase(UidOf(write.before));
       updates_held_at_switch_.erase(UidOf(write.before));
     }
@@ -312,6 +310,8 @@ class Judge : private Model {
     const auto has_waited = [&](const std::string& deleted) {
       return deletions_.contains(deleted) && deletions_.at(deleted) + kGracePeriod <= now_;
     };
+    if (rule == "password" && !trigger.is_null())
+      Break(15, write.Key() + " is deleted before its trigger");
     if (lives_[UidOf(write.before)].is_applied && !trigger.is_null() &&
         !unmatched_.contains({rule, uid}))
       Break(2, write.Key() + " is deleted, although it was applied in its grace period");
@@ -355,9 +355,9 @@ class Judge : private Model {
         (doc::DataEqual(data, life.saved) ||
          Excuse("a restored password keeps an early edit", doc::DataEqual(data, life.adopted))))
       return true;
-    // With the flag, an edit of a password's metadata stays, and is not listed.
+    // A value that was set by hand stays. With the flag, so does an edit of the metadata.
     if (!wanted)
-      return go::Base64Decode(data.StringAt("v")).value_or("").size() == 16 &&
+      return !data.StringAt("v").empty() &&
              (has_right_metadata || predicts_ || life.may_keep_metadata);
     if (rule == "data") {
       const Value policy =
@@ -447,7 +447,9 @@ class Judge : private Model {
     if (rule == "password" && MayPassForUnedited(number, life)) return;
     const bool has_failed = IsListed(listing, BacklogState::kFailed, rule, trigger);
     // After its grace period, no rule takes over what a removed one has left.
-    if (!PolicyOf(object).empty() && !HasPolicy(PolicyOf(object)) && has_failed) return;
+    if (verdict.Allow("failed: a removed rule has left the name taken",
+                      !PolicyOf(object).empty() && !HasPolicy(PolicyOf(object)) && has_failed))
+      return;
     if (!has_failed) return Break(5, key + " is neither right nor listed");
     // Only a leader that has seen our object go, while it wanted it, knows a successor as an edit.
     const bool may_be_refused =

@@ -9,6 +9,7 @@
 #include "change_history.h"
 #include "history.h"
 #include "team_history.h"
+#include "tenant_history.h"
 #include "verdict.h"
 
 namespace portcullis::simulation {
@@ -17,11 +18,13 @@ namespace portcullis::simulation {
 Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log);
 Verdict Simulate(const TeamHistory& history, std::uint64_t seed, telemetry::Log& log);
 Verdict Simulate(const ChangeHistory& history, std::uint64_t seed, telemetry::Log& log);
+Verdict Simulate(const TenantHistory& history, std::uint64_t seed, telemetry::Log& log);
 
 // A history with fewer steps and rules that breaks the same invariant with this seed.
 History Shrink(History history, std::uint64_t seed, int invariant, telemetry::Log& log);
 TeamHistory Shrink(TeamHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 ChangeHistory Shrink(ChangeHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
+TenantHistory Shrink(TenantHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 
 }  // namespace portcullis::simulation
 

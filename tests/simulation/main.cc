@@ -22,15 +22,15 @@ namespace portcullis::simulation {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: controller_simulator [--teams | --changes] [--verbose] [--no-shrink] [--traces] COUNT "
-    "[FIRST_SEED]\n"
+    "usage: controller_simulator [--teams | --changes | --tenants] [--verbose] [--no-shrink] "
+    "[--traces] COUNT [FIRST_SEED]\n"
     "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
 
 // Answers one request on each line of the input: {"method", "target", "body", "accept"}.
 int Serve() {
   ApiServer server;
-  ServeRoleBindings(server);
+  ServeBindingsAndClaims(server);
   ControllerManager manager(server);
   for (std::string line; std::getline(std::cin, line);) {
     const doc::Value given = server.Parse(line);
@@ -108,6 +108,13 @@ void PrintSteps(const ChangeHistory& history) {
   for (const ChangeStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
 }
 
+void PrintSteps(const TenantHistory& history) {
+  std::printf("  setup: %s%s%s\n", history.is_cel ? "cel" : "classic",
+              history.rotates ? " rotates" : "",
+              history.settings.kyverno_compat ? " --kyverno-compat" : "");
+  for (const TenantStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
+}
+
 void PrintHistory(const auto& history, const Verdict& verdict) {
   PrintSteps(history);
   std::printf("  result: %s\n  writes, by milliseconds since the start:\n%s",
@@ -121,6 +128,7 @@ int Main(std::vector<std::string> words) {
   const bool shows_traces = std::erase(words, "--traces") != 0;
   const bool has_teams = std::erase(words, "--teams") != 0;
   const bool has_changes = std::erase(words, "--changes") != 0;
+  const bool has_tenants = std::erase(words, "--tenants") != 0;
   const bool is_transcript = std::erase(words, "--transcript") != 0;
   std::vector<std::uint64_t> numbers;
   for (const std::string& word : words) {
@@ -167,6 +175,8 @@ int Main(std::vector<std::string> words) {
   for (std::uint64_t seed = first; seed != first + numbers[0]; ++seed) {
     if (has_changes) {
       play(ChangeHistory::Draw(seed), seed);
+    } else if (has_tenants) {
+      play(TenantHistory::Draw(seed), seed);
     } else if (has_teams) {
       play(TeamHistory::Draw(seed), seed);
     } else {

@@ -53,8 +53,8 @@ inline std::string RuleOf(const Value& object) {
 }
 // "ConfigMap shop/web", as the backlog has it.
 inline std::string Described(const Value& object) {
-  return std::string(object.StringAt("kind")) + " shop/" +
-         std::string(MetadataField(object, "name"));
+  return Fill("%1 %2/%3", {object.StringAt("kind"), MetadataField(object, "namespace"),
+                           MetadataField(object, "name")});
 }
 
 inline std::set<std::string> ListedAs(BacklogState state, const Listing& listing) {

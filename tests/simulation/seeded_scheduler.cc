@@ -177,6 +177,13 @@ std::time_t __wrap_time(std::time_t* out) {
   return now.tv_sec;
 }
 
+int __wrap_RAND_bytes(unsigned char* bytes, int count) {
+  std::generate_n(bytes, count, [] {
+    return static_cast<unsigned char>(portcullis::functions::RandomSource()());
+  });
+  return 1;
+}
+
 int __wrap_uv_loop_init(uv_loop_t*) { return 0; }
 int __wrap_uv_loop_close(uv_loop_t*) { return 0; }
 int __wrap_uv_run(uv_loop_t*, uv_run_mode) { return 0; }

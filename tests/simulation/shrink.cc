@@ -64,4 +64,10 @@ ChangeHistory Shrink(ChangeHistory history, std::uint64_t seed, int invariant,
   return history;
 }
 
+TenantHistory Shrink(TenantHistory history, std::uint64_t seed, int invariant,
+                     telemetry::Log& log) {
+  DropSteps(history, &TenantHistory::steps, AttemptOn(history, seed, invariant, log));
+  return history;
+}
+
 }  // namespace portcullis::simulation

@@ -13,9 +13,13 @@ void Verdict::Break(int number, const std::string& text) {
   problem = text;
 }
 
-bool Verdict::Excuse(const std::string& outcome, bool applies) {
-  if (applies) ++allowances["excuse: " + outcome];
+bool Verdict::Allow(const std::string& outcome, bool applies) {
+  if (applies) ++allowances[outcome];
   return applies;
+}
+
+bool Verdict::Excuse(const std::string& outcome, bool applies) {
+  return Allow("excuse: " + outcome, applies);
 }
 
 void Summarize(Cluster& cluster, std::uint64_t start, Verdict& verdict) {

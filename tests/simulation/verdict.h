@@ -21,6 +21,8 @@ struct Verdict {
   std::map<std::string, unsigned> allowances = {};
 
   void Break(int number, const std::string& text);
+  // Counts a documented outcome if it applies, and returns `applies`.
+  bool Allow(const std::string& outcome, bool applies);
   // Counts an excuse that applies. Ask only when nothing else allows the outcome.
   bool Excuse(const std::string& outcome, bool applies);
 };
