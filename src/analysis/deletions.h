@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_ANALYSIS_DELETIONS_H_
 #define PORTCULLIS_ANALYSIS_DELETIONS_H_
 
-// Which requests about a trigger make Kyverno delete the objects of a synchronized generate rule.
-// A pure function.
+// Works out whether Kyverno deletes the objects of a synchronized generate rule when their trigger
+// is deleted or stops matching. The function is pure.
 
 #include <cstdint>
 
@@ -11,11 +11,12 @@
 
 namespace portcullis::analysis {
 
-// A watch shows neither the requester nor which filter has matched, so only kAlways deletes here.
+// kSometimes means that it depends on the request, for example on who sends it. A watch does not
+// show that, so our controllers delete the objects only for kAlways.
 enum class Deletes : std::uint8_t { kNever, kSometimes, kAlways };
 
-// `operation` is DELETE, or an UPDATE after which the trigger no longer matches. `rule` is only
-// read for a classic policy.
+// `operation` is DELETE, or an UPDATE after which the trigger no longer matches. `rule` is ignored
+// unless `document` is a classic policy.
 Deletes DeletesOn(match::Operation operation, const doc::Value& document, const doc::Value& rule);
 
 }  // namespace portcullis::analysis

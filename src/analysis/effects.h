@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_ANALYSIS_EFFECTS_H_
 #define PORTCULLIS_ANALYSIS_EFFECTS_H_
 
-// What follows from the accounts of mutations: whether a second run changes the object again, and
-// whether the order of two runs matters. Pure functions.
+// Answers two questions from the analysis of mutations: whether a second run changes the object
+// again, and whether the order of two mutations matters. The functions are pure.
 
 #include <cstdint>
 #include <functional>
@@ -13,28 +13,37 @@
 
 namespace portcullis::analysis {
 
+// Whether a mutation changes an object again when it runs on its own result.
 enum class Repetition : std::uint8_t {
-  kNever,    // it only merges, and reads nothing that it writes
-  kUnknown,  // only an object can tell (Settle)
-  kAlways,   // it inserts into a list or removes by position, and never reads that list
+  // It only merges, and reads no field that it writes.
+  kNever,
+  // It depends on the object, so try the mutation with Settle.
+  kUnknown,
+  // It inserts or removes a list item by position, without reading that list first.
+  kAlways,
 };
 Repetition RepetitionOf(const Rule& rule);
 
 struct Settled {
-  doc::Value object;        // after the last run
-  doc::Value before = {};   // the last change, or null if there was none
-  bool is_at_rest = false;  // the last run changed nothing
+  // The object after the last run.
+  doc::Value object;
+  // The object before its last change, or null if no run has changed it.
+  doc::Value before = {};
+  // Whether the last run changed nothing.
+  bool is_at_rest = false;
 };
-// Tries a mutation on an object: applies it to its own result until a run changes nothing, at most
-// `runs` times. With two runs, the mutation is idempotent on this object if it comes to rest.
+// Applies `mutate` to its own result until a run changes nothing, at most `runs` times. With two
+// runs, `is_at_rest` says whether the mutation is idempotent on this object.
 Settled Settle(const doc::Value& object, int runs,
                const std::function<doc::Value(const doc::Value& object, int run)>& mutate);
 
-// The paths that both may set, to different values. `frame` is where the Pod that `rule` is about
-// stands in the object of `other`, such as "spec/template", or empty.
+// Returns the paths that the two rules may set to different values. If `rule` is for Pods and
+// `other` for their controller, `frame` is the path of the Pod template, such as "spec/template".
+// Otherwise it is empty.
 std::vector<std::string> ContestedPaths(const Rule& rule, const Rule& other,
                                         std::string_view frame = {});
-// The paths that decide what `reader` does, and that `writer` sets. Each has its own frame.
+// Returns the paths that `writer` sets and that affect what `reader` does. Each frame is the path
+// of a Pod template or empty, as above.
 std::vector<std::string> DependentPaths(const Rule& reader, std::string_view reader_frame,
                                         const Rule& writer, std::string_view writer_frame);
 

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_ANALYSIS_FLOW_H_
 #define PORTCULLIS_ANALYSIS_FLOW_H_
 
-// Follows values through the expressions of one rule, and enters what it meets in the rule's
-// analysis. Internal to this folder. One thread.
+// Follows values through the expressions of one rule, and records each read, write and call in its
+// Rule. For example, if the variable `c` stands for a container, `c.image` reads
+// "object/spec/containers/image". This header is internal to its directory, and not thread-safe.
 
 #include <cstddef>
 #include <functional>
@@ -16,52 +17,64 @@
 
 namespace portcullis::analysis {
 
-// What an expression may evaluate to.
+// The values that an expression may have, as far as they are known without a request.
 struct Flow {
   using Entry = std::pair<const std::string, Read>;
 
-  // One of `reads`, and how many lists are around it: 1 in `[x]`, and -1 for an item of `x`.
+  // Says how the value relates to the field `x` in `entry`. `depth` is 0 for `x` itself, 1 for the
+  // list `[x]`, and -1 for an item of `x`.
   struct Nesting {
     Entry* entry;
     int depth;
     bool operator==(const Nesting&) const = default;
   };
 
+  // The fields that the value depends on, as entries of Rule::reads.
   std::vector<Entry*> reads = {};
-  std::vector<Nesting> nestings = {};  // of those reads whose value it may hold
+  // Those of the fields whose content the value may hold.
+  std::vector<Nesting> nestings = {};
   std::vector<std::string> constants = {};
-  std::vector<Objects> objects = {};  // that it is
-  // As a string, with kUnknown for the computed parts. Add leaves it alone.
+  // The Kubernetes objects that the value may be.
+  std::vector<Objects> objects = {};
+  // The strings that the value may be, with kUnknown for their computed parts.
   std::vector<std::string> texts = {std::string(kUnknown)};
   bool is_null = false;
-  bool is_http = false;      // CEL's `http`, or a client of it
-  bool is_patch = false;     // it has Object{} literals, whose fields are already entered
-  bool is_computed = false;  // it may be something other than one of `reads` and `constants`
+  // Whether the value is CEL's `http`, or a client that was made from it.
+  bool is_http = false;
+  // Whether it has `Object{}` literals, whose fields are already recorded as writes.
+  bool is_patch = false;
+  // Whether it may be something other than one of `reads` and `constants`.
+  bool is_computed = false;
 
   static Flow Of(const doc::Value& constant);
   static Flow Of(Entry& read) { return {.reads = {&read}, .nestings = {{&read, 0}}}; }
-  // kUnknown if it may be one of several.
+  // Returns the value as a string, or kUnknown if it may be one of several.
   std::string OnlyText() const { return texts.size() == 1 ? texts.front() : std::string(kUnknown); }
-  // With 1, a list of such values. With -1, an item of this list.
+  // Returns a list of such values if `depth` is 1, and an item of this list if it is -1.
   Flow Nested(int depth) const;
+  // Makes this value depend on all that `other` depends on. It does not change `texts`.
   void Add(const Flow& other);
-  // The string `*this + other`.
+  // Turns this value into the concatenation `*this + other`.
   void Append(const Flow& other);
-  // Either of both.
+  // Lets this value also be `other`, as for the two branches of a conditional.
   void Join(const Flow& other);
 };
 
+// Walks the expressions of one rule. The Rule must outlive it.
 class Tracker {
  public:
   using Scope = std::map<std::string, Flow, std::less<>>;
 
   explicit Tracker(Rule& the_rule) : rule(the_rule) {}
 
+  // These record a read of a path, a member or a variable, and return its value.
   Flow At(std::string_view path);
   Flow Select(const Flow& from, std::string_view name);
   Flow Variable(std::string_view name);
-  // The parts are compared with each other, or are the arguments of one function.
+  // Records that the fields and constants in `parts` are compared with each other, or are arguments
+  // of one function.
   void Relate(const Flow& parts, bool tests_equality = true) const;
+  // Sets Read::has_other_tests for each field that `value` depends on.
   void NoteOtherTest(const Flow& value) const;
   // These set Read::is_whole, and Read::is_enumerated or Read::is_ordered.
   void UseWhole(const Flow& value) const;
@@ -74,26 +87,31 @@ class Tracker {
                          const std::optional<std::string>& value);
 
   Flow Cel(std::string_view text);
-  // JMESPath, which may have variables in it. `current` is null at the root.
+  // Analyses a JMESPath expression, which may contain `{{ }}`. It starts at `current`, or at the
+  // rule's variables if that is null.
   Flow Query(std::string_view text, const Flow* current);
-  // A string with `{{ }}`.
+  // Analyses a string that may contain `{{ }}`.
   Flow Template(std::string_view text);
 
   Rule& rule;
   Scope scope;
-  Texts undefined_variables;  // the NAME of each `variables.NAME` that was not in scope
-  std::string here;           // the path that `{{@}}` means
-  std::string place;          // the field that is being read
-  std::size_t source = 0;     // a hash of it
+  // The NAME of each `variables.NAME` that was not in scope.
+  Texts undefined_variables;
+  // The path that `{{@}}` stands for.
+  std::string here;
+  // The field of the rule that is being analysed.
+  std::string place;
+  // A hash of that field, for Read::fingerprint.
+  std::size_t source = 0;
 
  private:
   void Touch(Flow::Entry& entry) const;
 };
 
-// Fills in the analysis of a rule that has its document, spec and family.
+// Fills in the rest of `rule`. The caller must have set its `document`, `spec` and `family`.
 void ReadFields(Rule& rule);
 
-// `path` and one more step, which is kAnyStep if `name` is not known.
+// Returns `path` with the step `name` appended. Each kUnknown in it becomes kAnyStep.
 std::string Below(std::string_view path, std::string_view name);
 
 }  // namespace portcullis::analysis

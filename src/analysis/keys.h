@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_ANALYSIS_KEYS_H_
 #define PORTCULLIS_ANALYSIS_KEYS_H_
 
-// The public keys that a policy's attestors name. Pure function.
+// Finds the public keys that a policy's attestors name. The function is pure.
 
 #include <map>
 #include <string>
@@ -13,10 +13,11 @@
 namespace portcullis::analysis {
 
 struct Keys {
-  std::map<std::string, signature::KmsAddress> in_kms;  // those that it may use, by their text
+  // The KMS keys that the policy may use, by the text of their address.
+  std::map<std::string, signature::KmsAddress> in_kms;
   bool computes_kms_address = false;
   bool has_unusable_kms_address = false;
-  // Keys that verify nothing under any settings. Each has a path and a hint.
+  // An error for each key that cannot verify anything under any settings, with its path and a hint.
   base::ErrorList unusable;
 };
 

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_ANALYSIS_RANDOM_VALUES_H_
 #define PORTCULLIS_ANALYSIS_RANDOM_VALUES_H_
 
-// What makes a generate rule replace the random values or the user in its objects. The
-// controllers and the warnings both ask here. Pure.
+// Says which parts of a generate rule determine the random values or the requester in its objects.
+// The controllers and the warnings share these pure functions, so that they agree.
 
 #include <initializer_list>
 #include <string_view>
@@ -29,11 +29,11 @@ inline bool IsIrreplaceableKind(std::string_view kind, bool has_password) {
 // Checkpoints store a digest of the result, so its form must not change.
 doc::Value WithoutSyncSettings(const doc::Value& rule, bool is_classic, base::Arena& arena);
 
-// Whether one of these top-level fields of the rule reads `path`.
+// Returns whether one of these top-level fields of the rule reads `path`.
 bool IsReadIn(const Rule& rule, std::string_view path,
               std::initializer_list<std::string_view> fields);
 
-// Whether what the rule generates depends on who has sent the request.
+// Returns whether the generated objects depend on who has sent the request.
 bool GeneratesRequester(const Rule& rule);
 
 }  // namespace portcullis::analysis

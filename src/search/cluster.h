@@ -1,7 +1,9 @@
 #ifndef PORTCULLIS_SEARCH_CLUSTER_H_
 #define PORTCULLIS_SEARCH_CLUSTER_H_
 
-// The other objects of a case, which policies look up, copy or change. One thread.
+// Makes up the objects that policies look up, clone or mutate during a search. For example, if a
+// policy reads the ConfigMap `teams`, the lookup is recorded, and later cases contain such a
+// ConfigMap with varying content. search.h defines *case* and *side*. Nothing here is thread-safe.
 
 #include <map>
 #include <span>
@@ -13,7 +15,7 @@
 
 namespace portcullis::search {
 
-// What a policy has asked for. Without a name it is a list.
+// One lookup that a policy has made. If `name` is empty, it has asked for a list.
 struct Question {
   const schema::Kind* kind = nullptr;
   std::string ns;
@@ -24,14 +26,19 @@ struct Question {
 };
 
 struct Questions {
-  std::vector<Question> open;   // those that the search may answer as it likes
-  bool has_unanswered = false;  // others, to which nobody gave the answer
+  // The lookups for which the search can make up objects.
+  std::vector<Question> open;
+  // Whether a policy needed data that the user has not supplied and the search cannot make up, such
+  // as the response to an HTTP call.
+  bool has_unanswered = false;
 };
 
-// Answers with the data that a side was given, and else with the objects of a case.
+// The cluster that policies see while one case is evaluated. A lookup gets the data that the user
+// has supplied, if there is any. Otherwise it gets the case's made-up objects, and is recorded in
+// `questions`.
 class CaseCluster final : public world::DocumentKyvernoContext {
  public:
-  // All is borrowed. `given` may be null.
+  // `given` has the user's data, and may be null. All arguments must outlive this object.
   CaseCluster(const schema::TypeTable& types, const provider::KyvernoContext* given,
               std::span<const doc::Value> objects, Questions& questions);
 
@@ -48,8 +55,9 @@ class CaseCluster final : public world::DocumentKyvernoContext {
   provider::Lookup ImageData(std::string_view image, base::Arena& arena) const override;
 
  private:
-  // False if the search cannot make objects of the resource.
+  // Records a lookup. Returns false if the search cannot make up objects of that resource.
   bool Note(const provider::ResourceName& resource, Question question) const;
+  // Returns `answer`, and sets Questions::has_unanswered if it has found nothing.
   provider::Lookup Given(provider::Lookup answer) const;
 
   const schema::TypeTable& known_;
@@ -58,13 +66,14 @@ class CaseCluster final : public world::DocumentKyvernoContext {
   Questions& questions_;
 };
 
-// Makes and varies the objects that answer questions.
+// Makes up objects for recorded lookups.
 class ClusterGenerator {
  public:
-  // `random` and `arena` are borrowed.
+  // `random` and `arena` must outlive this object.
   ClusterGenerator(const Reads& reads, Random& random, base::Arena& arena);
 
-  // The case of an object that answers the question: a variation of `from`, if that is a map.
+  // Returns a case whose `object` the lookup would find. That object is a variation of `from`, or a
+  // new one if `from` is null.
   doc::Value Answer(const Question& question, const doc::Value& from);
   Generator& Of(const schema::Kind& kind);
 
@@ -75,7 +84,7 @@ class ClusterGenerator {
   std::map<const schema::Kind*, Generator> generators_;
 };
 
-// Whether the object is one of those that the question is about.
+// Returns whether `object` has the kind, namespace and name that the lookup asks for.
 bool Answers(const doc::Value& object, const Question& question);
 
 }  // namespace portcullis::search

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_SEARCH_CONDITIONS_H_
 #define PORTCULLIS_SEARCH_CONDITIONS_H_
 
-// Records which conditions of policies were true and which false, from the traces that `explain`
-// uses. A rule for Pod controllers counts for the rule that it was made of. One thread.
+// Records which conditions of the policies have been true, and which false. The search uses that to
+// report what it has not exercised. The outcomes come from the same traces as in `explain`, and a
+// rule that autogen has generated counts as its original. Nothing here is thread-safe.
 
 #include <cstddef>
 #include <map>
@@ -18,7 +19,8 @@ namespace portcullis::search {
 
 struct Condition {
   const policy::PolicyInfo* policy = nullptr;
-  std::string path;  // in the policy
+  // The field of the policy that contains the condition.
+  std::string path;
   std::string text;
   bool was_true = false;
   bool was_false = false;
@@ -26,9 +28,10 @@ struct Condition {
 
 class ConditionLog final : public policy::ExpressionObserver {
  public:
-  // Those that were not seen both true and false.
+  // Returns the conditions that have not yet been both true and false.
   std::vector<Condition> OneSided() const;
-  // The outcomes since the last call: twice the number of a condition, plus 1 if it was true.
+  // Returns the outcomes since the last call. Condition number N gives 2N if it was false, and 2N +
+  // 1 if it was true.
   std::vector<std::size_t> TakeOutcomes() { return std::exchange(outcomes_, {}); }
 
   void Observe(const policy::ObservedExpression& expression, cel::Activation& activation,

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SEARCH_CONTROLLER_SETTINGS_H_
 #define PORTCULLIS_SEARCH_CONTROLLER_SETTINGS_H_
 
-// Settings that say what the controllers do later, so that no decision about an object shows them.
-// Pure.
+// Compares settings such as `synchronize`. They affect only what the controllers do later, so
+// comparing the decisions about an object cannot reveal a change. The function is pure.
 
 #include <span>
 #include <string>
@@ -12,7 +12,7 @@
 
 namespace portcullis::search {
 
-// The names of those that two sets of policies use differently, whether classic or CEL.
+// Returns the names of the settings that differ. Either set may have classic and CEL policies.
 std::vector<std::string> ChangedControllerSettings(std::span<const doc::Value> before,
                                                    std::span<const doc::Value> after);
 

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SEARCH_COVERAGE_H_
 #define PORTCULLIS_SEARCH_COVERAGE_H_
 
-// The validations of a policy, and which of them a result shows failing. Pure functions.
+// Lists the validations of a policy, and tells which of them a result has made fail. `test
+// --coverage` uses these pure functions.
 
 #include <string>
 #include <string_view>
@@ -12,11 +13,12 @@
 
 namespace portcullis::search {
 
-// Their paths in the policy: each CEL validation, and each classic rule that validates or verifies
-// images, or its `foreach` entries.
+// Returns the path of each CEL validation in the policy, and of each classic rule that validates or
+// verifies images. For a rule with `foreach`, it returns the paths of the entries instead.
 std::vector<std::string> ValidationPaths(const doc::Value& policy);
 
-// Whether the row is a violation of the validation at `path`. An evaluation error is none.
+// Returns whether `row` is a violation of the validation at `path`. An evaluation error does not
+// count as one.
 bool ShowsFailure(const policy::ResultRow& row, std::string_view path);
 
 }  // namespace portcullis::search

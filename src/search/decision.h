@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_SEARCH_DECISION_H_
 #define PORTCULLIS_SEARCH_DECISION_H_
 
-// What happens to an object under a set of policies, and how two such decisions differ
-// (docs/diff.md). The names and messages of policies explain a decision, and are never compared.
-// Plain values that own their texts; pure functions.
+// A *decision* is all that a set of policies does with one object: whether it is admitted, and what
+// is mutated, generated or deleted (docs/diff.md). The names and messages of policies only explain
+// a decision, and are never compared. The structs own their strings, and the functions are pure.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,7 +16,8 @@
 
 namespace portcullis::search {
 
-// In order of strength. An object gets the strongest that any policy gives it.
+// These are ordered from mildest to strictest. An object gets the strictest that any policy gives
+// it.
 enum class Admission : std::uint8_t { kAdmitted, kAudited, kWarned, kDenied };
 std::string_view AdmissionName(Admission admission);
 
@@ -24,11 +25,14 @@ std::string_view AdmissionName(Admission admission);
 struct Objection {
   Admission admission = Admission::kAdmitted;
   bool is_error = false;
-  std::string policy;  // empty: the API server itself objects
+  // It is empty if the API server itself rejects the object.
+  std::string policy;
   std::string rule;
   std::string message;
-  std::string path;         // in the object
-  std::string policy_path;  // in the policy
+  // The field of the object that is wrong.
+  std::string path;
+  // The field of the policy that objects to it.
+  std::string policy_path;
 
   // A failure is stronger than an error with the same consequence.
   int strength() const { return (2 * static_cast<int>(admission)) + (is_error ? 0 : 1); }
@@ -45,51 +49,60 @@ struct Effect {
   };
 
   Kind kind = Kind::kMutation;
-  std::string policy;  // empty for a mutation, which is the work of all policies together
-  std::string object;  // Kind/namespace/name of a generated object or a target
+  // It is empty for a mutation, which is the combined result of all policies.
+  std::string policy;
+  // The "Kind/namespace/name" of a generated object or a target.
+  std::string object;
   std::vector<Field> fields;
-  // Only this is compared, so that the texts may be masked for display.
+  // A hash of the change. Only the hash is compared, so callers may mask Secrets in `fields`.
   std::size_t digest = 0;
 };
 
 struct Decision {
   Admission admission = Admission::kAdmitted;
-  // An evaluation error decided, and no failure would have had the same consequence.
+  // Whether `admission` comes from an evaluation error, and no violation leads to the same result.
   bool by_error = false;
-  std::vector<Objection> objections;  // strongest first
-  std::vector<Effect> effects;        // a denied object is not stored, so it can only be deleted
+  // The strongest objection comes first.
+  std::vector<Objection> objections;
+  // A denied object is not stored, so its only possible effect is a deletion.
+  std::vector<Effect> effects;
 
-  // "denied", "admitted despite an error".
+  // Returns a phrase such as "denied" or "admitted despite an error".
   std::string ToString() const;
 };
 
-// `answer` has rows. `mutated` is `object` after the mutating phase, in the same form: both with
-// defaults, or both as written.
+// `answer` must come from an evaluation with engine::Options::rows. `mutated` is `object` after all
+// mutations. Either both have the API server's default values, or neither has.
 Decision DecisionOf(const engine::Answer& answer, const doc::Value& object,
                     const doc::Value& mutated);
 
-// Marks the values that differ in a second evaluation of the same request. They are random, so only
-// their presence is compared.
+// `again` is a second evaluation of the same request. Values that differ in it are random, so this
+// marks them in `decision`, and Compare then only checks that they are present.
 void IgnoreRandomValues(Decision& decision, const Decision& again);
 
+// How the decision of the new policies differs from that of the old ones.
 enum class Change : std::uint8_t {
   kDenied,
   kWarned,
   kAudited,
-  kAdmitted,  // any lost denial, or the last objection is gone
+  // The object is no longer denied, or no policy objects to it any more.
+  kAdmitted,
   kDeleted,
-  kKept,  // no longer deleted
+  // The object is no longer deleted.
+  kKept,
   kMutation,
   kGeneration,
   kTargets,
-  kError,  // the admission is the same, but an error decides it on one side only
+  // The admission is the same, but on one side it comes from an evaluation error.
+  kError,
 };
 
-// For programs, such as "denied", and for people, such as "now denied".
+// Returns the name in JSON output, such as "denied".
 std::string_view ChangeName(Change change);
+// Returns the phrase in text output, such as "now denied".
 std::string_view ChangeText(Change change);
 
-// In the order of the enumeration; empty if the decisions are the same.
+// Returns the changes in the order of the enumeration, or none if the decisions are the same.
 std::vector<Change> Compare(const Decision& before, const Decision& after);
 
 }  // namespace portcullis::search

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SEARCH_GENERATOR_H_
 #define PORTCULLIS_SEARCH_GENERATOR_H_
 
-// Makes and varies the cases of one kind. A case is a map with `object`, `namespace` and
-// `userInfo`; only the fields that policies read are varied. One thread.
+// Makes up the cases for one kind of object. Here a case is a map with the members `object`,
+// `namespace` and `userInfo`. Only the fields that policies read are varied. It is not thread-safe.
 
 #include <cstddef>
 #include <set>
@@ -19,36 +19,41 @@ namespace portcullis::search {
 
 class Generator {
  public:
-  // `kind.schema` may be null. All is borrowed; cases live in `arena`.
+  // `kind.schema` may be null. All arguments must outlive this object. Cases are allocated in
+  // `arena`.
   Generator(const schema::Kind& kind, const Read& reads, Random& random, base::Arena& arena);
 
   const schema::Kind& kind() const { return kind_; }
   std::size_t fields() const { return slots_.size(); }
-  // The case of a given object; of the smallest one if `object` is null.
+  // Returns a case for `object`, or for a minimal object of the kind if `object` is null.
   doc::Value Start(doc::Value object = {});
-  // Changes, adds or removes one field.
+  // Returns a copy of the case `from` in which one field is changed, added or removed.
   doc::Value Vary(const doc::Value& from);
-  // Sets each field with a chance of `percent`.
+  // Returns a copy in which each field has been set with a probability of `percent` in 100.
   doc::Value Fill(doc::Value from, std::size_t percent);
-  // Tries to remove the causes of these errors, and to keep the last change.
+  // Tries to correct what the API server would reject, without undoing the last change.
   doc::Value Repair(doc::Value from, std::span<const validation::FieldError> errors);
 
  private:
   struct Step {
     std::string name;
-    const schema::Schema* schema = nullptr;  // of the items, if the field is a list
+    // For a list, this is the schema of its items.
+    const schema::Schema* schema = nullptr;
     bool is_list = false;
   };
+  // One field that can be varied. `steps` is its path.
   struct Slot {
     std::vector<Step> steps;
-    std::vector<doc::Value> values;  // empty: it holds a map
-    std::size_t max_size = 3;        // of a list
+    // The values to try. There are none if the field is a map.
+    std::vector<doc::Value> values;
+    // The most items to try, if the field is a list.
+    std::size_t max_size = 3;
   };
 
   void AddMembers(const Read& read, const schema::Schema* schema, std::vector<Step>& steps);
   void AddSlot(const std::string& name, const Read& read, const schema::Schema* schema,
                std::vector<Step>& steps);
-  // For a policy that depends on some field of an object, but on none in particular.
+  // Adds slots for a policy that depends on an object's fields without naming any of them.
   void AddSomeMembers(const schema::Schema* schema, std::vector<Step>& steps);
   doc::Value Edit(const doc::Value& parent, const Slot& slot, std::size_t depth, bool fills);
   doc::Value EditList(const doc::Value* list, const Slot& slot, bool fills);
@@ -60,7 +65,9 @@ class Generator {
   Random& random_;
   base::Arena& arena_;
   std::vector<Slot> slots_;
-  std::vector<std::size_t> draws_;  // numbers of slots, more often where the sides differ
+  // The indexes into `slots_` to draw from. A field that the two sides read differently is listed
+  // several times, so that it is varied more often.
+  std::vector<std::size_t> draws_;
   doc::Path edited_;
 };
 

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SEARCH_READS_H_
 #define PORTCULLIS_SEARCH_READS_H_
 
-// The accounts of all policies as one tree of the fields that the search varies. It only steers the
-// search, so it may name too much. A list and its items are one node. One thread.
+// Merges the analyses of all policies into one tree of the fields that the search varies. The tree
+// only guides the search, so a field too many does no harm. It is not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,32 +19,42 @@ struct Rule;
 
 namespace portcullis::search {
 
+// One field in the tree. A list and its items share one node.
 struct Read {
   std::map<std::string, Read> members;
-  std::set<std::string> constants;  // numbers and booleans as their text
+  // The constants that the field is compared with. Numbers and booleans are stored as text.
+  std::set<std::string> constants;
   bool is_list = false;
-  bool is_counted = false;  // its size is read
-  bool is_folded = false;   // to upper or lower case
-  bool is_indexed = false;  // by a key that is computed
-  bool is_image = false;    // read through `images`, whose members are parts of this text
-  // For each side, a sum over the expressions that lead here. They differ where a policy changed.
+  // Whether a policy reads the field's size.
+  bool is_counted = false;
+  // Whether a policy converts the field to upper or lower case.
+  bool is_folded = false;
+  // Whether a policy selects a member of the field by a computed key.
+  bool is_indexed = false;
+  // Whether the field is an image that a policy reads in parts, through the variable `images`.
+  bool is_image = false;
+  // For each side, the sum of the hashes of the expressions that read the field. The two sums
+  // differ if one of those expressions was edited.
   std::size_t fingerprints[2] = {0, 0};
 };
 
 class Reads {
  public:
-  // Policies, bindings and exceptions. `side` is 0 or 1.
+  // Adds what a policy, binding or exception reads. `side` is 0 for the old policies, and 1 for the
+  // new.
   void Add(const doc::Value& document, std::size_t side);
-  // If the policies read the clock: adds the times that lie their durations before and after `now`.
+  // If the policies read the clock, adds times to try. For a constant such as "24h", those lie that
+  // long before and after `now_seconds`.
   void AddTimes(std::int64_t now_seconds);
-  // Has the members `object`, `namespace` and `userInfo`.
+  // Returns the fields of the request, under the members `object`, `namespace` and `userInfo`.
   const Read& root() const { return root_; }
-  // Of all objects that are looked up, whatever their kinds.
+  // Returns the fields that are read in looked-up objects. All kinds share this one tree.
   const Read& lookups() const { return lookups_; }
 
  private:
   void AddRule(const analysis::Rule& rule, std::size_t side);
-  // Adds the fields on the way. Null: the search does not vary it.
+  // Returns the node for `path`, creating it and its parents. Returns null if the search does not
+  // vary that field.
   Read* NodeOf(std::string_view path);
 
   Read root_;

@@ -5,8 +5,13 @@
 //
 //   const search::Result result = search::FindDifferences(before, after, {}, arena);
 //
-// It is seeded and bounded, so finding nothing proves nothing. One thread; several searches may
-// share snapshots. A result points into `arena` and into both sides.
+// The old and the new policies are the two *sides*. A *case* is one made-up request, with its
+// object, Namespace and requester, and the objects that policies can look up. A case for which the
+// sides reach different decisions is a *counterexample*.
+//
+// The search tries a limited number of cases from a seed, so it can miss a difference. It runs on
+// one thread, and several searches may share snapshots. `arena` and both sides must outlive the
+// result.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,8 +28,10 @@ namespace portcullis::search {
 
 struct Side {
   const engine::Snapshot* snapshot = nullptr;
-  std::vector<doc::Value> documents;  // the policies, bindings and exceptions of the snapshot
-  std::function<bool(const policy::PolicyInfo&)> only;  // see engine::Options
+  // The policies, bindings and exceptions from which the snapshot was built.
+  std::vector<doc::Value> documents;
+  // If this is set, only the policies for which it returns true are evaluated.
+  std::function<bool(const policy::PolicyInfo&)> only;
 };
 
 struct Counterexample;
@@ -32,32 +39,45 @@ struct Counterexample;
 struct Options {
   std::uint64_t seed = 1;
   std::size_t max_objects = 3000;
-  std::size_t max_counterexamples = 5;  // with 1, the search ends at the first
+  // If this is 1, the search ends at the first counterexample.
+  std::size_t max_counterexamples = 5;
   std::vector<match::Operation> operations = {match::Operation::kCreate, match::Operation::kUpdate};
-  std::vector<doc::Value> manifests;  // to try and to vary
-  doc::Value user_info;               // null: an ordinary authenticated user
-  // Differences that the caller knows of, and that are no counterexamples.
+  // The user's own objects, which the search tries and varies too.
+  std::vector<doc::Value> manifests;
+  // The requester. If it is null, requests come from an ordinary authenticated user.
+  doc::Value user_info;
+  // Returns true for a difference that the caller already knows of. The search then ignores it.
   std::function<bool(const Counterexample&)> is_expected;
 };
 
 struct Counterexample {
   match::Operation operation = match::Operation::kCreate;
   doc::Value object;
-  doc::Value old_object;                // of an UPDATE
-  doc::Value namespace_object;          // null unless policies look at it
-  doc::Value user_info;                 // what differs from the usual requester; null: nothing
-  std::span<const doc::Value> cluster;  // the other objects that policies find
+  // It is set only for an UPDATE.
+  doc::Value old_object;
+  // It is null unless the policies read the Namespace.
+  doc::Value namespace_object;
+  // The fields in which the requester differs from Options::user_info, or null if there are none.
+  doc::Value user_info;
+  // The made-up objects that the policies' lookups find.
+  std::span<const doc::Value> cluster;
   Decision before;
   Decision after;
 };
 
 struct Result {
-  std::vector<Counterexample> counterexamples;  // changes of admission first
-  std::size_t objects = 0;                      // valid ones that were evaluated
-  std::size_t matched = 0;                      // those of them to which some policy applied
-  bool has_unanswered_lookups = false;          // such as images, which the search cannot make up
-  std::vector<Condition> one_sided[2];          // before, after
-  std::vector<std::string> gaps;                // what was not searched, in sentences
+  // Those that change the admission come first.
+  std::vector<Counterexample> counterexamples;
+  // The number of valid objects that were evaluated.
+  std::size_t objects = 0;
+  // The number of those objects to which at least one policy applied.
+  std::size_t matched = 0;
+  // Whether a policy needed data that the search cannot make up, such as an image's metadata.
+  bool has_unanswered_lookups = false;
+  // The conditions that were not both true and false, for the old policies and then for the new.
+  std::vector<Condition> one_sided[2];
+  // Sentences for the user that say what was not searched.
+  std::vector<std::string> gaps;
 };
 
 Result FindDifferences(const Side& before, const Side& after, const Options& options,

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SEARCH_TARGETS_H_
 #define PORTCULLIS_SEARCH_TARGETS_H_
 
-// The kinds that two sets of policies are about. Pure.
+// Chooses the kinds of object to make up, from what the two sets of policies match. The function is
+// pure.
 
 #include <set>
 #include <string>
@@ -13,11 +14,13 @@
 namespace portcullis::search {
 
 struct Targets {
-  std::vector<schema::Kind> kinds;  // Pod first. Unknown kinds have no schema
-  std::set<std::string> gaps;       // see Result
+  // Pod comes first. A kind that Portcullis does not know has no schema.
+  std::vector<schema::Kind> kinds;
+  // Sentences for the user that say what cannot be searched.
+  std::set<std::string> gaps;
 };
 
-// `reads` tells which kinds a rule about all resources tests for.
+// If a rule matches all resources, `reads` shows which kinds its expressions test for.
 Targets TargetsOf(const Side& before, const Side& after, const Read& reads, const Options& options,
                   base::Arena& arena);
 

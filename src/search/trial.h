@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SEARCH_TRIAL_H_
 #define PORTCULLIS_SEARCH_TRIAL_H_
 
-// Submits one case to both sides as an API server would, and shrinks a case on which they differ.
-// One thread.
+// Evaluates one case under the old and the new policies, as an API server would. If they decide
+// differently, it can reduce the case to the fields that matter. It is not thread-safe.
 
 #include <span>
 #include <utility>
@@ -16,29 +16,35 @@ namespace portcullis::search {
 
 struct Case {
   match::Operation operation = match::Operation::kCreate;
-  doc::Value parts;       // see Generator; `cluster` lists the objects that policies can look up
-  doc::Value old_object;  // of an UPDATE; null: the same as the object
+  // A map with the members `object`, `namespace`, `userInfo` and `cluster`. The last one lists the
+  // objects that policies can look up.
+  doc::Value parts;
+  // The stored object in an UPDATE. If it is null, the update changes nothing.
+  doc::Value old_object;
 
   doc::Value object() const { return doc::FieldAt(parts, "object"); }
 };
 
 class Trial final : private provider::Namespaces {
  public:
-  // All are borrowed. Shrunk cases and counterexamples live in `arena`.
+  // All arguments must outlive this object. Reduced cases and counterexamples are allocated in
+  // `arena`.
   Trial(const Side& before, const Side& after, const Options& options, base::Arena& arena)
       : sides_{&before, &after}, options_(options), arena_(arena) {}
 
-  // Why the API server would refuse the object. Valid until the next call.
+  // Returns why the API server would reject the object. The result is valid until the next call.
   std::span<const validation::FieldError> ErrorsOf(const Case& one);
-  // Whether an UPDATE may make the object of the old one.
+  // Returns whether the API server would accept the change from the old object to the new one.
   bool IsValidUpdate(const Case& one);
-  // `log` may be null. `is_matched` is set if some policy applied.
+  // Returns the decision of one side, and sets `is_matched` if a policy applied. `log` may be null.
   Decision Decide(const Case& one, std::size_t side, ConditionLog* log, bool& is_matched);
-  // What policies have looked up since the last call.
+  // Returns the lookups that policies have made since the last call.
   Questions TakeQuestions() { return std::exchange(questions_, {}); }
-  // Empty unless the case is valid and the sides differ on it, also apart from random values.
+  // Returns how the decisions of the two sides differ, ignoring random values. Returns no changes
+  // if the case is invalid, or if Options::is_expected accepts the difference.
   std::vector<Change> Confirm(const Case& one, Counterexample* out = nullptr);
-  // Removes all that the difference does not need, and gives the object a name of its own.
+  // Removes each field without which the sides still differ in the same way. If that keeps the
+  // difference too, it names the object "example-NUMBER".
   Case Shrink(Case one, std::size_t number);
 
  private:
@@ -54,11 +60,12 @@ class Trial final : private provider::Namespaces {
   base::Arena& arena_;
   mutable base::Arena scratch_;
   Questions questions_;
-  // Of the current evaluation.
+  // The remaining members belong to the current evaluation.
   const provider::Namespaces* given_namespaces_ = nullptr;
   doc::Value namespace_parts_;
   std::string_view namespace_name_;
-  mutable doc::Value namespace_;  // as it was made up for a lookup
+  // The Namespace that Find has made up, or null if no policy has asked for it.
+  mutable doc::Value namespace_;
 };
 
 }  // namespace portcullis::search

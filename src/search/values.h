@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SEARCH_VALUES_H_
 #define PORTCULLIS_SEARCH_VALUES_H_
 
-// Values to try in a field: on both sides of each constant of a policy, and small valid examples.
-// Results live in the arena or for ever.
+// Chooses the values to try in a field: values at and around each constant of a policy, and small
+// valid examples. Each result is either static or allocated in the given arena.
 
 #include <random>
 #include <set>
@@ -20,32 +20,38 @@ namespace portcullis::search {
 using Random = std::mt19937_64;
 inline std::size_t Below(Random& random, std::size_t count) { return random() % count; }
 
-// The texts that a constant stands for, if it is a pattern, a range or a regular expression.
+// If `constant` is a wildcard pattern, a range or a regular expression, returns strings that it
+// stands for.
 std::vector<std::string> InstancesOf(const std::string& constant, Random& random);
 
-// Scalars of the schema's type. Without a schema, the constants decide the type.
+// Returns scalars to try in the field `name`. They have the schema's type, or that of the constants
+// if `schema` is null.
 std::vector<doc::Value> ValuesFor(const schema::Schema* schema, std::string_view name,
                                   const std::set<std::string>& constants, Random& random,
                                   base::Arena& arena);
 
-// Adds some of the strings in upper and in lower case.
+// Adds upper-case and lower-case copies of some of the strings in `values`.
 void AddOtherCases(std::vector<doc::Value>& values, base::Arena& arena);
-// Adds strings or maps whose sizes are at and beside each number among the constants.
+// For each number among the constants, adds strings or maps of that size and of the sizes next to
+// it.
 void AddSizes(const schema::Schema* schema, const std::set<std::string>& constants,
               std::vector<doc::Value>& values, base::Arena& arena);
 
-// At any depth. A stored object has none.
+// Returns whether `value` contains a null at any depth, which a stored object never does.
 bool HasNull(const doc::Value& value);
 
-// Valid values of a built-in type, the plainest first; empty if the required fields are enough.
+// Returns valid values of a built-in type, the simplest first. Returns none if setting the type's
+// required fields is enough to make it valid.
 std::span<const doc::Value> ExamplesOf(const schema::Schema& schema);
-// Objects that meet many common rules at once, such as the restricted Pod Security Standard. Single
-// changes to the smallest object rarely get there, and one violation hides all others.
+// Returns objects to start from that pass many common rules, such as the restricted Pod Security
+// Standard. Single changes to a minimal object rarely get that far, and an object that both sides
+// deny hides every other difference.
 std::span<const doc::Value> StartsOf(const schema::Kind& kind);
-// Members of which the type needs one, such as a probe's handler; null if there are none.
+// Some types need one of several members, as a probe needs a handler. Returns those members, or
+// null for any other type.
 doc::Value ChoiceOf(const schema::Schema& schema);
 
-// A small value for the field `name`. `variant` chooses among the examples.
+// Returns a small value for the field `name`. `variant` chooses among the examples.
 doc::Value Sample(const schema::Schema* schema, std::string_view name, base::Arena& arena,
                   std::size_t variant = 0, int depth = 0);
 

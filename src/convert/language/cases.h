@@ -1,15 +1,16 @@
 #ifndef PORTCULLIS_CONVERT_LANGUAGE_CASES_H_
 #define PORTCULLIS_CONVERT_LANGUAGE_CASES_H_
 
-// A value of a classic policy, described in CEL.
+// Describes a value of a classic policy in CEL.
 //
 // In JMESPath a value can be null, missing or an error, and operators treat each differently. So a
-// value is a list of cases, each with the condition under which it occurs. Exactly one holds:
+// value is a list of *cases*, each with the CEL condition under which it occurs. Exactly one of
+// those conditions is true for any request:
 //
 //   request.object.spec.replicas    has(object.spec.replicas)    the integer object.spec.replicas
 //                                   !has(object.spec.replicas)   missing
 //
-// Every operation is translated case by case, and the simplifier removes what cannot occur.
+// Every operation is translated case by case, and the simplifier removes the impossible cases.
 
 #include <functional>
 #include <memory>
@@ -27,32 +28,45 @@ using Cases = std::vector<Case>;
 // What is known about a value before it is evaluated.
 struct Shape {
   Type type = Type::kAny;
-  bool is_quantity = false;  // a string such as 500Mi, which manifests may write as a number
-  bool is_scalar = false;    // with Type::kAny: an integer or a string
-  // The API server allows no wildcard or operator in it. Of a list or map: in its values.
+  // Whether it is a string such as 500Mi, which a manifest may also write as a number.
+  bool is_quantity = false;
+  // Whether a value of Type::kAny is known to be an integer or a string.
+  bool is_scalar = false;
+  // Whether the API server forbids wildcards and pattern operators in it, as in a label's value.
+  // For a list or map, this describes its values.
   bool is_plain = false;
-  bool is_name = false;       // a plain string that is not compared as a quantity
-  bool is_duration = false;   // a CEL duration, which classic policies hold as a string
-  bool has_any_name = false;  // an object whose name may hold wildcards, as in RBAC
+  // Whether it is a plain string that is never compared as a quantity.
+  bool is_name = false;
+  // Whether it is a duration in CEL, where a classic policy has a string.
+  bool is_duration = false;
+  // Whether it is an object whose name may contain wildcards, such as a Role.
+  bool has_any_name = false;
   // It comes from an attestation or a service, so no API server has checked it. Each part may be
   // null or have any type, and Kyverno holds its whole numbers as doubles.
   bool is_json = false;
-  std::vector<const schema::Schema*> schemas;       // one for each kind that it may be; or none
-  std::shared_ptr<const Shape> item;                // of a computed list
-  std::shared_ptr<const std::vector<Cases>> items;  // of a list written as `[a, b]`
-  // Members that are not fields of the CEL value. Without an answer the field is selected.
+  // Its schema in each kind that it may come from. The list is empty if none is known.
+  std::vector<const schema::Schema*> schemas;
+  // The shape of the items, if it is a computed list.
+  std::shared_ptr<const Shape> item;
+  // The items themselves, if it is a list that is written as `[a, b]`.
+  std::shared_ptr<const std::vector<Cases>> items;
+  // Translates a member that is no field of the CEL value. If it returns nullopt, the field of that
+  // name is selected.
   std::function<std::optional<Cases>(const Expr& key)> member;
-  // The same where it depends on the value, as for the items of a list.
+  // Like `member`, for a translation that needs the value itself, as for the items of a list.
   std::function<Cases(const Expr& value, const Expr& key)> member_of;
-  std::function<Cases()> values;  // likewise, the list of all its values
-  Expr is_absent;  // null, or when a map that CEL always has is missing for a classic rule
+  // Translates the list of all values of a map that has such members.
+  std::function<Cases()> values;
+  // CEL always has some maps that a classic rule may find missing. For those, this is the condition
+  // under which they are missing. Otherwise it is null.
+  Expr is_absent;
 
   static Shape Of(Type type);
   static Shape OfName();
   static Shape OfJson(Type type = Type::kAny);
   static Shape OfList(const Shape& item);
   static Shape OfSchemas(std::vector<const schema::Schema*> schemas);
-  // Of the items of a list, or the values of a map.
+  // Returns the shape of a list's items, or of a map's values.
   Shape Item() const;
 };
 
@@ -60,14 +74,18 @@ enum class State : std::uint8_t {
   kValue,
   kNull,
   kMissing,
-  kError,  // of a function. Filters and `[]` take it for null
-  kFatal,  // of a variable, which nothing forgives. When(kError) includes it
+  // A function has failed. JMESPath's filters and `[]` treat that as null.
+  kError,
+  // A variable has failed, which no operator can hide. When(cases, kError) includes this state.
+  kFatal,
 };
 
 struct Case {
+  // The condition under which this case occurs.
   Expr when;
   State state = State::kValue;
-  Expr value;  // null unless kValue
+  // It is null unless `state` is kValue.
+  Expr value;
   Shape shape;
 
   bool is(Type type) const { return state == State::kValue && shape.type == type; }
@@ -75,56 +93,63 @@ struct Case {
   bool is_constant() const { return state == State::kValue && IsConstant(value); }
 };
 
-// A condition of a classic policy. `holds` is false where `error` is true.
+// The translation of a classic policy's condition. `holds` is false whenever `error` is true.
 struct Verdict {
   Expr holds = Bool(true);
   Expr error = Bool(false);
 };
 
+// These return a value that has a single case.
 Cases Always(const Expr& value, Shape shape);
-// With the shape that the expression itself shows.
+// This overload takes the shape from the expression.
 Cases Always(const Expr& value);
 Cases Always(State state);
+// Returns the cases of `condition ? then : otherwise`.
 Cases Choose(const Expr& condition, const Cases& then, const Cases& otherwise);
 
 using Step = std::function<Cases(const Case&)>;
 // Applies `step` to every case.
 Cases Each(const Cases& cases, const Step& step);
-// Applies `step` to values and nulls. Missing values and errors stay.
+// Applies `step` to values and nulls, and leaves missing values and errors unchanged.
 Cases Then(const Cases& cases, const Step& step);
-// `otherwise`, but with the errors of `part`. `where` turns their conditions into those of the
-// whole.
+// Returns an error whenever `part` has one, and `otherwise` if it has none. `where` turns the
+// condition for an error of `part` into that for the result, for example by wrapping it in a loop.
 Cases FailingWith(const Cases& part, const std::function<Expr(const Expr&)>& where,
                   const Cases& otherwise);
-// Takes missing values for null; with `forgives` also errors.
+// Turns missing values into null. With `forgives`, it does the same with kError.
 Cases OrNull(const Cases& cases, bool forgives = false);
 
+// Returns the condition under which the value has this state.
 Expr When(const Cases& cases, State state);
-// When the value is missing or an error: a variable in braces then fails its rule.
+// Returns the condition under which the value is missing or an error. In `{{ }}`, such a value
+// makes its rule end in an error.
 Expr WhenUnusable(const Cases& cases);
-// When the value is usable and satisfies `test`.
+// Returns the condition under which the value is usable and satisfies `test`.
 Expr Where(const Cases& cases, const std::function<Expr(const Case&)>& test);
-// The value as one expression. Cases without a value give `otherwise`, or anything if that is null.
+// Returns the value as one expression. Cases without a value give `otherwise`. If that is null,
+// their result is unspecified.
 Expr ValueOf(const Cases& cases, const Expr& otherwise = nullptr);
-// What all values have in common.
+// Returns the shape that the values of all cases have in common.
 Shape ShapeOf(const Cases& cases);
 
-// `value.key`, as JMESPath selects it.
+// Translates JMESPath's `of.key`.
 Cases Member(const Case& of, const Expr& key);
 Cases Member(const Cases& of, std::string_view key);
-// JMESPath's truth: false, null and everything empty are false.
+// Returns the condition under which JMESPath treats the value as true. It treats false, null and
+// empty values as false.
 Expr IsTruthy(const Case& one);
-// Splits a value of unknown type into these types, and a case of Type::kAny for all others.
+// Splits a value of unknown type into a case for each of `types`, and one of Type::kAny for the
+// rest.
 Cases ByType(const Case& one, std::initializer_list<Type> types);
-// Takes JSON that is not of this type for null, as JMESPath does where it needs a list or a map.
+// Turns JSON of any other type into null, as JMESPath does where it needs a list or a map.
 Cases NullUnless(Type type, const Cases& value);
-// A value, with a case for null if it is JSON.
+// Returns the cases of `value`, which include null if Shape::is_json is set.
 Cases MaybeNull(const Expr& value, const Shape& shape);
-// A scalar as a string.
+// Converts a scalar to a string.
 Expr TextOf(const Case& one);
-// A list as it is, and anything else as a list of one.
+// Returns a list unchanged, and wraps any other value in a list.
 Expr AsList(const Case& one);
-// The variable of a loop over `list`, and what it stands for.
+// Returns a new variable for a loop over `list`, with the shape of its items.
 Case ItemOf(const Case& list);
 
 }  // namespace portcullis::convert

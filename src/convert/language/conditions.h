@@ -1,19 +1,20 @@
 #ifndef PORTCULLIS_CONVERT_LANGUAGE_CONDITIONS_H_
 #define PORTCULLIS_CONVERT_LANGUAGE_CONDITIONS_H_
 
-// `preconditions` and `deny.conditions`. It mirrors src/pattern/operators.cc.
+// Translates `preconditions` and `deny.conditions` into CEL. The results must agree with
+// src/pattern/operators.cc, which evaluates them.
 
 #include "convert/language/scope.h"
 
 namespace portcullis::convert {
 
-// The conditions in the member `name` of `owner`. Without any they hold.
+// Translates the conditions in the member `name` of `owner`. If there are none, the result holds.
 Verdict TranslateConditions(const doc::Value& owner, const std::string& name, const Scope& scope);
 
-// One `{key, operator, value}`.
+// Translates one `{key, operator, value}`.
 Verdict TranslateCondition(const doc::Value& condition, const Scope& scope);
 
-// `first && second`, where the second is only evaluated if the first holds.
+// Returns `first && second`. An error in `second` counts only if `first` holds.
 Verdict Both(const Verdict& first, const Verdict& second);
 
 }  // namespace portcullis::convert

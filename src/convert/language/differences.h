@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_CONVERT_LANGUAGE_DIFFERENCES_H_
 #define PORTCULLIS_CONVERT_LANGUAGE_DIFFERENCES_H_
 
-// What a CEL policy cannot do as its original does: the rows of differences/table/convert.yaml.
-// The translation of the part in question hands one of these to Job::Differs, and the summary
-// prints each once, with the policies that it affects.
+// Names the ways in which a converted policy can behave differently from its classic original. Each
+// is the ID of a row in differences/table/convert.yaml. A translation reports one with
+// Job::Differs, and the summary prints each once, with the policies that it affects.
 
 #include <string_view>
 

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CONVERT_LANGUAGE_FUNCTIONS_H_
 #define PORTCULLIS_CONVERT_LANGUAGE_FUNCTIONS_H_
 
-// The functions of JMESPath that have an equivalent in CEL.
+// Translates calls of JMESPath functions into CEL.
 
 #include <string_view>
 #include <vector>
@@ -10,10 +10,10 @@
 
 namespace portcullis::convert {
 
-// Declines a function that has none.
+// Translates one call. If CEL has no equivalent of the function, it declines the policy.
 Cases CallFunction(std::string_view name, const std::vector<Cases>& arguments, Job& job);
 
-// The values of a map, in the order of its keys.
+// Returns the list of a map's values, in the order of its keys.
 Cases ValuesOf(const Case& map);
 
 }  // namespace portcullis::convert

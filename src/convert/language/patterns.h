@@ -1,32 +1,37 @@
 #ifndef PORTCULLIS_CONVERT_LANGUAGE_PATTERNS_H_
 #define PORTCULLIS_CONVERT_LANGUAGE_PATTERNS_H_
 
-// `validate.pattern` with its anchors. It mirrors src/pattern/matcher.cc.
+// Translates a `validate.pattern` and its anchors into CEL. The results must agree with
+// src/pattern/matcher.cc, which evaluates patterns.
 
 #include "convert/language/scope.h"
 
 namespace portcullis::convert {
 
-// At most one of the two holds. If neither does, the value passes.
+// The conditions under which a pattern has each result. `fails` and `skips` are never both true. If
+// neither is true, the value passes.
 struct PatternOutcome {
   Expr fails = Bool(false);
-  Expr skips = Bool(false);           // an anchor says that the pattern is not about this value
-  Expr skips_globally = Bool(false);  // through a global anchor, which no sibling can outweigh
-  Expr misses_key = Bool(false);      // see MayFailAsError
+  // An anchor says that the pattern does not apply to this value.
+  Expr skips = Bool(false);
+  // That anchor is a global one, so the pattern is skipped even if the keys beside it fit.
+  Expr skips_globally = Bool(false);
+  // The value lacks the key of an anchor, which can turn a failure into an error (MayFailAsError).
+  Expr misses_key = Bool(false);
 
   Expr Passes() const { return And(Not(fails), Not(skips)); }
 };
 
 PatternOutcome TranslatePattern(const doc::Value& pattern, const Cases& value, const Scope& scope);
 
-// A failure is an error if the matcher has looked for the key of a conditional or existence anchor,
-// and has found it nowhere. False: no value leads to that.
+// The matcher reports a failure as an error if it has looked for the key of a conditional or
+// existence anchor, and has found it nowhere. Returns whether any value could lead to that.
 bool MayFailAsError(const doc::Value& pattern, const Cases& value, const Scope& scope);
 
-// When a variable in this part of a policy cannot be filled.
+// Returns the condition under which a variable in this part of a policy cannot be substituted.
 Expr WhenUnfilled(const doc::Value& part, const Scope& scope);
 
-// The part with its references `$(./../x)` replaced.
+// Returns `part` with each reference, such as `$(./../x)`, replaced by its value.
 doc::Value WithoutReferences(const doc::Value& part, Job& job);
 
 }  // namespace portcullis::convert

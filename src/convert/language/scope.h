@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_LANGUAGE_SCOPE_H_
 #define PORTCULLIS_CONVERT_LANGUAGE_SCOPE_H_
 
-// What the variables of a classic rule mean in CEL, and the translation of everything that reads
-// them: JMESPath, `{{ }}` and context entries. One thread.
+// Maps the variables of a classic rule to CEL, and translates everything that reads them: JMESPath,
+// `{{ }}` and context entries. Nothing here is thread-safe.
 
 #include <functional>
 #include <map>
@@ -18,13 +18,15 @@
 
 namespace portcullis::convert {
 
-// The work on one policy. It keeps the first reason to decline, so that the translation can go on
-// with any value and be thrown away at the end.
+// The state of one policy's conversion. To *decline* a policy is to leave it unconverted. A Job
+// remembers the first reason for that, so callers need no error handling: the translation goes on,
+// and its result is discarded at the end.
 class Job {
  public:
   Job(base::Arena& arena, const schema::TypeTable& types) : arena_(arena), types_(types) {}
 
-  // While it lives, reasons are about this field. A relative one counts from the enclosing place.
+  // While a Place exists, Decline reports its reasons at `field`. A relative field is appended to
+  // that of the enclosing Place.
   class Place {
    public:
     Place(Job& job, const std::string& field, bool is_relative = true);
@@ -37,7 +39,8 @@ class Job {
     std::string outer_;
   };
 
-  // While it lives, reasons quote this expression of the policy. It is borrowed.
+  // While a Quote exists, Decline quotes the expression `text` in its reasons. `text` must outlive
+  // it.
   class Quote {
    public:
     Quote(Job& job, std::string_view text) : job_(job), outer_(std::exchange(job.quoted_, text)) {}
@@ -55,18 +58,24 @@ class Job {
   static constexpr std::string_view kRewriteExpression =
       "write the expression without that, or write the rule in CEL by hand";
 
-  // `remedy` tells the user what to do.
+  // Declines the policy, and returns an error value to go on with. `remedy` tells the user what to
+  // do.
   Cases Decline(std::string reason, std::string_view remedy = kWriteByHand);
+  // Returns the first reason to decline the policy, or nullopt if there is none.
   std::optional<base::Error>& refusal();
-  // Notes something that the new policy does otherwise, for the summary.
+  // Notes for the summary that the new policy behaves differently. `how` is an ID from
+  // differences.h.
   void Differs(std::string_view how) { differences_.emplace(how); }
   const std::set<std::string>& differences() const { return differences_; }
   const std::string& path() const { return path_; }
   base::Arena& arena() { return arena_; }
   const schema::TypeTable& types() const { return types_; }
 
-  bool has_context = false;             // so a computed value may be a pattern of the author's
-  bool takes_values_literally = false;  // `*` and `?` in a request are no wildcards
+  // Whether the policy has context entries. A computed value may then be a pattern that the
+  // policy's author has written.
+  bool has_context = false;
+  // Whether `*` and `?` in the values of a request are ordinary characters instead of wildcards.
+  bool takes_values_literally = false;
 
  private:
   base::Arena& arena_;
@@ -78,23 +87,31 @@ class Job {
   WorkLimit limit_;
 };
 
-// `name[index]`, for a Job::Place.
+// Returns "name[index]", for use as the field of a Job::Place.
 std::string Indexed(std::string_view name, std::size_t index);
 
-// The request as a rule sees it.
+// Describes in CEL the admission request that a classic rule sees.
 struct Request {
-  Cases object;            // `request.object`
-  Cases object_in_braces;  // differs when the request deletes
+  // The value of `request.object` outside `{{ }}`, as in the `list` of a `foreach`.
+  Cases object;
+  // Its value inside `{{ }}`, which in a DELETE is the deleted object.
+  Cases object_in_braces;
   Cases old_object;
   Expr operation;
-  bool is_namespaced = false;  // every matched kind is
-  bool is_named = false;       // every request is for a subresource
+  // Whether every kind that the rule matches is namespaced.
+  bool is_namespaced = false;
+  // Whether every request has a name, because the rule matches only subresources.
+  bool is_named = false;
+  // Whether the variable `images` is undefined.
   bool lacks_images = false;
   std::string policy_namespace;
-  std::string variable_prefix;  // for the names of CEL variables
-  int stage = 0;                // see Variable
+  // The names of new CEL variables begin with this.
+  std::string variable_prefix;
+  // The number of mutations that run before this one. Each of them may have changed the object.
+  int stage = 0;
 };
 
+// The variables that are visible at one place of a rule. Each With function returns a changed copy.
 class Scope {
  public:
   Scope(Job& job, Request request) : job_(&job), request_(std::move(request)) {}
@@ -103,23 +120,24 @@ class Scope {
   const Request& request() const { return request_; }
 
   Scope With(const std::string& name, const Cases& value) const;
-  // The same names for another state of the object.
+  // Keeps the variables, but for another state of the object.
   Scope WithRequest(Request request) const;
-  // With the variables of a `foreach`. `index` may be null.
+  // Adds the variables of a `foreach`. `index` may be null.
   Scope WithElement(const Case& element, const Expr& index) const;
-  // With the `context` of a rule, loop or target. An entry is translated when it is first used.
+  // Adds the `context` of a rule, loop or target. An entry is translated when it is first used.
   Scope WithContext(const doc::Value& owner) const;
-  // With the members of an attestation's predicate, which hide other variables of their names.
+  // Adds the members of an attestation's predicate, which hide other variables of the same names.
   Scope WithPredicate(const Expr& map) const;
 
-  // The variable of this name.
+  // Returns the value of a variable. `in_braces` says whether it is read inside `{{ }}`.
   Cases Find(const std::string& name, bool in_braces) const;
 
-  // A JMESPath expression, which may hold `{{ }}`. It starts at `document`, or at the variables.
+  // Translates a JMESPath expression, which may contain `{{ }}`. It starts at `document`, or at the
+  // variables if that is null.
   Cases Query(std::string_view text, const Cases* document = nullptr) const;
-  // A part of a policy with its `{{ }}` filled. `current` is what `{{ @ }}` means.
+  // Translates a part of a policy, substituting each `{{ }}`. `current` is the value of `{{ @ }}`.
   Cases Fill(const doc::Value& value, const Cases* current = nullptr) const;
-  // The same for a string, where the result must be one.
+  // Like Fill, for a string whose result must be a string too.
   Cases FillText(std::string_view text, const Cases* current = nullptr) const;
 
  private:
@@ -133,20 +151,21 @@ class Scope {
 };
 
 bool HasVariables(const doc::Value& value);
-// How a value stands inside of a string: a string as it is, everything else as JSON.
+// Returns the text that a value has inside a longer string. Anything but a string becomes JSON.
 Cases Spliced(const Cases& value);
-// A value that exists only through its members. Using it as a whole declines the policy.
+// Returns a placeholder for a map of which only single members can be translated. A policy that
+// uses the whole map is declined.
 Cases WithMembers(std::string_view name, std::function<std::optional<Cases>(const Expr&)> member);
-// Whether an expression uses such a value as a whole.
+// Returns such a placeholder if `e` uses one as a whole, and otherwise null.
 const Node* FindPlaceholder(const Expr& e);
 
-// One entry of `context` (context_entries.cc).
+// Translates one entry of `context` (context_entries.cc).
 Cases TranslateEntry(const doc::Value& entry, const Scope& scope);
-// `registry`, `path`, `tag` and so on of an image; null for other names.
+// Returns the `registry`, `path`, `tag` or another part of an image, or null for an unknown `name`.
 Expr ImagePart(const Expr& image, std::string_view name);
-// The function `image_normalize`.
+// Translates the function `image_normalize`.
 Cases NormalizedImage(const Expr& image);
-// The variable `images` of a Pod's spec (image_variable.cc).
+// Translates the variable `images`, which describes the images in a Pod's spec (image_variable.cc).
 Cases ImagesVariable(const Cases& object, Job& job);
 
 }  // namespace portcullis::convert

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CONVERT_LANGUAGE_TEXT_TESTS_H_
 #define PORTCULLIS_CONVERT_LANGUAGE_TEXT_TESTS_H_
 
-// How classic policies compare scalars: wildcards, quantities, durations and ranges. It mirrors
-// src/pattern/scalar.cc. Pure functions.
+// Translates the ways in which classic policies compare scalars: wildcards, quantities, durations
+// and ranges. The results must agree with src/pattern/scalar.cc. The functions are pure, and each
+// Expr that they return is a CEL condition.
 
 #include <string_view>
 
@@ -11,22 +12,22 @@
 
 namespace portcullis::convert {
 
-// A regular expression that matches what the pattern does.
+// Returns a regular expression that matches the same strings as a pattern with `*` and `?`.
 std::string WildcardRegex(std::string_view pattern);
-// Whether the string `text` matches a pattern with `*` and `?`.
+// Tests whether the string `text` matches such a pattern.
 Expr MatchesWildcard(const Expr& text, std::string_view pattern);
-// The same for a pattern that is only known at run time.
+// This overload takes a pattern that is known only at run time.
 Expr MatchesWildcard(const Expr& text, const Case& pattern);
-// Whether it matches one of the patterns.
+// Tests whether `text` matches at least one of the patterns.
 Expr MatchesAnyWildcard(const Expr& text, const std::vector<std::string>& patterns);
 
 Expr IsDurationText(const Expr& text);
 inline Expr IsQuantityText(const Expr& text) { return Call("isQuantity", {text}, Type::kBool); }
-// `a OP b` for two strings that are quantities. `op` is a CEL operator.
+// These compare two strings as quantities or durations. `op` is a CEL operator, such as "<".
 Expr CompareQuantities(std::string_view op, const Expr& a, const Expr& b);
 Expr CompareDurations(std::string_view op, const Expr& a, const Expr& b);
 
-// Whether a scalar fits one term of a pattern, such as `>=1Gi`, `!*:latest` or `1-10`.
+// Tests whether a scalar fits one term of a pattern, such as `>=1Gi`, `!*:latest` or `1-10`.
 Expr FitsTerm(const Case& scalar, std::string_view term);
 
 }  // namespace portcullis::convert
