@@ -74,7 +74,7 @@ std::set<std::string> ObjectsInUse(const Kyverno& kyverno) {
 
 std::string_view AdviceFor(std::string_view kind) {
   if (kind == "NetworkPolicy") return " The chart has its own; see networkPolicy.ingressFrom";
-  if (kind == "FlowSchema") return " Write one for the accounts of Portcullis if you need it";
+  if (kind == "FlowSchema") return " The chart has its own; see flowSchema.enabled";
   return "";
 }
 
