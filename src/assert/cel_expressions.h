@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_ASSERT_CEL_EXPRESSIONS_H_
 #define PORTCULLIS_ASSERT_CEL_EXPRESSIONS_H_
 
-// The CEL expressions of an assertion tree, as Kyverno 1.20 writes them (docs/testing.md,
-// "Checks"). Pure functions, thread-safe.
+// The CEL expressions of an assertion tree, as Kyverno 1.20 writes them
+// (docs/reference/test-files.md, "Checks"). Pure functions, thread-safe.
 
 #include <string_view>
 

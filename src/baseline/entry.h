@@ -2,9 +2,9 @@
 #define PORTCULLIS_BASELINE_ENTRY_H_
 
 // The data types of a baseline. A baseline is a committed file that lists the problems that a team
-// has accepted, so that only new problems fail a run (docs/baselines.md). Each Entry is one line of
-// that file. It accepts a policy finding, a warning, or an unchecked input: something that the run
-// could not check, such as a chart that was not downloaded.
+// has accepted, so that only new problems fail a run (docs/reference/baseline-entries.md). Each
+// Entry is one line of that file. It accepts a policy finding, a warning, or an unchecked input:
+// something that the run could not check, such as a chart that was not downloaded.
 
 #include <compare>
 #include <cstdint>

@@ -6,8 +6,8 @@
 //
 // The identity includes a digest of the content that nothing has checked, such as the values of a
 // chart that was not rendered. The entry therefore stops matching when that content changes
-// (docs/baselines.md). The caller must still make Identity::source relative to the baseline file.
-// Not thread-safe.
+// (docs/reference/baseline-entries.md). The caller must still make Identity::source relative to the
+// baseline file. Not thread-safe.
 
 #include <set>
 #include <string>

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CONTROLLERS_OTHER_WRITERS_H_
 #define PORTCULLIS_CONTROLLERS_OTHER_WRITERS_H_
 
-// Keeps controllers from fighting another writer of the same object (docs/other-writers.md).
+// Keeps controllers from fighting another writer of the same object (docs/reference/migrate.md).
 //
 // A write was undone if the same content has to be written again within five minutes. From the
 // second such write on, each repetition waits longer. New content never waits. Thread-safe.

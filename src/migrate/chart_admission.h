@@ -2,7 +2,7 @@
 #define PORTCULLIS_MIGRATE_CHART_ADMISSION_H_
 
 // Whether the installed policies admit the objects of our own chart, which Helm creates while
-// Kyverno still enforces, and what they generate for them (docs/migrate.md). Blocks.
+// Kyverno still enforces, and what they generate for them (docs/reference/migrate.md). Blocks.
 
 #include <string>
 #include <vector>

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_MIGRATE_FINDINGS_H_
 #define PORTCULLIS_MIGRATE_FINDINGS_H_
 
-// What `migrate plan` and `migrate check` tell (docs/migrate.md). One thread.
+// What `migrate plan` and `migrate check` tell (docs/reference/migrate.md). One thread.
 
 #include <algorithm>
 #include <compare>

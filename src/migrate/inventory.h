@@ -2,7 +2,7 @@
 #define PORTCULLIS_MIGRATE_INVENTORY_H_
 
 // Each flag, ConfigMap key, Pod setting and object of a Kyverno installation is carried over or
-// known to be irrelevant. Anything else is a finding (docs/migrate.md). Blocks.
+// known to be irrelevant. Anything else is a finding (docs/reference/migrate.md). Blocks.
 
 #include "migrate/findings.h"
 #include "migrate/leftovers.h"

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_MIGRATE_MONITORING_H_
 #define PORTCULLIS_MIGRATE_MONITORING_H_
 
-// What monitors Kyverno goes on monitoring Portcullis, or is a finding (docs/migrate.md).
+// What monitors Kyverno goes on monitoring Portcullis, or is a finding (docs/reference/migrate.md).
 
 #include "migrate/findings.h"
 #include "migrate/queries.h"

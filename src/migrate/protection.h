@@ -2,7 +2,7 @@
 #define PORTCULLIS_MIGRATE_PROTECTION_H_
 
 // Whether Helm, Flux or Argo CD could delete what must outlive Kyverno, above all the CRDs, which
-// take every policy with them (docs/migrate.md). Blocks.
+// take every policy with them (docs/reference/migrate.md). Blocks.
 
 #include <string>
 #include <vector>

@@ -2,7 +2,7 @@
 #define PORTCULLIS_MIGRATE_SCRIPTS_H_
 
 // The files of a plan. The scripts check each step with `migrate status`, and can be run again, in
-// any order, after any interruption (docs/migrate.md). Pure functions.
+// any order, after any interruption (docs/reference/migrate.md). Pure functions.
 
 #include <string>
 #include <string_view>

@@ -2,7 +2,7 @@
 #define PORTCULLIS_MIGRATE_SIZING_H_
 
 // Proposes a memory limit from the numbers of objects in the cluster, by the rule of
-// docs/sizing.md. One thread.
+// docs/reference/platforms.md. One thread.
 
 #include <cstddef>
 

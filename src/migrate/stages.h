@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_STAGES_H_
 #define PORTCULLIS_MIGRATE_STAGES_H_
 
-// The complete chart values of each stage of a migration by commits (docs/migrate.md). Pure
-// functions.
+// The complete chart values of each stage of a migration by commits (docs/reference/migrate.md).
+// Pure functions.
 
 #include <array>
 #include <cstdint>

@@ -2,8 +2,8 @@
 #define PORTCULLIS_MIGRATE_STATUS_H_
 
 // Which engine enforces, which runs the controllers, and which steps of a migration are safe
-// (docs/migrate.md). A step is safe if afterwards at least one engine enforces and at most one runs
-// controllers. What cannot be seen to hold counts as not holding.
+// (docs/reference/migrate.md). A step is safe if afterwards at least one engine enforces and at
+// most one runs controllers. What cannot be seen to hold counts as not holding.
 
 #include <array>
 #include <cstddef>

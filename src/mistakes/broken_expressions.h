@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_MISTAKES_BROKEN_EXPRESSIONS_H_
 #define PORTCULLIS_MISTAKES_BROKEN_EXPRESSIONS_H_
 
-// Finds the expressions of a policy or exception that do not compile (docs/debugging.md, "check").
-// A loader rejects only what Kyverno rejects, and may stop at the first. The others would fail when
-// a request reaches them. Pure.
+// Finds the expressions of a policy or exception that do not compile
+// (docs/reference/checking-files.md). A loader rejects only what Kyverno rejects, and may stop at
+// the first. The others would fail when a request reaches them. Pure.
 
 #include "base/error.h"
 #include "input/document.h"

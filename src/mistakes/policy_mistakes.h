@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MISTAKES_POLICY_MISTAKES_H_
 #define PORTCULLIS_MISTAKES_POLICY_MISTAKES_H_
 
-// Common mistakes in a policy that every server accepts (docs/debugging.md, "check"). The hint of
-// each is the corrected line.
+// Common mistakes in a policy that every server accepts (docs/reference/checking-files.md). The
+// hint of each is the corrected line.
 
 #include <vector>
 

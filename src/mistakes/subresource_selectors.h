@@ -2,7 +2,7 @@
 #define PORTCULLIS_MISTAKES_SUBRESOURCE_SELECTORS_H_
 
 // Finds a label selector that can never match a subresource such as `pods/exec`. Such a request
-// holds a PodExecOptions, which lacks the Pod's labels (docs/debugging.md, "check"). Pure.
+// holds a PodExecOptions, which lacks the Pod's labels (docs/reference/checking-files.md). Pure.
 
 #include "base/error.h"
 #include "doc/value.h"

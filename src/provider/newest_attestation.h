@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_PROVIDER_NEWEST_ATTESTATION_H_
 #define PORTCULLIS_PROVIDER_NEWEST_ATTESTATION_H_
 
-// Chooses the newest of several verified attestations of one type (docs/images.md, "Where
-// attestations come from"). Of those with signed times, the latest one stays in the running. It is
-// compared with the others by where the registry keeps them, which nobody has signed. One thread.
+// Chooses the newest of several verified attestations of one type (docs/reference/signatures.md,
+// "Where attestations come from"). Of those with signed times, the latest one stays in the running.
+// It is compared with the others by where the registry keeps them, which nobody has signed. One
+// thread.
 
 #include <cstdint>
 #include <functional>

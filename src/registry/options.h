@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_REGISTRY_OPTIONS_H_
 #define PORTCULLIS_REGISTRY_OPTIONS_H_
 
-// How registries and services are reached. Each field is a flag in docs/images.md.
+// How registries and services are reached. Each field is a flag in docs/reference/flags.md.
 
 #include <string>
 #include <vector>

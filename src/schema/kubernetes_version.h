@@ -2,7 +2,7 @@
 #define PORTCULLIS_SCHEMA_KUBERNETES_VERSION_H_
 
 // The Kubernetes versions that Portcullis knows, and the one that this process targets
-// (docs/kubernetes-versions.md). A version is its minor number: 34 is 1.34.
+// (docs/reference/checking-files.md). A version is its minor number: 34 is 1.34.
 //
 // A process has one target cluster. The target is set before policies are loaded, and any thread
 // may read it.

@@ -2,7 +2,7 @@
 #define PORTCULLIS_SCHEMA_VERSION_TABLE_H_
 
 // How the known Kubernetes versions differ, and what that means for the target
-// (docs/kubernetes-versions.md). The rows are generated. Thread-safe.
+// (docs/reference/checking-files.md). The rows are generated. Thread-safe.
 
 #include <span>
 #include <string>

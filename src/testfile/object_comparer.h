@@ -2,7 +2,7 @@
 #define PORTCULLIS_TESTFILE_OBJECT_COMPARER_H_
 
 // Compares the objects that policies mutate and generate with the files that the results of one
-// test name (docs/testing.md, "Expected objects"). Borrows its input. One thread.
+// test name (docs/reference/test-files.md, "Expected objects"). Borrows its input. One thread.
 
 #include <map>
 #include <set>

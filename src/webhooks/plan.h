@@ -2,8 +2,8 @@
 #define PORTCULLIS_WEBHOOKS_PLAN_H_
 
 // Divides policies among webhooks, so that a request makes few calls and no policy can harm
-// another. docs/server-internals.md has the rules; grouping.h applies them to the policies of one
-// phase.
+// another. docs/internals/server-internals.md has the rules; grouping.h applies them to the
+// policies of one phase.
 //
 // Mutations have up to three phases. The API server reinvokes a webhook after any later change,
 // also one of ours, so only the last webhook that a request meets may ask for that:

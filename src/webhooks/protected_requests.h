@@ -34,7 +34,7 @@ ProtectedUse ProtectedUseOf(std::span<const match::Rule> rules);
 std::string ProtectedCondition(unsigned classes);
 
 // Tells which policies a request is kept from, so that none can lock the cluster out
-// (docs/server-guarantees.md, "No lock-out"). Immutable; it borrows the policies.
+// (docs/reference/server-guarantees.md, "No lock-out"). Immutable; it borrows the policies.
 class Protections {
  public:
   // What matters about one request. The default is kept from no policy.

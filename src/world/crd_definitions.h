@@ -3,7 +3,8 @@
 
 // The CRDs among the objects under test. A repository may hold several definitions of one kind, for
 // different environments or releases, and patches of them. The first complete one defines the kind
-// in the snapshot; an object is checked against the one nearest to its file (docs/schemas.md).
+// in the snapshot; an object is checked against the one nearest to its file
+// (docs/reference/checking-files.md).
 //
 // Filled by one thread. After Finish, reading is thread-safe.
 

@@ -1,5 +1,5 @@
 // `migrate check`: the findings of a plan that policy files give away, without a cluster
-// (docs/migrate.md). Its hidden flags serve the authors of src/differences/table.
+// (docs/reference/migrate.md). Its hidden flags serve the authors of src/differences/table.
 
 #include <unistd.h>
 #include <algorithm>

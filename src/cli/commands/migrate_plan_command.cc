@@ -1,5 +1,5 @@
 // `migrate plan`: what would behave differently under Portcullis, and the files that carry out the
-// migration (docs/migrate.md).
+// migration (docs/reference/migrate.md).
 
 #include <unistd.h>
 #include <algorithm>

@@ -1,4 +1,4 @@
-// `migrate status`: which engine does what, and whether a step is safe (docs/migrate.md).
+// `migrate status`: which engine does what, and whether a step is safe (docs/reference/migrate.md).
 
 #include <unistd.h>
 #include <algorithm>

@@ -71,7 +71,7 @@
 - id: autogen-patches
   about: A MutatingPolicy for Pods with JSON Patch paths, metadata, variables or debug containers
   peer: Kyverno either leaves the controller unchanged, or denies it with an error
-  what: If a MutatingPolicy for Pods uses a JSON Patch, sets metadata, uses variables or also lists `pods/ephemeralcontainers`, Portcullis can [also mutate the Pod template](autogen.md#mutations) of a Deployment or another controller
+  what: If a MutatingPolicy for Pods uses a JSON Patch, sets metadata, uses variables or also lists `pods/ephemeralcontainers`, Portcullis can [also mutate the Pod template](reference/evaluation.md#mutations-of-pod-templates) of a Deployment or another controller
   reason: A policy for Pods should cover Pod templates, however its mutation is written
   advice: To mutate only Pods, set `spec.autogen.podControllers.controllers` to `[]`
   directions: [admits-more, denies-more, other-object, other-message]
@@ -214,9 +214,9 @@
     ['finalizers', 'ownerReferences'].exists(k, m.ours.object.metadata[?k] != m.request.?oldObject.orValue(m.request.object).metadata[?k]) ||
     m.request.object.kind in ['Pod', 'Job'] && m.kyverno.outcome == 'invalid' && rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/')))
 - id: native-translation
-  about: A [generated native policy](native-generation.md), or `autogen --target native`
+  about: A [generated native policy](native-policies.md#generate-one-from-a-kyverno-policy), or `autogen --target native`
   peer: The native policy that Kyverno generates drops those settings, and exempts an object if any one condition of the exception holds
-  what: When Portcullis [generates a native policy](native-generation.md) from yours, the native policy keeps your `failurePolicy`, selectors, resource names and operations. It exempts an object only if all conditions of a PolicyException hold
+  what: When Portcullis [generates a native policy](native-policies.md#generate-one-from-a-kyverno-policy) from yours, the native policy keeps your `failurePolicy`, selectors, resource names and operations. It exempts an object only if all conditions of a PolicyException hold
   reason: The generated policy should decide as your policy does in the webhook
   advice: Compare the output of `portcullis autogen --target native` with the policy that Kyverno has generated
   directions: [admits-more, denies-more]

@@ -127,7 +127,7 @@
 - id: overlooked-test-differences
   about: A test whose expected object is missing, or differs in an empty list item
   peer: In Kyverno's CLI, such a test passes
-  what: "If no result of a test produces an [expected object](testing.md#expected-objects), or if only one side has an empty list item such as `ingress: [{}]`, Portcullis warns, and fails with `--strict`"
+  what: "If no result of a test produces an [expected object](reference/test-files.md#expected-objects), or if only one side has an empty list item such as `ingress: [{}]`, Portcullis warns, and fails with `--strict`"
   reason: The policy does not do what the test describes
   advice: Correct the policy, or the file with the expected objects
   directions: [other-message]

@@ -114,7 +114,7 @@
   level: attention
   about: Several attestations
   what: If an image has several attestations of one type, the new policy checks only one from each attestor, while the classic rule required all of them to meet its conditions. So a clean scan can now outweigh a failed one
-  reason: CEL can read only one attestation of a type. Portcullis gives it [the newest](images.md#where-attestations-come-from), and Kyverno the one that the registry lists last
+  reason: CEL can read only one attestation of a type. Portcullis gives it [the newest](reference/signatures.md#where-attestations-come-from), and Kyverno the one that the registry lists last
   directions: [admits-more]
   scope: conversion
 - id: convert-unlogged-attestations

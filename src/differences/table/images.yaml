@@ -31,7 +31,7 @@
 - id: manifest-options
   about: "`dryRun` or `repository` in a `validate.manifests` rule"
   peer: Kyverno can send the signed manifest through a dry run, so that fields which the cluster adds do not count as changes. It can also fetch that manifest from the repository
-  what: Portcullis ignores `dryRun` and `repository` in a [`validate.manifests` rule](signatures.md#signed-manifests). It compares an object only with the signed manifest in the object's annotations
+  what: Portcullis ignores `dryRun` and `repository` in a [`validate.manifests` rule](reference/signatures.md#signed-manifests). It compares an object only with the signed manifest in the object's annotations
   reason: A dry run needs the permission to create every kind that the rule matches
   advice: Keep the signatures in the annotations, and list the fields that your cluster adds in `ignoreFields`
   directions: [admits-more, denies-more]
@@ -63,7 +63,7 @@
 - id: follows-cosign
   about: A signature on which Kyverno and cosign disagree
   peer: Kyverno's checks differ from cosign's in some cases, so it can reject an image that cosign accepts, or the reverse
-  what: Portcullis verifies signatures as the cosign CLI does. It can log in to the registry with the Pod's pull secrets. It asks the registry's referrers API for an image's signatures, and reads a [fallback tag](images.md#where-attestations-come-from) if that API lists none or denies access
+  what: Portcullis verifies signatures as the cosign CLI does. It can log in to the registry with the Pod's pull secrets. It asks the registry's referrers API for an image's signatures, and reads a [fallback tag](reference/signatures.md#where-attestations-come-from) if that API lists none or denies access
   reason: Cosign defines the signature format
   advice: To see whether Portcullis will accept an image, run `cosign verify` on it
   directions: [admits-more, denies-more]
@@ -72,7 +72,7 @@
 - id: older-storages
   about: An image with signatures in both a new and an old format
   peer: Kyverno and cosign 3 stop at the first place that has anything in cosign 3's format (a Sigstore bundle), so they can miss a signature in an older format
-  what: Depending on the tool that wrote them, signatures and attestations are stored in one of [three places](images.md#where-attestations-come-from) in a registry. Portcullis searches these places, from the newest format to the oldest, until it finds what the policy asks for
+  what: Depending on the tool that wrote them, signatures and attestations are stored in one of [three places](reference/signatures.md#where-attestations-come-from) in a registry. Portcullis searches these places, from the newest format to the oldest, until it finds what the policy asks for
   reason: Attaching something unrelated to an image, such as an SBOM, must not hide its signature
   advice: Delete old signatures and attestations that should no longer count
   directions: [admits-more]
@@ -81,7 +81,7 @@
 - id: newest-attestation
   about: Several attestations of one type
   peer: Kyverno 1.19 returns the one that the registry lists last. Kyverno 1.20 also goes by signed times, but refuses the image if they do not decide
-  what: A registry can list several verified attestations of one type, such as two vulnerability scans, for an image. In Portcullis, the CEL function `extractPayload` then returns the one with the latest [signed time](images.md#where-attestations-come-from). Without signed times it follows the registry's annotations and order, and warns
+  what: A registry can list several verified attestations of one type, such as two vulnerability scans, for an image. In Portcullis, the CEL function `extractPayload` then returns the one with the latest [signed time](reference/signatures.md#where-attestations-come-from). Without signed times it follows the registry's annotations and order, and warns
   reason: Registries list attestations in any order, so an old, clean scan could hide a newer one that failed
   directions: [admits-more, denies-more]
   policy: "'extractPayload' in rule.calls"
@@ -96,7 +96,7 @@
 - id: unreadable-referrers
   about: A registry that does not let Portcullis list an image's attestations
   peer: Cosign accepts the older attestation
-  what: If the registry refuses to list an image's attestations in cosign 3's format, an ImageValidatingPolicy denies the image, even if a valid attestation from cosign 2 exists. A refusal is status 401, 403 or 405 from the referrers API, or an unreadable [fallback tag](images.md#where-attestations-come-from)
+  what: If the registry refuses to list an image's attestations in cosign 3's format, an ImageValidatingPolicy denies the image, even if a valid attestation from cosign 2 exists. A refusal is status 401, 403 or 405 from the referrers API, or an unreadable [fallback tag](reference/signatures.md#where-attestations-come-from)
   reason: The list that could not be read may have a newer attestation that fails the policy
   advice: Let Portcullis's registry login read the referrers
   directions: [denies-more]

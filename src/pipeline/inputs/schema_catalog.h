@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PIPELINE_INPUTS_SCHEMA_CATALOG_H_
 #define PORTCULLIS_PIPELINE_INPUTS_SCHEMA_CATALOG_H_
 
-// The schemas that `--schemas` finds for custom resources without a CRD (docs/schemas.md). They
-// say nothing about a kind's plural or scope, so only validation uses them, and policies do not.
+// The schemas that `--schemas` finds for custom resources without a CRD
+// (docs/reference/checking-files.md). They say nothing about a kind's plural or scope, so only
+// validation uses them, and policies do not.
 
 #include <memory>
 

@@ -1,5 +1,5 @@
 // Which schema a Session validates an object against, and which errors it does not count
-// (docs/validate.md, docs/schemas.md).
+// (docs/validate.md, docs/reference/checking-files.md).
 
 #include <algorithm>
 #include <map>

@@ -2,7 +2,8 @@
 #define PORTCULLIS_PROJECT_CONFIG_JSON_SCHEMA_H_
 
 // Converts a JSON Schema, such as those that kubeconform uses, into the structural schema of a CRD.
-// Portcullis can then validate a custom resource without having its CRD (docs/schemas.md).
+// Portcullis can then validate a custom resource without having its CRD
+// (docs/reference/checking-files.md).
 
 #include "base/arena.h"
 #include "base/error.h"

@@ -2,8 +2,9 @@
 #define PORTCULLIS_PROJECT_CONFIG_SCHEMA_LOCATIONS_H_
 
 // Works out where to find the JSON Schema of a custom resource, given a location that the user
-// passed to `--schemas` (docs/schemas.md). A catalogue is a collection of schemas that is laid out
-// as `GROUP/KIND_VERSION.json`. These functions read no files and download nothing.
+// passed to `--schemas` (docs/reference/checking-files.md). A catalogue is a collection of schemas
+// that is laid out as `GROUP/KIND_VERSION.json`. These functions read no files and download
+// nothing.
 
 #include <string>
 #include <string_view>

@@ -47,7 +47,7 @@ class ChangedFiles {
 };
 
 // The revisions that a working tree stands for: what is checked out, and the branches that a change
-// is made for (docs/gitops.md). It also reads the variables of CI systems.
+// is made for (docs/reference/checking-files.md). It also reads the variables of CI systems.
 class WorkingTree {
  public:
   // `repository` is empty outside of git.

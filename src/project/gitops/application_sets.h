@@ -3,7 +3,7 @@
 
 // Expands an Argo CD ApplicationSet into its Applications, without a cluster. It supports the
 // generators `list`, `git` and `matrix`, and templates that only insert parameters
-// (docs/gitops.md). Not thread-safe.
+// (docs/reference/checking-files.md). Not thread-safe.
 
 #include <vector>
 

@@ -9,7 +9,7 @@
 // It saves its progress for the next leader in the *checkpoint*, an entry of the *journal* (the
 // Secrets in which the controllers store their state). The *prediction* is the part of
 // --kyverno-compat that *holds*, or leaves to the user, each update or deletion that Kyverno would
-// not make. See docs/controller-internals.md.
+// not make. See docs/internals/controller-internals.md.
 //
 // Only the leader has an instance. Use it only on the thread of the event loop.
 

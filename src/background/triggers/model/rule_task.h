@@ -3,7 +3,7 @@
 
 // The input (RuleTask) and result (RuleOutcome) of running one rule for one *trigger*, which is an
 // object that the rule matches. Both are copies, so the job shares no mutable state with the event
-// loop. The comments use these terms from docs/controller-internals.md:
+// loop. The comments use these terms from docs/internals/controller-internals.md:
 //
 // A Downstream is a generated object, a *source* is an object that a rule clones, and a *target* is
 // one that it mutates. A rule *gives up* an object when the rule is removed or no longer generates

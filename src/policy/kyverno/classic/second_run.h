@@ -2,7 +2,7 @@
 #define PORTCULLIS_POLICY_KYVERNO_CLASSIC_SECOND_RUN_H_
 
 // The second run of mutate rules, after a later mutation may have changed the object
-// (docs/server-guarantees.md, "Reinvocation"). Used by the thread of the request.
+// (docs/reference/server-guarantees.md, "Reinvocation"). Used by the thread of the request.
 
 #include <cstdint>
 #include <memory>

@@ -2,9 +2,9 @@
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_EXEMPT_CONTAINERS_H_
 
 // Keeps the exempt containers of an object from the checks of a validating rule of either family
-// (docs/exceptions.md, "One container"). Whether the rule applies is always decided on the whole
-// object. The rule is evaluated on several forms of the request, and one of its results is chosen.
-// One request, one thread; texts live in its arena.
+// (docs/reference/evaluation.md, "Exceptions for one container"). Whether the rule applies is
+// always decided on the whole object. The rule is evaluated on several forms of the request, and
+// one of its results is chosen. One request, one thread; texts live in its arena.
 
 #include <cstddef>
 #include <string>
