@@ -1,0 +1,182 @@
+#!/usr/bin/env python3
+"""Runs drawn cases in which a small input can grow, and checks their memory and verdicts. See README.md."""
+
+import argparse
+import base64
+import contextlib
+import dataclasses
+import http.client
+import json
+import os
+import pathlib
+import random
+import subprocess
+import sys
+import tempfile
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
+import growing_policies
+import growing_requests
+import serving
+from growth_objects import cel, review
+
+sys.setrecursionlimit(20_000)  # for the JSON of nested loops
+MIB = 1 << 20
+REQUEST_MIB, POLICY_MIB = 128, 32
+LONGEST_TEXT, LARGEST_OBJECT = 64 << 10, 3 * MIB
+CAPPED = ["prlimit", f"--data={1500 * MIB}", "--core=0", "--cpu=60"]  # a faulty build must not take the machine down
+HARMLESS = cel("ValidatingPolicy", validations=[{"expression": "true"}])
+
+
+@dataclasses.dataclass
+class Result:
+    kind: str  # "request", "command", "accepted policy", "refused policy" or "stored policy"
+    name: str
+    mebibytes: int = 0
+    seconds: float = 0  # of CPU time
+    problem: str = ""
+    allowed: bool | None = None
+
+
+class Replica(serving.Server):
+    """A server with the chart's memory limit."""
+
+    patience = 60
+
+    def __init__(self, binary, folder, *documents, options=()):
+        self.folder, self.port = folder, serving.free_port()
+        (folder / "policies.json").write_text("\n".join(map(json.dumps, documents)))
+        self.log_file.unlink(missing_ok=True)
+        self.command = [*CAPPED, binary, "serve", "--policies", str(folder / "policies.json"), *options]
+        self.command += ["--listen", f"127.0.0.1:{self.port}", "--threads=2", "--memory-limit=512MiB"]
+        self.command += ["--registry=false", "--allow-http=127.0.0.1"]
+        self.start()
+
+    def usage(self):
+        """The peak of the resident memory in MiB, and the CPU time."""
+        process = pathlib.Path(f"/proc/{self.process.pid}")
+        ticks = (process / "stat").read_text().rsplit(")", 1)[1].split()[11:13]
+        peak = int((process / "status").read_text().split("VmHWM:")[1].split()[0])
+        return peak >> 10, sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
+
+    def ask(self, obj, path="/admit", old=None):
+        """The response. If there is no verdict, it has only the server's `reason`."""
+        with self.connection() as connection:
+            body = json.dumps(review(obj, old))
+            connection.request("POST", path + "?timeout=30s", body, {"Content-Type": "application/json"})
+            answer = connection.getresponse()
+            return json.load(answer)["response"] if answer.status == 200 else {"reason": answer.read().decode()}
+
+    def measure(self, result, obj, path):
+        pathlib.Path(f"/proc/{self.process.pid}/clear_refs").write_text("5")  # resets the peak
+        before = self.usage()
+        try:
+            response = self.ask(obj, path)
+        except (OSError, http.client.HTTPException):
+            result.problem = "the server has ended or hangs"
+            return None
+        result.mebibytes, result.seconds = (now - then for now, then in zip(self.usage(), before, strict=True))
+        result.allowed = response.get("allowed")
+        return response
+
+
+def wrong_answer(expected, response):
+    texts = [response.get("status", {}).get("message", ""), *response.get("warnings", [])]
+    patch = base64.b64decode(response.get("patch", ""))
+    if max(map(len, texts)) > LONGEST_TEXT or len(patch) > 2 * LARGEST_OBJECT:
+        return "the answer is too large"
+    outcome = "mutated" if patch else {True: "admitted", False: "denied", None: "undecided"}[response.get("allowed")]
+    if expected in (outcome, "answered") or (expected, outcome) == ("mutated", "denied"):
+        return ""
+    return f"it must be {expected}, but is {outcome}: {json.dumps(response)[-300:]}"
+
+
+def run_request(binary, folder, case):
+    result = Result("request", case.name)
+    with Replica(binary, folder, case.policy) as replica:
+        if response := replica.measure(result, case.pod, "/admit"):
+            result.problem = wrong_answer(case.expected, response)
+        if not result.problem and "\nportcullis_policies 1\n" not in replica.get("/metrics")[1]:
+            result.problem = "the policy is invalid: " + replica.log().splitlines()[2][-400:]
+        if replica.log_file.stat().st_size > MIB:
+            result.problem = "the log is too large"
+    if result.mebibytes > REQUEST_MIB:
+        result.problem = "it takes too much memory"
+    return result
+
+
+def run_command(binary, folder, case):
+    """A command's policies may use 1 GiB, so this checks what it prints."""
+    for name, document in ("policy.json", case.policy), ("pod.json", case.pod):
+        (folder / name).write_text(json.dumps(document))
+    with open(folder / "output", "w") as output:
+        command = [*CAPPED, binary, case.command, "policy.json", "-r", "pod.json"]
+        process = subprocess.Popen(command, cwd=folder, stdout=output, stderr=output)
+        _, status, usage = os.wait4(process.pid, 0)
+    process.returncode = os.waitstatus_to_exitcode(status)
+    result = Result("command", case.name, usage.ru_maxrss >> 10, usage.ru_utime + usage.ru_stime)
+    if process.returncode not in (0, 1) or (folder / "output").stat().st_size > 16 * MIB:
+        result.problem = f"status {process.returncode}, and {(folder / 'output').stat().st_size} bytes of output"
+    return result
+
+
+def run_policy(binary, folder, name, policy):
+    result = Result("refused policy", name)
+    with Replica(binary, folder, HARMLESS) as replica:
+        idle, _ = replica.usage()
+        replica.measure(result, policy, "/policyvalidate/detailed")
+    if result.mebibytes > REQUEST_MIB:
+        result.problem = "its check takes too much memory"
+    if result.problem or not result.allowed:
+        return result
+    result = load_policy(binary, folder, Result("accepted policy", name), policy, idle)
+    if result.mebibytes > POLICY_MIB:
+        result.problem = "it takes too much memory"
+    return result
+
+
+def load_policy(binary, folder, result, policy, idle=0):
+    result.problem = "the server does not start"
+    with contextlib.suppress(SystemExit), Replica(binary, folder, policy) as replica:
+        peak, result.seconds = replica.usage()
+        result.mebibytes, result.problem = peak - idle, ""
+    return result
+
+
+def run(binary, seed, stored=False):
+    """Two of three seeds are requests, and the third is a policy."""
+    rng = random.Random(seed)
+    with tempfile.TemporaryDirectory() as name:
+        folder = pathlib.Path(name)
+        if seed % 3:
+            case = growing_requests.draw(rng)
+            return (run_command if case.command else run_request)(binary, folder, case)
+        description, policy = growing_policies.draw(rng)
+        if stored:
+            return load_policy(binary, folder, Result("stored policy", description), policy)
+        return run_policy(binary, folder, description, policy)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("seeds", nargs="+", help="numbers, or ranges such as 1-2000")
+    parser.add_argument("--earlier", help="another executable: whatever it denies must still be denied")
+    parser.add_argument("--stored", action="store_true", help="only load the policies, without the webhook's check")
+    options = parser.parse_args()
+    ranges = [[int(number) for number in word.split("-")] for word in options.seeds]
+    seeds = [seed for ends in ranges for seed in range(ends[0], ends[-1] + 1) if not (options.stored and seed % 3)]
+    failed = 0
+    for seed in seeds:
+        result = run(os.path.abspath(os.environ["PORTCULLIS"]), seed, options.stored)
+        is_compared = options.earlier and result.kind == "request" and result.allowed
+        if is_compared and run(options.earlier, seed).allowed is False:
+            result.problem = "the earlier executable denies it"
+        failed += bool(result.problem)
+        row = seed, result.kind, f"{result.mebibytes} MiB", f"{result.seconds:.2f} s", result.name, result.problem
+        print(*row, sep="\t", flush=True)
+    print(f"{len(seeds) - failed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
