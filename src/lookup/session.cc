@@ -25,10 +25,25 @@ bool Memo::is_complete() const {
   return std::ranges::all_of(fetches, [](const auto& item) { return item.second->done.load(); });
 }
 
+bool Session::IsRandomCall() {
+  Memo::RandomCalls& calls = memo_.random_calls[policy_];
+  std::size_t& refused = refused_random_calls_[policy_];
+  // All other calls up to the awaited one are in the memo, so the random ones are the first to
+  // start.
+  if (refused == calls.count) {
+    if (calls.awaited == nullptr || is_waiting_) return false;
+    calls = {nullptr, calls.count + 1};
+  }
+  ++refused;
+  return true;
+}
+
 const net::HttpResponse* Session::Start(const std::string& target, const std::string& body,
                                         bool is_shared, net::Task* task, bool waits_for_memory) {
   static const auto too_many = StoppedByLimit("the policy makes too many or too large API calls");
   static const auto too_late = StoppedByLimit("no time is left for another API call");
+  static const auto random = StoppedByLimit(
+      "the call contains a random value, so its response cannot be used; use request.uid instead");
   constexpr std::size_t kMaxCallSize = std::size_t{64} << 10;
   const bool is_tenant = !is_shared && !tenant().empty();
   std::string lane = is_shared || policy_ == nullptr ? ""
@@ -36,6 +51,8 @@ const net::HttpResponse* Session::Start(const std::string& target, const std::st
                                                      : policy_->kind + "/" + policy_->name;
   const auto now = std::chrono::steady_clock::now();
   if (now >= deadline_ || base::WasWorkRefused()) return &too_late;
+  const bool may_be_random = !is_shared && policy_ != nullptr && policy_->reads.random;
+  if (may_be_random && IsRandomCall()) return &random;
   if ((task == nullptr && target.size() + body.size() > kMaxCallSize) ||
       ++memo_.counts[lane] > kMaxCallsPerLane)
     return &too_many;
@@ -58,6 +75,7 @@ const net::HttpResponse* Session::Start(const std::string& target, const std::st
   // A call that hangs leaves time for the other policies.
   fetch->deadline = now + (deadline_ - now) * 2 / 3;
   memo_.fetches.emplace(std::pair(target, body), fetch);
+  if (may_be_random && !is_waiting_) memo_.random_calls[policy_].awaited = fetch.get();
   access_.submit(std::move(fetch));
   return nullptr;
 }
@@ -71,9 +89,14 @@ const net::HttpResponse* Session::Call(const std::string& target, const std::str
       return problem;
   }
   const Fetch& fetch = *memo_.fetches[key];
-  if (fetch.done.load()) return &fetch.response;
-  is_waiting_ = true;
-  return nullptr;
+  if (!fetch.done.load()) {
+    is_waiting_ = true;
+    return nullptr;
+  }
+  for (auto& [policy, calls] : memo_.random_calls) {
+    if (calls.awaited == &fetch) calls.awaited = nullptr;
+  }
+  return &fetch.response;
 }
 
 // In the memo, a task has no target, and its key in place of a body.

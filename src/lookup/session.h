@@ -52,6 +52,15 @@ struct Memo {
   // Fixed at its first use, or a call that contains the time would be a new one in each evaluation.
   std::optional<std::int64_t> now;
 
+  // A call that contains a random value is a new one in each evaluation, so it would never finish.
+  struct RandomCalls {
+    // A call that the policy started when all earlier ones had their responses. Unless it contains
+    // a random value, the next evaluation asks for it again before it starts another.
+    const Fetch* awaited = nullptr;
+    std::size_t count = 0;  // how many of the policy's calls were not asked for again
+  };
+  std::map<const policy::PolicyInfo*, RandomCalls> random_calls;  // of policies that call `random`
+
   bool is_complete() const;
 };
 
@@ -106,12 +115,16 @@ class Session final : public TaskRunner, private provider::Clock {
   const net::HttpResponse* Start(const std::string& target, const std::string& body, bool is_shared,
                                  net::Task* task, bool waits_for_memory);
 
+  // Whether the call that the current policy is about to start contains a random value.
+  bool IsRandomCall();
+
   const provider::Clock* clock_ = nullptr;
   ClusterAccess& access_;
   Memo& memo_;
   base::Arena& arena_;
   std::chrono::steady_clock::time_point deadline_;
   const std::vector<AllowedLookUp>* cluster_allowed_ = nullptr;
+  std::map<const policy::PolicyInfo*, std::size_t> refused_random_calls_;
   bool is_waiting_ = false;
   bool reads_everything_ = false;
   std::map<const net::HttpResponse*, kube::ApiAnswer> parsed_;
