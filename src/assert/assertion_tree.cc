@@ -67,9 +67,7 @@ Key ParseKey(std::string_view text) {
 
 std::string Shown(const Value& value) {
   constexpr std::size_t kMax = 200;
-  std::string text = json::ToString(value, {.sort_keys = true});
-  if (text.size() > kMax) text = text.substr(0, kMax) + "...";
-  return text;
+  return json::Excerpt(value, kMax + 3, {.sort_keys = true});
 }
 
 // What `->name` and `~index.` name, for the expressions below them.

@@ -104,6 +104,7 @@ class Arena {
   void set_limit(std::size_t bytes) {
     limit_ = bytes;
     overdrawn_ = false;
+    has_refused_ = false;
   }
   bool exhausted() const { return limit_ != 0 && (overdrawn_ || bytes_used() > limit_); }
   // The size that a result may have: `most`, or less when the limit is nearer.
@@ -120,6 +121,19 @@ class Arena {
   // Records that a result outgrew Room(most).
   void Outgrow(std::size_t most) { overdrawn_ = overdrawn_ || Room(most) < most; }
 
+  // Asks for the memory to write out, copy or compile a value, which may hold one part many times.
+  // The sender of a request can provoke a refusal, so that must never admit the request: the policy
+  // families look at has_refused(), and then deny whatever the failurePolicy says.
+  static constexpr std::size_t kLargestExpansion = std::size_t{64} << 20;
+  bool MayExpand(std::size_t bytes) {
+    if (!exhausted() && Fits(bytes, kLargestExpansion)) return true;
+    has_refused_ = true;
+    return false;
+  }
+  // Whether a value has been refused for its size since the last set_limit.
+  bool has_refused() const { return has_refused_; }
+  void set_refused(bool has_refused) { has_refused_ = has_refused; }
+
  private:
   struct Block {
     std::unique_ptr<std::byte[]> data;
@@ -135,10 +149,25 @@ class Arena {
   std::size_t reserved_ = 0;
   std::size_t limit_ = 0;
   bool overdrawn_ = false;
+  bool has_refused_ = false;
   std::size_t next_size_ = kFirstBlock;
   std::vector<Block> blocks_;  // standard blocks, in use up to next_block_
   std::vector<Block> large_;   // one allocation each
   std::size_t next_block_ = 0;
+};
+
+// Forgets the arena's refusals that happen while this object exists. It surrounds the work for a
+// message or an explanation, which must not change a verdict.
+class IgnoredRefusals {
+ public:
+  explicit IgnoredRefusals(Arena& arena) : arena_(arena), had_refused_(arena.has_refused()) {}
+  ~IgnoredRefusals() { arena_.set_refused(had_refused_); }
+  IgnoredRefusals(const IgnoredRefusals&) = delete;
+  IgnoredRefusals& operator=(const IgnoredRefusals&) = delete;
+
+ private:
+  Arena& arena_;
+  bool had_refused_;
 };
 
 // Lets standard containers take their memory from an arena, for what lives as long as one request:

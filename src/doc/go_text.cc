@@ -2,12 +2,13 @@
 
 #include <vector>
 
+#include "base/shorten.h"
 #include "go/text.h"
 
 namespace portcullis::doc {
 namespace {
 
-void AppendGoScalar(std::string& out, const Value& value) {
+void AppendGoScalar(std::string& out, const Value& value, std::size_t limit) {
   switch (value.tag()) {
     case Tag::kBool:
       out += value.as_bool() ? "true" : "false";
@@ -23,7 +24,7 @@ void AppendGoScalar(std::string& out, const Value& value) {
       return;
     case Tag::kString:
     case Tag::kBytes:
-      out += value.as_string();
+      out += value.as_string().substr(0, limit + 1);
       return;
     default:
       out += "<nil>";
@@ -34,7 +35,8 @@ void AppendGoScalar(std::string& out, const Value& value) {
 }  // namespace
 
 // Without recursion, for nobody says how deep a document is.
-void AppendGoText(std::string& out, const Value& value) {
+void AppendGoText(std::string& out, const Value& value, std::size_t limit) {
+  const std::size_t end = out.size() + limit;
   struct Open {
     Value container;
     std::uint32_t next = 0;
@@ -43,14 +45,14 @@ void AppendGoText(std::string& out, const Value& value) {
   std::vector<Open> open;
   const auto begin = [&](const Value& part) {
     if (!part.is_list() && !part.is_map()) {
-      AppendGoScalar(out, part);
+      AppendGoScalar(out, part, limit);
       return;
     }
     out += part.is_map() ? "map[" : "[";
     open.push_back({part, 0, part.is_map() ? KeyOrder(part) : std::vector<std::uint32_t>()});
   };
   begin(value);
-  while (!open.empty()) {
+  while (!open.empty() && out.size() <= end) {
     Open& top = open.back();
     if (top.next == top.container.size()) {
       out += ']';
@@ -63,10 +65,11 @@ void AppendGoText(std::string& out, const Value& value) {
       continue;
     }
     const MapEntry& entry = top.container.as_map()[top.order[top.next++]];
-    AppendGoScalar(out, entry.key);
+    AppendGoScalar(out, entry.key, limit);
     out += ':';
     begin(entry.value);
   }
+  if (out.size() > end) out = base::Shortened(out, end);
 }
 
 }  // namespace portcullis::doc

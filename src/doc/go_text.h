@@ -11,7 +11,8 @@
 
 namespace portcullis::doc {
 
-void AppendGoText(std::string& out, const Value& value);
+// Appends at most `limit` bytes. A longer text is cut, and ends in "...".
+void AppendGoText(std::string& out, const Value& value, std::size_t limit);
 
 }  // namespace portcullis::doc
 

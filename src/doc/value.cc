@@ -278,7 +278,7 @@ bool DataEqual(const Value& a, const Value& b) {
   return true;
 }
 
-std::size_t Weight(const Value& value, std::size_t limit) {
+std::size_t Weight(const Value& value, std::size_t limit, std::size_t per_value) {
   // Kept between calls, for this is asked while requests are evaluated.
   constexpr std::size_t kKept = 4096;
   thread_local base::PodStack<Value> open;
@@ -287,7 +287,7 @@ std::size_t Weight(const Value& value, std::size_t limit) {
   while (!open.empty() && weight < limit) {
     const Value at = open.back();
     open.pop_back();
-    weight += sizeof(Value);
+    weight += per_value;
     if (at.is_string()) {
       weight += at.size();
     } else if (at.is_list()) {

@@ -358,7 +358,7 @@ bool DataEqual(const Value& a, const Value& b);
 
 // How many bytes a walk through a document looks at, members and texts, at most `limit`. Values
 // that an expression makes may hold one part many times: ask before you walk through one.
-std::size_t Weight(const Value& value, std::size_t limit);
+std::size_t Weight(const Value& value, std::size_t limit, std::size_t per_value = sizeof(Value));
 
 // Exact comparison across kInt, kUint and kDouble: -1, 0, 1; 2 if one is NaN. Both must be numbers.
 int CompareNumbers(const Value& a, const Value& b);

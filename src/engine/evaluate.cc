@@ -12,6 +12,7 @@
 #include "apiserver/plugins.h"
 #include "apiserver/stored.h"
 #include "apiserver/warnings/warnings.h"
+#include "base/shorten.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "doc/value.h"
@@ -418,11 +419,12 @@ class Run {
   // A refusal ends the request, except in a report, which names every policy that objects.
   bool Ended() { return verdict_.Close() && options_.purpose != policy::Purpose::kReport; }
 
-  // Cuts the texts of the answer where they exceed the limit together.
+  // Cuts each long text of the answer, and all of them where they exceed the limit together.
   void LimitTexts() {
     base::Arena& arena = context_.arena;
     std::size_t left = options_.limits.output;
     const auto limit = [&](std::string_view& text) {
+      text = base::Shortened(text, base::kLongestText, arena);
       if (text.size() > left) {
         text = arena.Join({text.substr(0, left), " ... (response truncated)"});
         left = 0;

@@ -25,10 +25,10 @@ bool ToText(Call& call, const doc::Value& value, std::string_view& out) {
   json::WriteOptions options;
   options.escape_html = true;
   options.sort_keys = true;
-  const std::string text = json::ToString(value, options);
-  if (!call.Reserve(text.size())) return false;
-  out = call.arena.CopyString(text);
-  return true;
+  const auto text = json::WriteWithin(value, call.arena.Room(kMaxResultBytes), call.arena, options);
+  if (!text) return call.Reserve(json::WrittenSize(value, kMaxResultBytes, options));  // it fails
+  out = *text;
+  return call.Scan(out.size());
 }
 
 namespace {

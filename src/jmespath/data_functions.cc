@@ -4,6 +4,7 @@
 #include <string>
 
 #include "doc/containers.h"
+#include "doc/expansion.h"
 #include "functions/x509.h"
 #include "go/semver.h"
 #include "go/text.h"
@@ -24,14 +25,17 @@ bool Read(Call& call, const base::Result<Value>& read, Value& out) {
   return true;
 }
 
-bool ParseJson(Call& call, Value& out) {
+bool ReserveForParsing(Call& call) {
   return call.Reserve(call.Text(0).size()) &&
-         Read(call, json::Parse(call.Text(0), call.arena), out);
+         (doc::MayParse(call.Text(0), call.arena) || call.Refuse(doc::kTooLargeToExpand));
+}
+
+bool ParseJson(Call& call, Value& out) {
+  return ReserveForParsing(call) && Read(call, json::Parse(call.Text(0), call.arena), out);
 }
 
 bool ParseYaml(Call& call, Value& out) {
-  return call.Reserve(call.Text(0).size()) &&
-         Read(call, yaml::Parse(call.Text(0), call.arena), out);
+  return ReserveForParsing(call) && Read(call, yaml::Parse(call.Text(0), call.arena), out);
 }
 
 bool DecodeX509(Call& call, Value& out) {

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <string>
 
+#include "base/shorten.h"
 #include "doc/go_text.h"
 #include "go/text.h"
 
@@ -83,10 +84,7 @@ Answer Evaluator::Run(const Value& document) {
   answer.state = failure_ == Failure::kNotFound ? Answer::State::kNotFound : Answer::State::kError;
   answer.error = text_;
   if (failure_ == Failure::kNotFound && !written_) {
-    std::string text = "Unknown key \"";
-    text += text_;
-    text += "\" in path";
-    answer.error = arena_.CopyString(text);
+    answer.error = base::JoinShortened(arena_, {"Unknown key \"", text_, "\" in path"});
   }
   return answer;
 }
@@ -94,7 +92,7 @@ Answer Evaluator::Run(const Value& document) {
 bool Evaluator::Fail(std::string_view text) {
   if (failure_ == Failure::kEnd) return false;
   failure_ = Failure::kError;
-  text_ = arena_.CopyString(text);
+  text_ = base::JoinShortened(arena_, {text});
   return false;
 }
 
@@ -536,7 +534,7 @@ bool Evaluator::CheckArguments(const Function& function, std::span<const Value> 
     if (argument.tag() == doc::Tag::kHost) {
       text += syntax::GoText(*static_cast<const Reference*>(argument.host())->node);
     } else {
-      doc::AppendGoText(text, argument);
+      doc::AppendGoText(text, argument, base::kLongestText);
     }
     text += ", expected: []jmespath.JpType{";
     for (const Type& type : types) {

@@ -5,9 +5,22 @@
 #include "jmespath/evaluator.h"
 #include "jmespath/jmespath.h"
 #include "jmespath/program.h"
+#include "jmespath/shared_expressions.h"
 #include "jmespath/syntax.h"
 
 namespace portcullis::jmespath {
+
+namespace {
+thread_local SharedExpressions* shared_expressions = nullptr;
+}  // namespace
+
+SharedExpressions::SharedExpressions() {
+  if (shared_expressions == nullptr) shared_expressions = this;
+}
+
+SharedExpressions::~SharedExpressions() {
+  if (shared_expressions == this) shared_expressions = nullptr;
+}
 
 struct Expression::Program {
   std::shared_ptr<const syntax::Tree> tree;
@@ -15,11 +28,18 @@ struct Expression::Program {
 };
 
 base::Result<Expression> Expression::Parse(std::string_view text, const ParseOptions& options) {
+  const bool is_plain = !options.variables && options.request_arena == nullptr;
+  SharedExpressions* const shared = is_plain ? shared_expressions : nullptr;
+  if (shared != nullptr) {
+    if (const auto known = shared->by_text_.find(text); known != shared->by_text_.end())
+      return known->second;
+  }
   auto program = std::make_shared<Program>();
   PC_ASSIGN(program->tree, syntax::Parse(text, options));
   Compile(*program->tree, options.variables, program->compiled);
   Expression expression;
   expression.program_ = std::move(program);
+  if (shared != nullptr) shared->by_text_.emplace(expression.text(), expression);
   return expression;
 }
 

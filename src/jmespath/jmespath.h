@@ -77,6 +77,9 @@ struct ParseOptions {
   // As in assertion trees, and not in policies: `$name` is the value that Host::Variable gives, and
   // there are the functions of assertion_functions.cc.
   bool variables = false;
+  // Set for an expression that is compiled during a request. Compiling it must then fit into this
+  // arena's limit. Its names and literals are kept there, so its results outlive it.
+  base::Arena* request_arena = nullptr;
 };
 
 // The function whose name is nearest to a misspelt one; empty when none is near.

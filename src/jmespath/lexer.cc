@@ -2,6 +2,7 @@
 #include <string>
 
 #include "base/text.h"
+#include "doc/expansion.h"
 #include "jmespath/jmespath.h"
 #include "jmespath/syntax.h"
 #include "json/json.h"
@@ -79,6 +80,10 @@ class Lexer {
       const std::size_t start = at_;
       const char c = text_[at_++];
       if (c == ' ' || c == '\t' || c == '\n' || c == '\r') continue;
+      constexpr std::size_t kBytesToCompileToken = 400;
+      if (options_.request_arena != nullptr &&
+          !options_.request_arena->MayExpand(tokens.size() * kBytesToCompileToken))
+        return SyntaxErrorAt(std::string(doc::kTooLargeToExpand), start);
       Token token;
       token.offset = static_cast<std::uint32_t>(start);
       if (IsIdentifierStart(c) || IsHole(start)) {

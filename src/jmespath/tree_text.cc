@@ -1,6 +1,7 @@
 #include <array>
 #include <string>
 
+#include "base/shorten.h"
 #include "doc/go_text.h"
 #include "go/text.h"
 #include "jmespath/syntax.h"
@@ -99,7 +100,7 @@ void AppendPlain(const Node& node, std::string& out) {
   // Go's first kind, which no node has, is not among ours.
   out += "{" + std::to_string(static_cast<int>(node.kind) + 1) + " ";
   if (node.kind == Kind::kLiteral) {
-    doc::AppendGoText(out, node.literal);
+    doc::AppendGoText(out, node.literal, base::kLongestText);
   } else if (node.kind == Kind::kComparator) {
     out += TokenName(node.comparison);
   } else if (node.kind == Kind::kIndex) {

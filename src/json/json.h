@@ -16,6 +16,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -53,6 +54,20 @@ struct WriteOptions {
   bool long_exponents = false;
 };
 
+// A value that a policy computes can hold one part many times, so its text can be far larger than
+// the request. The libraries that evaluate policies must therefore use the next three functions,
+// which stop at `limit` bytes (tools/lint/writers.py).
+
+// The size of the text, or `limit + 1` if it is longer than `limit`.
+std::size_t WrittenSize(const doc::Value& value, std::size_t limit,
+                        const WriteOptions& options = {});
+// For data: the whole text in `arena`, or nothing if it is longer than `limit`.
+std::optional<std::string_view> WriteWithin(const doc::Value& value, std::size_t limit,
+                                            base::Arena& arena, const WriteOptions& options = {});
+// For people: a longer text is cut between characters, and ends in "...".
+std::string Excerpt(const doc::Value& value, std::size_t limit, const WriteOptions& options = {});
+
+// For documents of known size: those that were read, and those that engine::Evaluate returns.
 void Write(const doc::Value& value, std::string* out, const WriteOptions& options = {});
 
 std::string ToString(const doc::Value& value, const WriteOptions& options = {});

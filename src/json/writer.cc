@@ -1,8 +1,10 @@
+#include <absl/functional/function_ref.h>
 #include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <vector>
 
+#include "base/shorten.h"
 #include "doc/value.h"
 #include "go/encoding.h"
 #include "go/text.h"
@@ -21,13 +23,20 @@ struct WriterFrame {
   std::vector<std::uint32_t> order;  // sorted entry numbers; empty = as stored
 };
 
+constexpr std::size_t kWrittenPiece = std::size_t{16} << 10;
+
 class Writer {
  public:
-  Writer(std::string* out, const WriteOptions& options) : out_(*out), options_(options) {}
+  // Takes what has been written so far. False: the writer stops.
+  using Drain = absl::FunctionRef<bool(std::string_view)>;
+
+  // With `drain`, the text is handed over in pieces, and only the last one stays in `out`.
+  Writer(std::string* out, const WriteOptions& options, std::optional<Drain> drain = std::nullopt)
+      : out_(*out), options_(options), drain_(drain) {}
 
   void Run(const Value& root) {
     Begin(root);
-    while (!frames_.empty()) {
+    while (!frames_.empty() && GoesOn()) {
       WriterFrame& frame = frames_.back();
       const bool is_map = frame.container.is_map();
       if (frame.next == frame.container.size()) {
@@ -51,6 +60,31 @@ class Writer {
   }
 
  private:
+  bool GoesOn() {
+    if (out_.size() < kWrittenPiece || !drain_) return true;
+    is_stopped_ = is_stopped_ || !(*drain_)(out_);
+    if (!is_stopped_) out_.clear();
+    return !is_stopped_;
+  }
+
+  // Escapes make a string up to six times as long, so it is written in pieces too.
+  void WriteLongString(std::string_view text) {
+    const auto continues_character = [](char c) {
+      return (static_cast<unsigned char>(c) & 0xC0U) == 0x80;
+    };
+    std::string quoted;
+    out_ += '"';
+    while (!text.empty() && GoesOn()) {
+      std::size_t size = std::min(text.size(), kWrittenPiece);
+      for (int i = 0; i < 3 && size < text.size() && continues_character(text[size]); ++i) ++size;
+      quoted.clear();
+      go::AppendGoJsonString(quoted, text.substr(0, size), options_.escape_html);
+      out_.append(quoted, 1, quoted.size() - 2);
+      text.remove_prefix(size);
+    }
+    out_ += '"';
+  }
+
   // Writes a scalar, or opens a container.
   void Begin(const Value& value) {
     if (value.is_list() || value.is_map()) {
@@ -114,6 +148,7 @@ class Writer {
         }
         return;
       case Tag::kString:
+        if (value.size() > kWrittenPiece) return WriteLongString(value.as_string());
         go::AppendGoJsonString(out_, value.as_string(), options_.escape_html);
         return;
       case Tag::kBytes:
@@ -127,10 +162,58 @@ class Writer {
 
   std::string& out_;
   const WriteOptions& options_;
+  std::optional<Drain> drain_;
+  bool is_stopped_ = false;
   std::vector<WriterFrame> frames_;
 };
 
+// As WrittenSize. If the text is short, all of it is left in `last_piece`.
+std::size_t MeasureText(const Value& value, std::size_t limit, const WriteOptions& options,
+                        std::string& last_piece) {
+  std::size_t size = 0;
+  const auto count = [&](std::string_view piece) {
+    // The weight is a lower bound of the size, and much quicker to find.
+    if (size == 0 && doc::Weight(value, limit + 1, 1) > limit) size = limit;
+    size += piece.size();
+    return size <= limit;
+  };
+  Writer(&last_piece, options, count).Run(value);
+  return std::min(size + last_piece.size(), limit + 1);
+}
+
 }  // namespace
+
+std::size_t WrittenSize(const Value& value, std::size_t limit, const WriteOptions& options) {
+  base::Scratch piece;
+  return MeasureText(value, limit, options, *piece);
+}
+
+std::optional<std::string_view> WriteWithin(const Value& value, std::size_t limit,
+                                            base::Arena& arena, const WriteOptions& options) {
+  base::Scratch last;
+  const std::size_t size = MeasureText(value, limit, options, *last);
+  if (size > limit) return std::nullopt;
+  if (size == last->size()) return arena.CopyString(*last);
+  // A long text is written a second time, so that the heap never holds a copy of it.
+  char* const text = arena.AllocateArray<char>(size);
+  char* end = text;
+  const auto keep = [&](std::string_view piece) {
+    end = std::copy(piece.begin(), piece.end(), end);
+    return true;
+  };
+  last->clear();
+  Writer(&*last, options, keep).Run(value);
+  keep(*last);
+  return std::string_view(text, size);
+}
+
+std::string Excerpt(const Value& value, std::size_t limit, const WriteOptions& options) {
+  std::string text;
+  std::string last;
+  const auto keep = [&](std::string_view piece) { return text.append(piece).size() <= limit; };
+  Writer(&last, options, keep).Run(value);
+  return base::Shortened(text.append(last), limit);
+}
 
 void Write(const Value& value, std::string* out, const WriteOptions& options) {
   Writer(out, options).Run(value);

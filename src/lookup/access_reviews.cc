@@ -9,6 +9,7 @@
 #include "doc/literals.h"
 #include "doc/path.h"
 #include "json/json.h"
+#include "lookup/call_size.h"
 
 namespace portcullis::lookup {
 namespace {
@@ -66,7 +67,8 @@ std::string AccessReviewText(const AuthorizationRequest& request) {
   review.Set("apiVersion", Value::String("authorization.k8s.io/v1"));
   review.Set("kind", Value::String("SubjectAccessReview"));
   review.Set("spec", spec.Build(arena));
-  return json::ToString(review.Build(arena));
+  // A review that is cut is never sent, because Session refuses far smaller calls.
+  return json::Excerpt(review.Build(arena), kLargestCall);
 }
 
 AccessAnswer AccessReviews::ReadAnswer(int status, std::string_view body) {
@@ -92,6 +94,7 @@ AccessAnswer AccessReviews::ReadAnswer(int status, std::string_view body) {
 
 Lookup AnswerAccessReview(const Value& review, const provider::Authorizer& authorizer,
                           base::Arena& arena) {
+  if (!MaySend({review}, arena)) return Lookup::Refused(kCallTooLarge);
   const Value* spec = doc::Member(review, "spec");
   const Value* resource = spec == nullptr ? nullptr : doc::Member(*spec, "resourceAttributes");
   const Value* other = spec == nullptr ? nullptr : doc::Member(*spec, "nonResourceAttributes");

@@ -8,6 +8,7 @@
 #include "doc/edit.h"
 #include "doc/literals.h"
 #include "json/json.h"
+#include "lookup/call_size.h"
 #include "registry/service.h"
 
 namespace portcullis::lookup {
@@ -179,6 +180,8 @@ TaskAnswer RemoteImages::Ask(const registry::ImageName& image,
                              std::initializer_list<Value> question, const Value& credentials,
                              bool is_cached, MakeTask make) const {
   registry::Service& service = *runner_.service();
+  if (!MaySend(question, runner_.arena()) || !MaySend({credentials}, runner_.arena()))
+    return Refused(kCallTooLarge);
   // It has the names of Secrets and not their content, so that a hit needs no API call.
   base::Scratch key;
   key->append(TenantOf(credentials))
@@ -189,9 +192,9 @@ TaskAnswer RemoteImages::Ask(const registry::ImageName& image,
       .append(" ")
       .append(image.reference())
       .append(" ");
-  for (const Value& part : question) json::Write(part, &*key);
+  for (const Value& part : question) key->append(CallText(part));
   for (const char* field : {"allowInsecureRegistry", "providers", "secrets", "podSecrets"}) {
-    if (const Value* value = credentials.Find(field)) json::Write(*value, &key->append(field));
+    if (const Value* value = credentials.Find(field)) key->append(field).append(CallText(*value));
   }
   std::optional<TaskAnswer> answer = runner_.FindTask(*key);
   if (!answer && is_cached &&
@@ -265,8 +268,8 @@ TaskAnswer RemoteImages::Verify(registry::ImageName image, const Value& attestat
   attestor = doc::WithoutEntry(arena, attestor, "name");
   return Ask(image, {attestor, attestation}, credentials, /*is_cached=*/true,
              [&](const registry::Credentials& loaded) {
-               return runner_.service()->Verify({image, loaded, json::ToString(attestor),
-                                                 json::ToString(attestation), lacks_key});
+               return runner_.service()->Verify(
+                   {image, loaded, CallText(attestor), CallText(attestation), lacks_key});
              });
 }
 

@@ -7,6 +7,7 @@
 #include "doc/edit.h"
 #include "go/text.h"
 #include "json/json.h"
+#include "lookup/call_size.h"
 #include "lookup/remote_images.h"
 #include "registry/service.h"
 
@@ -49,7 +50,7 @@ base::Result<net::HttpRequest> RequestOf(const provider::HttpCall& call) {
     out.headers.push_back(name + ": " + std::string(value.as_string()));
   }
   if (call.method != "POST") return out;
-  out.body = json::ToString(call.body, {.sort_keys = true});
+  out.body = CallText(call.body, {.sort_keys = true});
   if (!has_type) out.headers.emplace_back("Content-Type: application/json");
   return out;
 }
@@ -73,6 +74,9 @@ Lookup ReadServiceResponse(std::string_view result, bool is_api_call, base::Aren
 }  // namespace
 
 Lookup CallService(const provider::HttpCall& call, TaskRunner& runner, base::Arena& arena) {
+  if (!MaySend({Value::String(call.url), Value::String(call.ca_bundle), call.headers, call.body},
+               arena))
+    return Lookup::Refused(kCallTooLarge);
   const auto endpoint = net::ParseEndpoint(call.url);
   if (!endpoint.ok()) return Lookup::Failed(endpoint.error().message);
   if (runner.service() == nullptr)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shorten.h"
 #include "model/field_names.h"
 
 namespace portcullis::model {
@@ -18,7 +19,9 @@ bool IsEmpty(const Value& value) {
 Field Present(const Field& owner, std::string_view name) {
   const Value* value = doc::Member(owner.value, name);
   if (value == nullptr) return {};
-  return {*value, (owner.path.empty() ? "" : owner.path + ".") + std::string(name)};
+  if (owner.path.empty()) return {*value, std::string(name)};
+  // Each of thousands of nested loops keeps its path, so the middle of a long path is left out.
+  return {*value, base::Shortened(owner.path, base::kLongestShownPath).append(".").append(name)};
 }
 
 // Set unless it is missing, null or empty.

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <limits>
 #include <vector>
 
 #include "doc/path.h"
@@ -10,11 +11,11 @@ namespace {
 
 class Differ {
  public:
-  explicit Differ(base::Arena& arena)
-      : arena_(arena), operations_(base::ArenaAllocator<Operation>(arena)) {}
+  Differ(base::Arena& arena, std::size_t limit)
+      : arena_(arena), limit_(limit), operations_(base::ArenaAllocator<Operation>(arena)) {}
 
   void Compare(const doc::Value& before, const doc::Value& after) {
-    if (doc::DataEqual(before, after)) return;
+    if (is_too_large() || doc::DataEqual(before, after)) return;
     if (before.is_map() && after.is_map()) {
       CompareMaps(before, after);
     } else if (before.is_list() && after.is_list() && before.size() <= after.size()) {
@@ -24,6 +25,7 @@ class Differ {
     }
   }
 
+  bool is_too_large() const { return bytes_ > limit_; }
   std::span<const Operation> operations() const { return {operations_.data(), operations_.size()}; }
 
  private:
@@ -71,6 +73,9 @@ class Differ {
   }
 
   void Emit(std::string_view op, const doc::Value* value) {
+    constexpr std::size_t kBytesOfOperation = 512;
+    bytes_ += kBytesOfOperation + path_->size();
+    if (is_too_large()) return;
     Operation& operation = operations_.emplace_back();
     operation.op = op;
     operation.path = arena_.CopyString(*path_);
@@ -81,6 +86,8 @@ class Differ {
   }
 
   base::Arena& arena_;
+  const std::size_t limit_;
+  std::size_t bytes_ = 0;
   base::Scratch path_;
   base::ArenaVector<Operation> operations_;
 };
@@ -89,8 +96,14 @@ class Differ {
 
 std::span<const Operation> Diff(base::Arena& arena, const doc::Value& before,
                                 const doc::Value& after) {
-  Differ differ(arena);
+  return DiffWithin(arena, before, after, std::numeric_limits<std::size_t>::max()).value();
+}
+
+std::optional<std::span<const Operation>> DiffWithin(base::Arena& arena, const doc::Value& before,
+                                                     const doc::Value& after, std::size_t limit) {
+  Differ differ(arena, limit);
   differ.Compare(before, after);
+  if (differ.is_too_large()) return std::nullopt;
   return differ.operations();
 }
 

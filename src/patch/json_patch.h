@@ -106,6 +106,10 @@ JsonPatchResult ApplyJsonPatch(base::Arena& arena, const doc::Value& document,
 std::span<const Operation> Diff(base::Arena& arena, const doc::Value& before,
                                 const doc::Value& after);
 
+// The same, or nothing if the operations and their document need more than `limit` bytes.
+std::optional<std::span<const Operation>> DiffWithin(base::Arena& arena, const doc::Value& before,
+                                                     const doc::Value& after, std::size_t limit);
+
 // The operations as a JSON document: a list of {op, path, value}.
 doc::Value ToDocument(base::Arena& arena, std::span<const Operation> operations);
 

@@ -2,6 +2,7 @@
 #include <iterator>
 #include <string>
 
+#include "base/shorten.h"
 #include "json/json.h"
 #include "patch/json_patch.h"
 #include "patch/merge_parts.h"
@@ -42,10 +43,11 @@ base::Result<std::vector<Operation>> ReadJsonPatchText(base::Arena& arena, std::
   for (std::size_t i = 0; i < operations.size(); ++i) {
     const std::string_view problem = ProblemOf(operations[i]);
     if (problem.empty()) continue;
-    return base::Error(base::ErrorCode::kInvalid,
-                       "invalid operation " +
-                           json::ToString(patch->as_list()[i], {.sort_keys = true}) + ": " +
-                           std::string(problem));
+    return base::Error(
+        base::ErrorCode::kInvalid,
+        "invalid operation " +
+            json::Excerpt(patch->as_list()[i], base::kLongestText, {.sort_keys = true}) + ": " +
+            std::string(problem));
   }
   return operations;
 }

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "base/shorten.h"
 #include "doc/value.h"
 #include "go/text.h"
 #include "json/json.h"
@@ -179,7 +180,7 @@ std::string ItemKey::ToString() const {
     if (out.size() > 1) out += ',';
     out += name;
     out += '=';
-    out += json::ToString(value);
+    out += json::Excerpt(value, base::kLongestText);
   }
   return out + "]";
 }

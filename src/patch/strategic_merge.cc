@@ -6,7 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/shorten.h"
 #include "doc/edit.h"
+#include "doc/expansion.h"
 #include "json/json.h"
 #include "patch/merge_parts.h"
 
@@ -34,8 +36,8 @@ enum class Directive : std::uint8_t { kMerge, kReplace, kDelete };
 base::Result<Directive> ReadDirective(const Value& map) {
   const Value* directive = map.Find(kDirective);
   if (directive == nullptr) return Directive::kMerge;
-  const std::string text =
-      directive->is_string() ? std::string(directive->as_string()) : json::ToString(*directive);
+  const std::string text = directive->is_string() ? std::string(directive->as_string())
+                                                  : json::Excerpt(*directive, base::kLongestText);
   if (text == "merge") return Directive::kMerge;
   if (text == "replace") return Directive::kReplace;
   if (text == "delete") return Directive::kDelete;
@@ -59,17 +61,21 @@ class StrategicMerger {
   // Null in place of `value` or of the result: nothing is there.
   Merged Merge(const MergePlace& place, const Value& value, const Value& patch) {
     if (patch.is_null()) return Value();
+    // One patch can be merged into each item of a long list.
+    if (!arena_.MayExpand(0))
+      return base::Error(base::ErrorCode::kResourceLimit, std::string(doc::kTooLargeToExpand));
     if (!GoTogether(value, patch)) {
       return base::Error(base::ErrorCode::kInvalid,
                          "wrong node kind: expected " + std::string(NodeKindName(value)) +
                              " but got " + std::string(NodeKindName(patch)) + ": node contents:\n" +
-                             json::ToString(patch) + "\n");
+                             json::Excerpt(patch, base::kLongestText) + "\n");
     }
     if (patch.is_map()) return MergeMaps(place, value, patch);
     if (patch.is_list()) return MergeLists(place, value, patch);
     // What stands in the place of a text is one: `replicas: 3` over "2" is "3".
     if (value.is_string() && !patch.is_string()) {
-      return Value::String(arena_.CopyString(json::ToString(patch)));
+      constexpr std::size_t kLongestNumber = 32;
+      return Value::String(json::WriteWithin(patch, kLongestNumber, arena_).value());
     }
     return patch;
   }

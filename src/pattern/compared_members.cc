@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/shorten.h"
 #include "doc/path.h"
 #include "json/json.h"
 #include "pattern/anchor.h"
@@ -37,7 +38,8 @@ class Comparison {
     } else {
       const bool optional = anchor == Anchor::kEquality;
       const bool fits = (optional && found.is_null()) || MatchScalar(pattern, found);
-      Add(json::ToString(pattern) + (optional ? ", if present" : ""), found, fits);
+      Add(json::Excerpt(pattern, base::kLongestText) + (optional ? ", if present" : ""), found,
+          fits);
     }
   }
 

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/hash.h"
+#include "base/shorten.h"
+#include "doc/go_text.h"
 #include "doc/path.h"
 #include "patch/merge_parts.h"
 #include "pattern/operators.h"
@@ -347,14 +349,22 @@ std::string FaultPath(const Fault& fault) {
   return PathText(fault.way.first(fault.way.size() - 1));
 }
 
+std::string FaultValue(const Value& value) {
+  if (doc::Weight(value, base::kLongestText, 1) < base::kLongestText) return PrintValue(value);
+  std::string text;
+  doc::AppendGoText(text, value, base::kLongestText);
+  return text;
+}
+
 void AppendText(const Fault& fault, std::string& out) {
+  if (out.size() > base::kLongestText) return;
   const auto join = [&](std::initializer_list<std::string_view> parts) {
     for (const std::string_view part : parts) out += part;
   };
   switch (fault.kind) {
     case Fault::Kind::kValue:
-      return join({"resource value '", PrintValue(fault.found), "' does not match '",
-                   PrintValue(fault.expected), "' at path ", PathText(fault.way)});
+      return join({"resource value '", FaultValue(fault.found), "' does not match '",
+                   FaultValue(fault.expected), "' at path ", PathText(fault.way)});
     case Fault::Kind::kNoMap:
       return join({"pattern and resource have different structures. Path: ", PathText(fault.way),
                    ". Expected map[string]interface {}, found ", TypeText(fault.found)});
@@ -433,7 +443,7 @@ Mismatch Matcher::Match(const Value& resource, base::Arena& arena,
   if (fault->kind == Fault::Kind::kTooDeep) out.outcome = Outcome::kError;
   std::string text;
   AppendText(*fault, text);
-  out.error = arena.CopyString(text);
+  out.error = base::JoinShortened(arena, {text});
   // A failure beside an anchored key that is nowhere in the resource is none that Kyverno locates.
   const bool located = fault->kind == Fault::Kind::kNegation || !run.misses_anchor();
   if (out.outcome == Outcome::kFail && located) out.path = arena.CopyString(FaultPath(*fault));

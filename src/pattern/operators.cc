@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/hash.h"
+#include "doc/expansion.h"
 #include "go/semver.h"
 #include "go/text.h"
 #include "go/time.h"
@@ -171,7 +172,16 @@ bool IsEqual(const Value& key, const Value& value) {
 // The text by which members of sets are compared: Go's print form.
 std::string_view TextOf(const Value& value, base::Arena& arena) {
   if (value.is_string()) return value.as_string();
+  constexpr std::size_t kCopies = 4;  // that printing makes
+  if (arena.has_refused() ||
+      !arena.MayExpand(kCopies * doc::Weight(value, base::Arena::kLargestExpansion)))
+    return {};
   return arena.CopyString(PrintValue(value));
+}
+
+base::Result<Value> ParseMembers(const Value& text, base::Arena& arena) {
+  if (!doc::MayParse(text.as_string(), arena)) return Value();
+  return json::Parse(text.as_string(), arena);
 }
 
 // A wildcard may stand on either side.
@@ -240,7 +250,7 @@ Members ListMembers(const Value& list, bool exact, base::Arena& arena) {
 // A text that is a JSON document must be a list of strings; any other text stands for itself, and
 // so does a number or the like.
 Members TextMembers(const Value& value, bool exact, base::Arena& arena) {
-  const auto parsed = json::Parse(value.as_string(), arena);
+  const auto parsed = ParseMembers(value, arena);
   if (!parsed.ok() || !(parsed->is_list() || parsed->is_map())) {
     return ListMembers(doc::MakeList(arena, {&value, 1}), exact, arena);
   }
@@ -272,7 +282,7 @@ bool ScalarIn(Operator op, const Value& key, const Value& value, base::Arena& ar
     return !negated;
   } else if (deprecated) {
     // No range, and no text that stands for itself.
-    const auto parsed = json::Parse(value.as_string(), arena);
+    const auto parsed = ParseMembers(value, arena);
     if (!parsed.ok() || !AllStrings(*parsed)) return false;
     members = ListMembers(*parsed, true, arena);
   } else if (!RangeMembers(value, members)) {
@@ -290,7 +300,7 @@ bool ListInSet(Operator op, const Value& key, const Value& value, base::Arena& a
     if (key.size() == 1 && key.as_list()[0].as_string() == value.as_string()) {
       return op == Operator::kIn;
     }
-    const auto parsed = json::Parse(value.as_string(), arena);
+    const auto parsed = ParseMembers(value, arena);
     if (!parsed.ok()) return false;
     set = *parsed;
   }

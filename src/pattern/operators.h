@@ -56,6 +56,7 @@ enum class Operator : std::uint8_t {
 std::optional<Operator> ParseOperator(std::string_view name);
 
 // `key OP value` of a condition.
+// The result means nothing if `arena.has_refused()` afterwards.
 bool Compare(Operator op, const doc::Value& key, const doc::Value& value, base::Arena& arena);
 
 }  // namespace portcullis::pattern

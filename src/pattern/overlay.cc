@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "doc/edit.h"
+#include "doc/expansion.h"
 #include "patch/merge_parts.h"
 #include "patch/strategic_merge.h"
 #include "pattern/anchor.h"
@@ -70,6 +71,11 @@ class Resolver {
 
   // `value` is what the resource has at this place; null if nothing.
   Verdict Resolve(const MergePlace& place, const Value& patch, const Value& value, Plain& out) {
+    // One patch can be resolved for each item of a long list.
+    if (!arena_.MayExpand(0)) {
+      error_ = doc::kTooLargeToExpand;
+      return Verdict::kError;
+    }
     if (!Inside(patch).any) {
       out = patch;
       return Verdict::kApplies;

@@ -301,6 +301,9 @@ ScalarPattern ScalarPattern::Compile(const Value& value, base::Arena& arena) {
   std::size_t count = 0;
   Term term;
   for (TermReader reader(value.as_string()); reader.Next(term);) ++count;
+  // A term takes far more memory than its text. Without terms, Fits reads the text each time.
+  constexpr std::size_t kRoomForTerms = std::size_t{4} << 20;
+  if (arena.bytes_used() + count * sizeof(Term) > kRoomForTerms) return out;
   Term* terms = arena.AllocateArray<Term>(count);
   TermReader reader(value.as_string());
   for (std::size_t i = 0; reader.Next(term); ++i) new (terms + i) Term(term);
@@ -309,6 +312,7 @@ ScalarPattern ScalarPattern::Compile(const Value& value, base::Arena& arena) {
 }
 
 bool ScalarPattern::Fits(const Value& found) const {
+  if (terms.empty()) return MatchScalar(value, found);
   std::size_t at = 0;
   return FitsScalar(value, found, [&] { return at < terms.size() ? &terms[at++] : nullptr; });
 }

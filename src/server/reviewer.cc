@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/platform.h"
+#include "base/shorten.h"
 #include "lookup/outages.h"
 #include "server/unconverted_triggers.h"
 
@@ -117,10 +118,11 @@ std::string_view Reviewer::ReportUndecided(const policy::PolicyInfo& policy, con
                    {{"policyKind", policy.kind},
                     {"policyNamespace", policy.ns},
                     {"policy", policy.name},
-                    {"problem", secrets_.Masked(why)},
+                    {"problem", base::Shortened(secrets_.Masked(why), base::kLongestText)},
                     {"uid", reply.request.uid},
                     {"traceparent", traceparent}});
-  return arena_.Join({policy.kind, " ", policy.name, " could not be evaluated: ", why});
+  return base::JoinShortened(arena_,
+                             {policy.kind, " ", policy.name, " could not be evaluated: ", why});
 }
 
 void Reviewer::Release() {

@@ -4,7 +4,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/shorten.h"
 #include "doc/containers.h"
+#include "jmespath/shared_expressions.h"
 #include "variables/program.h"
 #include "variables/references.h"
 #include "variables/scan.h"
@@ -24,7 +26,10 @@ class TemplateCompiler {
     const Part whole = Visit(document, "", 0);
     program_.document = whole.value;
     program_.root = whole.node;
-    for (const Site& site : sites_) AddHole(*site.code, site.path, site.in_key, site.is_embedded);
+    for (const Site& site : sites_) {
+      const TemplateNode& node = program_.nodes[site.node];
+      AddHole(*site.code, node.path, site.in_key, node.is_embedded);
+    }
   }
 
  private:
@@ -35,10 +40,32 @@ class TemplateCompiler {
   };
   struct Site {
     const HoleCode* code;
-    std::string path;
+    std::size_t node;
     bool in_key;
-    bool is_embedded;
   };
+  // One step from the document to where the compiler is.
+  struct Step {
+    std::string_view key;  // with its anchor
+    std::int64_t index = -1;
+    SharedField field = nullptr;  // made when the first hole below it needs it
+  };
+
+  // Every text with holes keeps its path for messages, so a long path is shortened.
+  static std::string ShownChildPath(const std::string& path, std::string_view key) {
+    std::string child = ChildPath(path, key);
+    if (child.size() > base::kLongestShownPath)
+      return base::Shortened(child, base::kLongestShownPath);
+    return child;
+  }
+
+  // The path of the current text, from which a relative reference counts.
+  std::string ExactPath() const {
+    std::string path = options_.path;
+    if (options_.one_text) return path;
+    for (const Step& step : steps_)
+      path += step.index < 0 ? ChildPath({}, step.key) : '/' + std::to_string(step.index);
+    return path;
+  }
 
   void Fail(std::string error, const std::string& path) {
     if (!program_.error.empty()) return;
@@ -72,9 +99,9 @@ class TemplateCompiler {
     std::vector<Value> items(list.as_list().begin(), list.as_list().end());
     bool changed = false;
     for (std::uint32_t i = 0; i < items.size(); ++i) {
-      place_.emplace_back(static_cast<std::int64_t>(i));
-      const Part part = Visit(items[i], path + '/' + std::to_string(i), depth + 1);
-      place_.pop_back();
+      steps_.push_back({{}, i});
+      const Part part = Visit(items[i], ShownChildPath(path, std::to_string(i)), depth + 1);
+      steps_.pop_back();
       changed = changed || !Same(items[i], part.value);
       items[i] = part.value;
       if (part.node != kNoNode) node.children.push_back({i, kNoNode, part.node});
@@ -93,9 +120,9 @@ class TemplateCompiler {
       doc::MapEntry& entry = entries[at];
       // A key stands at the path of its map.
       const Part key = VisitText(entry.key, path, true);
-      place_.emplace_back(std::string(BareKey(entry.key.as_string())));
-      const Part value = Visit(entry.value, ChildPath(path, entry.key.as_string()), depth + 1);
-      place_.pop_back();
+      steps_.push_back({entry.key.as_string()});
+      const Part value = Visit(entry.value, ShownChildPath(path, entry.key.as_string()), depth + 1);
+      steps_.pop_back();
       changed = changed || !Same(entry.key, key.value) || !Same(entry.value, value.value);
       entry = {key.value, value.value};
       if (key.node == kNoNode && value.node == kNoNode) continue;
@@ -120,7 +147,7 @@ class TemplateCompiler {
     if (refers) {
       replaced = text;
       std::string error;
-      if (!references_.Replace(replaced, full_path, error)) Fail(std::move(error), full_path);
+      if (!references_.Replace(replaced, ExactPath(), error)) Fail(std::move(error), full_path);
       text = replaced;
     }
     ScannedText scanned = ScanText(text);
@@ -148,18 +175,22 @@ class TemplateCompiler {
       }
       if (!program_.error.empty()) continue;
       segment.hole = &program_.codes.emplace_back(piece.hole.front(), Place(path));
-      sites_.push_back({segment.hole, full_path, in_key, node.is_embedded});
+      sites_.push_back({segment.hole, program_.nodes.size(), in_key});
     }
     return {value, Add(std::move(node))};
   }
 
   // The steps from the object to where the compiler is.
-  doc::PathView Place(const std::string& path) const {
-    const doc::PathView place(place_);
-    if (options_.shape.empty()) return place;
-    if (path != options_.shape && !path.starts_with(options_.shape + "/")) return {};
-    const auto steps = std::count(options_.shape.begin(), options_.shape.end(), '/');
-    return place.subspan(static_cast<std::size_t>(steps));
+  SharedField Place(const std::string& path) {
+    const std::string& shape = options_.shape;
+    if (!shape.empty() && path != shape && !path.starts_with(shape + "/")) return nullptr;
+    const auto above = static_cast<std::size_t>(std::ranges::count(shape, '/'));
+    SharedField field;
+    for (Step& step : std::span(steps_).subspan(above)) {
+      if (step.field == nullptr) step.field = FieldBelow(field, BareKey(step.key), step.index);
+      field = step.field;
+    }
+    return field;
   }
 
   void AddHole(const HoleCode& code, const std::string& path, bool in_key, bool is_embedded) {
@@ -172,7 +203,8 @@ class TemplateCompiler {
   base::Arena& arena_;
   TemplateProgram& program_;
   References references_;
-  doc::Path place_;
+  const jmespath::SharedExpressions expressions_;
+  std::vector<Step> steps_;
   std::vector<Site> sites_;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shorten.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "go/text.h"
@@ -39,18 +40,25 @@ std::string_view DeletedText(std::string_view text, base::Arena& arena) {
   return arena.CopyString(*out);
 }
 
+// The expression for a longer place is compiled at each use, so that the policy does not keep a
+// copy of the path for each variable.
+constexpr std::size_t kLongestCompiledPlace = 128;
+
+bool IsLongPlace(const Field* place) {
+  return place != nullptr && place->length > kLongestCompiledPlace;
+}
+
 // The steps of a place behind the object, as a JMESPath expression.
-std::string PlaceText(std::string object, doc::PathView place) {
-  for (const doc::PathStep& step : place) {
-    if (step.is_index()) {
-      object += '[' + std::to_string(step.index) + ']';
-    } else if (IsWord(step.key)) {
-      object += '.' + step.key;
-    } else {
-      object += '.' + go::GoJsonString(step.key, false);
-    }
+std::string PlaceText(std::string_view object, const Field* place) {
+  if (place == nullptr) return std::string(object);
+  std::string text = PlaceText(object, place->parent.get());
+  if (place->index >= 0) {
+    text += '[' + std::to_string(place->index) + ']';
+  } else {
+    text += '.';
+    text += IsWord(place->key) ? std::string(place->key) : go::GoJsonString(place->key, false);
   }
-  return object;
+  return text;
 }
 
 }  // namespace
@@ -87,7 +95,7 @@ Answer ScopeView::Whole(base::Arena& arena) {
 
 // ---- compiling ----------------------------------------------------------------------------------
 
-HoleCode::HoleCode(const ScannedHole& hole, doc::PathView place) : source_(hole.source) {
+HoleCode::HoleCode(const ScannedHole& hole, const SharedField& place) : source_(hole.source) {
   const bool is_text = hole.pieces.size() == 1 && hole.pieces[0].hole.empty();
   if (hole.depth > kMaxHoleDepth) {
     error_ = "variables are nested more than " + std::to_string(kMaxHoleDepth) + " levels deep";
@@ -105,23 +113,24 @@ HoleCode::HoleCode(const ScannedHole& hole, doc::PathView place) : source_(hole.
     if (compiled_) {
       expression_ = std::move(parsed).value();
       may_name_template_ = !hole.is_shallow && IsPlainDataKey(expression_);
-      if (may_name_template_) template_place_.assign(place.begin(), place.end());
+      if (may_name_template_) place_ = place;
     } else {
       error_ = "incorrect query " + text_ + ": " + parsed.error().message;
     }
   }
 }
 
-void HoleCode::CompilePlace(doc::PathView place) {
+void HoleCode::CompilePlace(const SharedField& place) {
   is_place_ = true;
-  text_ = PlaceText("request.object", place);
-  target_text_ = PlaceText("target", place);
-  expression_ = Expression::Parse(text_).value();
-  target_ = Expression::Parse(target_text_).value();
+  place_ = place;
+  // To the checks of a policy, a long place reads the nearest field above it that is short.
+  const Field* compiled = place.get();
+  while (IsLongPlace(compiled)) compiled = compiled->parent.get();
+  expression_ = Expression::Parse(PlaceText("request.object", compiled)).value();
   compiled_ = true;
 }
 
-void HoleCode::CompileParts(const std::vector<Piece>& pieces, doc::PathView place) {
+void HoleCode::CompileParts(const std::vector<Piece>& pieces, const SharedField& place) {
   parts_.emplace_back();
   for (const Piece& piece : pieces) {
     if (piece.hole.empty()) {
@@ -234,9 +243,14 @@ void AppendWithoutBackticks(std::string_view json, std::string& out) {
 Filling HoleCode::Fill(ScopeView& view, base::Arena& arena, const Value* document) const {
   if (!error_.empty()) return {{}, error_, text_};
   if (!inner_.empty()) return FillInner(view, arena, document);
+  const Evaluation evaluation{view, arena, document};
   const bool of_target = is_place_ && view.scope().current_object() == "target";
-  return Evaluation{view, arena, document}.Run(of_target ? target_ : expression_,
-                                               of_target ? target_text_ : text_);
+  if (!of_target && !(is_place_ && IsLongPlace(place_.get())))
+    return evaluation.Run(expression_, expression_.text());
+  const std::string text = PlaceText(of_target ? "target" : "request.object", place_.get());
+  Filling out = evaluation.Run(Expression::Parse(text).value(), text);
+  out.expression = out.ok() ? source_ : base::JoinShortened(arena, {out.expression});
+  return out;
 }
 
 Filling HoleCode::FillEmbedded(ScopeView& view, base::Arena& arena) const {
@@ -244,7 +258,7 @@ Filling HoleCode::FillEmbedded(ScopeView& view, base::Arena& arena) const {
   if (!may_name_template_ || !filling.ok() || !filling.value.is_string()) return filling;
   const jmespath::KeyPath& key = expression_.root_paths().front();
   if (!view.scope().HoldsTemplates(key.front())) return filling;
-  return StoredTemplate(key, text_, view, arena).Render(filling.value.as_string(), template_place_);
+  return StoredTemplate(key, text_, view, arena).Render(filling.value.as_string(), place_);
 }
 
 Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* document) const {
@@ -256,6 +270,8 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
   // These stand in braces, even if the expression around them does not.
   ScopeView in_braces(view.scope(), view.scope().deletes(), view.stored());
   auto* const may_be_code = arena.AllocateArray<bool>(count);
+  constexpr std::string_view kTooLong = "the expression is too long";
+  std::size_t size = 0;
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t reads = view.scope().unauthored_reads();
     const bool is_whole = inner_[i].source() == source_;  // as in `jmesPath: "{{ x }}"`
@@ -267,7 +283,10 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
       return inner;
     }
     values[i] = inner.value;
-    const std::string_view text = SplicedText(inner.value, arena);
+    const auto spliced = SplicedText(inner.value, kMaxTextSize - size, arena);
+    if (!spliced) return {{}, kTooLong, source_};
+    const std::string_view text = *spliced;
+    size += text.size();
     shown[2 * i] = parts_[i].text;
     shown[2 * i + 1] = text;
     holes[i] = Value::String(text);
@@ -289,7 +308,7 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
   }
   shown[2 * count] = parts_[count].text;
   const std::string_view text = arena.JoinAll({shown, 2 * count + 1}, {});
-  if (text.size() > kMaxTextSize) return {{}, "the expression is too long", source_};
+  if (text.size() > kMaxTextSize) return {{}, kTooLong, source_};
   const Evaluation evaluation{view, arena, document};
   if (direct) return evaluation.Run(expression_, text, {holes, count});
 
@@ -325,15 +344,11 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
               text};
     }
   }
-  const auto parsed = Expression::Parse(*built);
+  const auto parsed = Expression::Parse(*built, {.request_arena = &arena});
   if (!parsed.ok()) {
     return {{}, arena.Join({"incorrect query ", text, ": ", parsed.error().message}), text};
   }
-  Filling out = evaluation.Run(*parsed, text, {holes, quoted});
-  // The expression is gone in a moment, and with it its literals.
-  out.value = doc::DeepCopy(arena, out.value);
-  out.error = arena.CopyString(out.error);
-  return out;
+  return evaluation.Run(*parsed, text, {holes, quoted});
 }
 
 }  // namespace portcullis::variables

@@ -20,12 +20,12 @@
 #include "doc/path.h"
 #include "doc/value.h"
 #include "jmespath/jmespath.h"
+#include "variables/field.h"
 #include "variables/scan.h"
 #include "variables/template.h"
 
 namespace portcullis::variables {
 
-inline constexpr std::size_t kMaxHoleDepth = 16;
 inline constexpr std::size_t kMaxTextSize = std::size_t{1} << 20;
 
 class StoredTemplate;
@@ -71,7 +71,7 @@ struct Filling {
 class HoleCode {
  public:
   // `place`: the steps from the object to the text that holds the hole, for `{{@}}`.
-  explicit HoleCode(const ScannedHole& hole, doc::PathView place = {});
+  explicit HoleCode(const ScannedHole& hole, const SharedField& place = {});
 
   // The value of the expression on `document`, or on the scope when that is null.
   Filling Fill(ScopeView& view, base::Arena& arena, const doc::Value* document = nullptr) const;
@@ -103,8 +103,8 @@ class HoleCode {
     Place place = Place::kBare;
   };
 
-  void CompilePlace(doc::PathView place);
-  void CompileParts(const std::vector<Piece>& pieces, doc::PathView place);
+  void CompilePlace(const SharedField& place);
+  void CompileParts(const std::vector<Piece>& pieces, const SharedField& place);
   void FindPlaces();
   Filling FillInner(ScopeView& view, base::Arena& arena, const doc::Value* document) const;
 
@@ -113,13 +113,10 @@ class HoleCode {
   jmespath::Expression expression_;
   bool compiled_ = false;
   std::string error_;
-  // `{{@}}`: the same place in `target`.
-  bool is_place_ = false;
-  std::string target_text_;
-  jmespath::Expression target_;
-  // Whether it has the form that can name a stored template, and the place for that one's `{{@}}`.
+  bool is_place_ = false;  // it is `{{@}}`
+  // Whether it has the form that can name a stored template.
   bool may_name_template_ = false;
-  doc::Path template_place_;
+  SharedField place_;  // for its own `{{@}}`, or for that of the stored template
 
   std::vector<Part> parts_;  // one more than inner holes; the last has none behind it
   std::vector<HoleCode> inner_;

@@ -3,6 +3,7 @@
 #include <memory>
 #include <vector>
 
+#include "base/shorten.h"
 #include "base/text.h"
 #include "go/regex.h"
 #include "go/text.h"
@@ -12,6 +13,12 @@ namespace portcullis::variables {
 namespace {
 
 using doc::Value;
+
+// FNV-1a, with which the hash of a path continues that of its parent.
+std::uint64_t HashOfPath(std::string_view path, std::uint64_t hash = 0xcbf29ce484222325) {
+  for (const char c : path) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
+  return hash;
+}
 
 // The comparison in front of a path, which stays in front of the value. A whole path that reads as
 // a range counts as one, too.
@@ -157,7 +164,8 @@ bool References::Resolve(std::string_view reference, std::string_view path, std:
     } else {
       error = "failed to resolve " + where + "incorrect expression: operator " +
               std::string(comparison) + " does not match with value " +
-              (value == nullptr || value->is_null() ? "<nil>" : json::ToString(*value));
+              (value == nullptr || value->is_null() ? "<nil>"
+                                                    : json::Excerpt(*value, base::kLongestText));
       return false;
     }
     return true;
@@ -178,28 +186,23 @@ bool References::Resolve(std::string_view reference, std::string_view path, std:
 const Value* References::Find(const std::string& path) {
   if (!read_) {
     read_ = true;
-    std::string path_of_root = path_;
-    AddPlaces(document_, path_of_root, 0);
+    AddPlaces(document_, HashOfPath(path_), 0);
   }
-  const auto found = places_.find(path);
+  const auto found = places_.find(HashOfPath(path));
   return found == places_.end() ? nullptr : &found->second;
 }
 
-void References::AddPlaces(const Value& value, std::string& path, int depth) {
+void References::AddPlaces(const Value& value, std::uint64_t path, int depth) {
   if (depth > kMaxDocumentDepth) return;
-  const std::size_t size = path.size();
   if (value.is_map()) {
     for (const std::uint32_t at : doc::KeyOrder(value)) {
       const doc::MapEntry& entry = value.as_map()[at];
-      path = ChildPath(path, BareKey(entry.key.as_string()));
-      AddPlaces(entry.value, path, depth + 1);
-      path.resize(size);
+      AddPlaces(entry.value, HashOfPath(ChildPath({}, BareKey(entry.key.as_string())), path),
+                depth + 1);
     }
   } else if (value.is_list()) {
     for (std::size_t i = 0; i < value.size(); ++i) {
-      path += '/' + std::to_string(i);
-      AddPlaces(value.as_list()[i], path, depth + 1);
-      path.resize(size);
+      AddPlaces(value.as_list()[i], HashOfPath('/' + std::to_string(i), path), depth + 1);
     }
   } else {
     places_[path] = value;

@@ -10,6 +10,7 @@
 // A relative path starts at the text itself, as if that were a folder. Only texts and numbers can
 // be referred to.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -37,11 +38,13 @@ class References {
   bool Resolve(std::string_view reference, std::string_view path, std::string& out,
                std::string& error);
   const doc::Value* Find(const std::string& path);
-  void AddPlaces(const doc::Value& value, std::string& path, int depth);
+  void AddPlaces(const doc::Value& value, std::uint64_t path, int depth);
 
   const doc::Value& document_;
   std::string path_;
-  std::unordered_map<std::string, doc::Value> places_;  // of everything that is no container
+  // Everything that is no container, by the hash of its path. The paths would repeat a long key for
+  // each value below it.
+  std::unordered_map<std::uint64_t, doc::Value> places_;
   bool read_ = false;
 };
 

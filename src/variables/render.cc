@@ -1,7 +1,9 @@
 #include <algorithm>
 
+#include "base/shorten.h"
 #include "base/text.h"
 #include "doc/containers.h"
+#include "doc/expansion.h"
 #include "json/json.h"
 #include "variables/program.h"
 
@@ -9,6 +11,9 @@ namespace portcullis::variables {
 namespace {
 
 using doc::Value;
+
+constexpr json::WriteOptions kSplicedJson{
+    .escape_html = true, .sort_keys = true, .long_exponents = true};
 
 // A value that must stay one step of a path, or one value of a query.
 std::string_view UrlPart(std::string_view text, base::Arena& arena) {
@@ -31,10 +36,12 @@ std::string_view UrlPart(std::string_view text, base::Arena& arena) {
 
 class Renderer {
  public:
-  Renderer(const TemplateProgram& program, Scope& scope, base::Arena& arena)
-      : program_(program), view_(scope), arena_(arena) {}
+  Renderer(const TemplateProgram& program, Scope& scope, base::Arena& arena, bool is_for_people)
+      : program_(program), view_(scope), arena_(arena), is_for_people_(is_for_people) {}
 
   Rendered Run() {
+    if (!program_.error.empty())
+      return {Value(), program_.error, program_.error_expression, program_.error_path};
     Rendered out;
     if (Render(program_.root, out.value)) return out;
     return {Value(), error_, expression_, path_};
@@ -53,7 +60,7 @@ class Renderer {
       case TemplateNode::Kind::kHole:
         return Fill(*node.segments[0].hole, node, out);
       case TemplateNode::Kind::kText:
-        return RenderText(node, out);
+        return is_for_people_ ? RenderShortened(node, out) : RenderText(node, out);
       case TemplateNode::Kind::kList:
         return RenderList(node, out);
       case TemplateNode::Kind::kMap:
@@ -71,13 +78,16 @@ class Renderer {
     if (filling.ok()) {
       if (program_.is_url && out.is_string() &&
           (scope.unauthored_reads() != reads || !hole.IsAuthored(scope))) {
+        constexpr std::size_t kBytesToEscape = 6;  // three for each byte, and a copy
+        if (!arena_.MayExpand(kBytesToEscape * out.size()))
+          return Fail(doc::kTooLargeToExpand, node);
         out = Value::String(UrlPart(out.as_string(), arena_));
       }
       return true;
     }
     expression_ = filling.expression;
-    return Fail(arena_.Join({"failed to resolve ", filling.expression, " at path ", node.path, ": ",
-                             filling.error}),
+    return Fail(base::JoinShortened(arena_, {"failed to resolve ", filling.expression, " at path ",
+                                             node.path, ": ", filling.error}),
                 node);
   }
 
@@ -87,20 +97,33 @@ class Renderer {
     std::size_t size = 0;
     for (std::size_t i = 0; i < count; ++i) {
       const TemplateNode::Segment& segment = node.segments[i];
-      pieces[i] = segment.text;
-      if (segment.hole != nullptr) {
-        Value value;
-        if (!Fill(*segment.hole, node, value)) return false;
-        pieces[i] = SplicedText(value, arena_);
-      }
-      size += pieces[i].size();
-      if (size > kMaxTextSize) {
+      Value value = Value::String(segment.text);
+      if (segment.hole != nullptr && !Fill(*segment.hole, node, value)) return false;
+      const auto piece = SplicedText(value, kMaxTextSize - size, arena_);
+      if (!piece) {
         return Fail(arena_.Join({"the string at path ", node.path,
                                  " is longer than 1048576 bytes after variable substitution"}),
                     node);
       }
+      pieces[i] = *piece;
+      size += piece->size();
     }
     out = JoinPieces({pieces, count}, view_.scope(), arena_);
+    return true;
+  }
+
+  bool RenderShortened(const TemplateNode& node, Value& out) {
+    auto* const pieces = arena_.AllocateArray<std::string_view>(node.segments.size());
+    std::size_t count = 0;
+    for (std::size_t size = 0; count < node.segments.size() && size <= base::kLongestText;
+         ++count) {
+      const TemplateNode::Segment& segment = node.segments[count];
+      Value value = Value::String(segment.text);
+      if (segment.hole != nullptr && !Fill(*segment.hole, node, value)) return false;
+      pieces[count] = ShownText(value, arena_);
+      size += pieces[count].size();
+    }
+    out = Value::String(ShownText(JoinPieces({pieces, count}, view_.scope(), arena_), arena_));
     return true;
   }
 
@@ -153,6 +176,7 @@ class Renderer {
   const TemplateProgram& program_;
   ScopeView view_;
   base::Arena& arena_;
+  const bool is_for_people_;
   std::string_view error_, expression_, path_;
 };
 
@@ -160,10 +184,19 @@ class Renderer {
 
 Rendered Template::Render(Scope& scope, base::Arena& arena) const {
   if (constant()) return {document(), {}, {}, {}};
-  if (!program_->error.empty()) {
-    return {Value(), program_->error, program_->error_expression, program_->error_path};
-  }
-  return Renderer(*program_, scope, arena).Run();
+  return Renderer(*program_, scope, arena, /*is_for_people=*/false).Run();
+}
+
+Rendered Template::RenderToApply(Scope& scope, base::Arena& arena) const {
+  const Rendered out = Render(scope, arena);
+  if (constant() || !out.ok() || doc::MayExpand(out.value, doc::kBytesToApply, arena)) return out;
+  return {Value(), doc::kTooLargeToExpand, {}, {}};
+}
+
+Rendered Template::RenderForPeople(Scope& scope, base::Arena& arena) const {
+  if (constant()) return {document(), {}, {}, {}};
+  const base::IgnoredRefusals ignored(arena);
+  return Renderer(*program_, scope, arena, /*is_for_people=*/true).Run();
 }
 
 Value JoinPieces(std::span<const std::string_view> pieces, Scope& scope, base::Arena& arena) {
@@ -176,13 +209,25 @@ Value JoinPieces(std::span<const std::string_view> pieces, Scope& scope, base::A
   return out;
 }
 
-std::string_view SplicedText(const Value& value, base::Arena& arena) {
-  if (value.is_string()) return value.as_string();
-  if (value.is_null()) return "null";
-  if (value.is_bool()) return value.as_bool() ? "true" : "false";
-  base::Scratch text;
-  json::Write(value, &*text, {.escape_html = true, .sort_keys = true, .long_exponents = true});
-  return arena.CopyString(*text);
+std::optional<std::string_view> SplicedText(const Value& value, std::size_t limit,
+                                            base::Arena& arena) {
+  if (value.is_string())
+    return value.size() <= limit ? std::optional(value.as_string()) : std::nullopt;
+  const auto text = json::WriteWithin(value, limit, arena, kSplicedJson);
+  // A text that would not fit into the policy's memory ends the policy, even in a place that passes
+  // over errors, such as the preconditions of a loop.
+  constexpr std::size_t kFarTooLong = std::size_t{1} << 30;
+  if (const std::size_t room = arena.Room(kFarTooLong);
+      !text && room < kFarTooLong && json::WrittenSize(value, room, kSplicedJson) > room)
+    arena.Outgrow(kFarTooLong);
+  return text;
+}
+
+std::string_view ShownText(const Value& value, base::Arena& arena) {
+  if (value.is_string()) return base::Shortened(value.as_string(), base::kLongestText, arena);
+  if (const auto text = json::WriteWithin(value, base::kLongestText, arena, kSplicedJson))
+    return *text;
+  return arena.CopyString(json::Excerpt(value, base::kLongestText, kSplicedJson));
 }
 
 }  // namespace portcullis::variables

@@ -194,6 +194,7 @@ class Scanner {
     ScannedHole out;
     out.source = text_.substr(hole.begin, hole.end - hole.begin);
     out.depth = hole.depth;
+    if (hole.depth > kMaxHoleDepth) return out;
     out.pieces = Pieces(hole.body, false, nullptr);
     Trim(out.pieces);
     if (!out.pieces.empty() && out.pieces.front().text.starts_with('-')) {

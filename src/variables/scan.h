@@ -18,6 +18,9 @@
 
 namespace portcullis::variables {
 
+// A deeper hole is an error, and has no pieces.
+inline constexpr std::size_t kMaxHoleDepth = 16;
+
 struct ScannedHole;
 
 // Text that stays, or a hole.

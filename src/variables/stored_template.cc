@@ -4,6 +4,9 @@
 #include <cstdint>
 #include <vector>
 
+#include "base/shorten.h"
+#include "doc/expansion.h"
+#include "jmespath/shared_expressions.h"
 #include "jmespath/syntax.h"
 #include "variables/scan.h"
 
@@ -13,6 +16,16 @@ namespace {
 // The messages below and docs/variables.md state these limits.
 constexpr std::size_t kLongestChain = 16;
 constexpr std::size_t kMostTemplateUses = 1000;
+
+// Upper bounds of the heap memory that a template takes while it is filled in.
+constexpr std::size_t kBytesToScanByte = 24;
+constexpr std::size_t kBytesToScanBrace = 200;
+constexpr std::size_t kBytesToCompileByte = 512;  // between the braces
+
+HoleCode CompileStoredHole(const ScannedHole& hole, const SharedField& place) {
+  const jmespath::SharedExpressions shared;
+  return HoleCode(hole, place);
+}
 
 // Whether the node only selects fields, as in `a.b.c`.
 bool SelectsOnlyFields(const jmespath::syntax::Node* node) {
@@ -30,28 +43,37 @@ bool IsPlainDataKey(const jmespath::Expression& expression) {
   return tree.ok() && SelectsOnlyFields(&(*tree)->root());
 }
 
-Filling StoredTemplate::Render(std::string_view text, doc::PathView place) {
+Filling StoredTemplate::Render(std::string_view text, const SharedField& place) {
   if (text.find("{{") == std::string_view::npos) return {doc::Value::String(text), {}, name_};
   if (const std::string_view problem = ChainProblem(); !problem.empty()) return Fail({problem});
   if (const std::string_view problem = Spend(text.size()); !problem.empty()) return Fail({problem});
 
+  const auto braces = static_cast<std::size_t>(std::ranges::count(text, '{'));
+  const std::size_t scanned_memory = (user_ == nullptr ? 0 : user_->memory_) +
+                                     text.size() * kBytesToScanByte + braces * kBytesToScanBrace;
+  if (!arena_.MayExpand(scanned_memory)) return Fail({doc::kTooLargeToExpand});
   ScopeView view(scope_, /*in_braces=*/true, this);
   const ScannedText scanned = ScanText(text);
+  constexpr std::string_view kTooLong = "its result is longer than 1 MiB";
   std::vector<std::string_view> pieces;
   std::size_t size = 0;
   for (const Piece& piece : scanned.pieces) {
     if (piece.hole.empty()) {
       pieces.push_back(arena_.CopyString(piece.text));
     } else {
-      const HoleCode hole(piece.hole.front(), place);
+      memory_ = scanned_memory + piece.hole.front().source.size() * kBytesToCompileByte;
+      if (!arena_.MayExpand(memory_)) return Fail({doc::kTooLargeToExpand});
+      const HoleCode hole = CompileStoredHole(piece.hole.front(), place);
       const Filling filling = hole.FillEmbedded(view, arena_);
       if (!filling.ok())
         return Fail({"failed to resolve ", filling.expression, ": ", filling.error});
+      const auto spliced = SplicedText(filling.value, kMaxTextSize, arena_);
+      if (!spliced) return Fail({kTooLong});
       // The value may be a literal of the expression, which ends with this block.
-      pieces.push_back(arena_.CopyString(SplicedText(filling.value, arena_)));
+      pieces.push_back(arena_.CopyString(*spliced));
     }
     size += pieces.back().size();
-    if (size > kMaxTextSize) return Fail({"its result is longer than 1 MiB"});
+    if (size > kMaxTextSize) return Fail({kTooLong});
     if (const std::string_view problem = scope_.host().Spend(1); !problem.empty())
       return Fail({problem});
   }
@@ -78,7 +100,8 @@ std::string_view StoredTemplate::Spend(std::size_t bytes) {
 
 Filling StoredTemplate::Fail(std::initializer_list<std::string_view> why) {
   std::string_view& error = outermost_->first_error_;
-  if (error.empty()) error = arena_.Join({"in the template ", name_, ": ", arena_.Join(why)});
+  if (error.empty())
+    error = arena_.Join({"in the template ", name_, ": ", base::JoinShortened(arena_, why)});
   return {{}, error, name_};
 }
 

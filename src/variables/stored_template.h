@@ -37,7 +37,7 @@ class StoredTemplate {
   StoredTemplate& operator=(const StoredTemplate&) = delete;
 
   // `place` is the field of the object that `{{@}}` means.
-  Filling Render(std::string_view text, doc::PathView place);
+  Filling Render(std::string_view text, const SharedField& place);
 
  private:
   // Why this template cannot be used by the chain that leads to it; empty if it can.
@@ -53,6 +53,7 @@ class StoredTemplate {
   const StoredTemplate* user_;  // the template that names this one; null if the policy does
   StoredTemplate* outermost_;   // the template that the policy names
 
+  std::size_t memory_ = 0;  // on the heap, for this template and those that lead to it
   // The outermost template keeps these for itself and for all that it uses.
   std::size_t uses_ = 0;
   std::size_t bytes_ = 0;

@@ -16,6 +16,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -61,7 +62,9 @@ struct Rendered {
 // One hole, for the checks of a policy.
 struct Hole {
   std::string text;  // what the author wrote, with its braces
-  std::string path;  // of the text that holds it: "/spec/containers/0/image"
+  // Of the text that holds it: "/spec/containers/0/image". It lives as long as the template, and a
+  // very long one is shortened.
+  std::string_view path;
   bool in_key = false;
   // Null: it holds holes itself, or does not compile, and `error` says why.
   const jmespath::Expression* expression = nullptr;
@@ -104,6 +107,11 @@ class Template {
   std::span<const std::string> unterminated() const;
 
   Rendered Render(Scope& scope, base::Arena& arena) const;
+  // For a pattern, a patch or other settings, which are rebuilt value by value. A result that is
+  // too large for that is an error (doc/expansion.h).
+  Rendered RenderToApply(Scope& scope, base::Arena& arena) const;
+  // For messages: a string that grows too long is cut, and is no error.
+  Rendered RenderForPeople(Scope& scope, base::Arena& arena) const;
   // Whether everything in the result was written by authors of policies; see Scope.
   bool IsAuthored(const Scope& scope) const;
 
@@ -112,8 +120,11 @@ class Template {
 };
 
 // How a value stands inside of a text: strings as they are, everything else as compact JSON with
-// sorted keys.
-std::string_view SplicedText(const doc::Value& value, base::Arena& arena);
+// sorted keys. Nothing if that is longer than `limit`.
+std::optional<std::string_view> SplicedText(const doc::Value& value, std::size_t limit,
+                                            base::Arena& arena);
+// The same for people, cut at base::kLongestText.
+std::string_view ShownText(const doc::Value& value, base::Arena& arena);
 
 }  // namespace portcullis::variables
 

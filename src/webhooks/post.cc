@@ -1,5 +1,6 @@
 #include "webhooks/post.h"
 
+#include <optional>
 #include <string>
 
 #include "engine/review.h"
@@ -7,6 +8,7 @@
 #include "go/text.h"
 #include "json/json.h"
 #include "patch/json_patch.h"
+#include "policy/common/object_size.h"
 #include "webhooks/second_call.h"
 #include "webhooks/write_checks.h"
 
@@ -82,23 +84,33 @@ void WriteStatus(std::string& out, const policy::Status& status) {
   members.Close();
 }
 
-// The patch from what was posted to what policies made of it.
-void WritePatch(std::string& out, const Value& before, const Value& after, base::Arena& arena) {
-  base::Scratch patch;
-  json::Write(patch::ToDocument(arena, patch::Diff(arena, before, after)), &*patch);
+// The patch from what was posted to what policies made of it; nothing if it exceeds `limit` bytes.
+// Each operation repeats its path, so very many changes are sent as one new object.
+std::optional<std::string_view> PatchText(const Value& before, const Value& after,
+                                          std::size_t limit, base::Arena& arena) {
+  constexpr std::size_t kMemoryForOperations = std::size_t{8} << 20;
+  if (const auto operations = patch::DiffWithin(arena, before, after, kMemoryForOperations)) {
+    if (const auto text = json::WriteWithin(patch::ToDocument(arena, *operations), limit, arena))
+      return text;
+  }
+  return json::WriteWithin(patch::ToDocument(arena, patch::Diff(arena, Value(), after)), limit,
+                           arena);
+}
+
+void WritePatch(std::string& out, std::string_view patch) {
   out += '"';
-  go::AppendBase64(out, *patch);
+  go::AppendBase64(out, patch);
   out += '"';
 }
 
-void WriteResponse(std::string& out, std::string_view uid, const Value& posted,
-                   const engine::Answer& answer, base::Arena& arena) {
+void WriteResponse(std::string& out, std::string_view uid, std::string_view patch,
+                   const engine::Answer& answer) {
   MemberWriter members(out);
   go::AppendGoJsonString(members.Name("uid"), uid, false);
   members.Name("allowed") += answer.allowed ? "true" : "false";
   if (!answer.allowed) WriteStatus(members.Name("status"), answer.status);
   if (answer.allowed && answer.mutated) {
-    WritePatch(members.Name("patch"), posted, answer.object, arena);
+    WritePatch(members.Name("patch"), patch);
     members.Text("patchType", "JSONPatch");
   }
   if (!answer.audit_annotations.empty()) {
@@ -120,13 +132,13 @@ void WriteResponse(std::string& out, std::string_view uid, const Value& posted,
 }
 
 // The review with the answer, in the version of the one that asked.
-std::string_view ReviewText(const Value& review, std::string_view uid, const Value& posted,
+std::string_view ReviewText(const Value& review, std::string_view uid, std::string_view patch,
                             const engine::Answer& answer, base::Arena& arena) {
   base::Scratch out;
   const bool beta = review.StringAt("apiVersion") == "admission.k8s.io/v1beta1";
   *out += beta ? R"({"apiVersion":"admission.k8s.io/v1beta1","kind":"AdmissionReview","response":)"
                : R"({"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","response":)";
-  WriteResponse(*out, uid, posted, answer, arena);
+  WriteResponse(*out, uid, patch, answer);
   *out += '}';
   return arena.CopyString(*out);
 }
@@ -285,7 +297,12 @@ Reply AnswerPost(const engine::Snapshot& snapshot, const Endpoint& endpoint, std
     sent.object = reply.request.object;
     sent.mutated = true;
   }
-  reply.body = ReviewText(*review, reply.request.uid, posted,
+  std::optional<std::string_view> patch;
+  if (sent.allowed && sent.mutated && !options.observes) {
+    patch = PatchText(posted, sent.object, policy::kLargestObject + body.size(), arena);
+    if (!patch) reply.answer = sent = Refusal(policy::kObjectTooLarge);
+  }
+  reply.body = ReviewText(*review, reply.request.uid, patch.value_or(""),
                           options.observes ? engine::Answer() : sent, arena);
   return reply;
 }

@@ -155,6 +155,12 @@ class Lint(unit.Case):
         ]
         self.assertEqual(found, [f"new.cc:{number + 1}" for number in range(len(bad))])
 
+    def test_a_writer_needs_a_limit_where_policies_are_evaluated(self):
+        for name in ("src/policy/a.cc", "src/policy/a_test.cc", "src/cli/a.cc"):
+            self.write(name, "x = json::Excerpt(a, 9);  // not json::Write\nx = json::ToString(a);\n")
+        lines = self.lint("--quick", status=1).splitlines()
+        self.assertEqual([line.split(": ")[0] for line in lines if "no byte limit" in line], ["src/policy/a.cc:2"])
+
     def test_an_empty_selection_is_an_error(self):
         self.assertIn("no files selected", self.lint(status=2))
         self.assertIn("no such file", self.lint("typo.cc", status=2))

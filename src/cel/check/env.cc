@@ -7,12 +7,13 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "base/error.h"
+#include "base/shorten.h"
 #include "cel/check/type.h"
 
 namespace portcullis::cel {
 
 doc::Value CallContext::Error(std::string_view message) {
-  return doc::Value::Error(arena.New<doc::ErrorRep>(arena.CopyString(message)));
+  return doc::Value::Error(arena.New<doc::ErrorRep>(base::JoinShortened(arena, {message})));
 }
 
 namespace {

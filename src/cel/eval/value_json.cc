@@ -11,6 +11,7 @@
 #include "cel/eval/program.h"
 #include "cel/eval/value_ops.h"
 #include "cel/lib/format.h"
+#include "doc/expansion.h"
 #include "go/encoding.h"
 #include "go/time.h"
 
@@ -422,7 +423,7 @@ void CollectTypeNameErrors(const Value& value, std::string& path, int depth, std
 }  // namespace
 
 bool ToNative(base::Arena& arena, const Value& value, Value& out, std::string& error) {
-  if (IsTooLarge(value, arena)) {
+  if (IsTooLarge(value, arena) || !MayRebuild(value, doc::kBytesToCopy, arena)) {
     error = kValueTooLarge;
     return false;
   }

@@ -17,9 +17,9 @@ using doc::Tag;
 using doc::Value;
 
 // False once `left` is used up.
-bool Weigh(const Value& value, std::size_t& left) {
-  if (left == 0) return false;
-  --left;
+bool Weigh(const Value& value, std::size_t& left, std::size_t per_value = 1) {
+  if (left < per_value) return false;
+  left -= per_value;
   switch (value.tag()) {
     case Tag::kString:
     case Tag::kBytes:
@@ -28,18 +28,19 @@ bool Weigh(const Value& value, std::size_t& left) {
       return true;
     case Tag::kList:
       for (const Value& item : value.as_list()) {
-        if (!Weigh(item, left)) return false;
+        if (!Weigh(item, left, per_value)) return false;
       }
       return true;
     case Tag::kMap:
       for (const doc::MapEntry& entry : value.as_map()) {
-        if (!Weigh(entry.key, left) || !Weigh(entry.value, left)) return false;
+        if (!Weigh(entry.key, left, per_value) || !Weigh(entry.value, left, per_value))
+          return false;
       }
       return true;
     case Tag::kOptional:
-      return !value.has_value() || Weigh(value.held(), left);
+      return !value.has_value() || Weigh(value.held(), left, per_value);
     case Tag::kHost:
-      return !IsStruct(value) || Weigh(AsStruct(value).fields, left);
+      return !IsStruct(value) || Weigh(AsStruct(value).fields, left, per_value);
     default:
       return true;
   }
@@ -50,6 +51,12 @@ bool Weigh(const Value& value, std::size_t& left) {
 bool IsTooLarge(const Value& value, base::Arena& arena) {
   std::size_t left = kMaxValueWeight;
   return !Weigh(value, left) || !arena.Fits(kMaxValueWeight - left, kMaxValueWeight);
+}
+
+bool MayRebuild(const Value& value, std::size_t per_value, base::Arena& arena) {
+  constexpr std::size_t kMost = base::Arena::kLargestExpansion;
+  std::size_t left = kMost;
+  return arena.MayExpand(Weigh(value, left, per_value) ? kMost - left : kMost + 1);
 }
 
 namespace {

@@ -29,6 +29,8 @@ inline constexpr const char* kValueTooLarge = "operation cancelled: value too la
 // Whether a walk of `value` visits more members and bytes of text than kMaxValueWeight, or than the
 // arena has room for. Takes no more steps than that.
 bool IsTooLarge(const doc::Value& value, base::Arena& arena);
+// doc::MayExpand for a value that may hold optionals and structs.
+bool MayRebuild(const doc::Value& value, std::size_t per_value, base::Arena& arena);
 
 // Whether another `bytes` may be allocated for one value.
 inline bool HasRoom(base::Arena& arena, std::size_t bytes) {

@@ -12,6 +12,7 @@
 #include "cel/k8s/libraries.h"
 #include "cel/kyverno/libraries.h"
 #include "doc/edit.h"
+#include "doc/expansion.h"
 #include "functions/x509.h"
 #include "schema/schema.h"
 
@@ -193,6 +194,11 @@ constexpr std::string_view kStoredFields[] = {
 bool PrepareOne(const Value& object, const GenerateTarget& target,
                 const provider::KyvernoContext* outside, base::Arena& arena,
                 std::vector<Value>& out, std::string& error) {
+  // The items of a List can all be one object.
+  if (!arena.MayExpand(0)) {
+    error = doc::kTooLargeToExpand;
+    return false;
+  }
   const std::string_view api_version = object.StringAt("apiVersion");
   const std::string_view kind = object.StringAt("kind");
   const Value* given = object.Find("metadata");

@@ -13,6 +13,7 @@
 #include "cel/lib/format.h"
 #include "doc/containers.h"
 #include "doc/edit.h"
+#include "doc/expansion.h"
 #include "functions/crypto.h"
 #include "functions/jwt.h"
 #include "functions/random_text.h"
@@ -53,6 +54,7 @@ Value Unmarshal(CallContext& context, Args args) noexcept {
   std::string_view text;
   std::string error;
   if (!kyverno::NativeString(context.arena, args[1], text, error)) return context.Error(error);
+  if (!doc::MayParse(text, context.arena)) return context.Error(doc::kTooLargeToExpand);
   const auto value = json::Parse(text, context.arena);
   if (!value.ok()) return context.Error(value.error().message);
   return doc::WithDoubles(context.arena, *value);
@@ -65,10 +67,14 @@ Value Marshal(CallContext& context, Args args) noexcept {
   json::WriteOptions options;
   options.escape_html = true;
   options.sort_keys = true;
-  return context.String(json::ToString(document, options));
+  const std::size_t size = json::WrittenSize(document, base::Arena::kLargestExpansion, options);
+  if (!context.arena.MayExpand(size)) return context.Error(doc::kTooLargeToExpand);
+  return Value::String(json::WriteWithin(document, size, context.arena, options).value());
 }
 
 Value ParseYaml(CallContext& context, Args args) noexcept {
+  if (!doc::MayParse(args[1].as_string(), context.arena))
+    return context.Error(doc::kTooLargeToExpand);
   const auto value = yaml::Parse(args[1].as_string(), context.arena);
   if (!value.ok()) {
     return context.Error("error converting YAML to JSON: " + value.error().message);

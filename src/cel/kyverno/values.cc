@@ -6,10 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "base/shorten.h"
 #include "cel/check/schema_types.h"
 #include "cel/eval/program.h"
 #include "cel/eval/value_ops.h"
 #include "cel/lib/format.h"
+#include "doc/expansion.h"
 #include "go/encoding.h"
 #include "json/json.h"
 
@@ -80,7 +82,7 @@ std::string JsonText(const Value& self) {
   base::Arena arena;
   Value document;
   KyvernoStructDocument(arena, self, document);
-  return json::ToString(document);
+  return json::Excerpt(document, base::kLongestText);
 }
 
 constexpr CelHostType ValuesMakeHost(const Type& type) {
@@ -343,7 +345,7 @@ bool NativeString(base::Arena& arena, const Value& value, std::string_view& text
 }
 
 bool JsonDocument(base::Arena& arena, const Value& value, Value& out, std::string& error) {
-  if (IsTooLarge(value, arena)) {
+  if (IsTooLarge(value, arena) || !MayRebuild(value, doc::kBytesToCopy, arena)) {
     error = kValueTooLarge;
     return false;
   }

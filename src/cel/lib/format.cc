@@ -48,6 +48,8 @@ Value Format(CallContext& context, Args args, FormatValueFunction format, int ma
     }
     // The text of a nested value could be longer than memory.
     if (IsTooLarge(values[next], context.arena)) return TooLarge(context, "format");
+    // Beyond the room, because a text that no policy could hold is only this call's error.
+    clause.limit = std::min(2 * context.arena.Room(kMaxResultBytes), kMaxResultBytes);
     if (!format(clause, values[next], out, error)) {
       return context.Error("error during formatting: " + error);
     }

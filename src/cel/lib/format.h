@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <span>
 #include <string>
@@ -29,6 +30,8 @@ struct FormatClause {
   char verb = 's';              // one of s d f e b x X o
   std::int64_t precision = -1;  // -1: none given
   std::size_t length = 0;       // bytes behind the percent sign
+  // A list or map is left incomplete once the whole text is longer than this.
+  std::size_t limit = std::numeric_limits<std::size_t>::max();
 };
 
 inline constexpr int kNoPrecisionLimit = -1;

@@ -135,18 +135,25 @@ bool AppendKey(const Value& key, std::string& out, std::string& error) {
   }
 }
 
-// Writes a value that stands `depth` deep; false with an error for one that has no text.
-using AppendNested = bool (*)(const Value& value, int depth, std::string& out, std::string& error);
+struct Nesting {
+  int depth;
+  std::size_t limit;  // FormatClause::limit
+  Nesting Inner() const { return {depth + 1, limit}; }
+};
+
+// Writes a value inside a list or map; false with an error for one that has no text.
+using AppendNested = bool (*)(const Value& value, Nesting nesting, std::string& out,
+                              std::string& error);
 
 // "[a, b]"
-bool AppendList(const Value& list, int depth, AppendNested append, std::string& out,
+bool AppendList(const Value& list, Nesting nesting, AppendNested append, std::string& out,
                 std::string& error) {
   out += '[';
   bool first = true;
   for (const Value& item : list.as_list()) {
     if (!first) out += ", ";
     first = false;
-    if (!append(item, depth + 1, out, error)) return false;
+    if (!append(item, nesting.Inner(), out, error)) return false;
   }
   out += ']';
   return true;
@@ -155,7 +162,7 @@ bool AppendList(const Value& list, int depth, AppendNested append, std::string& 
 using NamedValues = std::vector<std::pair<std::string, const Value*>>;
 
 // "{a: 1, b: 2}" in the order of the names; `colon` stands between a name and its value.
-bool AppendMap(NamedValues entries, std::string_view colon, int depth, AppendNested append,
+bool AppendMap(NamedValues entries, std::string_view colon, Nesting nesting, AppendNested append,
                std::string& out, std::string& error) {
   std::sort(entries.begin(), entries.end(),
             [](const auto& a, const auto& b) { return a.first < b.first; });
@@ -165,15 +172,15 @@ bool AppendMap(NamedValues entries, std::string_view colon, int depth, AppendNes
     if (!first) out += ", ";
     first = false;
     out.append(key).append(colon);
-    if (!append(*value, depth + 1, out, error)) return false;
+    if (!append(*value, nesting.Inner(), out, error)) return false;
   }
   out += '}';
   return true;
 }
 
-bool AppendElement(const Value& value, int depth, std::string& out, std::string& error);
+bool AppendElement(const Value& value, Nesting nesting, std::string& out, std::string& error);
 
-bool AppendMapLocalised(const Value& map, int depth, std::string& out, std::string& error) {
+bool AppendMapLocalised(const Value& map, Nesting nesting, std::string& out, std::string& error) {
   NamedValues entries;
   entries.reserve(map.size());
   for (const doc::MapEntry& entry : map.as_map()) {
@@ -181,12 +188,13 @@ bool AppendMapLocalised(const Value& map, int depth, std::string& out, std::stri
     if (!AppendKey(entry.key, key, error)) return false;
     entries.emplace_back(std::move(key), &entry.value);
   }
-  return AppendMap(std::move(entries), ":", depth, AppendElement, out, error);
+  return AppendMap(std::move(entries), ":", nesting, AppendElement, out, error);
 }
 
 // A value inside of a list or map.
-bool AppendElement(const Value& value, int depth, std::string& out, std::string& error) {
-  if (depth > kMaxDepth) {
+bool AppendElement(const Value& value, Nesting nesting, std::string& out, std::string& error) {
+  if (out.size() > nesting.limit) return true;
+  if (nesting.depth > kMaxDepth) {
     error = "value is nested too deeply";
     return false;
   }
@@ -231,9 +239,9 @@ bool AppendElement(const Value& value, int depth, std::string& out, std::string&
       out += BareName(*static_cast<const Type*>(value.type_ptr()));
       return true;
     case Tag::kList:
-      return AppendList(value, depth, AppendElement, out, error);
+      return AppendList(value, nesting, AppendElement, out, error);
     case Tag::kMap:
-      return AppendMapLocalised(value, depth, out, error);
+      return AppendMapLocalised(value, nesting, out, error);
     default:
       error.assign("no formatting function for ").append(RuntimeTypeName(value));
       return false;
@@ -241,7 +249,7 @@ bool AppendElement(const Value& value, int depth, std::string& out, std::string&
 }
 
 // A value of a %s clause; false without an error when the kind has no text.
-bool AppendText(const Value& value, std::string& out, std::string& error) {
+bool AppendText(const Value& value, std::size_t limit, std::string& out, std::string& error) {
   switch (value.tag()) {
     case Tag::kString:
       out += value.as_string();
@@ -269,7 +277,7 @@ bool AppendText(const Value& value, std::string& out, std::string& error) {
     case Tag::kError:
       return false;
     default:
-      return AppendElement(value, 0, out, error);
+      return AppendElement(value, {0, limit}, out, error);
   }
 }
 
@@ -288,7 +296,7 @@ bool FormatValueLocalised(const FormatClause& clause, const Value& value, std::s
   }
   switch (clause.verb) {
     case 's':
-      done = AppendText(value, out, error);
+      done = AppendText(value, clause.limit, out, error);
       break;
     case 'd':
       done = value.is_int() || value.tag() == Tag::kUint;
@@ -346,9 +354,9 @@ bool ReadNumber(const Value& value, double& number) {
   }
 }
 
-bool AppendText(const Value& value, int depth, std::string& out, std::string& error);
+bool AppendText(const Value& value, Nesting nesting, std::string& out, std::string& error);
 
-bool AppendMapPortable(const Value& map, int depth, std::string& out, std::string& error) {
+bool AppendMapPortable(const Value& map, Nesting nesting, std::string& out, std::string& error) {
   NamedValues entries;
   entries.reserve(map.size());
   for (const doc::MapEntry& entry : map.as_map()) {
@@ -366,14 +374,15 @@ bool AppendMapPortable(const Value& map, int depth, std::string& out, std::strin
         return false;
     }
     std::string key;
-    if (!AppendText(entry.key, depth + 1, key, error)) return false;
+    if (!AppendText(entry.key, nesting.Inner(), key, error)) return false;
     entries.emplace_back(std::move(key), &entry.value);
   }
-  return AppendMap(std::move(entries), ": ", depth, AppendText, out, error);
+  return AppendMap(std::move(entries), ": ", nesting, AppendText, out, error);
 }
 
-bool AppendText(const Value& value, int depth, std::string& out, std::string& error) {
-  if (depth > kMaxDepth) {
+bool AppendText(const Value& value, Nesting nesting, std::string& out, std::string& error) {
+  if (out.size() > nesting.limit) return true;
+  if (nesting.depth > kMaxDepth) {
     error = "value is nested too deeply";
     return false;
   }
@@ -412,9 +421,9 @@ bool AppendText(const Value& value, int depth, std::string& out, std::string& er
       out += BareName(*static_cast<const Type*>(value.type_ptr()));
       return true;
     case Tag::kList:
-      return AppendList(value, depth, AppendText, out, error);
+      return AppendList(value, nesting, AppendText, out, error);
     case Tag::kMap:
-      return AppendMapPortable(value, depth, out, error);
+      return AppendMapPortable(value, nesting, out, error);
     default:
       error.assign(FormatComplaint('s', true));
       error.append(", was given ").append(RuntimeTypeName(value));
@@ -435,7 +444,7 @@ bool FormatValuePortable(const FormatClause& clause, const Value& value, std::st
   bool done = false;
   switch (clause.verb) {
     case 's':
-      return AppendText(value, 0, out, error);
+      return AppendText(value, {0, clause.limit}, out, error);
     case 'd':
       done = value.is_number();
       if (value.tag() == Tag::kDouble) {

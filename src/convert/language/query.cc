@@ -2,6 +2,7 @@
 // src/variables/render.cc.
 
 #include <algorithm>
+#include <limits>
 
 #include "convert/language/functions.h"
 #include "convert/language/scope.h"
@@ -382,7 +383,9 @@ Cases Spliced(const Cases& value) {
     if (one.is(Type::kString) && !one.shape.is_duration) return Itself(one);
     if (one.is_constant()) {
       base::Arena arena;
-      return Always(Text(variables::SplicedText(*ConstantOf(one.value, arena), arena)));
+      return Always(Text(variables::SplicedText(*ConstantOf(one.value, arena),
+                                                std::numeric_limits<std::uint32_t>::max(), arena)
+                             .value()));
     }
     // In CEL, the container stands for the data of its image.
     for (const Shape* part = &one.shape; part != nullptr; part = part->item.get()) {

@@ -164,7 +164,8 @@ void Render(const ExplainNode& node, std::size_t indent, std::size_t column, std
   for (const ExplainNode& child : node.children) Render(child, indent + 2, column, out);
 }
 
-constexpr std::size_t kNoLimit = std::size_t{1} << 20U;
+// Enough bytes for `max` columns, so that Shorten still sees that a longer text is too long.
+std::size_t BytesFor(std::size_t max) { return 4 * max + 8; }
 
 // A list of objects of types, as a mutation gives it: it has no JSON form.
 bool HoldsStructs(const doc::Value& list) {
@@ -172,20 +173,22 @@ bool HoldsStructs(const doc::Value& list) {
   return std::any_of(items.begin(), items.end(), cel::IsStruct);
 }
 
-std::string ListText(const doc::Value& list) {
+std::string ListText(const doc::Value& list, std::size_t max) {
   std::string out = "[";
   for (const doc::Value& item : list.as_list()) {
+    if (report::DisplayWidth(out) > max) break;
     if (out.size() > 1) out += ", ";
-    out += ValueText(item, kNoLimit);
+    out += ValueText(item, max);
   }
   return out + "]";
 }
 
-std::string StructText(const doc::Value& fields) {
+std::string StructText(const doc::Value& fields, std::size_t max) {
   std::string out = "{";
   for (const doc::MapEntry& entry : fields.as_map()) {
+    if (report::DisplayWidth(out) > max) break;
     if (out.size() > 1) out += ", ";
-    out += std::string(entry.key.as_string()) + ": " + ValueText(entry.value, kNoLimit);
+    out += std::string(entry.key.as_string()) + ": " + ValueText(entry.value, max);
   }
   return out + "}";
 }
@@ -198,7 +201,7 @@ std::string ValueText(const doc::Value& value, std::size_t max) {
     case doc::Tag::kHost:
       if (cel::IsStruct(value)) {
         const cel::StructRep& fields = cel::AsStruct(value);
-        return Shorten(std::string(fields.type_name) + StructText(fields.fields), max);
+        return Shorten(std::string(fields.type_name) + StructText(fields.fields, max), max);
       }
       return Shorten(guide::PlainValue(value), max);
     case doc::Tag::kOptional:
@@ -212,10 +215,10 @@ std::string ValueText(const doc::Value& value, std::size_t max) {
       return Shorten(json::ToString(cel::ToExprValue(arena, value)), max);
     }
     case doc::Tag::kList:
-      if (HoldsStructs(value)) return Shorten(ListText(value), max);
-      return Shorten(json::ToString(value), max);
+      if (HoldsStructs(value)) return Shorten(ListText(value, max), max);
+      return Shorten(json::Excerpt(value, BytesFor(max)), max);
     default:
-      return Shorten(json::ToString(value), max);
+      return Shorten(json::Excerpt(value, BytesFor(max)), max);
   }
 }
 

@@ -50,7 +50,7 @@ bool FindStorage(const Value& root, const Value& wanted, doc::Path& path) {
 }
 
 std::string Shown(const Value& value) {
-  std::string text = json::ToString(value);
+  std::string text = json::Excerpt(value, 2 * kMaxShownValue);
   if (text.size() <= kMaxShownValue) return text;
   std::size_t cut = kMaxShownValue;
   while (cut > 0 && (static_cast<unsigned char>(text[cut]) & 0xC0U) == 0x80U) --cut;

@@ -9,6 +9,7 @@
 #include "doc/accessors.h"
 #include "policy/common/evaluation_watch.h"
 #include "policy/common/family.h"
+#include "policy/common/object_size.h"
 #include "policy/common/verdict.h"
 
 namespace portcullis::policy {
@@ -122,8 +123,15 @@ void RequestContext::StartPolicy(const PolicyInfo& policy) {
   if (EvaluationWatch* watch = EvaluationWatch::OfThisThread()) watch->SetPolicy(&policy);
   steps_left = policy_steps;
   over_budget_ = false;
+  arena.set_refused(false);
   if (arena_limit != 0) arena.set_limit(std::max(arena_limit, arena.bytes_used() + arena_reserve));
   if (timer != nullptr) timer->Start(policy);
+}
+
+bool RequestContext::MayStore(const doc::Value& mutated) {
+  if (IsStorable(mutated, unmutated_)) return true;
+  arena.set_refused(true);
+  return false;
 }
 
 std::string_view RequestContext::Spend(std::uint32_t steps) {

@@ -179,6 +179,9 @@ class RequestContext final : public cel::EvalHost {
   void StartPolicy(const PolicyInfo& policy);
   // Whether the current policy ran out of steps, memory or time.
   bool IsOverBudget() const { return over_budget_ || arena.exhausted(); }
+  // Whether the API server could store what a mutation has made of the request's object. If not,
+  // that counts as a refusal of the arena, which denies the request (base::Arena::MayExpand).
+  bool MayStore(const doc::Value& mutated);
   // An evaluation error never denies under failurePolicy Ignore, also where it does in Kyverno.
   bool ignore_errors = false;
   // The server may admit the Pods of the ReplicaSet controller without evaluating them.
@@ -222,6 +225,7 @@ class RequestContext final : public cel::EvalHost {
   std::string_view CheckBudget(std::uint32_t steps);
 
   RequestContext* outer_ = nullptr;
+  doc::Value unmutated_ = request.object;
   bool over_budget_ = false;
   bool request_value_ready_ = false;
   match::GroupVersionKind request_value_kind_;

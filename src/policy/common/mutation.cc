@@ -5,6 +5,7 @@
 #include "cel/eval/value_json.h"
 #include "cel/eval/value_ops.h"
 #include "doc/edit.h"
+#include "doc/expansion.h"
 #include "go/encoding.h"
 #include "go/time.h"
 #include "patch/merge_parts.h"
@@ -263,6 +264,10 @@ bool ToPartialObject(base::Arena& arena, const Value& value, Value& out) {
 
 bool ToOperations(base::Arena& arena, const Value& list, std::vector<patch::Operation>& operations,
                   std::string& error, const UnwritableValues* unwritable) {
+  if (!cel::MayRebuild(list, doc::kBytesToApply, arena)) {
+    error = doc::kTooLargeToExpand;
+    return false;
+  }
   operations.reserve(list.size());
   for (const Value& item : list.as_list()) {
     if (!cel::IsStruct(item) || cel::AsStruct(item).type_name != "JSONPatch") {
@@ -306,6 +311,8 @@ AppliedMutation Failed(std::string error) {
 
 AppliedMutation ApplyObject(base::Arena& arena, const doc::Value& value, const doc::Value& object,
                             const ObjectMerge& how) {
+  if (!cel::MayRebuild(value, doc::kBytesToApply, arena))
+    return Failed(std::string(doc::kTooLargeToExpand));
   const std::string mismatch = cel::ObjectTypeNameErrors(value);
   if (!mismatch.empty()) return Failed("type mismatch: " + mismatch);
   doc::Value partial;

@@ -5,6 +5,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/functional/function_ref.h"
 #include "apiserver/decode.h"
+#include "base/shorten.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "doc/go_text.h"
@@ -130,7 +131,7 @@ void ScaleReplicas(const Node& object, std::string_view path) {
                        : value.is_list()   ? "[]interface {}"
                                            : "map[string]interface {}";
     std::string detail = Cat(path, " accessor error: ");
-    doc::AppendGoText(detail, value);
+    doc::AppendGoText(detail, value, base::kLongestText);
     replicas.Report(Reason::kInvalid, "0",
                     Cat(detail, " is of the type ", type, ", expected int64"));
   }

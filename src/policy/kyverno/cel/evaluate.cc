@@ -403,6 +403,7 @@ ConstraintsResult MatchConstraints(const match::MatchResources& constraints,
 void ExpressionDisplay::Show(std::string path, const Expression& expression,
                              std::string_view name) {
   if (context_.observer == nullptr || !expression) return;
+  const base::IgnoredRefusals ignored(context_.arena);
   Activation activation(rule_, context_);
   activation.BindExceptions(grants_.images, grants_.allowed_values);
   activation.BindVariables();
@@ -435,6 +436,7 @@ namespace {
 
 // Whether `failurePolicy: Ignore` admits the request after this error.
 bool IsIgnorable(const Evaluation& error, const RequestContext& context) {
+  if (error.is_oversized) return false;
   // Kyverno has no budget: there the webhook call times out, which Ignore covers. But an exception
   // that used up the budget must not switch the policy off.
   if (context.IsOverBudget())

@@ -26,6 +26,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/shorten.h"
 #include "cel/eval/program.h"
 #include "doc/value.h"
 #include "match/match_resources.h"
@@ -104,6 +105,8 @@ struct Evaluation {
   // The error left an image unchecked, so it denies even under `failurePolicy: Ignore`. Whoever
   // asked the registry leaves the policy out if that was an outage (lookup/outages.h).
   bool has_unchecked_image = false;
+  // A value was refused for its size, so an error denies under Ignore too.
+  bool is_oversized = false;
   bool is_outage = false;  // an error that an outage may have caused
   std::string_view rule;   // as Kyverno names it: "", "match", "evaluation", "exception"
   std::string_view message;
@@ -123,12 +126,13 @@ struct Evaluation {
     matched = true;
     outcome = the_outcome;
     rule = the_rule;
-    message = the_message;
+    message = base::Shortened(the_message, base::kLongestText, arena());
+    is_oversized = arena().has_refused();
   }
   // A message of several pieces.
   void Set(Outcome the_outcome, std::string_view the_rule,
            std::initializer_list<std::string_view> pieces) {
-    Set(the_outcome, the_rule, arena().Join(pieces));
+    Set(the_outcome, the_rule, base::JoinShortened(arena(), pieces));
   }
   base::Arena& arena() const { return properties.get_allocator().arena(); }
 };

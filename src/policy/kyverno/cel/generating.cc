@@ -8,6 +8,7 @@
 #include "go/text.h"
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
+#include "policy/common/object_size.h"
 #include "policy/kyverno/cel/evaluate.h"
 #include "policy/kyverno/cel/load.h"
 #include "policy/kyverno/common/produced.h"
@@ -231,10 +232,11 @@ class GeneratingRun {
     }
     std::string_view error;
     if (!Annotate(policy_, activation_, "\"", out_, error)) return Fail(error);
-    objects = std::move(context_.generated);
-    for (const doc::Value& object : objects) {
-      TellProduced(kGeneratedProperty, object, out_.properties);
+    for (const doc::Value& object : context_.generated) {
+      if (!IsStorable(object)) return Fail(kObjectTooLarge);
     }
+    objects = std::move(context_.generated);
+    TellProduced(kGeneratedProperty, objects, out_.properties);
     context_.generated.clear();
     out_.Set(Outcome::kPass, policy_.info.name, "policy evaluated successfully");
     return true;

@@ -8,6 +8,7 @@
 #include "cel/lib/format.h"
 #include "doc/path.h"
 #include "go/text.h"
+#include "policy/common/object_size.h"
 #include "policy/kyverno/cel/generating.h"
 #include "yaml/events.h"
 #include "yaml/yaml.h"
@@ -251,6 +252,11 @@ class TemplateRenderer {
       }
       Value value;
       if (!Evaluate(part, value)) return false;
+      if (value.is_string() &&
+          (text.size() + value.size() > kLargestObject || !arena_.MayExpand(value.size()))) {
+        error = kObjectTooLarge;
+        return false;
+      }
       if (ScalarText(value, text)) continue;
       error = "placeholder " + go::GoQuote(part.expression.source) +
               " embedded in a string must evaluate to a scalar, got " +

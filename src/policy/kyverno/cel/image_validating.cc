@@ -142,7 +142,8 @@ class ImageValidatingRun {
   bool Applies() {
     using State = ConditionsResult::State;
     const ConditionsResult conditions = activation_.EvaluateConditions(policy_.match_conditions);
-    if (conditions.state == State::kError && policy_.fail) Error(conditions.error);
+    if (conditions.state == State::kError && (policy_.fail || context_.arena.has_refused()))
+      Error(conditions.error);
     if (conditions.state != State::kTrue) return false;
     const Grants grants =
         GrantsOf(policy_, Effect::kAdmits, activation_, context_, out_.evaluation);

@@ -156,7 +156,7 @@ void Tell(const MutatingPolicy& policy, const Evaluation& evaluation, int pass,
     verdict.rows.erase(earlier);
   }
   AddRow(policy, policy.info, evaluation, verdict);
-  verdict.rows.back().action = policy.fail ? "Deny" : "";
+  verdict.rows.back().action = policy.fail || evaluation.is_oversized ? "Deny" : "";
   verdict.rows.back().object = context.request.object;
 }
 
@@ -199,10 +199,11 @@ bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
     const Evaluation evaluation = EvaluateMutating(policy, original, context);
     if (!evaluation.matched) continue;
     // Kyverno has no second run, so one must not deny because a patch, such as `remove`, is done.
-    if (pass > 0 && evaluation.outcome == Outcome::kError && !evaluation.expression.empty())
+    if (pass > 0 && evaluation.outcome == Outcome::kError && !evaluation.expression.empty() &&
+        !evaluation.is_oversized)
       continue;
     has_changed = has_changed || !doc::DataEqual(original, context.request.object);
-    if (evaluation.outcome == Outcome::kError && policy.fail) {
+    if (evaluation.outcome == Outcome::kError && (policy.fail || evaluation.is_oversized)) {
       errors.push_back(context.arena.Join({"Policy ", policy.info.name, ": ", evaluation.message}));
     }
     if (verdict.want_rows) Tell(policy, evaluation, pass, context, verdict);

@@ -4,6 +4,7 @@
 #include "doc/path.h"
 #include "policy/common/expression.h"
 #include "policy/common/mutation.h"
+#include "policy/common/object_size.h"
 #include "policy/kyverno/cel/evaluate.h"
 #include "policy/kyverno/cel/mutating.h"
 #include "policy/kyverno/common/objects.h"
@@ -33,7 +34,7 @@ bool Hold(const MutatingPolicy& policy, std::span<const NamedExpression> conditi
   if (result.state == State::kFalse) {
     out.path = ItemPath(path, result.decided, "expression", out.arena());
     out.Set(Outcome::kSkip, "", "skip");
-  } else if (policy.fail) {
+  } else if (policy.fail || out.arena().has_refused()) {
     Fail(result.error, out);
   } else {
     // Under failurePolicy Ignore the request goes on unchanged, and the report tells why.
@@ -74,6 +75,8 @@ class MutatingEvaluateRun {
   bool Mutate() {
     for (const Mutation& mutation : policy_.mutations) {
       AppliedMutation applied = Apply(mutation);
+      if (applied.error.empty() && !context_.MayStore(applied.object))
+        applied.error = kObjectTooLarge;
       if (!applied.error.empty()) {
         out_.path = mutation.path;
         out_.expression = mutation.expression.source;
@@ -334,6 +337,7 @@ Evaluation EvaluateTargets(const MutatingPolicy& policy, RequestContext& context
   doc::Value request;
   activation.Resolve("request", request);
   out.Set(Outcome::kSkip, "", "no existing object matches targetMatchConstraints");
+  std::vector<doc::Value> patched;
   for (const Target& target : found.targets) {
     TargetRun run(policy, target, request, context);
     const std::string_view name = DescribeObject(target.object, context.arena);
@@ -342,7 +346,7 @@ Evaluation EvaluateTargets(const MutatingPolicy& policy, RequestContext& context
     if (matches) run.Evaluate(of_target);
     if (!of_target.matched) continue;
     if (of_target.outcome == Outcome::kPass && of_target.rule.empty()) {
-      TellProduced(kPatchedProperty, target.object, out.properties);
+      patched.push_back(target.object);
       produced.push_back({ProducedObject::Kind::kMutatedTarget,
                           &policy.info,
                           {},
@@ -352,6 +356,7 @@ Evaluation EvaluateTargets(const MutatingPolicy& policy, RequestContext& context
     }
     Summarise(of_target, name, out);
   }
+  TellProduced(kPatchedProperty, patched, out.properties);
   return out;
 }
 

@@ -30,7 +30,7 @@ class PolicyRun {
     activation_.Bind("object", request);
     using State = ConditionsResult::State;
     const ConditionsResult conditions = activation_.EvaluateConditions(policy_.match_conditions);
-    if (conditions.state == State::kError && policy_.fail) {
+    if (conditions.state == State::kError && (policy_.fail || context_.arena.has_refused())) {
       return Set(Outcome::kError, conditions.error);
     }
     if (conditions.state != State::kTrue) return Set(Outcome::kSkip, "request does not match");
@@ -221,7 +221,8 @@ class ValidatingEvaluateRun {
 
     using State = ConditionsResult::State;
     const ConditionsResult conditions = activation_.EvaluateConditions(policy_.match_conditions);
-    if (conditions.state == State::kError && policy_.fail) return ContextError(conditions.error);
+    if (conditions.state == State::kError && (policy_.fail || context_.arena.has_refused()))
+      return ContextError(conditions.error);
     if (conditions.state != State::kTrue) {
       out_.path =
           ItemPath("spec.matchConditions", conditions.decided, "expression", context_.arena);

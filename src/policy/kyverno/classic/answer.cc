@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/shorten.h"
 #include "doc/edit.h"
 #include "policy/kyverno/common/report.h"
 #include "policy/kyverno/common/warning_line.h"
@@ -98,7 +99,7 @@ void AnswerMutation(const Policy& policy, const RuleAnswers& answers, base::Aren
   for (const RuleAnswer& answer : answers) {
     const RuleResult& result = answer.result;
     const bool failed = result.outcome == Outcome::kError || result.outcome == Outcome::kFail;
-    if (failed && policy.fail) {
+    if (failed && (policy.fail || result.is_oversized)) {
       verdict.denials.push_back(WebhookStatus(
           arena.Join({"mutation policy ", name, " error: failed to apply policy ", name, " rules [",
                       answer.rule->name, ": ", result.message, "]"})));
@@ -115,15 +116,15 @@ void WebhookAnswer::Add(const Policy& policy, const RuleAnswer& answer, Action a
   const RuleResult& result = answer.result;
   if (result.outcome == Outcome::kPass || result.outcome == Outcome::kSkip) return;
   const bool enforced = action == Action::kEnforce;
-  const bool failed = result.outcome == Outcome::kFail;
+  const bool denies = result.outcome == Outcome::kFail || policy.fail || result.is_oversized;
   const std::string_view message =
       WithExceptionErrors(result.message, result.properties, request_.arena);
   if (enforced) {
     objections_.push_back({policy.info.name, answer.rule->name, message});
-    if (failed || policy.fail) blocks_ = true;
+    if (denies) blocks_ = true;
   }
   // An error that does not block is told whatever the policy says about warnings.
-  const bool tolerated = enforced && !failed && !policy.fail;
+  const bool tolerated = enforced && !denies;
   if (policy.emit_warning || tolerated) {
     warnings_.push_back(request_.arena.Join({"policy ", policy.info.name, ".", answer.rule->name,
                                              ": ", WarningLine(message, request_.arena)}));
@@ -145,6 +146,13 @@ std::string_view WebhookAnswer::Text() {
                      if (a.policy != b.policy) return NaturalLess(a.policy, b.policy);
                      return NaturalLess(a.rule, b.rule);
                    });
+  // The denial is cut in the end, so what lies far beyond that is not written out.
+  std::size_t size = 0;
+  for (Objection& objection : objections_) {
+    if (size > base::kLongestText) objection.message = "...";
+    objection.message = base::Shortened(objection.message, base::kLongestText, arena);
+    size += objection.message.size();
+  }
   doc::MapBuilder policies;
   for (std::size_t i = 0; i < objections_.size();) {
     const std::string_view policy = objections_[i].policy;

@@ -175,8 +175,8 @@ ApiCall::Response ApiCall::Call(std::string_view url, const Value& service,
   const Value& content = body == nullptr ? answer.object : *body;
   if (status != nullptr && status->is_int() && status->as_int() / 100 != 2) {
     return {{},
-            arena.Join({"HTTP ", variables::SplicedText(*status, arena), ": ",
-                        variables::SplicedText(content, arena)}),
+            arena.Join({"HTTP ", variables::ShownText(*status, arena), ": ",
+                        variables::ShownText(content, arena)}),
             true};
   }
   return {content, {}, true};

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/shorten.h"
 #include "base/text.h"
 #include "doc/value.h"
 #include "go/text.h"
@@ -104,8 +105,8 @@ bool CheckPatches(const CheckedRule& rule, FieldErrors& errors) {
   for (std::size_t i = 0; i < operations->size(); ++i) {
     const std::string problem(patch::ProblemOf((*operations)[i]));
     if (problem.empty()) continue;
-    const std::string shown =
-        json::ToString(patch->as_list()[i], {.escape_html = true, .sort_keys = true});
+    const std::string shown = json::Excerpt(patch->as_list()[i], base::kLongestText,
+                                            {.escape_html = true, .sort_keys = true});
     return say(slash + "invalid operation " + shown + ": " + problem);
   }
   for (const patch::Operation& operation : *operations) {

@@ -206,14 +206,15 @@ class RuleVariables {
       std::string error = hole.error;
       if (error.starts_with(kQuery))
         error = "invalid JMESPath query " + error.substr(kQuery.size());
-      return "failed to resolve " + expression + " at path " + hole.path + ": " + error;
+      return "failed to resolve " + expression + " at path " + std::string(hole.path) + ": " +
+             error;
     }
     // What fills the holes in it decides what it is.
     if (hole.expression == nullptr) return {};
     std::string shown = expression;
     std::erase(shown, '"');
     const std::string words = Words(in_target);
-    if (go::Regex::Compile(words).value()->PartialMatch(shown)) return {};
+    if (go::Cached(words).value()->PartialMatch(shown)) return {};
     // Kyverno would have the name of an entry at the front. One known name is enough: `x || ""`
     // also names a member without a name.
     const auto members = hole.expression->root_members();
@@ -379,7 +380,7 @@ bool CheckElements(const CheckedRule& rule, FieldErrors& errors) {
     }
     errors.Refused(rule.PathOf(FieldPath(rule.rule(), hole.path)),
                    "variable '" + std::string(ExpressionOf(hole)) +
-                       "' present outside of foreach at path " + hole.path);
+                       "' present outside of foreach at path " + std::string(hole.path));
     return true;
   }
   return false;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "doc/expansion.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/shown_checks.h"
 
@@ -122,6 +123,10 @@ bool Conditions::EvaluateOne(const Condition& condition, variables::Scope& scope
     return false;
   }
   out.holds = pattern::Compare(*condition.comparison, key.value, value.value, arena);
+  if (arena.has_refused()) {
+    out.error = doc::kTooLargeToExpand;
+    return false;
+  }
   out.message = condition.message;
   out.decided = condition.path;
   out.key = key.value;

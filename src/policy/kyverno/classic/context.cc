@@ -243,7 +243,7 @@ void Context::CheckSize(Member& member) {
   member.state = Member::State::kFailed;
   member.error =
       arena().Join({"context size limit exceeded: ",
-                    variables::SplicedText(Value::Int(static_cast<std::int64_t>(size_)), arena()),
+                    variables::ShownText(Value::Int(static_cast<std::int64_t>(size_)), arena()),
                     " bytes exceeds limit of ", std::to_string(limit), " bytes"});
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shorten.h"
 #include "doc/edit.h"
 #include "doc/go_text.h"
 #include "policy/kyverno/classic/api_call.h"
@@ -36,7 +37,7 @@ Query QueryOf(const Value& object) {
 // A value as Kyverno's texts show it.
 std::string GoTextOf(const Value& value) {
   std::string out;
-  doc::AppendGoText(out, value);
+  doc::AppendGoText(out, value, base::kLongestText);
   return out;
 }
 
@@ -305,7 +306,7 @@ class ImageDataEntry final : public ContextEntry {
     }
     if (!reference.value.is_string()) {
       return FailedEntry(
-          arena.Join({"invalid image reference ", variables::SplicedText(reference.value, arena),
+          arena.Join({"invalid image reference ", variables::ShownText(reference.value, arena),
                       ", image reference must be a string"}));
     }
     const std::string_view image = reference.value.as_string();

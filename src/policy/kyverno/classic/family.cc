@@ -7,6 +7,7 @@
 
 #include "autogen/pod_metadata.h"
 #include "base/text.h"
+#include "jmespath/shared_expressions.h"
 #include "pattern/operators.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/author_notes.h"
@@ -86,6 +87,7 @@ class ClassicLoader final : public FamilyLoader {
 
   std::shared_ptr<const LoadedDocument> Add(const SourceDocument& document, LoadMode mode,
                                             base::Arena& arena, LoadReport& report) override {
+    const jmespath::SharedExpressions expressions;
     const doc::Value& object = document.value;
     const std::string_view kind = object.StringAt("kind");
     const bool exception = kind == kExceptionKind;

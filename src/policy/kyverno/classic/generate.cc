@@ -6,6 +6,7 @@
 #include "doc/edit.h"
 #include "model/field_names.h"
 #include "patch/json_patch.h"
+#include "policy/common/object_size.h"
 #include "policy/kyverno/classic/existing.h"
 #include "policy/kyverno/classic/loop.h"
 #include "policy/kyverno/common/objects.h"
@@ -47,6 +48,7 @@ class Generator {
     if (target.kind.empty() || target.name.empty()) {
       return "the object to generate has no kind or no name";
     }
+    if (!IsStorable(spec)) return kObjectTooLarge;
     Put(target, MapAt(spec, "data"), nullptr);
     return {};
   }
@@ -222,9 +224,7 @@ class GenerateBody final : public RuleBody {
     RuleResult result;
     result.produced = generator.made();
     TextPairs properties{base::ArenaAllocator<TextPair>(run.arena())};
-    for (const Value& object : result.produced) {
-      TellProduced(kGeneratedProperty, object, properties);
-    }
+    TellProduced(kGeneratedProperty, result.produced, properties);
     result.properties = properties;
     out.push_back(result);
   }
@@ -237,7 +237,7 @@ class GenerateBody final : public RuleBody {
 
   static std::string_view Make(const variables::Template& spec, RuleRun& run,
                                Generator& generator) {
-    const variables::Rendered rendered = spec.Render(run.context, run.arena());
+    const variables::Rendered rendered = spec.RenderToApply(run.context, run.arena());
     if (!rendered.ok()) return run.Join({"variable substitution failed: ", rendered.error});
     // Empty, they would stand for all namespaces, or for an object without content.
     for (const auto& [part, field] :

@@ -292,9 +292,9 @@ RuleResult ImageEntry::Validate(RuleRun& run) const {
     return RuleResult::Of(Outcome::kPass, run.Join({"verifyImages validation is passed in ",
                                                     run.rule.name, " rule"}));
   }
-  const variables::Rendered message = message_.Render(run.context, run.arena());
+  const variables::Rendered message = message_.RenderForPeople(run.context, run.arena());
   const std::string_view text =
-      message.ok() ? variables::SplicedText(message.value, run.arena()) : holds.message;
+      message.ok() ? variables::ShownText(message.value, run.arena()) : holds.message;
   return RuleResult::Of(Outcome::kFail, run.Join({"validation in verifyImages failed: ", text}));
 }
 

@@ -4,6 +4,7 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
+#include "policy/common/object_size.h"
 #include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -22,9 +23,9 @@ Value ReadNotes(const Value& annotations, std::string_view name, base::Arena& ar
 }
 
 Value AsText(const Value& notes, base::Arena& arena) {
-  base::Scratch text;
-  json::Write(notes, &*text);
-  return Value::String(arena.CopyString(*text));
+  const auto text = json::WriteWithin(notes, kLargestObject, arena);
+  if (!text) arena.set_refused(true);
+  return Value::String(text.value_or("{}"));
 }
 
 // "/p" for a ClusterPolicy, "ns/p" for a Policy.

@@ -154,7 +154,7 @@ class ManifestCheck final : public Check {
     if (run.request.request.dry_run) {
       return RuleResult::Of(Outcome::kPass, "allowed because of DryRun request");
     }
-    const variables::Rendered settings = settings_.Render(run.context, run.arena());
+    const variables::Rendered settings = settings_.RenderToApply(run.context, run.arena());
     if (!settings.ok()) {
       return RuleResult::Error(run.Join({"variable substitution failed: ", settings.error}));
     }

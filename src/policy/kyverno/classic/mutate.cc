@@ -2,8 +2,10 @@
 
 #include <utility>
 
+#include "doc/expansion.h"
 #include "pattern/overlay.h"
 #include "pattern/overlay_sequence.h"
+#include "policy/common/object_size.h"
 #include "policy/kyverno/classic/loop.h"
 #include "policy/kyverno/classic/targets.h"
 
@@ -35,7 +37,7 @@ class MergeChange final : public Change {
       : patch_(Template::Compile(patch, {.path = path}, arena)) {}
 
   Changed Apply(RuleRun& run, const Value& object) const override {
-    const Rendered patch = patch_.Render(run.context, run.arena());
+    const Rendered patch = patch_.RenderToApply(run.context, run.arena());
     if (!patch.ok()) return {{}, run.Join({"variable substitution failed: ", patch.error})};
     const pattern::Overlaid merged =
         pattern::ApplyOverlay(patch.value, object, run.arena(), PositionsIn(object, run));
@@ -53,6 +55,15 @@ using Operations = base::ArenaVector<patch::Operation>;
 
 Changed ApplyOperations(RuleRun& run, const Value& object,
                         std::span<const patch::Operation> operations) {
+  // A loop has collected these, so no variable's size has said how large they are together.
+  constexpr std::size_t kMost = base::Arena::kLargestExpansion;
+  std::size_t bytes = 0;
+  for (const patch::Operation& operation : operations) {
+    if (bytes > kMost) break;
+    bytes += operation.path.value_or("").size() +
+             doc::Weight(operation.value, kMost + 1, doc::kBytesToCopy);
+  }
+  if (!run.arena().MayExpand(bytes)) return {{}, doc::kTooLargeToExpand};
   patch::JsonPatchLimits limits;
   limits.interrupt = run.request.interrupt;
   limits.rules = patch::JsonPatchRules::kKyverno;
@@ -95,6 +106,8 @@ class LoopChange final : public Change {
     Changed out{object, {}, false};
     for (const Entry& entry : entries_) {
       const LoopEnd end = RunEntry(run, entry, out);
+      // A result that has filled the policy's memory could not be stored either.
+      if (run.arena().exhausted()) run.request.MayStore(out.object);
       if (!end.error.empty()) {
         // Kyverno says the cause twice.
         out.error = run.Join(
@@ -107,6 +120,8 @@ class LoopChange final : public Change {
       }
       // The next loop sees what this one made.
       if (run.rule.kind == RuleKind::kMutate) {
+        if (&entry != &entries_.back() && !run.request.MayStore(out.object))
+          return {object, kObjectTooLarge};
         run.context.ReplaceObject(out.object);
       } else {
         run.context.SetTarget(out.object);
@@ -139,7 +154,7 @@ class LoopChange final : public Change {
         operations.insert(operations.end(), patch.operations.begin(), patch.operations.end());
         out.applied = true;
       } else if (merge != nullptr) {
-        const Rendered patch = merge->Render(run.context, run.arena());
+        const Rendered patch = merge->RenderToApply(run.context, run.arena());
         out.error = patch.ok() ? merges.Apply(patch.value)
                                : run.Join({"variable substitution failed: ", patch.error});
         if (patch.ok() && !out.error.empty()) {
@@ -191,6 +206,9 @@ RuleResult ResultOf(const Changed& changed, const Value& before, const RuleRun& 
     out = RuleResult::Of(Outcome::kSkip, "0 elements processed");
   } else if (doc::DataEqual(changed.object, before)) {
     out = RuleResult::Of(Outcome::kSkip, "no patches applied");
+  } else if (run.rule.kind == RuleKind::kMutate ? !run.request.MayStore(changed.object)
+                                                : !IsStorable(changed.object, before)) {
+    return ResultOf({before, kObjectTooLarge}, before, run);
   } else {
     out = RuleResult::Of(Outcome::kPass, Describe(changed.object, run));
   }

@@ -6,8 +6,11 @@
 #include <utility>
 
 #include "doc/edit.h"
+#include "doc/expansion.h"
 #include "go/text.h"
+#include "policy/common/object_size.h"
 #include "policy/kyverno/classic/loop.h"
+#include "policy/kyverno/classic/marked_patch.h"
 #include "policy/kyverno/classic/mutate.h"
 #include "variables/scan.h"
 #include "yaml/yaml.h"
@@ -16,17 +19,11 @@ namespace portcullis::policy::kyverno::classic {
 namespace {
 
 using doc::Value;
-using variables::Piece;
-
-// No text of a policy has such words, and YAML takes them for plain text.
-constexpr std::string_view kMark = "\xEE\x80\x80h";
-constexpr std::string_view kMarkEnd = "\xEE\x80\x81";
 
 // Puts what the author wrote between braces back into the texts of the document.
 class Restorer {
  public:
-  Restorer(const std::vector<std::string>& holes, base::Arena& arena)
-      : holes_(holes), arena_(arena) {}
+  Restorer(const MarkedPatch& marked, base::Arena& arena) : marked_(marked), arena_(arena) {}
 
   Value Restore(const Value& value, int depth) const {
     constexpr int kDeepest = 200;
@@ -47,35 +44,19 @@ class Restorer {
 
  private:
   Value Text(const Value& value) const {
-    const std::string_view text = value.as_string();
-    if (text.find(kMark) == std::string_view::npos && text.find("{{") == std::string_view::npos) {
-      return value;
-    }
-    std::string out;
-    for (std::size_t at = 0; at < text.size();) {
-      if (text.substr(at).starts_with(kMark)) {
-        const std::size_t end = text.find(kMarkEnd, at);
-        const std::string_view number = text.substr(at + kMark.size(), end - at - kMark.size());
-        out += holes_[static_cast<std::size_t>(std::stoul(std::string(number)))];
-        at = end + kMarkEnd.size();
-      } else if (text.substr(at).starts_with("{{")) {
-        out += "\\{{";  // braces that the author escaped stay text
-        at += 2;
-      } else {
-        out += text[at++];
-      }
-    }
+    const std::string out = marked_.Restore(value.as_string());
+    if (out == value.as_string()) return value;
     return Value::String(arena_.CopyString(out), value.flags());
   }
 
-  const std::vector<std::string>& holes_;
+  const MarkedPatch& marked_;
   base::Arena& arena_;
 };
 
 // A text without quotes is the one value that YAML takes it for: `value: {{ x }}` with "5" is a
 // number, and with "[1, 2]" a list. A list or map needs its brackets, so "a: b" stays text.
 Value AsPlain(const Value& value, base::Arena& arena) {
-  if (!value.is_string()) return value;
+  if (!value.is_string() || !doc::MayParse(value.as_string(), arena)) return value;
   const auto parsed = yaml::Parse(value.as_string(), arena);
   if (!parsed.ok()) return value;
   const std::string_view text = go::TrimSpace(value.as_string());
@@ -91,7 +72,10 @@ Value Typed(const Value& written, const Value& filled, base::Arena& arena) {
   if (written.is_string()) {
     if (written.as_string().find("{{") == std::string_view::npos) return filled;
     if ((written.flags() & Value::kQuoted) == 0) return AsPlain(filled, arena);
-    return filled.is_string() ? filled : Value::String(variables::SplicedText(filled, arena));
+    if (filled.is_string() || !arena.MayExpand(0)) return filled;
+    const auto text = variables::SplicedText(filled, kLargestObject, arena);
+    if (!text) arena.set_refused(true);
+    return Value::String(text.value_or(""));
   }
   if (written.is_list() && filled.is_list() && written.size() == filled.size()) {
     auto* items = arena.AllocateArray<Value>(written.size());
@@ -115,34 +99,18 @@ Value Typed(const Value& written, const Value& filled, base::Arena& arena) {
 
 PatchText PatchText::Compile(std::string_view text, const std::string& path, base::Arena& arena) {
   PatchText out;
-  const variables::ScannedText scanned = variables::ScanText(text);
-  std::vector<std::string> holes;
-  std::string marked;
-  for (const Piece& piece : scanned.pieces) {
-    if (piece.hole.empty()) {
-      marked += piece.text;
-      continue;
-    }
-    marked += kMark;
-    marked += std::to_string(holes.size());
-    marked += kMarkEnd;
-    holes.push_back(piece.hole.front().source);
-  }
-  const bool only_hole =
-      holes.size() == 1 &&
-      std::all_of(scanned.pieces.begin(), scanned.pieces.end(), [](const Piece& piece) {
-        return !piece.hole.empty() || piece.text.find_first_not_of(" \t\r\n") == std::string::npos;
-      });
+  const MarkedPatch marked(text);
+  const bool only_hole = !marked.only_variable().empty();
   if (only_hole) {
     out.is_variable_ = true;
-    out.written_ = Value::String(arena.CopyString(holes.front()));
+    out.written_ = Value::String(arena.CopyString(marked.only_variable()));
   } else {
-    const auto parsed = yaml::Parse(arena.CopyString(marked), arena);
+    const auto parsed = yaml::Parse(arena.CopyString(marked.text()), arena);
     if (!parsed.ok()) {
       out.error_ = parsed.error().message;
       return out;
     }
-    out.written_ = Restorer(holes, arena).Restore(*parsed, 0);
+    out.written_ = Restorer(marked, arena).Restore(*parsed, 0);
   }
   out.document_ = variables::Template::Compile(
       out.written_, {.path = path, .one_text = true, .is_embedded = !only_hole}, arena);
@@ -162,11 +130,13 @@ PatchText::Rendered PatchText::Render(RuleRun& run) const {
     if (!patch.is_string()) {
       return fail("patchesJson6902 must resolve to a string, got ", GoTypeOf(patch));
     }
+    if (!doc::MayParse(patch.as_string(), arena)) return {{}, doc::kTooLargeToExpand};
     auto read = patch::ReadJsonPatchText(arena, patch.as_string());
     if (!read.ok()) return fail("failed to patch resource: ", read.error().message);
     return {Keep(*read, arena), {}};
   }
   if (!document_.constant()) patch = Typed(written_, patch, arena);
+  if (arena.has_refused()) return {{}, doc::kTooLargeToExpand};
   auto operations = patch::DecodeJsonPatch(patch);
   if (!operations.ok()) return fail("failed to patch resource: ", operations.error().message);
   return {Keep(*operations, arena), {}};

@@ -35,6 +35,8 @@ struct Rule;
 // What a rule says about a request. Texts lie in the arena of the request or in the policy.
 struct RuleResult {
   Outcome outcome = Outcome::kPass;
+  // A value was refused for its size, so an error denies under Ignore too.
+  bool is_oversized = false;
   std::string_view message;
   // Of a message with a variable that cannot be filled: the text as its author wrote it. Reports
   // show it; webhooks answer as Kyverno, which leaves the text out.

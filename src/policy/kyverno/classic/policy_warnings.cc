@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/shorten.h"
 #include "base/text.h"
 #include "doc/path.h"
 #include "doc/value.h"
@@ -108,7 +109,7 @@ void WarnOfRule(const CheckedRule& rule, std::vector<std::string>& warnings) {
   if (decoded.validate) {
     std::string text;
     for (const doc::MapEntry& entry : decoded.validate.value.as_map()) {
-      if (entry.key.as_string() != "deny") json::Write(entry.value, &text);
+      if (entry.key.as_string() != "deny") text += json::Excerpt(entry.value, base::kLongestText);
     }
     WarnOfSubresource(text, kinds, warnings);
     WarnOfOperators(DenyConditions(decoded.validate), warnings);
@@ -120,7 +121,7 @@ void WarnOfRule(const CheckedRule& rule, std::vector<std::string>& warnings) {
   if (decoded.mutate) {
     for (const model::Field& target : decoded.targets)
       kinds.push_back(target.value.StringAt("kind"));
-    WarnOfSubresource(json::ToString(decoded.mutate.value), kinds, warnings);
+    WarnOfSubresource(json::Excerpt(decoded.mutate.value, base::kLongestText), kinds, warnings);
   }
   for (const model::ImageCheck& check : decoded.images) {
     for (const Value& attestation : doc::Items(check.value, "attestations")) {

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/shorten.h"
 #include "doc/edit.h"
+#include "doc/expansion.h"
 #include "doc/path.h"
 #include "pattern/operators.h"
 #include "policy/kyverno/classic/second_run.h"
@@ -83,6 +85,17 @@ bool Triggers(const Rule& rule, const match::AdmissionRequest& request) {
     return std::find(filter.operations.begin(), filter.operations.end(),
                      match::Operation::kDelete) != filter.operations.end();
   });
+}
+
+// A value of the rule was refused for its size. Loops and defaults pass over errors, but must not
+// turn this one into a pass.
+void FailAsOversized(RuleResults& results) {
+  const auto objects = [](const RuleResult& result) {
+    return result.outcome == Outcome::kFail || result.outcome == Outcome::kError;
+  };
+  if (std::ranges::none_of(results, objects))
+    results.assign(1, RuleResult::Error(doc::kTooLargeToExpand));
+  for (RuleResult& result : results) result.is_oversized = true;
 }
 
 // Whether the rule was generated for Pod controllers, and skips this request.
@@ -185,11 +198,13 @@ void PolicyRun::EvaluateRules(RuleKind kind, RuleAnswers& out,
     if (IsSkippedVariant(policy_, *rule, request_)) continue;
     RuleResults results{base::ArenaAllocator<RuleResult>(request_.arena)};
     const Value before = request_.request.object;
+    request_.arena.set_refused(false);
     if (kind == RuleKind::kValidate && context_.deletes()) {
       ValidateDeletion(*rule, subject, results);
     } else {
       EvaluateRule(*rule, subject, results);
     }
+    if (request_.arena.has_refused()) FailAsOversized(results);
     if (results.empty() && IsWondered()) {
       request_.silences->Note(policy_.info, Silence::kNoWork,
                               "rule " + rule->name + " matches but has no effect");
@@ -329,13 +344,18 @@ void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResul
   }
   if (rule.report_properties.document().is_null()) return;
   // They tell something about the result and never change it.
-  const variables::Rendered properties = rule.report_properties.Render(context_, request_.arena);
+  const variables::Rendered properties =
+      rule.report_properties.RenderForPeople(context_, request_.arena);
   if (!properties.ok() || !properties.value.is_map()) return;
   for (RuleResult& result : out) {
     TextPairs all{base::ArenaAllocator<TextPair>(request_.arena)};
     all.assign(result.properties.begin(), result.properties.end());
+    std::size_t size = 0;
     for (const doc::MapEntry& entry : properties.value.as_map()) {
-      all.emplace_back(entry.key.as_string(), variables::SplicedText(entry.value, request_.arena));
+      all.emplace_back(
+          entry.key.as_string(),
+          size > base::kLongestText ? "..." : variables::ShownText(entry.value, request_.arena));
+      size += all.back().second.size();
     }
     result.properties = all;
   }
@@ -417,6 +437,7 @@ bool PolicyRun::Excuse(RuleRun& run, const Subject& subject, RuleResults& out, T
 }
 
 void PolicyRun::ExplainExceptions(const Rule& rule, const Subject& subject, RuleResults& out) {
+  const base::IgnoredRefusals ignored(request_.arena);
   TextList named{base::ArenaAllocator<std::string_view>(request_.arena)};
   for (const auto& other : policy_.rules) {
     const bool same = other->computed.source == rule.computed.source;

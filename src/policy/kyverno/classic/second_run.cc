@@ -24,7 +24,13 @@ void ApplyRepeatableRules(const Policy& policy, Context& variables, RequestConte
     RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
     RuleAnswers repeated{base::ArenaAllocator<RuleAnswer>(context.arena)};
     const bool changes = apply(answers);
-    if (changes && apply(repeated)) {
+    const auto is_oversized = [](const RuleAnswer& answer) { return answer.result.is_oversized; };
+    if (const auto oversized = std::ranges::find_if(answers, is_oversized);
+        oversized != answers.end()) {
+      AddRow(policy, *oversized, policy.action, context.arena, verdict);
+      return AnswerMutation(policy, answers, context.arena, verdict);
+    }
+    if (changes && (apply(repeated) || std::ranges::any_of(repeated, is_oversized))) {
       variables.ReplaceObject(before);
     } else if (changes) {
       for (const RuleAnswer& answer : answers) {

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/shorten.h"
 #include "json/json.h"
 #include "pattern/compared_members.h"
 
@@ -14,7 +15,7 @@ namespace {
 // One side of a condition as its author wrote it.
 std::string WrittenText(const variables::Template& side) {
   const Value& text = side.document();
-  return text.is_string() ? std::string(text.as_string()) : json::ToString(text);
+  return text.is_string() ? std::string(text.as_string()) : json::Excerpt(text, base::kLongestText);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <span>
 #include <string_view>
 
+#include "base/shorten.h"
 #include "go/text.h"
 #include "json/json.h"
 
@@ -258,7 +259,7 @@ void AppendShown(const Value& value, const ShownObject* type, bool is_sorted, st
     return;
   }
   if (type == nullptr || !value.is_map()) {
-    json::Write(value, &out, {.escape_html = true, .sort_keys = is_sorted});
+    out += json::Excerpt(value, base::kLongestText, {.escape_html = true, .sort_keys = is_sorted});
     return;
   }
   out += '{';

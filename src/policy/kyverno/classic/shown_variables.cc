@@ -41,6 +41,7 @@ doc::Path ReadPlace(std::string_view text) {
 void ShowVariables(const Policy& policy, const Rule& rule, Context& context,
                    ExpressionObserver& observer) {
   base::Arena& arena = context.arena();
+  const base::IgnoredRefusals ignored(arena);
   const variables::Template whole = variables::Template::Compile(rule.computed.rule, {}, arena);
   for (const variables::Hole& hole : whole.holes()) {
     const doc::Path place = ReadPlace(hole.path);
@@ -51,8 +52,8 @@ void ShowVariables(const Policy& policy, const Rule& rule, Context& context,
     if (in_loop) continue;
     const doc::Value text = doc::MakeString(arena, hole.text);
     const variables::Rendered value =
-        variables::Template::Compile(text, {.path = hole.path, .is_embedded = hole.is_embedded},
-                                     arena)
+        variables::Template::Compile(
+            text, {.path = std::string(hole.path), .is_embedded = hole.is_embedded}, arena)
             .Render(context, arena);
     observer.ObserveVariable(policy.info,
                              rule.path + "." + doc::RenderPath(rule.computed.SourcePath(place)),

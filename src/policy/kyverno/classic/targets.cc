@@ -118,7 +118,7 @@ void Targets::Visit(RuleRun& run, RuleResults& out,
                     absl::FunctionRef<RuleResult(const Value&)> change) const {
   for (std::size_t i = 0; i < targets_.size(); ++i) {
     const Target& target = targets_[i];
-    const variables::Rendered where = target.where.Render(run.context, run.arena());
+    const variables::Rendered where = target.where.RenderToApply(run.context, run.arena());
     if (!where.ok()) {
       out.push_back(RuleResult::Error(run.Join({"failed to substitute variables in target[",
                                                 Number(i, run.arena()), "]: ", where.error})));

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/shorten.h"
+#include "doc/expansion.h"
 #include "json/json.h"
 #include "pattern/matcher.h"
 #include "policy/kyverno/classic/loop.h"
@@ -37,9 +39,9 @@ Message RenderMessage(const Template& message, RuleRun& run) {
     const Value& text = message.document();
     return {text.is_string() ? text.as_string() : std::string_view(), false};
   }
-  const Rendered rendered = message.Render(run.context, run.arena());
+  const Rendered rendered = message.RenderForPeople(run.context, run.arena());
   if (!rendered.ok()) return {{}, true, true, rendered.error};
-  return {variables::SplicedText(rendered.value, run.arena()), false, rendered.value.is_string()};
+  return {variables::ShownText(rendered.value, run.arena()), false, rendered.value.is_string()};
 }
 
 // Whether the author wrote something at all.
@@ -64,12 +66,12 @@ void TellMember(const Mismatch& mismatch, RuleRun& run, RuleResult& out) {
 // `pattern`, or the alternatives of `anyPattern`.
 class PatternCheck final : public Check {
  public:
-  PatternCheck(const Value& pattern, bool any, std::string path, const Value& message,
+  PatternCheck(const Value& pattern, bool any, std::string path, const Template& message,
                CompileContext& compile)
       : path_(std::move(path)),
         any_(any),
         pattern_(Template::Compile(pattern, {.path = {}}, compile.arena)),
-        message_(Template::Compile(message, {.path = {}}, compile.arena)) {
+        message_(message) {
     if (pattern_.constant())
       matchers_ = Matchers(pattern_.document(), compile.arena, &compile.patterns);
   }
@@ -79,7 +81,7 @@ class PatternCheck final : public Check {
     if (run.whole != nullptr && HasAnchorOnContainers(pattern_.document()))
       return RuleResult::Error("an anchor in the pattern of its foreach looks at all containers");
     if (pattern_.constant()) return Match(run, subject, matchers_, pattern_.document());
-    const Rendered pattern = pattern_.Render(run.context, run.arena());
+    const Rendered pattern = pattern_.RenderToApply(run.context, run.arena());
     if (!pattern.ok()) {
       return RuleResult::Error(run.Join({"variable substitution failed: ", pattern.error}));
     }
@@ -161,6 +163,8 @@ class PatternCheck final : public Check {
     TextList skips{base::ArenaAllocator<std::string_view>(run.arena())};
     RuleResult out;
     for (std::size_t i = 0; i < matchers.size(); ++i) {
+      // Each alternative keeps its own message, which quotes the object.
+      if (i != 0 && !run.arena().MayExpand(0)) return RuleResult::Error(doc::kTooLargeToExpand);
       const Mismatch mismatch = matchers[i]->Match(subject, run.arena(), run.exempt_containers);
       const std::string_view number = Number(i, run.arena());
       if (mismatch.outcome == pattern::Outcome::kPass) {
@@ -182,7 +186,7 @@ class PatternCheck final : public Check {
     }
     if (!failures.empty()) {
       const Message message = RenderMessage(message_, run);
-      const std::string_view all = run.arena().JoinAll(failures, " ");
+      const std::string_view all = base::JoinShortened(run.arena(), failures, " ");
       out.outcome = Outcome::kFail;
       out.message_error = message.error;
       out.message = message.failed ? run.Join({kFailed, "variables substitution error in rule ",
@@ -190,7 +194,8 @@ class PatternCheck final : public Check {
                                    : Sentence(message, all, run);
       return out;
     }
-    if (!skips.empty()) return RuleResult::Of(Outcome::kSkip, run.arena().JoinAll(skips, " "));
+    if (!skips.empty())
+      return RuleResult::Of(Outcome::kSkip, base::JoinShortened(run.arena(), skips, " "));
     return RuleResult::Of(Outcome::kPass, RenderMessage(message_, run).text);
   }
 
@@ -204,8 +209,8 @@ class PatternCheck final : public Check {
 // `deny`: the rule fails when the conditions hold.
 class DenyCheck final : public Check {
  public:
-  DenyCheck(const Value& deny, std::string path, const Value& message, CompileContext& compile)
-      : path_(std::move(path)), message_(Template::Compile(message, {.path = {}}, compile.arena)) {
+  DenyCheck(const Value& deny, std::string path, const Template& message, CompileContext& compile)
+      : path_(std::move(path)), message_(message) {
     const Value* conditions = doc::Member(deny, "conditions");
     if (conditions != nullptr) {
       conditions_ = Conditions::Compile(*conditions, Child(path_, "conditions"), compile.arena);
@@ -238,13 +243,15 @@ class DenyCheck final : public Check {
     TextList texts{base::ArenaAllocator<std::string_view>(run.arena())};
     bool failed = false;
     bool is_text = true;
+    std::size_t size = 0;
     const auto add = [&](const Template& written) {
-      if (!IsWritten(written)) return;
+      if (!IsWritten(written) || size > base::kLongestText) return;
       const Message message = RenderMessage(written, run);
       failed = failed || message.failed;
       if (message.failed) out.message_error = message.error;
       is_text = message.is_text;
       texts.push_back(message.text);
+      size += message.text.size();
     };
     add(message_);
     for (const Template* text : answer.templates) add(*text);
@@ -258,7 +265,7 @@ class DenyCheck final : public Check {
       out.message =
           "the produced message didn't resolve to a string, check your policy definition.";
     } else {
-      out.message = run.arena().JoinAll(texts, "; ");
+      out.message = base::JoinShortened(run.arena(), texts, "; ");
     }
   }
 
@@ -270,7 +277,7 @@ class DenyCheck final : public Check {
 // `foreach`: a check for each element of a list.
 class LoopCheck final : public Check {
  public:
-  LoopCheck(std::span<const model::Check> loops, const Value& message, CompileContext& compile) {
+  LoopCheck(std::span<const model::Check> loops, const Template& message, CompileContext& compile) {
     for (const model::Check& loop : loops) {
       Entry entry;
       entry.loop = Loop::Compile(loop.value, loop.path, compile);
@@ -304,7 +311,7 @@ class LoopCheck final : public Check {
         if (fits) {
           for (std::string_view* text : {&decided->message, &decided->unfilled}) {
             if (text == &decided->message || !text->empty()) {
-              *text = run.Join({"validation failure: ", *text});
+              *text = base::JoinShortened(run.arena(), {"validation failure: ", *text});
             }
           }
         }
@@ -411,10 +418,8 @@ class ValidateBody final : public RuleBody {
 
 std::string_view Shown(const Value& value, base::Arena& arena) {
   constexpr std::size_t kLongest = 200;
-  base::Scratch text;
-  json::Write(value, &*text);
-  if (text->size() <= kLongest) return arena.CopyString(*text);
-  return arena.Join({std::string_view(*text).substr(0, kLongest), "..."});
+  if (const auto text = json::WriteWithin(value, kLongest, arena)) return *text;
+  return arena.Join({json::Excerpt(value, 2 * kLongest).substr(0, kLongest), "..."});
 }
 
 std::string_view Number(std::size_t number, base::Arena& arena) {
@@ -428,7 +433,7 @@ RuleResult Passed(const RuleRun& run) {
                         run.Join({"validation rule '", run.rule.name, "' passed."}));
 }
 
-std::unique_ptr<const Check> CompileCheck(const model::Check& check, const Value& message,
+std::unique_ptr<const Check> CompileCheck(const model::Check& check, const Template& message,
                                           CompileContext& compile) {
   using Form = model::Check::Form;
   switch (check.form) {
@@ -466,7 +471,7 @@ std::unique_ptr<const RuleBody> CompileValidate(const model::Rule& rule, Compile
                        conditions == nullptr ? Value::Null() : *conditions, compile);
     allow_existing = false;
   } else {
-    check = CompileCheck(validate, message, compile);
+    check = CompileCheck(validate, Template::Compile(message, {}, compile.arena), compile);
   }
   if (check == nullptr) return nullptr;
   return std::make_unique<ValidateBody>(std::move(check), allow_existing,

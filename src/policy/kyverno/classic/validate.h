@@ -53,7 +53,8 @@ struct CompileContext {
 };
 
 // The check of `validate`, or of a loop inside of it. `message` is that of the rule.
-std::unique_ptr<const Check> CompileCheck(const model::Check& check, const doc::Value& message,
+std::unique_ptr<const Check> CompileCheck(const model::Check& check,
+                                          const variables::Template& message,
                                           CompileContext& compile);
 
 std::unique_ptr<const Check> CompilePodSecurity(const doc::Value& pod_security);

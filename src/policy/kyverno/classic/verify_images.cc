@@ -95,7 +95,7 @@ class ImagesRun {
   void Verify() {
     bool verifies = false;
     for (const ImageEntry& entry : entries_) {
-      const variables::Rendered who = entry.who().Render(run_.context, run_.arena());
+      const variables::Rendered who = entry.who().RenderToApply(run_.context, run_.arena());
       if (!who.ok()) {
         out_.push_back(
             RuleResult::Error(run_.Join({"failed to substitute variables: ", who.error})));
@@ -195,7 +195,7 @@ class ImagesRun {
   std::string_view PinningProblem(const ImageEntry& entry, const RuleImage& image) const {
     if (!entry.mutate_digest() || run_.request.providers.images == nullptr) return {};
     const provider::Lookup digest =
-        FindDigest(entry, entry.who().Render(run_.context, run_.arena()).value, image);
+        FindDigest(entry, entry.who().RenderToApply(run_.context, run_.arena()).value, image);
     return digest.state == provider::Lookup::State::kError ? run_.arena().CopyString(digest.error)
                                                            : std::string_view();
   }
@@ -208,7 +208,7 @@ class ImagesRun {
     RuleResult worst = RuleResult::Of(verifies ? Outcome::kSkip : Outcome::kFail, {});
     for (const ImageEntry& entry : entries_) {
       if (!entry.verifies() || !Covers(entry, image) || IsSkipped(entry, image)) continue;
-      const variables::Rendered who = entry.who().Render(run_.context, run_.arena());
+      const variables::Rendered who = entry.who().RenderToApply(run_.context, run_.arena());
       if (!who.ok()) return RuleResult::Of(Outcome::kFail, {});
       const RuleResult result = VerifyWith(entry, who.value, image);
       if (result.outcome == Outcome::kFail || run_.request.providers.images == nullptr)
@@ -225,7 +225,7 @@ class ImagesRun {
     const RuleImage tagged = WithoutDigest(image);
     if (!entry.Skips(tagged.name)) return false;
     const provider::Lookup digest =
-        FindDigest(entry, entry.who().Render(run_.context, run_.arena()).value, tagged);
+        FindDigest(entry, entry.who().RenderToApply(run_.context, run_.arena()).value, tagged);
     return digest.found() && digest.object.as_string() == image.digest;
   }
 

@@ -1,4 +1,5 @@
 #include "policy/kyverno/common/produced.h"
+#include "base/shorten.h"
 
 namespace portcullis::policy::kyverno {
 
@@ -6,20 +7,18 @@ std::string_view DescribeObject(const doc::Value& object, base::Arena& arena) {
   const schema::GroupVersion version = schema::ParseApiVersion(object.StringAt("apiVersion"));
   const doc::Value* metadata = doc::Member(object, "metadata");
   const bool named = metadata != nullptr && metadata->is_map();
-  return arena.Join({version.group, "/", version.version, ", Kind=", object.StringAt("kind"),
-                     " Name=", named ? metadata->StringAt("name") : "",
-                     " Namespace=", named ? metadata->StringAt("namespace") : ""});
+  return base::JoinShortened(
+      arena, {version.group, "/", version.version, ", Kind=", object.StringAt("kind"),
+              " Name=", named ? metadata->StringAt("name") : "",
+              " Namespace=", named ? metadata->StringAt("namespace") : ""});
 }
 
-void TellProduced(std::string_view property, const doc::Value& object, TextPairs& out) {
+void TellProduced(std::string_view property, std::span<const doc::Value> objects, TextPairs& out) {
   base::Arena& arena = out.get_allocator().arena();
-  const std::string_view text = DescribeObject(object, arena);
-  for (auto& [key, value] : out) {
-    if (key != property) continue;
-    value = arena.Join({value, "; ", text});
-    return;
-  }
-  out.emplace_back(property, text);
+  TextList names{base::ArenaAllocator<std::string_view>(arena)};
+  for (std::size_t size = 0; names.size() < objects.size() && size <= base::kLongestText;)
+    size += names.emplace_back(DescribeObject(objects[names.size()], arena)).size();
+  if (!names.empty()) out.emplace_back(property, base::JoinShortened(arena, names, "; "));
 }
 
 bool ByBackgroundController(const match::AdmissionRequest& request) {

@@ -7,11 +7,15 @@
 #include <string_view>
 
 #include "base/arena.h"
+#include "base/shorten.h"
 
 namespace portcullis::policy {
 
 // A copy of `text` in `arena`, with a space in place of each control character.
 inline std::string_view WarningLine(std::string_view text, base::Arena& arena) {
+  // The API server would cut a warning of more than 4,096 characters to 256, without saying so.
+  constexpr std::size_t kLongestWarning = 3500;
+  text = base::Shortened(text, kLongestWarning, arena);
   char* out = arena.AllocateArray<char>(text.size());
   std::size_t size = 0;
   for (const char c : text) {

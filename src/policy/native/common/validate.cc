@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/join.h"
+#include "base/shorten.h"
 #include "go/text.h"
 #include "json/json.h"
 #include "schema/names.h"
@@ -255,7 +256,8 @@ void ValidateFinalizers(const Value& metadata, FieldErrors& errors) {
     foreground = foreground || name == "foregroundDeletion";
   }
   if (orphan && foreground) {
-    errors.InvalidJson(path, json::ToString(*doc::Member(metadata, "finalizers")),
+    errors.InvalidJson(path,
+                       json::Excerpt(*doc::Member(metadata, "finalizers"), base::kLongestText),
                        "finalizer orphan and foregroundDeletion cannot be both set");
   }
 }
@@ -319,7 +321,7 @@ bool HasStar(const StringViews& list) {
 }
 
 std::string ListText(const doc::Value& rule, std::string_view field) {
-  return json::ToString(*doc::Member(rule, field));
+  return json::Excerpt(*doc::Member(rule, field), base::kLongestText);
 }
 
 // A list that must not be empty and may hold `*` only alone.

@@ -9,11 +9,13 @@
 
 #include "apiserver/convert.h"
 #include "apiserver/decode.h"
+#include "base/shorten.h"
 #include "doc/edit.h"
 #include "doc/value.h"
 #include "go/text.h"
 #include "json/json.h"
 #include "policy/common/mutation.h"
+#include "policy/common/object_size.h"
 #include "policy/native/common/invocation.h"
 #include "policy/native/mutating/policy.h"
 #include "schema/cluster_schemas.h"
@@ -219,6 +221,7 @@ class Mutator {
     const ObjectMerge how{Mergeable() ? kind_->schema : nullptr, view_.kind};
     AppliedMutation applied = ApplyObject(context_.arena, value, view_.object, how);
     if (!applied.error.empty()) return Fail(std::move(applied.error));
+    if (!context_.MayStore(applied.object)) return Fail(std::string(kObjectTooLarge));
     result_.object = applied.object;
     if (!native()) return true;
     std::string error;
@@ -258,6 +261,7 @@ class Mutator {
     AppliedMutation applied =
         ApplyOperations(context_.arena, operations, view_.object, context_.interrupt);
     if (!applied.error.empty()) return Fail(std::move(applied.error));
+    if (!context_.MayStore(applied.object)) return Fail(std::string(kObjectTooLarge));
     result_.object = applied.object;
     if (applied.test_failed) return true;
     if (!NamesAKind()) return false;
@@ -324,7 +328,8 @@ class Mutator {
 
   bool DecodeCustom() {
     if (!result_.object.StringAt("kind").empty()) return true;
-    return FailInternally("Object 'Kind' is missing in '" + json::ToString(result_.object) + "'");
+    return FailInternally("Object 'Kind' is missing in '" +
+                          json::Excerpt(result_.object, base::kLongestText) + "'");
   }
 
   void Complete() {

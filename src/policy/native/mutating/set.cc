@@ -219,12 +219,18 @@ class Dispatcher {
     return true;
   }
 
+  // Whether an error of the policy denies the request.
+  bool Denies(const MutatingPolicy& policy) const {
+    return policy.core.fail || context_.arena.has_refused();
+  }
+
   // An error of a policy. Under failurePolicy Ignore the policy is as if skipped; the row says why.
   void Record(const MutatingPolicy& policy, const BindingCore* binding, std::string_view text,
               std::string_view reason, std::string_view path) {
-    AddRow(policy, binding, policy.core.fail ? Outcome::kError : Outcome::kSkip, text, path);
-    if (verdict_.want_rows) verdict_.rows.back().ignored_error = !policy.core.fail;
-    if (!policy.core.fail) return;
+    const bool denies = Denies(policy);
+    AddRow(policy, binding, denies ? Outcome::kError : Outcome::kSkip, text, path);
+    if (verdict_.want_rows) verdict_.rows.back().ignored_error = !denies;
+    if (!denies) return;
     base::Arena& arena = context_.arena;
     const std::string& name = policy.core.info.name;
     const std::string_view message =
@@ -248,7 +254,7 @@ class Dispatcher {
     if (binding != nullptr) row.binding = binding->name;
     row.outcome = outcome;
     row.message = message;
-    if (outcome == Outcome::kError && policy.core.fail) row.action = "Deny";
+    if (outcome == Outcome::kError && Denies(policy)) row.action = "Deny";
     row.policy_path = path;
     verdict_.rows.push_back(row);
   }

@@ -1,6 +1,7 @@
 #include <set>
 #include <vector>
 
+#include "base/shorten.h"
 #include "go/text.h"
 #include "json/json.h"
 #include "policy/native/common/loader.h"
@@ -175,7 +176,8 @@ void LoadBinding(const doc::Value& object, Binding& binding, FieldErrors& errors
     binding.actions_text += name;
   }
   if (seen.contains("Deny") && seen.contains("Warn")) {
-    errors.InvalidJson(path, json::ToString(*doc::Member(*spec, "validationActions")),
+    errors.InvalidJson(path,
+                       json::Excerpt(*doc::Member(*spec, "validationActions"), base::kLongestText),
                        "must not contain both Deny and Warn (repeating the same validation failure "
                        "information in the API response and headers serves no purpose)");
   }
