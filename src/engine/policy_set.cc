@@ -7,7 +7,8 @@
 #include "base/error.h"
 #include "doc/edit.h"
 #include "engine/match_key.h"
-#include "go/regex_budget.h"
+
+#include "engine/load_limits.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/family.h"
 #include "policy/kyverno/classic/family.h"
@@ -48,55 +49,6 @@ std::string NameOf(const doc::Value& document) {
     out += metadata->StringAt(name);
   }
   return out;
-}
-
-struct SpecSize {
-  void Add(const doc::Value& value) {
-    ++values;
-    if (value.is_string()) bytes += value.size();
-    if (value.is_list()) {
-      for (const doc::Value& item : value.as_list()) Add(item);
-    }
-    if (!value.is_map()) return;
-    for (const doc::MapEntry& entry : value.as_map()) {
-      if (entry.key.is_string()) bytes += entry.key.size();
-      Add(entry.value);
-    }
-  }
-  std::size_t values = 0;
-  std::size_t bytes = 0;
-};
-
-// One thread loads all policies. Tenants write the namespaced ones, whose limits are lower.
-void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument& document,
-                      SetDocument& out) {
-  const policy::PolicyKind* kind = policy::FindPolicyKind(document.value.StringAt("kind"));
-  const bool is_namespaced =
-      (kind != nullptr && kind->namespaced) || document.exception_use.is_tenants;
-  const auto reject = [&](const std::string& why) {
-    base::Error error(base::ErrorCode::kResourceLimit,
-                      (is_namespaced ? "too large for a namespaced policy: " : "too large: ") + why,
-                      "spec");
-    error.hint = is_namespaced ? "split it, or make it a cluster-wide policy" : "split it";
-    error.span = document.span;
-    out.report.errors.insert(out.report.errors.begin(), error);
-    policy::Status& status = out.report.refusal.emplace();
-    status.code = 400;
-    status.has_details = false;
-    status.message = out.arena.CopyString(error.message);
-  };
-  if (is_namespaced) {
-    SpecSize size;
-    if (const doc::Value* spec = doc::Member(document.value, "spec")) size.Add(*spec);
-    if (size.values > 10'000) return reject("more than 10,000 values");
-    if (size.bytes > 256 << 10) return reject("more than 256 KiB of text");
-  }
-  go::RegexBudget regexes(is_namespaced ? 250'000 : 4'000'000);
-  out.loaded = loader.Add(document, out.mode, out.arena, out.report);
-  if (out.loaded == nullptr && regexes.is_exceeded()) {
-    reject(std::string("its regular expressions compile to more than ") +
-           (is_namespaced ? "250,000" : "4 million") + " instructions");
-  }
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 #include "go/regex_budget.h"
+#include "base/work_meter.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -9,10 +10,23 @@ namespace {
 
 thread_local RegexBudget* current_regex_budget = nullptr;
 
+// RE2 parses a pattern before it applies its limit, and a Unicode class takes 20 KiB there.
+bool MayParseRegex(std::string_view pattern) {
+  constexpr std::uint64_t kWorkOfByte = 2000;
+  constexpr std::uint64_t kWorkOfClass = 300'000;
+  std::uint64_t work = pattern.size() * kWorkOfByte;
+  for (std::size_t at = 1; at < pattern.size(); ++at) {
+    if (pattern[at - 1] == '\\' && (pattern[at] == 'p' || pattern[at] == 'P')) work += kWorkOfClass;
+  }
+  return base::MayWork(work);
+}
+
 }  // namespace
 
 RegexBudget::RegexBudget(int instructions)
-    : outer_(std::exchange(current_regex_budget, this)), left_(instructions) {}
+    : outer_(std::exchange(current_regex_budget, this)),
+      least_memory_(std::min<std::int64_t>(std::int64_t{24} * instructions, 4 << 20)),
+      left_(instructions) {}
 
 RegexBudget::~RegexBudget() { current_regex_budget = outer_; }
 
@@ -21,10 +35,12 @@ RegexBudget::Compiled RegexBudget::Compile(std::string_view pattern) {
   if (budget == nullptr) return Regex::Compile(pattern);
   if (const auto known = budget->known_.find(pattern); known != budget->known_.end())
     return known->second;
-  if (!budget->is_exceeded()) {
-    // 4 MiB hold about 350,000 instructions. The upper bound is that of any expression.
-    Compiled regex = Regex::Compile(
-        pattern, std::clamp<std::int64_t>(std::int64_t{16} * budget->left_, 4 << 20, 32 << 20));
+  if (!budget->is_exceeded() && MayParseRegex(pattern)) {
+    // An instruction takes about 12 bytes, so an expression that is far too large fails early.
+    // The upper bound is that of any expression.
+    Compiled regex =
+        Regex::Compile(pattern, std::clamp<std::int64_t>(std::int64_t{16} * budget->left_,
+                                                         budget->least_memory_, 32 << 20));
     if (!regex.ok() && regex.error().code != base::ErrorCode::kResourceLimit) return regex;
     budget->left_ = regex.ok() ? budget->left_ - (*regex)->instructions() : -1;
     if (!budget->is_exceeded()) return budget->known_.emplace(pattern, *regex).first->second;

@@ -5,6 +5,7 @@
 // counts instructions, not time, so that all replicas accept the same documents. A budget applies
 // to its thread for as long as it exists.
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -31,6 +32,7 @@ class RegexBudget {
 
  private:
   RegexBudget* const outer_;
+  const std::int64_t least_memory_;  // for one expression, which also matches with that memory
   int left_;
   std::map<std::string, std::shared_ptr<const Regex>, std::less<>> known_;
 };

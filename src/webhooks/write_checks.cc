@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/join.h"
+#include "base/shorten.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "engine/policy_set.h"
@@ -136,7 +137,10 @@ WriteReports LoadForWrite(engine::PolicySetBuilder& builder, const schema::TypeT
   WriteReports out;
   out.compatible = builder.Add({.value = object, .span = {}, .types = &types, .replaced = replaced},
                                policy::LoadMode::kWebhook);
-  if (endpoint == WriteEndpoint::kDetailed) {
+  const base::ErrorList& errors = out.compatible.errors;
+  if (!errors.empty() && errors.front().code == base::ErrorCode::kResourceLimit) {
+    out.strict.errors = {errors.front()};  // the strict load has no limits
+  } else if (endpoint == WriteEndpoint::kDetailed) {
     out.strict = builder.Add(
         {.value = InWatchedVersion(object, arena), .span = {}, .types = &types, .replaced = {}},
         policy::LoadMode::kStrict);
@@ -201,11 +205,14 @@ base::Result<engine::Answer> AnswerWrite(const schema::TypeTable& types,
     answer.status.has_details = false;
     answer.status.message = arena.CopyString(base::Join(strict.errors, "; ", DiagnosticLine));
   }
+  answer.status.message = base::Shortened(answer.status.message, base::kLongestText, arena);
+  std::size_t size = 0;
   policy::TextList warnings{base::ArenaAllocator<std::string_view>(arena)};
   for (const std::string& text : endpoint == WriteEndpoint::kDetailed
                                      ? DetailedWarnings(compatible, strict, answer.status.message)
                                      : KyvernoWarnings(object, compatible, endpoint)) {
-    warnings.push_back(arena.CopyString(text));
+    if (size > base::kLongestText) break;
+    size += warnings.emplace_back(base::JoinShortened(arena, {text})).size();
   }
   answer.warnings = warnings;
   return answer;

@@ -1,6 +1,7 @@
 #include <array>
 #include <string>
 
+#include "base/work_meter.h"
 #include "cel/check/checker_impl.h"
 #include "cel/check/env.h"
 
@@ -218,6 +219,9 @@ const Type* Inference::Substitute(const Type* type, bool unbound_to_dyn) {
   }
   if (type->kind == TypeKind::kParam) return unbound_to_dyn ? &types::kDyn : type;
   if (type->params.empty() || type->kind == TypeKind::kWrapper) return type;
+  // A short expression can use a type of thousands of parts thousands of times.
+  constexpr std::uint64_t kWorkOfPart = 512;
+  if (!base::MayWork(kWorkOfPart)) return &types::kDyn;
   constexpr std::size_t kInline = 4;
   std::array<const Type*, kInline> buffer{};
   std::vector<const Type*> spill;

@@ -4,7 +4,7 @@ import concurrent.futures
 import os
 
 from framework.installation import eventually
-from framework.objects import NOT_BAD, classic, deny, entries, quadratic, rules, slow, thing, validating
+from framework.objects import NOT_BAD, classic, deny, entries, mutating, quadratic, rules, slow, thing, validating
 from stage import check, config_map, definition, require
 
 import server
@@ -136,3 +136,54 @@ def test_large_crds(site):
     site.put(*map(large_crd, range(30)))
     site.enact(validating("after"))
     check_memory(replica, before + 12)
+
+
+def test_objects_that_grow(site):
+    """Each of these small ConfigMaps would become hundreds of megabytes."""
+    replica = site.replica(memory="512MiB")
+    data = "request.object.data.text"
+    aliases = "[&a " + "x" * 100_000 + ", *a" * 9000 + "]"
+    patch = {"patchesJson6902": "- op: add\n  path: /data/copy\n  value: {{ %s }}" % data}
+    parsed = "{{ parse_yaml(%s) }}" % data
+    written = "{{ to_string(parse_yaml(%s)[:600]) }}" % data
+    checks = {
+        "message": {"message": "got " + parsed, "deny": {}},
+        "condition": deny([parsed], "AnyNotIn", ["a"]),
+        "written": deny(written, "NotEquals", "a"),
+    }
+    site.enact(
+        classic("patch", match={"names": ["patch"]}, spec=IGNORE, mutate=patch),
+        *(
+            classic(name, one, match={"names": [name]}, spec={} if name == "written" else IGNORE)
+            for name, one in checks.items()
+        ),
+        validating("quick", NOT_BAD),
+    )
+    names = ["patch", *checks] * 8
+    with concurrent.futures.ThreadPoolExecutor(len(names)) as pool:
+        running = [pool.submit(site.create, config_map(name, text=aliases), api=server.Api()) for name in names]
+        concurrent.futures.wait(running, return_when=concurrent.futures.FIRST_COMPLETED)
+        site.expect("an ordinary request is denied meanwhile", config_map("c", labels={"bad": "1"}), "quick says no")
+        site.expect("... or admitted", config_map("c"))
+    for name, answer in zip(names, running):
+        check(f"{name} is not admitted", not answer.result().allowed)
+    site.expect("the mutation says why", config_map("patch", text=aliases), "too large")
+    check_memory(replica, 256)
+
+
+def test_very_many_changes(site):
+    """The patch then replaces the whole object."""
+    site.replica(memory="512MiB")
+    copy = "[JSONPatch{op: 'add', path: '/data', value: object.data.transformMap(k, v, 'new')}]"
+    site.enact(mutating("all", copy))
+    keys = entries(17_000)
+    site.put(config_map("many", **keys))
+    stored = site.api.req("GET", "/api/v1/namespaces/default/configmaps/many")[2]
+    check("each change is stored", stored["data"] == dict.fromkeys(keys, "new"))
+
+
+def test_costly_tenant_policy_is_refused(site):
+    site.replica()
+    site.enact(validating("other"))
+    costly = classic("costly", {"pattern": {f"a{i}": "{{@}}" for i in range(9000)}}, namespace="default")
+    site.expect("the limit is named", costly, "too large for a namespaced policy")

@@ -1,0 +1,198 @@
+#include "engine/spec_cost.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/arena.h"
+#include "base/shorten.h"
+#include "doc/accessors.h"
+#include "doc/path.h"
+#include "model/field_names.h"
+#include "policy/kyverno/cel/generating.h"
+#include "policy/kyverno/classic/marked_patch.h"
+#include "variables/scan.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::engine {
+namespace {
+
+using policy::kyverno::classic::MarkedPatch;
+
+// The memory that compiling takes at worst, with the rules for Pod controllers. tests/growth checks
+// that the sum is no underestimate.
+constexpr std::size_t kMemoryOfValue = 1300;
+constexpr std::size_t kMemoryOfTextByte = 24;
+constexpr std::size_t kMemoryOfExpression = 8000;
+constexpr std::size_t kMemoryOfCelByte = 360;
+constexpr std::size_t kMemoryOfOperator = 1400;    // in JMESPath
+constexpr std::size_t kMemoryOfWildcard = 16'000;  // in a glob, which becomes a regular expression
+constexpr std::size_t kMemoryOfKind = 500;         // that autogen adds to a list of kinds
+constexpr std::size_t kMostSpecMemory = std::size_t{24} << 20;
+constexpr std::size_t kLongestSpecPath = 1024;
+
+std::size_t CountAnyOf(std::string_view text, std::string_view characters) {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(text, [&](char c) { return characters.find(c) != characters.npos; }));
+}
+
+std::size_t MemoryOfJmesPath(std::string_view text) {
+  // A projection compiles to several operators.
+  const std::size_t operators = CountAnyOf(text, ".,:(!|&=<>") + 4 * CountAnyOf(text, "[*");
+  return kMemoryOfExpression + operators * kMemoryOfOperator + text.size() * kMemoryOfTextByte;
+}
+
+std::size_t MemoryOfCel(std::string_view text) {
+  return kMemoryOfExpression + text.size() * kMemoryOfCelByte;
+}
+
+// What a string takes because the field `key` holds an expression.
+std::size_t MemoryOfField(std::string_view key, std::string_view text) {
+  if (key == "expression" || key.ends_with("Expression")) return MemoryOfCel(text);
+  if (key == "jmesPath" || key == "list") return MemoryOfJmesPath(text);
+  if (key == "glob") return MemoryOfCel(text) + CountAnyOf(text, "*?[{,") * kMemoryOfWildcard;
+  return 0;
+}
+
+std::size_t MemoryOfPlaceholders(std::string_view text) {
+  std::vector<policy::kyverno::Segment> segments;
+  std::string error;  // the loader reports it
+  policy::kyverno::SplitPlaceholders(text, segments, error);
+  std::size_t memory = 0;
+  for (const policy::kyverno::Segment& segment : segments) {
+    if (segment.is_expression) memory += MemoryOfCel(segment.text);
+  }
+  return memory;
+}
+
+std::string_view AutogenKindsOf(const doc::Value& policy) {
+  return doc::MapAt(policy, {"metadata", "annotations"})
+      .StringAt("pod-policies.kyverno.io/autogen-controllers");
+}
+
+class SpecWalk {
+ public:
+  explicit SpecWalk(const doc::Value& policy)
+      : is_classic_(policy.StringAt("apiVersion").starts_with("kyverno.io/")),
+        memory_of_autogen_kinds_(CountAnyOf(AutogenKindsOf(policy), ",") * kMemoryOfKind +
+                                 AutogenKindsOf(policy).size() * kMemoryOfTextByte) {}
+
+  // `key` is the name of the field that holds `value`, and `parent` that of the field above it.
+  base::Result<void> Visit(const doc::Value& value, std::string_view key, std::string_view parent) {
+    if (path_.size() > kLongestSpecPath)
+      return Exceeded("the path of a field is longer than 1 KiB");
+    PC_TRY(Add(kMemoryOfValue + (key == "kinds" ? memory_of_autogen_kinds_ : 0)));
+    if (value.is_string()) return VisitString(value.as_string(), key, parent);
+    const std::size_t length = path_.size();
+    for (std::size_t i = 0; value.is_list() && i < value.size(); ++i) {
+      doc::AppendStep(&path_, doc::PathStep(static_cast<std::int64_t>(i)));
+      PC_TRY(Visit(value.as_list()[i], key, parent));
+      path_.resize(length);
+    }
+    if (!value.is_map()) return {};
+    for (const doc::MapEntry& entry : value.as_map()) {
+      const std::string_view name = entry.key.as_string();
+      PC_TRY(VisitString(name, {}, {}));
+      doc::AppendStep(&path_, doc::PathStep(std::string(name)));
+      PC_TRY(Visit(entry.value, name, key));
+      path_.resize(length);
+    }
+    return {};
+  }
+
+ private:
+  base::Result<void> Add(std::size_t memory) {
+    memory_ += memory;
+    // A reference `$(PATH)` copies another string, which may be the costliest one.
+    if (memory_ + references_ * costliest_string_ <= kMostSpecMemory) return {};
+    return Exceeded("its values and expressions could take more than 24 MiB to compile");
+  }
+
+  base::Error Exceeded(const char* limit) const {
+    return base::Error(base::ErrorCode::kResourceLimit, limit,
+                       base::Shortened(path_, base::kLongestShownPath));
+  }
+
+  base::Result<void> VisitString(std::string_view text, std::string_view key,
+                                 std::string_view parent) {
+    std::string restored;
+    if (patch_ != nullptr) text = restored = patch_->Restore(text);
+    const std::size_t before = memory_;
+    PC_TRY(Add(text.size() * kMemoryOfTextByte + MemoryOfField(key, text)));
+    if (is_classic_) PC_TRY(Add(MemoryOfVariables(variables::ScanText(text).pieces)));
+    if (is_in_template_) PC_TRY(Add(MemoryOfPlaceholders(text)));
+    if (is_classic_) CountReferences(text);
+    costliest_string_ = std::max(costliest_string_, memory_ - before);
+    PC_TRY(Add(0));
+    if (is_classic_ && patch_ == nullptr && key == model::field::kJsonPatch)
+      return VisitPatch(text);
+    if (!is_classic_ && !is_in_template_ && parent == "template" && key == "value")
+      return VisitTemplate(text);
+    return {};
+  }
+
+  base::Result<void> VisitPatch(std::string_view text) {
+    const MarkedPatch marked(text);
+    patch_ = &marked;
+    base::Result<void> result = VisitYaml(marked.text());
+    patch_ = nullptr;
+    return result;
+  }
+
+  base::Result<void> VisitTemplate(std::string_view text) {
+    is_in_template_ = true;
+    yaml::Splitter documents(text);
+    for (yaml::Chunk chunk; documents.Next(&chunk).value_or(false);) PC_TRY(VisitYaml(chunk.text));
+    is_in_template_ = false;
+    return {};
+  }
+
+  // The loader reports invalid YAML.
+  base::Result<void> VisitYaml(std::string_view text) {
+    base::Arena arena;
+    return Visit(yaml::Parse(text, arena).value_or({}), {}, {});
+  }
+
+  void CountReferences(std::string_view text) {
+    for (std::size_t at = text.find("$("); at != text.npos; at = text.find("$(", at + 1)) {
+      if (at == 0 || text[at - 1] != '\\') ++references_;
+    }
+  }
+
+  std::size_t MemoryOfVariables(const std::vector<variables::Piece>& pieces) const {
+    std::size_t memory = 0;
+    for (const variables::Piece& piece : pieces) {
+      for (const variables::ScannedHole& variable : piece.hole) {
+        // `{{@}}` stands for the path of its field, which differs in the rules for Pod controllers.
+        const bool is_place = variable.pieces.size() == 1 && variable.pieces.front().text == "@";
+        memory += is_place ? 2 * MemoryOfJmesPath(path_) : MemoryOfJmesPath(variable.source);
+        memory += MemoryOfVariables(variable.pieces);
+        if (memory > kMostSpecMemory) return memory;
+      }
+    }
+    return memory;
+  }
+
+  const bool is_classic_;
+  const std::size_t memory_of_autogen_kinds_;
+  std::string path_ = "spec";
+  const MarkedPatch* patch_ = nullptr;  // whose YAML is being visited
+  bool is_in_template_ = false;
+  std::size_t memory_ = 0;
+  std::size_t costliest_string_ = 0;
+  std::size_t references_ = 0;
+};
+
+}  // namespace
+
+base::Result<void> CheckSpecCost(const doc::Value& policy) {
+  return SpecWalk(policy).Visit(doc::FieldAt(policy, "spec"), {}, {});
+}
+
+bool HasSameCost(const doc::Value& policy, const doc::Value& stored) {
+  return doc::DataEqual(doc::FieldAt(policy, "spec"), doc::FieldAt(stored, "spec")) &&
+         AutogenKindsOf(policy) == AutogenKindsOf(stored);
+}
+
+}  // namespace portcullis::engine
