@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "engine/evaluate.h"
 
 namespace portcullis::engine {
@@ -25,18 +26,9 @@ Decoded Inspect(std::string_view text) {
   Decoded out;
   std::size_t at = 0;
   while (at < text.size()) {
-    const auto lead = static_cast<unsigned char>(text[at]);
-    std::size_t size = 1;
-    if (lead < 0x20 || lead == 0x7F) {
-      out.printable = false;
-    } else if (lead >= 0x80) {
-      size = lead >= 0xF0 ? 4 : lead >= 0xE0 ? 3 : 2;
-      if (lead < 0xC2 || lead > 0xF4 || at + size > text.size()) out.printable = false;
-      for (std::size_t i = 1; i < size && at + i < text.size(); ++i) {
-        if ((static_cast<unsigned char>(text[at + i]) & 0xC0U) != 0x80) out.printable = false;
-      }
-    }
-    at = std::min(at + size, text.size());
+    const base::Rune rune = base::DecodeRune(text, at);
+    if (!rune.valid || rune.code < 0x20 || rune.code == 0x7F) out.printable = false;
+    at += rune.size;
     ++out.runes;
     if (out.runes == kTruncatedSize) out.cut = at;
   }

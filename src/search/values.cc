@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "doc/edit.h"
 #include "functions/random_text.h"
 #include "go/encoding.h"
@@ -86,12 +87,6 @@ const Value* FindExample(std::string_view section, std::string_view name) {
   return doc::LookupKeys(kTable, {section, name.substr(name.rfind('.') + 1)});
 }
 
-std::string Replaced(std::string text, std::string_view from, std::string_view to) {
-  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size())
-    text.replace(at, from.size(), to);
-  return text;
-}
-
 // The number at the start of a text, and the rest.
 bool SplitNumber(std::string_view text, std::int64_t& number, std::string_view& rest) {
   const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
@@ -158,7 +153,8 @@ std::vector<std::string> InstancesOf(const std::string& constant, Random& random
         {"(?s)", ""}, {"(?i)", ""}, {"\\d", "[0-9]"}, {"\\w", "[a-z]"},
         {"\\s", " "}, {"\\b", ""},  {".*", "a?"},     {"]+", "]{1,2}"}};
     std::string plain = constant;
-    for (const auto& [from, to] : kSimpler) plain = Replaced(plain, from, to);
+    for (const auto& [from, to] : kSimpler)
+      plain = absl::StrReplaceAll(plain, {{std::string(from), std::string(to)}});
     const auto pattern = functions::RandomPattern::Parse(plain);
     for (int i = 0; i < 4 && pattern.ok(); ++i) {
       if (std::string text; pattern->Generate(random, 200, text)) out.push_back(text);
@@ -176,8 +172,8 @@ std::vector<std::string> InstancesOf(const std::string& constant, Random& random
       out.push_back(part.substr(dash + 1));
     }
     if (part.find_first_of("*?") != std::string::npos) {
-      out.push_back(Replaced(Replaced(part, "?", "a"), "*", "a"));
-      out.push_back(Replaced(Replaced(part, "?", "1"), "*", ""));
+      out.push_back(absl::StrReplaceAll(part, {{"?", "a"}, {"*", "a"}}));
+      out.push_back(absl::StrReplaceAll(part, {{"?", "1"}, {"*", ""}}));
       if (part != "*") continue;
     }
     out.push_back(part);
