@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_ENGINE_LOAD_LIMITS_H_
 #define PORTCULLIS_ENGINE_LOAD_LIMITS_H_
 
-// The limits within which a server compiles a policy (docs/server-guarantees.md, "Bounded"). One
-// thread loads all policies, and tenants write the namespaced ones, so their limits are lower. They
-// are lowest for a new or changed `spec`: a policy that is stored already must still load.
+// The limits within which a server compiles a policy (docs/reference/server-guarantees.md,
+// "Bounded"). One thread loads all policies, and tenants write the namespaced ones, so their limits
+// are lower. They are lowest for a new or changed `spec`: a policy that is stored already must
+// still load.
 
 #include "engine/policy_set.h"
 #include "policy/common/family.h"

@@ -3,7 +3,7 @@
 
 // Decides whether a Kyverno policy or exception would cost too much to compile, without compiling
 // it. The YAML inside a patch or a template counts as part of the `spec`, with each alias written
-// out. docs/server-guarantees.md lists the limits. Pure and thread-safe.
+// out. docs/reference/server-guarantees.md lists the limits. Pure and thread-safe.
 
 #include "base/error.h"
 #include "doc/value.h"
