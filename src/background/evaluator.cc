@@ -106,6 +106,7 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
     memo_ = pinned_;
     memo_since_ = NowSeconds();
   }
+  memo_.random_calls.clear();  // another object may lead to other calls
   const engine::Snapshot& snapshot = view_.catalog->snapshot();
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
   if (view_.types_for && options.part == engine::Part::kMutation) {
