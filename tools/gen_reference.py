@@ -243,7 +243,7 @@ def housekeeping() -> str:
         "Housekeeping requests",
         "src/webhooks/housekeeping.yaml",
         "These requests finish deletions, keep nodes in service, or let Portcullis start. "
-        "[The webhook's guarantees](../server-guarantees.md#4-no-lock-out) explain why policies do not stand in their way.",
+        "[The webhook's guarantees](server-guarantees.md#4-no-lock-out) explain why policies do not stand in their way.",
     )
     for effect, title, text in (
         (

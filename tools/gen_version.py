@@ -15,9 +15,8 @@ COPIES = {
     "deploy/chart/Chart.yaml": r"^(?:version|appVersion): ",
     "deploy/helm-plugin/plugin.yaml": r"^version: ",
     "deploy/server/deployment.yaml": r"image: portcullis:",
-    "docs/argo-cd.md": r"image: registry\.example\.com/portcullis:",
     "docs/ci.md": r"OWNER/portcullis@v",
-    "docs/deploy.md": r"^image: registry\.example\.com/portcullis:",
+    "docs/deploy.md": r"image: registry\.example\.com/portcullis:",
     "docs/install.md": r"^portcullis ",
 }
 

@@ -88,7 +88,7 @@ AREAS = [
             Directory(
                 6,
                 "signature",
-                "[Verifies](../docs/signatures.md) cosign, Sigstore and Notary signatures, and TUF metadata.",
+                "[Verifies](../docs/reference/signatures.md) cosign, Sigstore and Notary signatures, and TUF metadata.",
             ),
             Directory(
                 8,
@@ -155,12 +155,12 @@ AREAS = [
             Directory(
                 14,
                 "background",
-                "Runs [reports, generate, mutate-existing and cleanup](../docs/controller-internals.md).",
+                "Runs [reports, generate, mutate-existing and cleanup](../docs/internals/controller-internals.md).",
             ),
             Directory(
                 15,
                 "server",
-                "Is the [webhook process](../docs/server-internals.md), which loads policies and answers requests.",
+                "Is the [webhook process](../docs/internals/server-internals.md), which loads policies and answers requests.",
             ),
         ],
     ),
@@ -180,7 +180,7 @@ AREAS = [
             ),
             Directory(11, "report", "Writes results in each output format."),
             Directory(
-                11, "editor", "Makes the [JSON Schemas for editors](../docs/editors.md) from the tables of fields."
+                11, "editor", "Makes the [JSON Schemas for editors](../docs/first-policy.md#editors) from the tables of fields."
             ),
             Directory(
                 12,
@@ -197,10 +197,10 @@ AREAS = [
                 "differences",
                 "Holds the [table of differences](differences/table/README.md) from Kyverno, and finds the rows that apply to a policy.",
             ),
-            Directory(12, "embed", "Implements the [C++ API](../docs/embedding.md) in `include/portcullis`."),
+            Directory(12, "embed", "Implements the [C++ API](../docs/reference/embedding.md) in `include/portcullis`."),
             Directory(13, "convert", "[Converts classic policies](../docs/convert.md) into CEL policies."),
             Directory(
-                15, "migrate", "Reads a Kyverno installation, and plans the [migration](../docs/migrate.md) from it."
+                15, "migrate", "Reads a Kyverno installation, and plans the [migration](../docs/reference/migrate.md) from it."
             ),
             Directory(
                 16,

@@ -1,6 +1,6 @@
 # A tag vX.Y.Z becomes a release with everything that `./dev package` writes, and proof of where it was built.
 # The image and the chart also go to the repository's registry, signed with this workflow's identity.
-# docs/install.md lists the settings for a private repository and for the site.
+# docs/internals/releasing.md lists the settings for a private repository and for the site.
 name: release
 on:
   push:

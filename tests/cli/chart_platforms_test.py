@@ -77,9 +77,8 @@ class Platforms(Scenario):
         self.assertIsNone(affinity(topologySpreadConstraints=[{"topologyKey": "rack"}]))
 
     def test_the_manuals_values_for_other_platforms(self):
-        section = (
-            (ROOT / "docs/deploy.md").read_text().split("### NetworkPolicy on other platforms")[1].split("\n##")[0]
-        )
+        page = (ROOT / "docs/reference/platforms.md").read_text()
+        section = page.split("### NetworkPolicy on other platforms")[1].split("\n##")[0]
         microk8s, clouds = (chart(**yaml.safe_load(block.split("```")[0])) for block in section.split("```yaml")[1:])
         self.egress(microk8s, [("10.0.0.1", 16443)])
         self.assertNotIn("ipBlock", str([item for item in clouds if item["kind"] == "NetworkPolicy"]))

@@ -9,9 +9,10 @@ from scenario import ROOT, Scenario, pod
 GUIDE = ROOT / "examples/guide"
 # These need a registry, so they have no kyverno-test.yaml.
 IMAGE_POLICIES = [*GUIDE.glob("signed-images/*.yaml"), GUIDE / "tenant/signed-by-shop.yaml"]
-# The default Service, and the match conditions of webhooks.
+# The default Service, a property of results, and the match conditions of webhooks.
 NOT_ANNOTATIONS = {
     "portcullis",
+    "created-kind",
     "configured",
     "forbidden-labels",
     "new-images",

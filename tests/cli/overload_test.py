@@ -1,6 +1,6 @@
 """What `portcullis serve` answers when it lacks the time, the memory or the data for a verdict.
 
-See docs/server-guarantees.md, and "When there is no verdict" in docs/server.md.
+See docs/reference/server-guarantees.md, and "When there is no verdict" in docs/server.md.
 """
 
 import base64

@@ -47,7 +47,8 @@ class Browser(unit.Case):
         self.page.wait_for_url("**/docs/baselines/*")
 
     def test_an_operator_finds_a_heading_among_the_first_three_pages(self):
-        for words in ("OOMKilled", "x509 unknown authority", "high availability", "air gapped", "proxy"):
+        queries = ("OOMKilled", "x509 unknown authority", "high availability", "air gapped", "proxy", "policy reports")
+        for words in queries:
             self.page.goto(self.site)
             box = self.page.get_by_role("textbox", name="Search")
             box.fill(words)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The guarantees of docs/server-guarantees.md, with lagging watches and failing calls: guarantees [PART OF A TEST'S NAME...]"""
+"""The guarantees of docs/reference/server-guarantees.md, with lagging watches and failing calls: guarantees [PART OF A TEST'S NAME...]"""
 
 import pathlib
 import sys

@@ -222,7 +222,7 @@ class Trial:
         self.check("the policy stays", self.cluster.items(POLICIES))
         if isinstance(self.tool, tools.Application):
             self.check("Argo CD leaves the Leases", len(self.cluster.items(LEASES)) == 2)
-            follow_manual(self.cluster, "Uninstall", "argo-cd.md")
+            follow_manual(self.cluster, "Uninstall with Argo CD")
         self.check("no Lease is left", not self.cluster.items(LEASES))
 
     def play(self, earlier: Build | None) -> None:

@@ -1,1 +1,1 @@
-"""The tests of the scenario `guarantees` (docs/server-guarantees.md)."""
+"""The tests of the scenario `guarantees` (docs/reference/server-guarantees.md)."""

@@ -1,4 +1,4 @@
-"""Mutations merge by the cluster's schemas, and lose nothing without them (docs/schemas.md)."""
+"""Mutations merge by the cluster's schemas, and lose nothing without them (docs/reference/evaluation.md)."""
 
 import base64
 import json

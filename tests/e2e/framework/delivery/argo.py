@@ -42,7 +42,7 @@ PATIENCE = 400
 
 def example() -> Object:
     """The Application of the manual."""
-    return dict(yaml.safe_load(code_block("argo-cd.md", "The Application", "yaml")))
+    return dict(yaml.safe_load(code_block("deploy.md", "Install with Argo CD", "yaml")))
 
 
 def errors(application: Object) -> str:

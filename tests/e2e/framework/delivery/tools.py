@@ -16,9 +16,9 @@ from framework.whole_cluster.installation import CHART, WholeCluster
 from framework.whole_cluster.local_pods import NAMESPACE
 
 
-def follow_manual(cluster: WholeCluster, heading: str, page: str = "deploy.md") -> None:
+def follow_manual(cluster: WholeCluster, heading: str) -> None:
     """Runs the first commands under that heading."""
-    cluster.run("bash", "-ec", code_block(page, heading, "sh"))
+    cluster.run("bash", "-ec", code_block("deploy.md", heading, "sh"))
 
 
 def annotation(o: Object, name: str) -> str:
