@@ -180,7 +180,9 @@ AREAS = [
             ),
             Directory(11, "report", "Writes results in each output format."),
             Directory(
-                11, "editor", "Makes the [JSON Schemas for editors](../docs/first-policy.md#editors) from the tables of fields."
+                11,
+                "editor",
+                "Makes the [JSON Schemas for editors](../docs/first-policy.md#editors) from the tables of fields.",
             ),
             Directory(
                 12,
@@ -200,7 +202,9 @@ AREAS = [
             Directory(12, "embed", "Implements the [C++ API](../docs/reference/embedding.md) in `include/portcullis`."),
             Directory(13, "convert", "[Converts classic policies](../docs/convert.md) into CEL policies."),
             Directory(
-                15, "migrate", "Reads a Kyverno installation, and plans the [migration](../docs/reference/migrate.md) from it."
+                15,
+                "migrate",
+                "Reads a Kyverno installation, and plans the [migration](../docs/reference/migrate.md) from it.",
             ),
             Directory(
                 16,

@@ -268,7 +268,8 @@ class KubernetesVersion(unit.Case):
             "src/schema/version_table.cc": "//   ",
         }.items():
             self.assertTrue(
-                prefix + programs.BUILT in (ROOT / path).read_text(), f"{path}: see docs/internals/new-kubernetes-version.md"
+                prefix + programs.BUILT in (ROOT / path).read_text(),
+                f"{path}: see docs/internals/new-kubernetes-version.md",
             )
 
 
