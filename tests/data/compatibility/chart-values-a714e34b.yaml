@@ -1,0 +1,1 @@
+allowKMS: ["awskms:///alias/ci"]
