@@ -78,7 +78,7 @@ struct ParseOptions {
   // there are the functions of assertion_functions.cc.
   bool variables = false;
   // Set for an expression that is compiled during a request. Compiling it must then fit into this
-  // arena's limit. Its names and literals are kept there, so its results outlive it.
+  // arena's limit.
   base::Arena* request_arena = nullptr;
 };
 

@@ -18,12 +18,7 @@ class Parser {
   explicit Parser(Tree& tree) : tree_(tree), arena_(tree.arena_) {}
 
   base::Result<void> Run(const ParseOptions& options) {
-    std::string_view text = tree_.text_;
-    if (options.request_arena != nullptr) {
-      literals_ = options.request_arena;
-      text = literals_->CopyString(text);
-    }
-    auto tokens = Tokenize(text, options, *literals_);
+    auto tokens = Tokenize(tree_.text_, options, arena_);
     if (!tokens.ok()) return Located(tokens.TakeError());
     tokens_ = std::move(*tokens);
     const Node* root = Expression(0);
@@ -271,7 +266,7 @@ class Parser {
     } else {
       json::ReadOptions options;
       options.input_outlives = true;
-      const auto value = json::Parse(token.text, *literals_, options);
+      const auto value = json::Parse(token.text, arena_, options);
       if (!value.ok()) return Refuse(value.error().message, token);
       node.literal = *value;
     }
@@ -416,7 +411,6 @@ class Parser {
 
   Tree& tree_;
   base::Arena& arena_;
-  base::Arena* literals_ = &arena_;
   std::vector<Token> tokens_;
   std::size_t at_ = 0;
   std::uint32_t depth_ = 0;

@@ -6,6 +6,7 @@
 #include "base/shorten.h"
 #include "base/text.h"
 #include "doc/edit.h"
+#include "doc/expansion.h"
 #include "go/text.h"
 #include "variables/stored_template.h"
 
@@ -348,7 +349,13 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
   if (!parsed.ok()) {
     return {{}, arena.Join({"incorrect query ", text, ": ", parsed.error().message}), text};
   }
-  return evaluation.Run(*parsed, text, {holes, quoted});
+  Filling out = evaluation.Run(*parsed, text, {holes, quoted});
+  // The expression is gone in a moment, and with it its literals.
+  if (out.ok() && !doc::MayExpand(out.value, doc::kBytesToCopy, arena))
+    return {{}, doc::kTooLargeToExpand, text};
+  out.value = doc::DeepCopy(arena, out.value);
+  out.error = arena.CopyString(out.error);
+  return out;
 }
 
 }  // namespace portcullis::variables
