@@ -281,22 +281,28 @@ bool DataEqual(const Value& a, const Value& b) {
 std::size_t Weight(const Value& value, std::size_t limit, std::size_t per_value) {
   // Kept between calls, for this is asked while requests are evaluated.
   constexpr std::size_t kKept = 4096;
-  thread_local base::PodStack<Value> open;
+  thread_local base::PodStack<Value> of_thread;
+  base::PodStack<Value>& open = of_thread;
   std::size_t weight = 0;
-  open.push_back(value);
+  const auto add = [&](const Value& part) {
+    weight += per_value;
+    if (part.is_string()) {
+      weight += part.size();
+    } else if (part.is_list() || part.is_map()) {
+      open.push_back(part);
+    }
+  };
+  add(value);
   while (!open.empty() && weight < limit) {
     const Value at = open.back();
     open.pop_back();
-    weight += per_value;
-    if (at.is_string()) {
-      weight += at.size();
-    } else if (at.is_list()) {
-      for (const Value& item : at.as_list()) open.push_back(item);
-    } else if (at.is_map()) {
-      for (const MapEntry& entry : at.as_map()) {
-        weight += entry.key.is_string() ? entry.key.size() : 0;
-        open.push_back(entry.value);
-      }
+    if (at.is_list()) {
+      for (const Value& item : at.as_list()) add(item);
+      continue;
+    }
+    for (const MapEntry& entry : at.as_map()) {
+      weight += entry.key.is_string() ? entry.key.size() : 0;
+      add(entry.value);
     }
   }
   open.Clear(kKept);

@@ -75,7 +75,8 @@ class MutatingEvaluateRun {
   bool Mutate() {
     for (const Mutation& mutation : policy_.mutations) {
       AppliedMutation applied = Apply(mutation);
-      if (applied.error.empty() && !context_.MayStore(applied.object))
+      const bool is_last = &mutation == &policy_.mutations.back();
+      if (is_last && applied.error.empty() && !context_.MayStore(applied.object))
         applied.error = kObjectTooLarge;
       if (!applied.error.empty()) {
         out_.path = mutation.path;
