@@ -74,6 +74,13 @@ class Texts(Growth):
         denies = {"validate": {"message": "not approved", "deny": {"conditions": conditions("{{ request.name }}")}}}
         self.assert_denied(self.ask(pod(ALIASES), ignoring(audits, denies)), "not approved")
 
+    def test_explain_cuts_a_value(self):
+        self.write("policy.json", json.dumps(classic({"validate": {"message": PARSED, "deny": {}}})))
+        self.write("pod.json", json.dumps(pod(ALIASES)))
+        output = self.call(*growth.CAPPED, BINARY, "explain", "policy.json", "-r", "pod.json", status=1)
+        self.assertIn("x...", output)
+        self.assertLess(len(output), growth.LONGEST_TEXT)
+
     def test_a_cut_secret_stays_out_of_the_log(self):
         value = base64.b64encode(b"confidential" * 10_000).decode()
         secret = {"apiVersion": "v1", "kind": "Secret", "metadata": pod()["metadata"], "data": {"a": value}}

@@ -164,6 +164,10 @@ def draw(rng):
         steps, value, may_fail = draw_value(rng, is_yaml and "parse_yaml", text, classic_steps(rng))
         output, (rule, expected, needs_value) = rng.choice(list(classic_outputs(rng, value).items()))
         policy = classic(rule, failure_policy=failure_policy)
+        # Parsing the annotation for each of many variables uses up the policy's memory.
+        may_fail = may_fail or (
+            "parsed" in steps and output in ("condition", "pattern") and json.dumps(rule).count("{{") > 10
+        )
     else:
         text = "dyn(object.metadata.annotations.data)"
         steps, value, may_fail = draw_value(rng, is_yaml and "yaml.parse", text, cel_steps(rng))
@@ -173,6 +177,6 @@ def draw(rng):
         expected = "answered" if may_fail else "denied"
     if may_fail and needs_value and failure_policy == "Ignore":
         expected = "answered"
-    command = "apply" if expected == "generated" else "explain" if "message" in output and rng.random() < 0.2 else None
+    command = "apply" if expected == "generated" else "explain" if output != "call" and rng.random() < 0.08 else None
     name = ", ".join([policy["kind"], failure_policy, shape, *steps, output, command or "serve"])
     return Request(name, policy, pod(data, amount(rng, 1500)), expected, command)

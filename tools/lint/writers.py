@@ -9,7 +9,8 @@ import re
 from look_ups import TOKEN
 
 EVALUATING = re.compile(
-    r"src/((assert|cel|engine|jmespath|lookup|patch|pattern|policy|variables)/|webhooks/post\.|server/(attempt|reviewer)\.)"
+    r"src/((assert|cel|engine|jmespath|lookup|patch|pattern|policy|variables)/"
+    r"|pipeline/session/explain|webhooks/post\.|server/(attempt|reviewer)\.)"
 )
 STORED_OBJECTS_ONLY = ("src/lookup/rbac_index.cc", "src/policy/kyverno/status/status.cc")
 UNBOUNDED = (["json", "::", "Write"], ["json", "::", "ToString"])

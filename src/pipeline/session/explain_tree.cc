@@ -212,7 +212,7 @@ std::string ValueText(const doc::Value& value, std::size_t max) {
     case doc::Tag::kType:
     case doc::Tag::kBytes: {
       base::Arena arena;
-      return Shorten(json::ToString(cel::ToExprValue(arena, value)), max);
+      return Shorten(json::Excerpt(cel::ToExprValue(arena, value), BytesFor(max)), max);
     }
     case doc::Tag::kList:
       if (HoldsStructs(value)) return Shorten(ListText(value, max), max);

@@ -52,6 +52,9 @@ void Explainer::Observe(const policy::ObservedExpression& expression, cel::Activ
   items_.push_back(std::move(out));
 }
 
+// A rule can have thousands of variables, and each can be huge.
+constexpr std::size_t kLongestVariable = 4096;
+
 void Explainer::ObserveVariable(const policy::PolicyInfo& policy, const std::string& path,
                                 std::string_view text, const Value& value, std::string_view error) {
   if (!IsChosen(policy)) return;
@@ -60,7 +63,8 @@ void Explainer::ObserveVariable(const policy::PolicyInfo& policy, const std::str
   if (!seen_.insert(out.policy + '\n' + path + '\n' + std::string(text)).second) return;
   out.path = path;
   out.tree.text = text;
-  out.tree.value = error.empty() ? json::ToString(value) : "error: " + std::string(error);
+  out.tree.value =
+      error.empty() ? json::Excerpt(value, kLongestVariable) : "error: " + std::string(error);
   items_.push_back(std::move(out));
 }
 
@@ -72,7 +76,8 @@ void Explainer::ObserveComparison(const policy::ObservedComparison& comparison) 
   out.tree.text = comparison.text;
   out.tree.value = comparison.holds ? "true" : "false";
   for (const auto& [text, value] : comparison.parts) {
-    out.tree.children.push_back({text, value.is_null() ? "not set" : json::ToString(value), {}});
+    out.tree.children.push_back(
+        {text, value.is_null() ? "not set" : json::Excerpt(value, kLongestVariable), {}});
   }
   // Of the elements of a loop the last one decided.
   const auto before = std::ranges::find_if(items_, [&](const Explained& item) {
