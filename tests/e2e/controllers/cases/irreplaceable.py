@@ -137,3 +137,24 @@ def test_kept_values_do_not_keep_access(site, ns):
         "nothing else changes",
         (identities(site, ns, [named]), found(site, ns, BINDING)["metadata"]["annotations"]) == before,
     )
+
+
+def test_oversized_object_deletes_nothing(site, ns):
+    def trigger(copies):
+        made = account("a", ns, tenant="yes")
+        aliases = "".join(f", k{i}: *a" for i in range(copies))
+        made["metadata"]["annotations"] = {"data": "{a: &a " + "x" * 100_000 + aliases + "}"}
+        return made
+
+    copy = thing("ConfigMap", "copy", data="{{yaml.parse(object.metadata.annotations.data)}}")
+    replica = start(site)
+    site.enact(for_tenants("copies", ns, copy, NOTES, operations=("CREATE", "UPDATE")))
+    site.put(trigger(0))
+    becomes("both are generated", lambda: all(found(site, ns, part) for part in (copy, NOTES)), True)
+    before = [found(site, ns, part) for part in (copy, NOTES)]
+    site.patch(trigger(0), trigger(100))
+    becomes("the error is logged", lambda: "too large for the API server to store" in replica.log(), True)
+    site.patch(trigger(0), trigger(1))
+    becomes("a smaller object is written", lambda: list(found(site, ns, copy)["data"]), ["a", "k0"])
+    for old in before:
+        check("nothing was deleted", stored(site, old)["metadata"]["uid"] == old["metadata"]["uid"])
