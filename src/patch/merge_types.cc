@@ -180,7 +180,11 @@ std::string ItemKey::ToString() const {
     if (out.size() > 1) out += ',';
     out += name;
     out += '=';
-    out += json::Excerpt(value, base::kLongestText);
+    if (value.is_string() && value.size() <= base::kLongestText) {  // the usual case, and quicker
+      go::AppendGoJsonString(out, value.as_string(), false);
+    } else {
+      out += json::Excerpt(value, base::kLongestText);
+    }
   }
   return out + "]";
 }
