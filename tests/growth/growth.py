@@ -115,7 +115,7 @@ def run_command(binary, folder, case):
         _, status, usage = os.wait4(process.pid, 0)
     process.returncode = os.waitstatus_to_exitcode(status)
     result = Result("command", case.name, usage.ru_maxrss >> 10, usage.ru_utime + usage.ru_stime)
-    if process.returncode not in (0, 1) or (folder / "output").stat().st_size > 16 * MIB:
+    if process.returncode not in (0, 1, 3) or (folder / "output").stat().st_size > 16 * MIB:
         result.problem = f"status {process.returncode}, and {(folder / 'output').stat().st_size} bytes of output"
     return result
 
