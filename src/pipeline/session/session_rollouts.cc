@@ -133,7 +133,8 @@ std::span<const ResultRow> Session::TryRollout(const input::Document& document,
         rows.push_back(AsResultOfWorkload(row, made, document, arena));
     }
   });
-  return {rows.data(), rows.size()};
+  const std::span<const ResultRow> in_arena = rows;  // outlives the vector
+  return in_arena;
 }
 
 }  // namespace portcullis::pipeline
