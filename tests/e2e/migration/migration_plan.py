@@ -921,7 +921,7 @@ def test_coverage():
     put(*(classic(f"more-{number}") for number in range(10)))
     check(
         "all of them in JSON",
-        len(covered(1)[1]["Policies"]) == 12 and "and 2 more" in site.portcullis("migrate", "plan")[1],
+        len(covered(1)[1]["Policies"]) == 12 and "and 9 more" in site.portcullis("migrate", "plan")[1],
     )
 
 
@@ -993,7 +993,7 @@ def test_differences():
     check(
         "repeated mutations",
         found(document, "not-idempotent")
-        == {"MutatingPolicy tolerate": ["Deployment shop/web"], "ClusterPolicy unseen": [], "ClusterPolicy later": []},
+        == {"MutatingPolicy tolerate": ["Deployment shop/web"], "ClusterPolicy unseen": []},
         document["findings"],
     )
     check(
