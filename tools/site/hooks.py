@@ -19,7 +19,13 @@ LINK_PATH = re.compile(r"(?<=\]\()[\w./-]+(?=[#)])")
 LIST_MARKER = re.compile(r" *(?:[-*]|\d+\.) ")
 MERMAID = "assets/mermaid/dist/mermaid.min.js"
 # Long lists and program listings match most queries, so the search ranks them below the pages that explain.
-LISTS = {"docs/differences.md", "docs/upgrading.md", "docs/reference/flags.md", "docs/reference/embedding.md"}
+LISTS = {
+    "docs/differences.md",
+    "docs/upgrading.md",
+    "docs/reference/early-upgrades.md",
+    "docs/reference/flags.md",
+    "docs/reference/embedding.md",
+}
 INDEXES = {"docs/README.md", "docs/more-permissive.md"}
 
 
