@@ -82,13 +82,18 @@ class IgnoreScope(Scenario):
         self.write("policy.yaml", validating("p", BOTH))
         wrong = manifest({"image": "web:latest", "tty": "true"}, {})
         for text in (
-            wrong.replace("latest", "latest" + IGNORE).replace("true", "true" + IGNORE),
             wrong.replace("c0", "c0" + IGNORE),
             wrong.replace("containers:", "containers:" + IGNORE),
             IGNORE.strip() + "\n" + wrong,
         ):
             self.write("pod.yaml", text)
             self.cli(APPLY, 0)
+
+    def test_an_ignore_that_the_rule_never_reaches_is_unused(self):
+        self.write("policy.yaml", validating("p", BOTH))
+        for value in "false", "true":
+            self.write("pod.yaml", manifest({"image": "web:latest" + IGNORE, "tty": value + IGNORE}))
+            self.cli(APPLY, 3, "pod.yaml:8:", "unused ignore", "one ignore above both fields")
 
     def test_a_rule_about_one_field_gives_no_warning(self):
         ignored = {"image": "web:latest" + IGNORE}

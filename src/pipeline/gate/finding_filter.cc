@@ -186,7 +186,7 @@ FindingFilter::Ignored FindingFilter::IgnoreForAll(const policy::ResultRow& fail
 std::vector<FindingFilter::Unverified> FindingFilter::UnverifiedBehind(
     const policy::ResultRow& failed, std::span<const project::Obstacle> obstacles) {
   const auto is_ignored = [&](std::string_view path) {
-    return excuses_.IgnoreFor({failed.policy->name, failed.rule, path}) != nullptr;
+    return excuses_.ignores().CoversUnverified(failed.policy->name, failed.rule, path);
   };
   std::vector<Unverified> out;
   for (const project::Obstacle& obstacle : obstacles) {

@@ -159,7 +159,11 @@ void Ignores::WarnUnused(std::vector<Ignore>& ignores) {
     };
     if (!policies_.empty() && !std::ranges::all_of(ignore.policies, takes_part)) continue;
     Warn("unused ignore: " + base::Join(ignore.policies) + " has no finding here",
-         "remove it, or move it to the field that the policy reports", ignore.place);
+         ignore.covers_unverified
+             ? "the rule stops at another ignored field; check each field in a validation or rule "
+               "of its own, or write one ignore above both fields"
+             : "remove it, or move it to the field that the policy reports",
+         ignore.place);
   }
   ignores.clear();
 }
@@ -179,9 +183,9 @@ void Ignores::Start(const input::Document& document) {
   ReadAnnotation(document);
 }
 
-const std::string* Ignores::ReasonFor(std::string_view policy, std::string_view rule,
-                                      std::string_view path) {
-  if (comments_.empty() && annotations_.empty()) return nullptr;
+std::vector<Ignores::Ignore*> Ignores::IgnoresAt(std::string_view policy, std::string_view rule,
+                                                 std::string_view path) {
+  if (comments_.empty() && annotations_.empty()) return {};
   const std::string full = std::string(policy).append("/").append(rule);
   const auto is_about = [&](const Ignore& ignore) {
     return std::ranges::any_of(ignore.policies, [&](const std::string& name) {
@@ -196,16 +200,28 @@ const std::string* Ignores::ReasonFor(std::string_view policy, std::string_view 
   for (std::size_t i = 0; i <= all.size(); ++i) {
     lines.push_back(document_.Locate(all.first(i)).line);
   }
-  const std::string* reason = nullptr;
+  std::vector<Ignore*> found;
   for (std::vector<Ignore>* ignores : {&comments_, &annotations_}) {
     for (Ignore& ignore : *ignores) {
       const bool is_here = ignore.line == 0 || std::ranges::find(lines, ignore.line) != lines.end();
-      if (!is_here || !is_about(ignore)) continue;
-      ignore.is_used = true;
-      if (reason == nullptr) reason = &ignore.reason;
+      if (is_here && is_about(ignore)) found.push_back(&ignore);
     }
   }
-  return reason;
+  return found;
+}
+
+const std::string* Ignores::ReasonFor(std::string_view policy, std::string_view rule,
+                                      std::string_view path) {
+  const std::vector<Ignore*> found = IgnoresAt(policy, rule, path);
+  for (Ignore* ignore : found) ignore->is_used = true;
+  return found.empty() ? nullptr : &found.front()->reason;
+}
+
+bool Ignores::CoversUnverified(std::string_view policy, std::string_view rule,
+                               std::string_view path) {
+  const std::vector<Ignore*> found = IgnoresAt(policy, rule, path);
+  for (Ignore* ignore : found) ignore->covers_unverified = true;
+  return !found.empty();
 }
 
 void Ignores::WarnOfUnverified(std::string_view policy, const std::string& path,

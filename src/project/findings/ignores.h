@@ -35,6 +35,10 @@ class Ignores {
   const std::string* ReasonFor(std::string_view policy, std::string_view rule,
                                std::string_view path);
 
+  // Returns true if an ignore covers a field that the rule reads, but may not have reached. That
+  // does not count as a use of the ignore, because the field may have no violation.
+  bool CoversUnverified(std::string_view policy, std::string_view rule, std::string_view path);
+
   // Warns that the ignore at `path` may hide violations of the policy in `fields`.
   void WarnOfUnverified(std::string_view policy, const std::string& path,
                         const std::vector<std::string>& fields);
@@ -53,8 +57,11 @@ class Ignores {
     std::uint32_t line = 0;  // what it stands at; 0: the whole object
     base::SourceSpan place;
     bool is_used = false;
+    bool covers_unverified = false;
   };
 
+  std::vector<Ignore*> IgnoresAt(std::string_view policy, std::string_view rule,
+                                 std::string_view path);
   void ReadComments(const input::Document& document);
   // `is_head`: the text stands above the first object, which all of it is about.
   void ReadComments(const input::Document& document, std::string_view text, std::uint32_t line,
