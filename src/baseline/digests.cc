@@ -12,7 +12,6 @@
 #include "doc/path.h"
 #include "functions/crypto.h"
 #include "json/json.h"
-#include "project/coverage/chart_coverage.h"
 #include "project/files/file_kind.h"
 #include "yaml/yaml.h"
 

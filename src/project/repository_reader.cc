@@ -7,7 +7,6 @@
 #include <system_error>
 #include <utility>
 
-#include "base/count_text.h"
 #include "base/join.h"
 #include "base/output_file.h"
 #include "go/text.h"
@@ -268,16 +267,15 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted,
                               const InputPaths& inputs, std::vector<input::InputFile>& files,
                               input::Diagnostics& problems) {
   if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return;
-  ReleaseRenderer::Output output = ReleaseRenderer(options_, index_, variables_, context_)
+  ReleaseRenderer::Output output = ReleaseRenderer(options_, index_, variables_, context_, use)
                                        .Run(std::move(files), written, sorted);
   if (use == InputUse::kResources) {
     RecordOtherValues(output, inputs, index_, found_, repairs_);
     for (std::vector<input::InputFile>& installation : output.installations)
       AddAsWarnings(RepeatsInChart(std::move(installation)), problems);
-  } else if (use == InputUse::kPolicies) {
-    for (const std::string& file : UnrenderedPolicyTemplates(output, graph_))
-      unrendered_policies_.push_back(ShownPath(file));
   }
+  for (const std::string& file : output.unrendered_policies)
+    unrendered_policies_.push_back(ShownPath(JoinPath(AbsolutePath("."), file)));
   files = std::move(output.files);
   for (const std::string& path : output.replaced)
     found_.record().Add(use, path, InputState::kSkipped,
@@ -345,14 +343,6 @@ bool RepositoryReader::AcceptsUnreadableOutput(const base::Error& error) {
 base::ErrorList RepositoryReader::Notes(bool lists) const {
   constexpr std::size_t kMostNames = 3;
   base::ErrorList notes = found_.Notes(lists);
-  if (const std::size_t count = unrendered_policies_.size(); count != 0) {
-    notes.emplace_back(base::ErrorCode::kUnsupported,
-                       "the policies of " + base::CountText(count, "template", "templates") +
-                           " were not rendered with these values and APIs: " +
-                           base::JoinSome(unrendered_policies_, lists ? count : kMostNames));
-    notes.back().hint =
-        "if your cluster has them, pass --helm-values, or pipe the output of `helm template`";
-  }
   const std::vector<std::string> forks(index_.forks().begin(), index_.forks().end());
   if (!forks.empty()) {
     notes.emplace_back(

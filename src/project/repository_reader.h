@@ -16,6 +16,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "project/coverage/repairs.h"
@@ -102,9 +103,15 @@ class RepositoryReader {
   // Returns notes on what was skipped, assumed or left unchecked. If `lists` is set, they name each
   // file.
   base::ErrorList Notes(bool lists) const;
+  // Returns the templates that have left out a policy since the last call, as messages show them.
+  std::vector<std::string> TakeUnrenderedPolicies() {
+    return std::exchange(unrendered_policies_, {});
+  }
   bool renders() const { return options_.render; }
   FoundFiles& found() { return found_; }
   Graph& graph() { return graph_; }
+  BuildCache& builds() { return context_.builds; }
+  GitOpsIndex& index() { return index_; }
 
  private:
   Deployers DeployersAsWritten(std::string_view input);

@@ -87,6 +87,11 @@ class DrawnEdits(Counted):
             shutil.rmtree(self.root / "apps/web/data", ignore_errors=True)
             self.write(f"apps/web/data/{number}", "same")
 
+        def linked_directory(number):
+            self.write("common/a.yaml", pod("common", f"a:{number}"))
+            if number == 0:
+                (self.root / "apps/web/templates/common").symlink_to("../../../common")
+
         def values_file(number):
             self.write("values.txt", {"file": number})
             self.flags["--helm-values"] = "values.txt"
@@ -105,6 +110,7 @@ class DrawnEdits(Counted):
                 lambda n: self.flags.update({"--default-namespace": f"n{n}"}),
                 lambda n: self.flags.update({"--kubernetes-version": f"1.3{n % 7}"}),
                 self.package,
+                linked_directory,
                 rename,
                 values_file,
             ]
@@ -163,6 +169,25 @@ class NotCached(Counted):
         self.chart("apps/web", "{{ broken")
         self.assertEqual([self.builds(APPLY, 2) for _ in range(2)], [1, 1])
 
+    def test_a_failure_is_tried_once_for_both_sides(self):
+        self.chart("apps/web", "{{ broken")
+        self.git("add -A")
+        self.git("commit -qm all")
+        command = APPLY.replace("apply", "diff --since HEAD")
+        self.assertEqual(self.builds(command, 2, "HEAD:apps/web: error", "\napps/web: error"), 1)
+        self.chart("apps/web", pod())
+        self.assertEqual(self.builds(command, 2, "new manifest"), 2)
+
+    def test_a_chart_that_can_read_its_repository(self):
+        self.chart("apps/web", pod(image="a:{{ .Files.Get `.git/word` }}-{{ .Files.Get `data/.git/word` }}-"))
+        for directory in "apps/web/data", "apps/web":
+            self.git("init -q " + directory)
+            for word in "one", "two":
+                self.write(directory + "/.git/word", word)
+                self.builds(APPLY, 1, word + "-")
+        self.write("apps/web/.helmignore", ".git/\n")
+        self.assertEqual([self.builds(APPLY, 1, "a:--") for _ in range(2)], [1, 0])
+
     def test_a_schema_that_refers_to_another_document(self):
         self.chart("apps/web", pod())
         self.write("other.json", "{}")
@@ -198,6 +223,10 @@ class NotCached(Counted):
         self.assertEqual([self.builds(APPLY, 0) for _ in range(2)], [1, 0])
         for flag in "--post-renderer", "--stdin", "-o out.yaml", "--output-file out.yaml", "--output-dir out":
             self.assertEqual(self.builds(f"{APPLY} {flag}", 0), 1, flag)
+        for output, builds in ("json", 1), ("yaml=report.yaml", 1), ("sarif=report.sarif", 0):
+            self.assertEqual(self.builds(f"{APPLY} -o {output}", 0), builds, output)
+        self.write("policy.yaml", SHOW)
+        self.assertEqual(self.builds(APPLY + " -o json"), 0)
 
 
 class ChartOfPolicies(Scenario):
@@ -210,4 +239,25 @@ class ChartOfPolicies(Scenario):
         command = "apply rules -r app.yaml --render --strict"
         self.cli(command, 0, "rules/templates/show.yaml", absent="network.yaml")
         self.cli("check rules --render", 0, "rules/templates/show.yaml")
+        self.cli("diff rules rules --render --search --max-objects 5", 0, "rules/templates/show.yaml")
+        self.git("init -q")
+        self.git("add rules")
+        self.git("commit -qm rules")
+        self.cli("apply rules -r app.yaml --render --changed-since HEAD", 0, "rules/templates/show.yaml")
         self.cli(command + " --helm-set show=true", 1, absent="not rendered")
+
+    def test_a_policy_of_a_dependency_is_named(self):
+        self.chart("rules", PINNED)
+        self.chart("part", validating("{{ .Chart.Name }}", "true"))
+        self.write("part/templates/off.yaml", "{{ if .Values.show }}\n", validating("show", "false"), "{{ end }}")
+        need = {"name": "chart", "alias": "extra", "version": "1.0.0", "repository": "file://../part"}
+        self.write("rules/Chart.yaml", {"apiVersion": "v2", "name": "a", "version": "1.0.0", "dependencies": [need]})
+        self.write("app.yaml", pod())
+        self.git("init -q")
+        command = "apply rules -r app.yaml --render --strict"
+        self.cli(command, 0, "1 template", "rules/charts/extra/templates/off.yaml")
+        (self.root / "rules/charts").mkdir()
+        with tarfile.open(self.root / "rules/charts/chart-1.0.0.tgz", "w:gz") as archive:
+            archive.add(self.root / "part", "chart")
+        self.cli(command, 0, "1 template", "rules/charts/extra/templates/off.yaml")
+        self.cli(command + " --helm-set extra.show=true", 1, absent="not rendered")

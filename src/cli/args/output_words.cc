@@ -126,6 +126,12 @@ std::string SettleOutputs(const Command& command, Parsed& parsed) {
   }
   args.shows_objects = args.results.only_objects || args.format == "json" ||
                        args.format == "yaml" || !args.result_files.empty();
+  const auto has_objects = [](const auto& output) {
+    return output.format == "json" || output.format == "yaml";
+  };
+  args.search.reports_objects =
+      args.evaluation.has_gate &&
+      (has_objects(args) || std::ranges::any_of(args.result_files, has_objects));
   WarnOfIgnoredOutputs(command, parsed);
   return {};
 }

@@ -88,6 +88,14 @@ std::vector<input::InputFile> Inputs::Expand(std::span<const std::string> paths,
     });
   }
   sink_.Take(problems, &seen);
+  if (const std::vector<std::string> idle = reader_.TakeUnrenderedPolicies(); !idle.empty()) {
+    base::Error note(base::ErrorCode::kUnsupported,
+                     "the policies of " + base::CountText(idle.size(), "template", "templates") +
+                         " were not rendered with these values and APIs: " + base::Join(idle));
+    note.hint =
+        "if your cluster has them, pass --helm-values, or pipe the output of `helm template`";
+    sink_.Advice(note);
+  }
   std::erase_if(files, [&](const input::InputFile& file) {
     const auto is_same = [&path = file.path](const std::string& own) {
       std::error_code error;

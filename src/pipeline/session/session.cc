@@ -6,7 +6,9 @@
 #include <deque>
 #include <utility>
 
+#include "doc/accessors.h"
 #include "lookup/outages.h"
+#include "model/policy.h"
 #include "pipeline/cluster/cluster_kinds.h"
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/inputs/ordered_work.h"
@@ -19,6 +21,7 @@
 #include "pipeline/session/rollout.h"
 #include "pipeline/session/stray_manifests.h"
 #include "pipeline/session/validation_results.h"
+#include "policy/common/kinds.h"
 #include "world/object_checks.h"
 
 namespace portcullis::pipeline {
@@ -121,6 +124,17 @@ std::vector<std::string> Concat(const std::vector<std::string>& a,
   return out;
 }
 
+// Returns true for a policy that does more than validate.
+bool MayProduceObjects(const input::Document& document) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(document.kind);
+  if (kind == nullptr || kind->verb == policy::Verb::kValidate) return false;
+  const Value spec = doc::MapAt(document.root, "spec");
+  return kind->verb != policy::Verb::kRules ||
+         std::ranges::any_of(doc::Items(spec, "rules"), [](const Value& rule) {
+           return model::DecodeRule(rule).type != model::RuleType::kValidate;
+         });
+}
+
 // Files of tools are no objects under test, and usually exceptions are none.
 bool IsUnderTest(const input::Document& document, const Options& options) {
   return document.role != input::DocumentRole::kToolConfig &&
@@ -139,6 +153,9 @@ void Session::Load() {
   inputs_.PassOver({options_.config_file, options_.apply.baseline});
   inputs_.UseRegistry(options_.registry);
   inputs_.AddPolicies(Concat(options_.policies, options_.exceptions));
+  if (std::ranges::none_of(inputs_.policy_documents(),
+                           [](const auto& one) { return MayProduceObjects(one.first); }))
+    inputs_.reader().builds().AllowCachedCharts();
   inputs_.AddCrds(options_.crds);
   inputs_.AddNamespaces(options_.namespaces);
   inputs_.AddObjects(options_.params);

@@ -25,8 +25,6 @@ using ValuesFiles = std::map<std::string, std::vector<std::string>>;
 struct IdleTemplates {
   std::vector<std::string> whole;
   std::vector<std::string> partly;
-  // The absolute paths of those that left out a policy, binding or exception.
-  std::vector<std::string> with_policies;
 };
 
 RenderedSources RenderedSourcesOf(const ReleaseRenderer::Output& output) {
@@ -53,24 +51,6 @@ bool HasIdleObjects(const std::string& file, std::string_view output) {
   return !std::ranges::includes(KindsInTemplate(output), KindsInTemplate(text));
 }
 
-// The kind alone decides, because templates often compute the API version.
-bool IsKindOfPolicy(std::string_view kind) {
-  // The last test is for ValidatingPolicy and the other kinds of policies.kyverno.io.
-  return input::IsPolicyRole(input::RoleOf("admissionregistration.k8s.io/v1", kind)) ||
-         input::IsPolicyRole(input::RoleOf("kyverno.io/v1", kind)) || kind.ends_with("ingPolicy");
-}
-
-// A template that names no kind may compute one, so it counts if it rendered nothing.
-bool HasIdlePolicies(const std::string& file, std::string_view output) {
-  const std::string text = FileText(file);
-  const std::multiset<std::string_view> written = KindsInTemplate(text);
-  const std::multiset<std::string_view> rendered = KindsInTemplate(output);
-  if (written.empty()) return output.empty();
-  return std::ranges::any_of(written, [&](std::string_view kind) {
-    return IsKindOfPolicy(kind) && rendered.count(kind) < written.count(kind);
-  });
-}
-
 // `output` is the directory after which the chart's output is named: Helm names that of a subchart
 // by its name or alias. `shown` is the same, relative to the top chart.
 void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string& output,
@@ -82,7 +62,6 @@ void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string
     const std::string path = chart + "/" + file;
     if (file.ends_with("NOTES.txt") || !HasIdleObjects(path, given)) continue;
     (given.empty() ? idle.whole : idle.partly).push_back(shown + file);
-    if (HasIdlePolicies(path, given)) idle.with_policies.push_back(path);
   }
   std::map<std::string, std::string, std::less<>> directories;  // by the name of the subchart
   for (const std::string& entry : VisibleEntriesOf(chart + "/charts")) {
@@ -219,17 +198,6 @@ std::vector<ToolFile> InstallersAround(const InputPaths& resources, GitOpsIndex&
 
 }  // namespace
 
-std::multiset<std::string_view> KindsInTemplate(std::string_view text) {
-  constexpr std::string_view kKey = "kind:";
-  std::multiset<std::string_view> kinds;
-  for (std::string_view line : Split(text, '\n')) {
-    if (!line.starts_with(kKey) || line.find("{{") != std::string_view::npos) continue;
-    line.remove_prefix(std::min(line.find_first_not_of(" \"'", kKey.size()), line.size()));
-    kinds.insert(line.substr(0, line.find_first_of(" \"'\r")));
-  }
-  return kinds;
-}
-
 void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& resources,
                        GitOpsIndex& index, FoundFiles& found, Repairs& repairs) {
   constexpr std::size_t kMostNames = 3;
@@ -296,19 +264,6 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
                         tools.empty() ? ShownPath(JoinPath(root, unused.front())) : tools.front());
     if (!phrases.empty()) found.AddPartlyRenderedChart(chart, base::Join(phrases, "; "));
   }
-}
-
-std::vector<std::string> UnrenderedPolicyTemplates(const ReleaseRenderer::Output& output,
-                                                   Graph& graph) {
-  const RenderedSources rendered = RenderedSourcesOf(output);
-  IdleTemplates idle;
-  for (const auto& [chart, use] : output.local_charts) {
-    const std::string root = AbsolutePath(chart);
-    // The output of a post-renderer is named after the chart, and not after its templates.
-    if (!rendered.contains(root) && graph.ChartIn(root) != nullptr)
-      FindIdleTemplates(graph, root, root, "", rendered, idle);
-  }
-  return std::move(idle.with_policies);
 }
 
 void RecordRemoteInstallers(const InputPaths& resources, SearchFilter& filter, FoundFiles& found) {

@@ -17,21 +17,12 @@
 
 namespace portcullis::project {
 
-// Returns the value of each unindented `kind:` line of a Helm template, without rendering it. Skips
-// templated lines, such as `kind: {{ .Values.kind }}`.
-std::multiset<std::string_view> KindsInTemplate(std::string_view text);
-
 // For each local chart in `output`, reports unused values files and other tools that may pass
 // values. If no Flux or Argo CD object installs the chart, templates that its values disable are
 // reported too. `repairs` learns of the other values, because they may fill in a required field
 // that the defaults leave empty.
 void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& resources,
                        GitOpsIndex& index, FoundFiles& found, Repairs& repairs);
-
-// Returns the templates of the local charts in `output` that hold a policy, binding or exception,
-// but did not render it.
-std::vector<std::string> UnrenderedPolicyTemplates(const ReleaseRenderer::Output& output,
-                                                   Graph& graph);
 
 // Reports each file below `resources` that is not YAML and installs a remote chart, such as a
 // Terraform file with a `helm_release`.

@@ -266,6 +266,17 @@ bool LooksLikePolicy(std::string_view text) {
   });
 }
 
+std::multiset<std::string_view> KindsInTemplate(std::string_view text) {
+  constexpr std::string_view kKey = "kind:";
+  std::multiset<std::string_view> kinds;
+  for (std::string_view line : Split(text, '\n')) {
+    if (!line.starts_with(kKey) || line.find("{{") != std::string_view::npos) continue;
+    line.remove_prefix(std::min(line.find_first_not_of(" \"'", kKey.size()), line.size()));
+    kinds.insert(line.substr(0, line.find_first_of(" \"'\r")));
+  }
+  return kinds;
+}
+
 bool HoldsNothing(std::string_view text) { return WithoutHead(text).empty(); }
 
 bool HasTemplateActions(std::string_view text) {

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <cstring>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +45,10 @@ bool IsBaselineText(std::string_view text);
 
 // Whether the text, which need not parse, declares a policy, binding or exception.
 bool LooksLikePolicy(std::string_view text);
+
+// Returns the value of each unindented `kind:` line of a Helm template, without rendering it. Skips
+// templated lines, such as `kind: {{ .Values.kind }}`.
+std::multiset<std::string_view> KindsInTemplate(std::string_view text);
 
 // Whether there is nothing but comments, blank lines and separators.
 bool HoldsNothing(std::string_view text);

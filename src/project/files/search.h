@@ -49,6 +49,9 @@ struct SearchOptions {
   // True if the run writes objects that may be deployed. Rendered charts are then neither read from
   // the cache nor stored in it, because every installation would get the same random passwords.
   bool deploys_objects = false;
+  // True if a report, such as `-o json`, holds the whole objects that policies produce. It has the
+  // same effect, until BuildCache::AllowCachedCharts is called.
+  bool reports_objects = false;
 
   // Whether to take what kubectl and Flux take, although YAML and Kustomize do not: a repeated key,
   // and a kustomization that lists a file outside its directory.

@@ -14,6 +14,7 @@
 #include "project/files/file_kind.h"
 #include "project/render/chart_features.h"
 #include "project/render/downloads.h"
+#include "project/render/policy_templates.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -117,8 +118,9 @@ void RemoveTests(std::vector<RenderedText>& texts, bool is_argo) {
 class PreparedChart {
  public:
   PreparedChart(const ReleasePlan::Chart& chart, std::string directory, const std::string& shown,
-                ChartStore& store, BuildCache& builds)
-      : builds_(builds),
+                InputUse use, ChartStore& store, BuildCache& builds)
+      : use_(use),
+        builds_(builds),
         chart_(chart),
         directory_(std::move(directory)),
         shown_(shown),
@@ -135,12 +137,16 @@ class PreparedChart {
       return may_lack_apis ? WithMissingApis(installed.TakeError()) : installed.TakeError();
     Rendering out{std::move(*installed)};
     out.lacks_dependency = lacks_dependency_;
+    out.unrendered_policies = unrendered_policies_;
     if (may_lack_apis && !lacks_dependency_) out.unchecked = WhatOtherApisAdd(out.texts);
     if (!features_.tells_upgrades || !chart_.is_upgraded) return out;
     HelmOptions upgrade = options_;
     upgrade.flags.emplace_back("--is-upgrade");
     if (const auto texts = RenderWith(upgrade); texts.ok()) {
       out.upgraded = NewDocuments(*texts, out.texts);
+      std::erase_if(out.unrendered_policies, [this](const std::string& name) {
+        return !unrendered_policies_.contains(name);
+      });
     } else if (texts.error().code == base::ErrorCode::kIo) {
       return texts.error();
     } else {
@@ -188,6 +194,8 @@ class PreparedChart {
   base::Result<std::vector<RenderedText>> RenderWith(const HelmOptions& options) {
     auto texts = RunHelm(options);
     if (!texts.ok()) return texts;
+    if (use_ == InputUse::kPolicies)
+      unrendered_policies_ = UnrenderedPolicyTemplates(directory_, shown_, *texts);
     if (!chart_.runs_tests) RemoveTests(*texts, /*is_argo=*/!chart_.is_upgraded);
     const auto stands_in = [](const RenderedText& text) {
       return text.text.find(ChartStore::kStandInMark) != std::string::npos;
@@ -235,6 +243,7 @@ class PreparedChart {
              "it may deploy more if the cluster serves " + apis + "; use --crd or --from-cluster"}};
   }
 
+  InputUse use_;
   BuildCache& builds_;
   const ReleasePlan::Chart& chart_;
   std::string directory_;
@@ -243,12 +252,13 @@ class PreparedChart {
   HelmOptions options_;
   TemporaryDirectory scratch_;
   bool lacks_dependency_ = false;
+  std::set<std::string> unrendered_policies_;  // in the latest call of RenderWith
 };
 
 }  // namespace
 
 base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::string& shown,
-                                           bool may_lack_apis, ChartStore& store,
+                                           InputUse use, bool may_lack_apis, ChartStore& store,
                                            BuildCache& builds) {
   if (chart.directory.empty()) {
     PC_ASSIGN(chart.directory, store.Fetch(chart.remote));
@@ -262,13 +272,13 @@ base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::
   TemporaryDirectory scratch;
   auto directory = store.Prepare(chart.directory, defaults, scratch);
   if (directory.ok())
-    return PreparedChart(chart, *directory, shown, store, builds).Render(may_lack_apis);
+    return PreparedChart(chart, *directory, shown, use, store, builds).Render(may_lack_apis);
   if (directory.error().code != base::ErrorCode::kUnsupported) return directory.TakeError();
   // The values may turn the dependency off, and the chart's own templates may not need it.
   TemporaryDirectory other;
   PC_ASSIGN(const std::string copy,
             store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));
-  auto rendering = PreparedChart(chart, copy, shown, store, builds).Render(may_lack_apis);
+  auto rendering = PreparedChart(chart, copy, shown, use, store, builds).Render(may_lack_apis);
   if (rendering.ok() ? !rendering->lacks_dependency
                      : rendering.error().code == base::ErrorCode::kNotFound)
     return rendering;

@@ -23,7 +23,7 @@ namespace portcullis::project {
 // Set `may_lack_apis` if the cluster may serve APIs that `chart.options` does not list. The result
 // then reports whether the chart would render more objects with those APIs.
 base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::string& shown,
-                                           bool may_lack_apis, ChartStore& store,
+                                           InputUse use, bool may_lack_apis, ChartStore& store,
                                            BuildCache& builds);
 
 }  // namespace portcullis::project

@@ -336,7 +336,7 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
     if (complete.options.api_versions.empty())
       complete.options.api_versions.assign(context_.api_versions.begin(),
                                            context_.api_versions.end());
-    return RenderPlannedChart(std::move(complete), shown, may_lack_apis, context_.charts,
+    return RenderPlannedChart(std::move(complete), shown, use_, may_lack_apis, context_.charts,
                               context_.builds);
   };
   Build& shared = round.builds.try_emplace(shown + '\0' + key, std::move(build)).first->second;
@@ -416,6 +416,8 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
       for (const std::string& file : build.values_files)
         use.values_files.insert(AbsolutePath(file));
     }
+    output.unrendered_policies.insert(rendering->unrendered_policies.begin(),
+                                      rendering->unrendered_policies.end());
     if (rendering->texts.empty() && !rendering->lacks_dependency)
       output.empty_charts.push_back(build.source);
     AddTexts(build, rendering->texts, label, round, output);

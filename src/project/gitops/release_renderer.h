@@ -63,8 +63,8 @@ class ReleaseRenderer {
  public:
   // All arguments must outlive the renderer.
   ReleaseRenderer(const SearchOptions& options, GitOpsIndex& index, FluxVariables& variables,
-                  RenderContext& context)
-      : options_(options), index_(index), variables_(variables), context_(context) {}
+                  RenderContext& context, InputUse use)
+      : options_(options), index_(index), variables_(variables), context_(context), use_(use) {}
 
   // Summarises all renderings of one local chart.
   struct ChartUse {
@@ -89,6 +89,8 @@ class ReleaseRenderer {
     // The inputs that were dropped from `files`, because releases deploy them only with changes.
     std::vector<std::string> replaced;
     std::vector<std::string> empty_charts;
+    // For policies: the templates that left out a policy, binding or exception.
+    std::set<std::string> unrendered_policies;
     // The keys are the charts' directories, as messages show them.
     std::map<std::string, ChartUse> local_charts;
     // The output of each Helm run, which is also in `files`.
@@ -188,6 +190,7 @@ class ReleaseRenderer {
   GitOpsIndex& index_;
   FluxVariables& variables_;
   RenderContext& context_;
+  InputUse use_;
   // The inputs before any release changes them. A kustomization has an empty text until it is
   // built.
   std::vector<input::InputFile> sources_;

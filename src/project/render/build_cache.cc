@@ -3,7 +3,6 @@
 #include <sys/stat.h>
 #include <algorithm>
 #include <cstddef>
-#include <cstdio>
 #include <filesystem>
 #include <functional>
 #include <mutex>
@@ -26,7 +25,7 @@ namespace portcullis::project {
 namespace {
 
 // Change it when the same inputs are built differently.
-constexpr std::string_view kBuildFormat = "3";
+constexpr std::string_view kBuildFormat = "4";
 
 constexpr std::string_view kUnrestrictedFlag = "--load-restrictor=LoadRestrictionsNone";
 
@@ -74,6 +73,31 @@ base::Result<std::string> ReadOrRun(Cache& cache, const std::function<std::strin
   return text;
 }
 
+// Remembers Helm's refusals until the process ends, so that both sides of `diff`, and all
+// environments, share one attempt at a chart that does not render. `key` may be empty.
+base::Result<std::string> RunHelmUnlessRefused(const std::string& key, const std::string& chart,
+                                               const HelmOptions& options) {
+  static std::mutex mutex;
+  static std::map<std::string, base::Error> refusals;
+  std::unique_lock lock(mutex);
+  if (const auto known = refusals.find(key); known != refusals.end()) {
+    base::Error error = known->second;
+    error.span.file = chart;
+    return error;
+  }
+  lock.unlock();
+  auto text = RunHelmTemplate(chart, options);
+  if (text.ok() || key.empty() || text.error().code != base::ErrorCode::kIo) return text;
+  // A message with a path in it would be wrong for another checkout.
+  const auto is_named = [&](const std::string& path) {
+    return text.error().message.find(path) != std::string::npos;
+  };
+  if (is_named(chart) || std::ranges::any_of(options.values_files, is_named)) return text;
+  lock.lock();
+  refusals.emplace(key, text.error());
+  return text;
+}
+
 }  // namespace
 
 std::optional<std::string> BuildCache::DigestOf(const std::string& file) {
@@ -87,14 +111,9 @@ std::optional<std::string> BuildCache::DigestOf(const std::string& file) {
                             " " + std::to_string(changed.tv_nsec);
   const std::scoped_lock lock(mutex_);
   if (const auto known = digests_.find(state); known != digests_.end()) return known->second;
-  // Not input::ReadWhole, which decodes the text.
-  std::string bytes(static_cast<std::size_t>(status.st_size), '\0');
-  std::FILE* stream = std::fopen(file.c_str(), "rbe");
-  if (stream == nullptr) return std::nullopt;
-  const std::size_t read = std::fread(bytes.data(), 1, bytes.size(), stream);
-  std::fclose(stream);
-  if (read != bytes.size()) return std::nullopt;
-  return digests_[state] = functions::Sha256(bytes).view();
+  const std::optional<std::string> bytes = FileBytes(file);
+  if (!bytes) return std::nullopt;
+  return digests_[state] = functions::Sha256(*bytes).view();
 }
 
 // The digest tells wrapper scripts apart, and the version what they run.
@@ -191,17 +210,19 @@ base::Result<std::string> BuildCache::Template(const std::string& chart,
                                                const ChartFeatures& features,
                                                const HelmOptions& options) {
   for (const std::string& file : options.values_files) base::NoteRead(file);
+  std::string key;
   const auto key_of = [&] {
-    return features.has_external_schema ? std::string() : KeyOfChart(chart, options);
+    if (!features.has_external_schema && !may_report_objects_) key = KeyOfChart(chart, options);
+    return key;
   };
-  return ReadOrRun(charts_, key_of, [&] { return RunHelmTemplate(chart, options); });
+  return ReadOrRun(charts_, key_of, [&] { return RunHelmUnlessRefused(key, chart, options); });
 }
 
 base::Result<std::string> BuildCache::ApplyPostRenderer(std::string_view manifests,
                                                         const std::string& edits, bool with_hooks) {
   const auto key_of = [&] {
     std::string key = KeyOfBuild(KustomizeBuild(graph_, {}, edits), {}, edits, {});
-    if (key.empty()) return key;
+    if (key.empty() || may_report_objects_) return std::string();
     AddToKey(key, with_hooks ? "with hooks" : "without hooks");
     AddToKey(key, manifests);
     return key;

@@ -33,7 +33,11 @@ class BuildCache {
         flags_(options.kustomize_flags),
         builds_("builds", options.cache, Cache::Storage::kEncrypted),
         charts_("rendered-charts", options.cache && !options.deploys_objects,
-                Cache::Storage::kEncrypted) {}
+                Cache::Storage::kEncrypted),
+        may_report_objects_(options.reports_objects) {}
+
+  // Call it once it is known that no policy produces objects, and while no build is running.
+  void AllowCachedCharts() { may_report_objects_ = false; }
 
   // Returns the YAML that building the directory produces. `edits` holds the patches and other
   // changes that Flux or Argo CD adds, as a kustomization in JSON, and may be empty. With
@@ -65,6 +69,7 @@ class BuildCache {
   std::vector<std::string> flags_;
   Cache builds_;
   Cache charts_;
+  bool may_report_objects_;
   std::mutex mutex_;
   // Caches DigestOf, keyed by the file's path, inode, size and change time.
   std::map<std::string, std::string> digests_;

@@ -40,8 +40,6 @@ std::vector<std::string_view> AskedApis(std::string_view text) {
   return QuotedAfter(text, ".APIVersions.Has");
 }
 
-using ChartFiles = std::map<std::string, std::string>;  // texts, by their path in the chart
-
 // A packaged subchart is added as the directory NAME.tgz.d. Helm ignores links in an archive.
 void AddChartFile(const std::string& path, std::string text, ChartFiles& files, int depth = 0) {
   constexpr std::size_t kBlock = 512;
@@ -71,24 +69,6 @@ void AddChartFile(const std::string& path, std::string text, ChartFiles& files, 
       AddChartFile(inner, body, files, depth + 1);
     at += kBlock + (body.size() + kBlock - 1) / kBlock * kBlock;
   }
-}
-
-// The files that Helm renders or checks values with, and all of the subcharts.
-ChartFiles ReadChartFiles(const std::string& chart) {
-  ChartFiles files;
-  if (std::string schema = FileText(chart + "/values.schema.json"); !schema.empty())
-    files["values.schema.json"] = std::move(schema);
-  for (const char* part : {"/templates", "/charts"}) {
-    std::error_code error;
-    for (std::filesystem::recursive_directory_iterator
-             at(chart + part, std::filesystem::directory_options::follow_directory_symlink, error),
-         end;
-         !error && at != end; at.increment(error)) {
-      const std::string path = at->path().string();
-      if (IsFile(path)) AddChartFile(path.substr(chart.size() + 1), FileText(path), files);
-    }
-  }
-  return files;
 }
 
 base::Result<void> HideApis(const std::string& chart, const std::set<std::string>& apis) {
@@ -161,6 +141,23 @@ void AddValuesSchema(std::string_view text, ChartFeatures& features) {
 }
 
 }  // namespace
+
+ChartFiles ReadChartFiles(const std::string& chart) {
+  ChartFiles files;
+  if (std::string schema = FileText(chart + "/values.schema.json"); !schema.empty())
+    files["values.schema.json"] = std::move(schema);
+  for (const char* part : {"/templates", "/charts"}) {
+    std::error_code error;
+    for (std::filesystem::recursive_directory_iterator
+             at(chart + part, std::filesystem::directory_options::follow_directory_symlink, error),
+         end;
+         !error && at != end; at.increment(error)) {
+      const std::string path = at->path().string();
+      if (IsFile(path)) AddChartFile(path.substr(chart.size() + 1), FileText(path), files);
+    }
+  }
+  return files;
+}
 
 ChartFeatures FeaturesOf(const std::string& chart) {
   ChartFeatures features;

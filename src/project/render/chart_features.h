@@ -5,12 +5,19 @@
 // depends on besides its values, such as `.Capabilities`. EditChart changes a copy of the chart,
 // for settings that `helm template` has no flag for. Thread-safe.
 
+#include <map>
 #include <set>
 #include <string>
 #include "base/error.h"
 #include "project/system/temporary_directory.h"
 
 namespace portcullis::project {
+
+using ChartFiles = std::map<std::string, std::string>;  // texts, by their path in the chart
+
+// Returns the files that Helm renders or checks values with, and all files of the subcharts. A
+// packaged subchart appears as the directory NAME.tgz.d.
+ChartFiles ReadChartFiles(const std::string& chart);
 
 struct ChartFeatures {
   // The URLs that a values.schema.json refers to with `$ref`.

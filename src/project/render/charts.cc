@@ -12,6 +12,7 @@
 #include "base/output_file.h"
 #include "base/read_files.h"
 #include "go/semver.h"
+#include "go/text.h"
 #include "json/json.h"
 #include "project/render/downloads.h"
 #include "project/system/process.h"
@@ -126,6 +127,18 @@ base::Result<void> WriteStandIn(const Value& dependency, const std::string& dire
                           "kind: " + std::string(ChartStore::kStandInMark) + "\n");
 }
 
+// Helm lets templates read `.git` like any other file. `git` is such a path in the chart.
+bool IsGitIgnoredByHelm(const std::string& chart, const std::string& git) {
+  const std::string rules = FileText(chart + "/.helmignore");
+  bool is_ignored = false;
+  for (std::string_view rule : Split(rules, '\n')) {
+    rule = go::TrimSpace(rule);
+    if (rule.starts_with('!')) return false;
+    is_ignored |= rule == ".git" || (rule == ".git/" && IsDirectory(git));
+  }
+  return is_ignored;
+}
+
 // Keeps the run from writing its output over a file that only Helm reads.
 void NoteChartRead(const std::string& chart) {
   for (const std::string& file : ListChart(chart).files) base::NoteRead(file);
@@ -147,7 +160,10 @@ ChartListing ListChart(const std::string& chart) {
       (IsDirectory(entry) ? directories : listing.files).push_back(std::move(entry));
     if (error || directories.size() + listing.files.size() > kMostEntries) return listing;
   }
-  listing.is_complete = true;
+  listing.is_complete = std::ranges::all_of(directories, [&](const std::string& directory) {
+    const std::string git = directory + "/.git";
+    return !Exists(git) || IsGitIgnoredByHelm(chart, git);
+  });
   return listing;
 }
 

@@ -22,7 +22,8 @@ namespace portcullis::project {
 
 struct ChartListing {
   std::vector<std::string> files;
-  // False if a directory is unreadable, or if the chart is huge or has links that form a loop.
+  // False if Helm may read more: a directory is unreadable, the chart is huge, its links form a
+  // loop, or it has a `.git` that its .helmignore does not name.
   bool is_complete = false;
 };
 

@@ -29,6 +29,8 @@ struct Rendering {
   std::vector<RenderedText> upgraded = {};  // the objects that an upgrade adds or changes
   std::vector<HoleReason> unchecked = {};   // why it may deploy more
   bool lacks_dependency = false;
+  // For a chart among the policies: the templates that left out a policy, binding or exception.
+  std::set<std::string> unrendered_policies = {};
 };
 
 // Later values override earlier ones, in the order of these fields.

@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 #include <algorithm>
+#include <cstdio>
 #include <filesystem>
 #include <iterator>
 #include <map>
@@ -106,6 +107,19 @@ std::string FileText(const std::string& path) {
   if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return "";
   auto text = input::ReadWhole({.path = path, .size = static_cast<std::uint64_t>(status.st_size)});
   return text.ok() ? std::move(*text) : "";
+}
+
+std::optional<std::string> FileBytes(const std::string& path) {
+  struct stat status = {};
+  if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
+  std::FILE* stream = std::fopen(path.c_str(), "rbe");
+  if (stream == nullptr) return std::nullopt;
+  std::string bytes(static_cast<std::size_t>(status.st_size), '\0');
+  const bool is_whole = std::fread(bytes.data(), 1, bytes.size(), stream) == bytes.size() &&
+                        std::fgetc(stream) == EOF;
+  std::fclose(stream);
+  if (!is_whole) return std::nullopt;
+  return bytes;
 }
 
 std::vector<std::string> AllEntriesOf(const std::string& directory, std::error_code& error) {

@@ -4,6 +4,7 @@
 // Helpers for paths and files. A file that cannot be read counts as absent or empty. Thread-safe.
 
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -46,6 +47,8 @@ bool IsFile(const std::string& path);
 bool IsDirectory(const std::string& path);
 bool IsLink(const std::string& path);
 std::string FileText(const std::string& path);
+// Unlike FileText, it decodes nothing. Returns nullopt unless it has read a regular file whole.
+std::optional<std::string> FileBytes(const std::string& path);
 // Returns the sorted paths of the directory's entries, with the hidden ones but without `.git`.
 std::vector<std::string> AllEntriesOf(const std::string& directory, std::error_code& error);
 // Returns the sorted paths of the directory's entries, without those whose names begin with a dot.

@@ -1,0 +1,104 @@
+#include "project/render/policy_templates.h"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "doc/accessors.h"
+#include "input/document.h"
+#include "input/files.h"
+#include "project/files/file_kind.h"
+#include "project/render/chart_features.h"
+#include "project/system/paths.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::project {
+namespace {
+
+// The kind alone decides, because templates often compute the API version.
+bool IsKindOfPolicy(std::string_view kind) {
+  // The last test is for ValidatingPolicy and the other kinds of policies.kyverno.io.
+  return input::IsPolicyRole(input::RoleOf("admissionregistration.k8s.io/v1", kind)) ||
+         input::IsPolicyRole(input::RoleOf("kyverno.io/v1", kind)) || kind.ends_with("ingPolicy");
+}
+
+// A template that names no kind may compute one, so it counts if it rendered nothing.
+bool HasIdlePolicies(const std::string& file, std::string_view text, std::string_view output) {
+  if (FileNameOf(file).starts_with('_') || FileNameOf(file).starts_with('.') ||
+      file.ends_with("NOTES.txt"))
+    return false;
+  const std::multiset<std::string_view> written = KindsInTemplate(text);
+  const std::multiset<std::string_view> rendered = KindsInTemplate(output);
+  if (written.empty())
+    return output.empty() && input::HasManifestExtension(file) && !HoldsNothing(text);
+  return std::ranges::any_of(written, [&](std::string_view kind) {
+    return IsKindOfPolicy(kind) && rendered.count(kind) < written.count(kind);
+  });
+}
+
+class PolicyTemplateSearch {
+ public:
+  PolicyTemplateSearch(const std::string& chart, std::span<const RenderedText> output)
+      : files_(ReadChartFiles(chart)) {
+    for (const char* name : kMetadataFiles) files_[name] = FileText(chart + "/" + name);
+    // Helm sorts its output by kind, so one template may have several texts.
+    for (const RenderedText& text : output) output_[text.name] += text.text;
+  }
+
+  // Searches the chart or subchart whose paths begin with `prefix`.
+  void Search(const std::string& prefix, const std::string& shown, std::set<std::string>& found) {
+    for (auto at = files_.lower_bound(prefix); at != files_.end() && at->first.starts_with(prefix);
+         ++at) {
+      const std::string path = at->first.substr(prefix.size());
+      const auto steps = Split(path, '/');
+      if (path.starts_with("templates/")) {
+        std::string name = shown + "/" + path;
+        if (HasIdlePolicies(path, at->second, output_[name + std::string(input::kRenderedMark)]))
+          found.insert(std::move(name));
+      } else if (steps.size() == 3 && steps[0] == "charts" && steps[2] == "Chart.yaml") {
+        for (const std::string& alias : AliasesOf(Parsed(at->first).StringAt("name"), prefix))
+          Search(prefix + "charts/" + std::string(steps[1]) + "/", shown + "/charts/" + alias,
+                 found);
+      }
+    }
+  }
+
+ private:
+  static constexpr const char* kMetadataFiles[] = {"Chart.yaml", "requirements.yaml"};
+
+  doc::Value Parsed(const std::string& path) {
+    const auto file = files_.find(path);
+    if (file == files_.end()) return doc::Value::Null();
+    return yaml::Parse(file->second, arena_).value_or(doc::Value::Null());
+  }
+
+  // Returns the names under which the chart at `prefix` renders its subchart `name`.
+  std::set<std::string> AliasesOf(std::string_view name, const std::string& prefix) {
+    std::set<std::string> aliases;
+    for (const char* file : kMetadataFiles) {
+      const doc::Value metadata = Parsed(prefix + file);
+      for (const doc::Value& dependency : doc::Items(metadata, "dependencies")) {
+        if (dependency.StringAt("name") == name)
+          aliases.emplace(dependency.StringAt("alias", name));
+      }
+    }
+    if (aliases.empty()) aliases.emplace(name);
+    return aliases;
+  }
+
+  ChartFiles files_;
+  std::map<std::string, std::string> output_;  // by RenderedText::name
+  base::Arena arena_;
+};
+
+}  // namespace
+
+std::set<std::string> UnrenderedPolicyTemplates(const std::string& chart, const std::string& shown,
+                                                std::span<const RenderedText> output) {
+  std::set<std::string> found;
+  PolicyTemplateSearch(chart, output).Search("", shown, found);
+  return found;
+}
+
+}  // namespace portcullis::project
