@@ -115,10 +115,12 @@ const std::string* Comparison::Take(const Identity& id, const Observation& obser
 
 bool Comparison::Accept(const Identity& id, const Observation& observed, const Fallback& fallback) {
   const std::string* reason = Take(id, observed);
-  if (reason == nullptr && observed.former_digest) {
+  if (reason == nullptr && observed.former_digests) {
     Identity former = id;
-    former.digest = observed.former_digest();
-    reason = Take(former, observed);
+    for (std::string& digest : observed.former_digests()) {
+      former.digest = std::move(digest);
+      if (reason == nullptr) reason = Take(former, observed);
+    }
   }
   if (reason == nullptr && fallback && !Has(id) && !IsRecordedByCommand(id)) reason = fallback(id);
   Entry& seen =

@@ -42,9 +42,9 @@ struct Observation {
   // Returns true if the release named in the given entry no longer deploys the object's source.
   // Another release may then use that entry.
   std::function<bool(const Identity&)> is_release_gone = {};
-  // Returns the digest that an earlier Portcullis release stored in this format. An entry with that
-  // digest accepts the problem too, and an update replaces it.
-  std::function<std::string()> former_digest = {};
+  // Returns the digests that earlier Portcullis releases stored in this format. An entry with one
+  // of them accepts the problem too, and an update replaces it.
+  std::function<std::vector<std::string>()> former_digests = {};
 };
 
 class Comparison {

@@ -12,6 +12,7 @@
 #include "doc/path.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
+#include "project/gitops/release_sources.h"
 #include "project/gitops/releases.h"
 #include "project/graph/build.h"
 #include "project/graph/changes.h"
@@ -64,10 +65,36 @@ std::set<std::string> FilesOfInput(project::Graph& graph, const std::string& pat
 
 std::vector<std::string> AllWithoutPasswords(std::vector<std::string> texts,
                                              const InputFiles& files) {
-  for (std::string& text : texts)
-    text =
+  for (std::string& text : texts) {
+    std::string hidden =
         WithoutPasswords(files.patches == nullptr ? text : files.patches->Hide(text, files.graph));
+    if (files.index != nullptr)
+      hidden = files.patches->HideInTemplates(text, std::move(hidden), files.graph);
+    text = std::move(hidden);
+  }
   return texts;
+}
+
+// The result is empty if there is no such patch, so that all other digests stay as they were
+// stored.
+std::string DigestOfConfigMapPatches(const InputFiles& files, const std::string& directory,
+                                     const std::string& edits = {}) {
+  if (files.index == nullptr) return {};
+  const std::vector<std::string> texts =
+      files.patches->ConfigMapPatches(files.graph, directory, edits);
+  return texts.empty() ? "" : UnreadDigest(texts, kDigestRules);
+}
+
+// The same for the patches of an unbuilt kustomization or release.
+std::string DigestOfConfigMapPatches(const InputFiles& files,
+                                     const project::UncheckedInput& unchecked) {
+  if (files.index == nullptr || unchecked.reason.unread.empty()) return {};
+  if (unchecked.document == nullptr)
+    return DigestOfConfigMapPatches(files, project::SourcePath(unchecked.file));
+  std::string parts;
+  for (const auto& [directory, edits] : project::EditsOf(*unchecked.document, *files.index))
+    parts += DigestOfConfigMapPatches(files, directory, edits);
+  return parts;
 }
 
 // The texts of the files, without the patches for Secrets in them.
@@ -84,8 +111,13 @@ std::vector<std::string> TextsWithoutSecretPatches(project::Graph& graph,
 }
 
 std::string DigestOfFiles(const InputFiles& files, const std::string& path) {
-  return TextsDigest(AllWithoutPasswords(
+  std::string parts = TextsDigest(AllWithoutPasswords(
       TextsWithoutSecretPatches(files.graph, files.WithoutSecrets(path)), files));
+  if (files.graph.ChartIn(project::AbsolutePath(path)) != nullptr) return parts;
+  const project::KustomizeBuild build(files.graph, project::AbsolutePath(path), {});
+  for (const project::Kustomization* one : build.kustomizations())
+    parts += DigestOfConfigMapPatches(files, one->directory);
+  return parts;
 }
 
 }  // namespace
@@ -156,7 +188,7 @@ Identity IdentityOfUnchecked(const project::UncheckedInput& unchecked, const Inp
     if (reason.possible)
       parts += " and " + UnreadDigest(AllWithoutPasswords(*reason.possible, files), rules);
     if (!reason.unbuilt.empty()) parts += DigestOfFiles(files, reason.unbuilt);
-    id.digest = StoredDigest(parts);
+    id.digest = StoredDigest(parts + DigestOfConfigMapPatches(files, unchecked));
   } else if (reason.gap == project::Gap::kSchema) {
     // Policies see every value of such an object, so only misspelt fields could hide in it.
     id.digest = project::IsRelease(object.StringAt("apiVersion"), object.StringAt("kind"))

@@ -21,6 +21,7 @@
 #include "baseline/secret_patches.h"
 #include "input/document.h"
 #include "project/files/input_record.h"
+#include "project/gitops/gitops_index.h"
 #include "project/graph/graph.h"
 
 namespace portcullis::baseline {
@@ -45,6 +46,9 @@ struct InputFiles {
   const std::string& baseline;
   // Null gives the digests of Portcullis 0.5, which may depend on a patched value of a Secret.
   SecretPatches* patches = nullptr;
+  // Finds the directories that releases patch. Null gives the digests of Portcullis 0.6.0, which
+  // mask a ConfigMap's data if the target has no kind, and mask no patch in a template.
+  project::GitOpsIndex* index = nullptr;
 };
 
 // Returns the contents of the files, sorted by content so that their paths do not matter.

@@ -1,10 +1,16 @@
 #include "baseline/secret_patches.h"
 
+#include <algorithm>
+#include <optional>
 #include <string_view>
+#include <utility>
 
+#include "baseline/patch_targets.h"
+#include "baseline/patched_values.h"
 #include "baseline/secret_values.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
+#include "json/json.h"
 #include "project/graph/changes.h"
 #include "project/system/paths.h"
 
@@ -56,25 +62,75 @@ Value WithInlinePatchesHidden(const Value& value, base::Arena& arena) {
   return members.Build(arena);
 }
 
+bool WritesDataWithoutKind(const project::PatchFields& patch) {
+  return !patch.body.root.is_null() && project::MaySelectSecrets(patch.target) &&
+         patch.target.StringAt("kind") != "Secret" &&
+         std::ranges::any_of(patch.fields, [](const project::PatchedField& field) {
+           return project::IsAtOrBelow(field.pointer, "/data");
+         });
+}
+
 }  // namespace
 
 std::string SecretPatches::Hide(const std::string& text, project::Graph& graph) {
   const std::string as_patch = HideInDocuments(text, WithPatchedDataHidden);
-  return HideInDocuments(as_patch != text && MayPatchSecrets(text, graph) ? as_patch : text,
+  return HideInDocuments(as_patch != text && TargetOfFile(text, graph).is_map() ? as_patch : text,
                          WithInlinePatchesHidden);
 }
 
-bool SecretPatches::MayPatchSecrets(const std::string& text, project::Graph& graph) {
-  for (const std::string& directory : graph.Kustomizations()) {
-    if (!directories_.insert(directory).second) continue;
-    base::Arena arena;
-    for (const project::PatchFields& patch :
-         project::PatchFieldsOf(graph.KustomizationIn(directory)->root, directory, arena)) {
-      if (!patch.file.empty() && project::MaySelectSecrets(patch.target))
-        texts_.insert(project::FileText(patch.file));
+std::string SecretPatches::HideInTemplates(const std::string& text, std::string hidden,
+                                           project::Graph& graph) {
+  const PatchedValues values(std::move(hidden), TargetOfFile(text, graph));
+  vague_targets_.insert(values.vague_targets().begin(), values.vague_targets().end());
+  return values.Masked();
+}
+
+std::vector<std::string> SecretPatches::ConfigMapPatches(project::Graph& graph,
+                                                         const std::string& directory,
+                                                         const std::string& edits) {
+  const project::Kustomization* root =
+      edits.empty() ? graph.KustomizationIn(directory) : &graph.EditsIn(directory, edits);
+  if (root == nullptr) return {};
+  std::vector<std::string> texts;
+  std::optional<PatchTargets> targets;
+  for (const project::Kustomization* one : graph.WithComponents(*root)) {
+    for (const project::PatchFields& patch : graph.PatchesOf(*one)) {
+      if (!WritesDataWithoutKind(patch)) continue;
+      if (!targets) targets.emplace(graph, directory, edits);
+      const TargetKind kind = targets->KindOf(patch.target);
+      (kind == TargetKind::kUnknown ? vague_targets_ : resolved_targets_)
+          .insert(KeyOfTarget(patch.target));
+      if (kind == TargetKind::kConfigMap)
+        texts.push_back(WithoutPasswords(KeyOfTarget(patch.target) + "\n---\n" +
+                                         json::ToString(patch.body.root)));
     }
   }
-  return texts_.contains(text);
+  return texts;
+}
+
+bool SecretPatches::TakeUnknownTargets() {
+  return !std::ranges::includes(std::exchange(resolved_targets_, {}),
+                                std::exchange(vague_targets_, {}));
+}
+
+Value SecretPatches::TargetOfFile(const std::string& text, project::Graph& graph) {
+  const auto add = [this](const std::string& file, const Value& target) {
+    if (project::IsFile(file) && target.is_map() && project::MaySelectSecrets(target))
+      targets_.emplace(project::FileText(file), doc::DeepCopy(arena_, target));
+  };
+  for (const std::string& directory : graph.Kustomizations()) {
+    if (!directories_.insert(directory).second) continue;
+    const project::Kustomization& kustomization = *graph.KustomizationIn(directory);
+    for (const project::PatchFields& patch : graph.PatchesOf(kustomization))
+      add(patch.file, patch.target);
+    // That list lacks the files that cannot be parsed, such as templates.
+    for (const char* key : {"patches", "patchesJson6902"}) {
+      for (const Value& item : doc::Items(kustomization.root, key))
+        add(project::JoinPath(directory, item.StringAt("path")), doc::FieldAt(item, {"target"}));
+    }
+  }
+  const auto found = targets_.find(text);
+  return found == targets_.end() ? Value::Null() : found->second;
 }
 
 }  // namespace portcullis::baseline

@@ -32,6 +32,16 @@ std::pair<std::string, std::string> SubjectOfUnchecked(const project::UncheckedI
   return {std::string(unchecked.file), unchecked.object};
 }
 
+// Returns a function that computes the digests of Portcullis 0.6.0 and 0.5.
+template <class Identify>
+auto FormerDigests(const baseline::InputFiles& files, Identify identify) {
+  return [&files, identify] {
+    return std::vector<std::string>{
+        identify(baseline::InputFiles{files.graph, files.baseline, files.patches}).digest,
+        identify(baseline::InputFiles{files.graph, files.baseline}).digest};
+  };
+}
+
 }  // namespace
 
 bool CountsWhenStrict(Gap gap, ValidateMode mode) {
@@ -172,17 +182,31 @@ project::UncheckedInput Gate::WithoutSecrets(project::UncheckedInput unchecked,
   return unchecked;
 }
 
+void Gate::WarnOfUnknownTargets(std::string_view file) {
+  if (!secret_patches_.TakeUnknownTargets()) return;
+  base::Error note(base::ErrorCode::kUnsupported,
+                   "the baseline does not notice changes to the data of a patch here, because its "
+                   "target may be a Secret");
+  note.span.file = file;
+  note.hint = "give the target `kind: ConfigMap` or `kind: Secret`";
+  sink_.Notice(note);
+}
+
 baseline::Match Gate::ObserveUnchecked(const project::UncheckedInput& unchecked) {
   if (options_.apply.baseline.empty() || unchecked.file.empty()) return baseline::Match::kNew;
-  const baseline::InputFiles files{reader_->graph(), options_.apply.baseline, &secret_patches_};
+  const baseline::InputFiles files{reader_->graph(), options_.apply.baseline, &secret_patches_,
+                                   &reader_->index()};
   const baseline::InputFiles old_files{files.graph, files.baseline};
   base::Arena arena;
   const project::UncheckedInput recorded =
       WithoutSecrets(unchecked, HidingFor(unchecked.file), arena);
-  baseline::Observation observed{
-      .id = baseline::IdentityOfUnchecked(recorded, files),
-      .reason = secrets_.Masked(unchecked.reason.text),
-      .former_digest = [&] { return baseline::IdentityOfUnchecked(recorded, old_files).digest; }};
+  const auto identify = [&](const baseline::InputFiles& from) {
+    return baseline::IdentityOfUnchecked(recorded, from);
+  };
+  baseline::Observation observed{.id = identify(files),
+                                 .reason = secrets_.Masked(unchecked.reason.text),
+                                 .former_digests = FormerDigests(files, identify)};
+  WarnOfUnknownTargets(unchecked.file);
   if (options_.apply.update_baseline) {
     if (std::string file = FileOf(unchecked); file != unchecked.file)
       observed.file = std::move(file);
@@ -211,7 +235,8 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
   if (options_.apply.baseline.empty()) return false;
   const base::Error& error = problem.error;
   const bool is_error = problem.severity == input::Severity::kError;
-  const baseline::InputFiles files{reader_->graph(), options_.apply.baseline, &secret_patches_};
+  const baseline::InputFiles files{reader_->graph(), options_.apply.baseline, &secret_patches_,
+                                   &reader_->index()};
   const baseline::InputFiles old_files{files.graph, files.baseline};
   base::Arena arena;
   input::Document copy;
@@ -235,10 +260,12 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
   const std::string reason =
       is_failed_build ? "it fails to build" : (has_path ? "" : error.path + ": ") + error.message;
   baseline::Observation observed{id, reason};
-  if (is_error)
-    observed.former_digest = [&] {
-      return baseline::IdentityOfError(error, about, old_files).digest;
-    };
+  if (is_error) {
+    observed.former_digests = FormerDigests(files, [&](const baseline::InputFiles& from) {
+      return baseline::IdentityOfError(error, about, from);
+    });
+    WarnOfUnknownTargets(id.source);
+  }
   bool is_recorded = Observe(std::move(observed), old) == baseline::Match::kAccepted;
   // The YAML reader tells all repeated keys of a document in one problem, a line for each.
   const auto lines =

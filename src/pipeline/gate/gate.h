@@ -64,6 +64,8 @@ class Gate {
                                          base::Arena& arena);
   baseline::Match Observe(baseline::Observation observed, const baseline::OldIdentitiesAt& old);
   baseline::Match ObserveUnchecked(const project::UncheckedInput& unchecked);
+  // Call it after computing the identity of an input, which finds the patches that lack a kind.
+  void WarnOfUnknownTargets(std::string_view file);
   // The file to edit: the one that defines the unchecked input's object, or else its input.
   std::string FileOf(const project::UncheckedInput& unchecked);
   // These two return whether the baseline accepts the unchecked input.
