@@ -5,7 +5,7 @@ import os
 import shutil
 from unittest import mock
 
-from scenario import PINNED, ROUNDS, Scenario, classic, native, obj, pod, validating
+from scenario import PINNED, ROUNDS, Scenario, classic, deployment, native, obj, pod, validating
 
 BAD = pod(image="app:latest")
 SAME = "no decision changes"
@@ -86,6 +86,9 @@ SETTINGS = {
     "defaulting": (None, False),
     "defaultNamespace": (None, "closed"),
     "kubernetesVersion": (None, "1.33"),
+    "validate": ("strict", None),
+    "serverSide": (None, True),
+    "checkPods": (None, True),
 }
 
 
@@ -123,11 +126,14 @@ class DrawnCommits(Repository):
             *map(lacks_word, ("context", "targets")),
             only_for("defaults", "has(object.spec.dnsPolicy)"),
             *native("rbac", "object.metadata.name != 'rbac' || authorizer.path('/').check('get').allowed()"),
+            *native("stuck", "object.spec.containers[0].image != 'app:stuck'"),
             denies_if("user", "request.userInfo.username"),
             denies_if("values", "request.word"),
         )
         names = "policies exceptions trusted params context targets defaults rbac user values"
         manifests = [*map(pod, names.split()), pod("pss", hostPID=True), pod("flux", "app:${TAG}")]
+        repeated = pod("repeated", imagePullSecrets=[{"name": "a"}] * 2)
+        manifests += [pod("invalid", restartPolicy="Seldom"), repeated, deployment("stuck", "app:stuck")]
         self.write("apps/all.yaml", *map(in_shop, [*manifests, obj("example.com/v1", "Queue", "crds")]))
         self.write("apps/others.yaml", pod("homeless"), in_shop(pod("namespaces"), "team"))
         for name in "excluded", "ignored":
@@ -272,6 +278,12 @@ class Files(Repository):
         shutil.rmtree(self.root / "rules/.git")
         self.git("init -q rules")
         self.since("rules -r app.yaml", 2, "git fetch")
+        self.since("policy.yaml -r .", 3, "1 submodule was not compared")
+        shutil.rmtree(self.root / "rules")
+        (self.root / "rules").mkdir()
+        self.since("policy.yaml -r .", 0, SAME)
+        self.git("rm -q rules")
+        self.since("policy.yaml -r .", 3, "1 submodule was not compared")
 
     def test_the_old_side_knows_the_name_and_the_remotes(self):
         self.git("remote add origin https://git.example/shop/home.git")
@@ -328,6 +340,48 @@ class Configuration(Repository):
         self.configure(environments={"dev": opened, "prod": opened})
         self.assertEqual([one["environment"] for one in json.loads(self.since("-o json", 1))["decisions"]], ["prod"])
         self.since("--search --max-objects 50", 1, "in prod")
+
+    def test_other_settings_are_named(self):
+        self.write("app/pod.yaml", BAD)
+        self.write("schemas/queue.json", "{}")
+        files = {"baseline": "known.yaml", "schemas": ["schemas/{{.ResourceKind}}.json"]}
+        self.configure(**files)
+        self.cli("apply --update-baseline", 0)
+        self.commit()
+        self.cli("diff --since HEAD", 0, SAME, "only `apply` shows", absent="settings")
+        edits = {"only": ["other"], "severity": "high", "baseline": "new.yaml", "accept": ["templates"]}
+        for key, value in (edits | dict.fromkeys(["allowIgnores", "auditWarn", "strict", "render"], True)).items():
+            self.configure(**files | {key: value})
+            self.since("", 0, f"changed settings that were not compared: {key}\n")
+        self.configure(**files, output=["json"])
+        self.write("known.yaml", {"version": 4, "findings": []})
+        self.write("schemas/queue.json", '{"type": "object"}')
+        self.root /= "app"
+        self.assertEqual(json.loads(self.since("-o json", 0))["settingsNotCompared"], ["baseline", "schemas"])
+
+    def test_the_checks_of_apply_judge_edited_manifests(self):
+        self.write("policy.yaml", *native("pinned", "object.spec.containers[0].image != 'app:latest'"))
+        self.write("schemas/queue.json", '{"type": "object", "properties": {"size": {"type": "integer"}}}')
+        self.write("app/web.yaml", deployment())
+        self.configure(checkPods=True, validate="strict", schemas=["schemas/{{.ResourceKind}}.json"])
+        self.commit()
+        self.since("", 0, SAME)
+        queue = obj("example.com/v1", "Queue", "jobs", size="large")
+        for manifest in queue, deployment(replicas=-1), deployment(image="app:latest"):
+            self.write("app/web.yaml", manifest)
+            self.cli("apply", 1)
+            self.since("", 1, "1 now denied")
+        command = "diff policy.yaml policy.yaml --old-resource HEAD:app"
+        self.cli(command, 3, "could no longer replace", "apply only to the Pods", absent="nothing was checked")
+
+    def test_a_search_cannot_compare_requests(self):
+        self.write("app/pod.yaml", pod())
+        self.configure()
+        self.commit()
+        self.since("--search --max-objects 20", 0)
+        for keys in {"defaultNamespace": "shop"}, {"values": {"a": "b"}}, {"checkPods": True}:
+            self.configure(**keys)
+            self.since("--search --max-objects 20", 3, "the changed settings were not compared")
 
     def test_values_from_a_subdirectory(self):
         self.write("policy.yaml", denies_if("web", "request.word"))

@@ -11,6 +11,7 @@
 #include "base/error.h"
 #include "cli/args/args.h"
 #include "cli/args/command.h"
+#include "project/config/config.h"
 
 namespace portcullis::cli {
 
@@ -43,6 +44,8 @@ struct ProjectWords {
   std::vector<ProjectWords> environments;  // that are to be checked, each whole
   bool ignores_environments = false;
 };
+// Returns the flag that a key of portcullis.yaml stands for, such as `--defaulting`.
+std::string FlagNameOf(const project::Setting& setting);
 // If `revision` is not null, the keys that change decisions come from its configuration.
 ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
                               const project::Checkout* revision);

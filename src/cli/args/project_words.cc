@@ -45,11 +45,6 @@ std::vector<Setting> WithSettings(std::vector<Setting> shared, const std::vector
   return shared;
 }
 
-std::string FlagNameOf(const Setting& setting) {
-  const std::string_view option = setting.key->option;
-  return std::string(option.empty() ? "policies" : option.substr(0, option.find('=')));
-}
-
 void AddWords(const Command& command, const Parsed& parsed, const std::vector<Setting>& settings,
               ProjectWords& out) {
   const auto is_given = [&command](const std::string& name) {
@@ -70,6 +65,8 @@ void AddWords(const Command& command, const Parsed& parsed, const std::vector<Se
     // A post-renderer gets its manifests from the program that calls it.
     if (name == "--resource" && command.IsGiven("--post-renderer")) continue;
     if (is_given(name) || (is_values && (is_given("--set") || is_given("--values-file")))) continue;
+    const Flag* flag = command.Find(name);
+    if (flag != nullptr && flag->needs == "--since" && !command.IsGiven("--since")) continue;
     if (name == "--exclude") out.has_excludes = true;
     auto& [words, place] = out.options.emplace_back();
     place.span = setting.place;
@@ -141,6 +138,11 @@ project::Config WithSettingsOfThisRun(project::Config old, const project::Config
 }
 
 }  // namespace
+
+std::string FlagNameOf(const Setting& setting) {
+  const std::string_view option = setting.key->option;
+  return std::string(option.empty() ? "policies" : option.substr(0, option.find('=')));
+}
 
 ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
                               const project::Checkout* revision) {

@@ -30,6 +30,9 @@ std::vector<RevisionFlag> FlagsFromRevision(Args& args) {
       {"--no-gitignore"},
       {"--helm-set"},
       {"--flux-var"},
+      {"--validate"},
+      {"--server-side"},
+      {"--check-pods"},
   };
 }
 
@@ -46,7 +49,7 @@ std::span<const std::string_view> FlagsFromThisRun() {
       // Permission to run programs and to download.
       "--render", "--kustomize-flag", "--no-cache", "--fetch-charts", "--git-branch", "--registry",
       "--registry-hosts", "--allow-insecure-registry", "--allow-kms", "--allow-http",
-      "--allow-http-in-namespaced-policies",
+      "--allow-http-in-namespaced-policies", "--schemas",
       // Outputs and strictness.
       "--output", "--counterexamples", "--color", "--remove-color", "--verbose", "--show-secrets",
       "--allow-empty", "--help",

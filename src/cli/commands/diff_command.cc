@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/count_text.h"
+#include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_side.h"
 #include "doc/accessors.h"
@@ -87,7 +88,14 @@ class DiffRun {
     DiffSide& new_side = after_.front();
     for (DiffSide& side : before_) problems_.Correct(side.IgnorePoliciesBoundBy(new_side));
     for (DiffSide& side : after_) problems_.Correct(side.IgnorePoliciesBoundBy(old_side));
-    for (const base::Error& warning : inputs_.Warnings()) old_side.sink().Advice(warning);
+    const base::ErrorList missing = inputs_.MissingParts();
+    for (const base::Error& warning : missing) old_side.sink().Advice(warning);
+    if (const std::vector<std::string>& keys = inputs_.settings().changed; !keys.empty()) {
+      new_side.sink().Advice({base::ErrorCode::kUnsupported,
+                              "these settings of portcullis.yaml, or their files, have changed and "
+                              "may change whether `apply` fails: " +
+                                  base::Join(keys)});
+    }
     problems_.EndLoading();
     for (const std::string& name :
          search::ChangedControllerSettings(old_side.Documents(), new_side.Documents()))
@@ -96,6 +104,11 @@ class DiffRun {
            "the sides differ in " + name + ", whose later effects are not compared"});
     WarnOfReplacedValues(old_side, new_side);
     RunOutcome outcome = args_.diff.search ? SearchDifferences(args_, before_, after_) : Compare();
+    if (!missing.empty()) {
+      outcome.nothing_evaluated = true;
+      outcome.nothing =
+          base::CountText(missing.size(), "submodule was", "submodules were") + " not compared";
+    }
     for (DiffSide* side : all_) {
       outcome.input_errors += side->sink().errors();
       side->sink().Finish();
@@ -135,7 +148,13 @@ class DiffRun {
       problem.hint = error.policy + ": " + error.message;
       after.sink().Advice(problem);
     }
-    if (diff.rows == 0 && diff.resources != 0)
+    diff.uncompared_settings = inputs_.settings().changed;
+    if (inputs_.settings().has_excuses && diff.decisions.empty() && diff.has_lasting_violations) {
+      after.sink().Advice({base::ErrorCode::kUnsupported,
+                           "some objects have violations on both sides; only `apply` shows whether "
+                           "the baseline or an ignore covers them"});
+    }
+    if (diff.rows == 0 && diff.resources != 0 && diff.shown_workloads().empty())
       after.sink().Advice({base::ErrorCode::kNotFound, "no policy applied to any object"});
     for (DiffSide* side : all_) side->sink().Finish();
     if (args_.format == "text") {
@@ -149,6 +168,8 @@ class DiffRun {
     RunOutcome outcome;
     outcome.failures = diff.decisions.size() + diff.workloads.size();
     outcome.nothing_evaluated = diff.rows == 0 || !diff.undecided.empty();
+    if (!diff.shown_workloads().empty())
+      outcome.nothing = "the policies apply only to the Pods of these workloads";
     if (!diff.undecided.empty())
       outcome.nothing =
           base::CountText(diff.undecided.size(), "object was", "objects were") + " not compared";

@@ -106,6 +106,7 @@ bool DiffInputs::ReadEnvironments(const Args& args) {
     return RefuseDiff(added.error());
   const std::optional<Args> old = args.diff.parse_at_revision(*since_);
   if (!old) return false;
+  settings_ = CompareSettings(old->config_file, args.config_file, *since_);
   before_ = old->environments.empty() ? std::vector{*old} : old->environments;
   after_ = args.environments.empty() ? std::vector{args} : args.environments;
   // A change may add the first manifests to the configuration, or remove the last.
@@ -210,13 +211,14 @@ std::string DiffInputs::CommonName(const Args& side, const std::string& file) co
                             {since_->root(), since_->repository()});
 }
 
-base::ErrorList DiffInputs::Warnings() const {
+base::ErrorList DiffInputs::MissingParts() const {
   base::ErrorList warnings;
   if (since_ == nullptr) return warnings;
   for (const std::string& submodule : since_->missing_submodules()) {
-    warnings.push_back(base::OutputError(project::ShownPath(submodule),
-                                         "this submodule lacks its old commit, so it is empty on "
-                                         "the old side; run `git fetch` in it"));
+    warnings.push_back(
+        base::OutputError(project::ShownPath(submodule),
+                          "this submodule has changed, but its old commit is not available; unless "
+                          "it was removed, check it out and run `git fetch` in it"));
   }
   return warnings;
 }

@@ -10,6 +10,7 @@
 
 #include "base/error.h"
 #include "cli/args/args.h"
+#include "cli/commands/diff_settings.h"
 #include "project/git/checkout.h"
 
 namespace portcullis::cli {
@@ -30,7 +31,8 @@ class DiffInputs {
   // before() or after() that has read the file.
   std::string CommonName(const Args& side, const std::string& file) const;
   // Returns a warning for each part of the repository that the old side lacks.
-  base::ErrorList Warnings() const;
+  base::ErrorList MissingParts() const;
+  const UncomparedSettings& settings() const { return settings_; }
 
  private:
   base::Result<const project::Checkout*> CheckoutOf(const std::string& revision);
@@ -47,6 +49,7 @@ class DiffInputs {
   const project::Checkout* since_ = nullptr;
   std::vector<Args> before_;
   std::vector<Args> after_;
+  UncomparedSettings settings_;
 };
 
 }  // namespace portcullis::cli

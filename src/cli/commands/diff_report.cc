@@ -158,6 +158,9 @@ std::string DiffSummary(const DiffReport& diff) {
     parts.push_back(std::to_string(diff.undecided.size()) + " not compared");
   std::string out =
       base::CountText(diff.resources, "resource", "resources") + ": " + base::Join(parts) + "\n";
+  if (!diff.uncompared_settings.empty())
+    out +=
+        "changed settings that were not compared: " + base::Join(diff.uncompared_settings) + "\n";
   std::set<std::string_view> worse;
   for (const project::VerdictChange& verdict : diff.verdicts) {
     if (verdict.is_worse() && !changed.contains(verdict.id.resource))
@@ -314,6 +317,9 @@ doc::MapBuilder DiffDocument(const DiffReport& diff, base::Arena& arena) {
   doc::ListBuilder undecided;
   for (const DecisionChange& pair : diff.undecided) undecided.Add(Value::String(pair.resource));
   out.Set("notCompared", undecided.Build(arena));
+  doc::ListBuilder settings;
+  for (const std::string& key : diff.uncompared_settings) settings.Add(Value::String(key));
+  if (settings.size() != 0) out.Set("settingsNotCompared", settings.Build(arena));
   out.Set("workloads", workloads.Build(arena));
   out.Set("changes", verdicts.Build(arena));
   out.Set("worse", CountValue(worse));

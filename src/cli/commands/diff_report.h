@@ -55,6 +55,10 @@ struct DiffReport {
   std::vector<BlockedWorkload> workloads;
   // The same among manifests. They are shown in the same way, but do not change the exit status.
   std::vector<BlockedWorkload> manifest_workloads;
+  // The changed keys of portcullis.yaml whose effect is not compared.
+  std::vector<std::string> uncompared_settings;
+  // True if policies object to some manifest on both sides, with the same decision.
+  bool has_lasting_violations = false;
 
   const std::vector<BlockedWorkload>& shown_workloads() const {
     return workloads.empty() ? manifest_workloads : workloads;

@@ -145,18 +145,18 @@ class SearchReport {
   const search::Result& result_;
 };
 
+// The search sends the same requests to both sides, and asks only the policies. So it cannot show
+// the effect of a change to these settings.
+auto SettingsBeyondSearch(const Args& side) {
+  return std::tuple(side.operation, side.kubernetes, side.default_namespace, side.defaulting,
+                    project::FileText(side.userinfo), side.set_values,
+                    project::FileText(side.values_file), side.apply.validate,
+                    side.apply.server_side, side.check_pods);
+}
+
 search::Result SearchEnvironment(DiffSide& before, DiffSide& after, base::Arena& arena) {
   const Args& args = after.args();
   TargetClusterOf(args);
-  const auto requests_of = [](const Args& side) {
-    return std::tuple(side.operation, side.kubernetes, side.default_namespace, side.defaulting,
-                      project::FileText(side.userinfo));
-  };
-  if (requests_of(before.args()) != requests_of(args)) {
-    after.sink().Advice({base::ErrorCode::kUnsupported,
-                         "the settings for requests have changed, but the search sends the same "
-                         "requests to both sides; also compare without --search"});
-  }
   search::Options options;
   options.seed = args.diff.seed;
   if (args.diff.max_objects != 0) options.max_objects = args.diff.max_objects;
@@ -208,15 +208,28 @@ RunOutcome ReportSearch(const Args& args, DiffSide& before, DiffSide& after,
 
 RunOutcome SearchDifferences(const Args& args, std::deque<DiffSide>& before,
                              std::deque<DiffSide>& after) {
+  bool have_settings_changed = false;
   for (DiffSide& new_side : after) {
     const auto same = std::ranges::find_if(before, [&](const DiffSide& side) {
       return side.args().environment == new_side.args().environment;
     });
     DiffSide& old_side = same == before.end() ? before.front() : *same;
+    if (SettingsBeyondSearch(old_side.args()) != SettingsBeyondSearch(new_side.args())) {
+      have_settings_changed = true;
+      new_side.sink().Advice(
+          {base::ErrorCode::kUnsupported,
+           "the settings for requests have changed, but the search sends the same "
+           "requests to both sides; also compare without --search"});
+    }
     base::Arena arena;
     const search::Result result = SearchEnvironment(old_side, new_side, arena);
-    if (!result.counterexamples.empty() || &new_side == &after.back())
-      return ReportSearch(args, old_side, new_side, result, arena);
+    if (result.counterexamples.empty() && &new_side != &after.back()) continue;
+    RunOutcome outcome = ReportSearch(args, old_side, new_side, result, arena);
+    if (have_settings_changed) {
+      outcome.nothing_evaluated = true;
+      outcome.nothing = "the changed settings were not compared";
+    }
+    return outcome;
   }
   return {};
 }

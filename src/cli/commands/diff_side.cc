@@ -1,11 +1,14 @@
 #include "cli/commands/diff_side.h"
 
 #include <algorithm>
+#include <iterator>
 #include <string_view>
 #include <tuple>
 
 #include "input/source_names.h"
 #include "policy/native/common/core.h"
+#include "report/created_kind.h"
+#include "report/validation_errors.h"
 #include "schema/version_table.h"
 #include "world/lookups.h"
 
@@ -146,7 +149,18 @@ void DiffSide::EvaluateManifests() {
   base::Arena arena;
   session_.EvaluateAll([&](const input::Document& document, const engine::ManifestResult& first) {
     arena.Reset();
-    const engine::ManifestResult result = trial.only ? session_.Try(document, trial, arena) : first;
+    engine::ManifestResult result = trial.only ? session_.Try(document, trial, arena) : first;
+    std::vector<policy::ResultRow> rows;
+    if (trial.only) {
+      rows.assign(result.answer.rows.begin(), result.answer.rows.end());
+      // A trial neither validates the object nor follows it to its Pod.
+      std::ranges::copy_if(
+          first.answer.rows, std::back_inserter(rows), [&](const policy::ResultRow& row) {
+            return report::IsValidationFailure(row) ||
+                   (!report::CreatedKindOf(row).empty() && trial.only(*row.policy));
+          });
+      result.answer.rows = rows;
+    }
     search::Decision decision = search::DecisionOf(result.answer, document.root, result.object);
     if (!decision.effects.empty()) {
       const engine::ManifestResult again = session_.Try(document, trial, arena);
@@ -161,6 +175,7 @@ void DiffSide::EvaluateManifests() {
     Record(inputs_.CommonName(args_, std::string(document.file)),
            session_.IdOf(document).ToString(), result.answer, std::move(decision), locate,
            secrets_);
+    if (args_.check_pods) return;  // the decision includes the Pods
     engine::Options chosen;
     chosen.only = trial.only;
     session_.FollowWorkload(result, chosen, [&](const auto&, const auto&, auto rejections) {
@@ -210,6 +225,7 @@ DiffReport DiffSide::Compare(DiffSide& before, DiffSide& after) {
       if (pair.after && pair.after->of_pods && !(pair.before && pair.before->of_pods))
         out.manifest_workloads.push_back({resource, *pair.after->of_pods, pair.environment});
       if (pair.changes().empty()) {
+        out.has_lasting_violations |= pair.after && !pair.after->decision.objections.empty();
         if (IsUndecided(pair.before) && IsUndecided(pair.after))
           out.undecided.push_back(std::move(pair));
         continue;

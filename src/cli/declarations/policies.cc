@@ -138,6 +138,23 @@ void DeclareDiff(Command& program, Parsed& parsed) {
   AddPodSecurity(command, args);
   AddEvaluation(command, parsed);
   AddClusterFlag(command, args);
+  const FlagGroup checks = command.Group("The checks of apply, with --since");
+  checks
+      .Add("--validate warn|strict|off", &parsed.validate,
+           "with strict, an object that the API server would reject counts as denied")
+      .Needs("--since");
+  checks
+      .Add("--server-side", &args.apply.server_side,
+           "reject repeated list entries, as server-side apply does")
+      .Needs("--since");
+  checks
+      .Add("--schemas LOCATION", &args.apply.schemas,
+           "JSON Schemas for kinds without a CRD, for --validate strict (repeatable)")
+      .Needs("--since");
+  checks
+      .Add("--check-pods", &args.check_pods,
+           "a workload whose Pods would be rejected counts as denied")
+      .Needs("--since");
   const FlagGroup search = command.Group("Search");
   search.Add("--search", &args.diff.search, "generate objects that the sides treat differently")
       .Excludes({"--cluster", "--old-resource", "--old", "--defaulting"});
@@ -161,6 +178,16 @@ void DeclareDiff(Command& program, Parsed& parsed) {
     if (!args.diff.since.empty()) command.config = ConfigUse::kEnvironments;
     args.diff.one_operation = command.IsGiven("--operation");
     FinishClusterFlag(command, parsed);
+    args.evaluation.warns_of_pods = args.check_pods;
+    if (args.scan.enabled) {
+      command.Refuse({"--validate", "--server-side", "--schemas", "--check-pods"},
+                     " cannot be combined with --cluster", parsed);
+    } else if (!args.diff.since.empty() && parsed.validate != "off") {
+      args.apply.validate = parsed.validate == "strict" ? pipeline::ValidateMode::kStrict
+                                                        : pipeline::ValidateMode::kWarn;
+    }
+    // In the other modes they change no decision, and are not worth a download.
+    if (args.apply.validate != pipeline::ValidateMode::kStrict) args.apply.schemas.clear();
     if (args.scan.enabled && args.operation != "CREATE" && args.operation != "UPDATE")
       parsed.refused = "--operation must be CREATE or UPDATE with --cluster";
     if (args.diff.search && args.operation == "CONNECT")

@@ -116,6 +116,12 @@ base::Result<void> Checkout::CompleteLinksAndSubmodules(const std::string& repos
       } else {
         missing_submodules_.push_back(path);
       }
+    } else if (entry.starts_with(kSubmoduleMode)) {
+      // One that is not checked out is empty on both sides, which is right only if it is unchanged.
+      PC_ASSIGN(const std::string today,
+                RunGit(repository, {"ls-files", "--stage", "-z", "--",
+                                    ":(literal)" + path.substr(repository.size() + 1)}));
+      if (!today.starts_with(entry)) missing_submodules_.push_back(path);
     } else if (entry.starts_with(kLinkMode)) {
       // An absolute link would lead back to the working tree.
       std::error_code error;

@@ -33,8 +33,8 @@ class Checkout {
   // The absolute paths of the working tree, and of its counterpart in the checkout.
   const std::string& repository() const { return repository_; }
   std::string root() const { return prefix_ + repository_; }
-  // The absolute paths of the submodules that are checked out, but lack the commit that the
-  // revision names. They are empty in the checkout.
+  // The absolute paths of the submodules that have changed or are gone, and whose commit in the
+  // revision is not available. They are empty in the checkout.
   const std::vector<std::string>& missing_submodules() const { return missing_submodules_; }
 
  private:

@@ -1,0 +1,72 @@
+#include "cli/commands/diff_settings.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
+
+#include "cli/args/parser.h"
+#include "cli/args/revision_flags.h"
+#include "project/config/config.h"
+#include "project/system/paths.h"
+
+namespace portcullis::cli {
+namespace {
+
+// The values of each key, and the texts of the files that they name.
+using SettingContents = std::map<std::string_view, std::set<std::string>>;
+
+void AddFileContents(std::string path, std::set<std::string>& contents) {
+  // A location of schemas may end in a template for the file's name.
+  if (const std::size_t action = path.find("{{"); action != std::string::npos)
+    path.resize(path.rfind('/', action) + 1);
+  contents.insert(project::FileText(path));
+  for (const std::string& file : project::VisibleFilesBelow(path))
+    contents.insert(std::string(project::FileNameOf(file)) + "\n" + project::FileText(file));
+}
+
+// `revision` is null for the new side.
+SettingContents ReadUncomparedSettings(const std::string& file, const project::Checkout* revision) {
+  if (file.empty()) return {};
+  // The paths of both sides are spelt as in the working tree.
+  std::string place = project::JoinPath(project::AbsolutePath("."), file);
+  if (revision != nullptr && project::IsAtOrBelow(place, revision->root()))
+    place.replace(0, revision->root().size(), revision->repository());
+  const project::Config config = project::ReadConfig(place, {.path = file});
+  Args unused;
+  const std::vector<RevisionFlag> compared = FlagsFromRevision(unused);
+  SettingContents out;
+  for (const project::Setting& setting : config.settings) {
+    using project::ConfigType;
+    const ConfigType type = setting.key->type;
+    const std::string flag = FlagNameOf(setting);
+    if (type == ConfigType::kOutputs ||
+        std::ranges::count(compared, std::string_view(flag), &RevisionFlag::name) != 0)
+      continue;
+    std::set<std::string>& contents = out[setting.key->name];
+    contents.insert(flag);  // a switch has no values
+    for (const std::string& value : setting.values) {
+      contents.insert(value);
+      if (type == ConfigType::kPath || type == ConfigType::kPaths)
+        AddFileContents(revision == nullptr ? value : revision->PathOf(value).value_or(""),
+                        contents);
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+UncomparedSettings CompareSettings(const std::string& old_file, const std::string& new_file,
+                                   const project::Checkout& revision) {
+  SettingContents before = ReadUncomparedSettings(old_file, &revision);
+  SettingContents after = ReadUncomparedSettings(new_file, nullptr);
+  UncomparedSettings out;
+  out.has_excuses = after.contains("baseline") || after.contains("allowIgnores");
+  for (const project::ConfigKey& key : project::ConfigKeys()) {
+    if (before[key.name] != after[key.name]) out.changed.emplace_back(key.name);
+  }
+  return out;
+}
+
+}  // namespace portcullis::cli

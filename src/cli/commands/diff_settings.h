@@ -1,0 +1,28 @@
+#ifndef PORTCULLIS_CLI_COMMANDS_DIFF_SETTINGS_H_
+#define PORTCULLIS_CLI_COMMANDS_DIFF_SETTINGS_H_
+
+// Compares the keys of portcullis.yaml that `diff --since` does not take from the revision, such as
+// `only`, `baseline` and `strict`. They change no decision, but may change whether `apply` fails.
+// Not thread-safe.
+
+#include <string>
+#include <vector>
+
+#include "project/git/checkout.h"
+
+namespace portcullis::cli {
+
+struct UncomparedSettings {
+  // The keys whose values differ, or whose files do.
+  std::vector<std::string> changed;
+  // True if the new side has a baseline or allows inline ignores.
+  bool has_excuses = false;
+};
+
+// The files are the configurations of the two sides. An empty path means that a side has none.
+UncomparedSettings CompareSettings(const std::string& old_file, const std::string& new_file,
+                                   const project::Checkout& revision);
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_COMMANDS_DIFF_SETTINGS_H_
