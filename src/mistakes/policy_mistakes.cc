@@ -15,13 +15,13 @@
 #include "go/text.h"
 #include "guide/cel_mistakes.h"
 #include "guide/cel_trees.h"
-#include "guide/null_objects.h"
 #include "json/json.h"
 #include "match/match_resources.h"
 #include "mistakes/cron_weekday.h"
 #include "mistakes/debug_containers.h"
 #include "mistakes/look_up_arguments.h"
 #include "mistakes/matched_objects.h"
+#include "mistakes/null_objects.h"
 #include "mistakes/replaced_values.h"
 #include "model/field_names.h"
 #include "pattern/anchor.h"
@@ -307,7 +307,7 @@ class MistakeFinder {
   void NullObject(const CelPart& part, Operation operation, std::string_view absent) {
     if ((part.operations & BitOf(operation)) == 0) return;
     const std::string name(match::OperationName(operation));
-    guide::NullObjectReads reads(name, absent);
+    NullObjectReads reads(name, absent);
     for (const PolicyText& text : part.texts) {
       if (IsVariable(text)) reads.Declare(Beside(text, "name"), text.text);
     }

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_GUIDE_NULL_OBJECTS_H_
-#define PORTCULLIS_GUIDE_NULL_OBJECTS_H_
+#ifndef PORTCULLIS_MISTAKES_NULL_OBJECTS_H_
+#define PORTCULLIS_MISTAKES_NULL_OBJECTS_H_
 
 // `oldObject` is null on CREATE, and `object` on DELETE. Follows the expressions of one policy as
 // far as the operation alone decides them, to find where they select a field of null. Any test of
@@ -13,7 +13,7 @@
 
 #include "cel/syntax/ast.h"
 
-namespace portcullis::guide {
+namespace portcullis::mistakes {
 
 class NullObjectReads {
  public:
@@ -55,6 +55,6 @@ class NullObjectReads {
   std::map<std::string, Known, std::less<>> variables_;  // by "variables.NAME"
 };
 
-}  // namespace portcullis::guide
+}  // namespace portcullis::mistakes
 
-#endif  // PORTCULLIS_GUIDE_NULL_OBJECTS_H_
+#endif  // PORTCULLIS_MISTAKES_NULL_OBJECTS_H_

@@ -1,11 +1,11 @@
-#include "guide/null_objects.h"
+#include "mistakes/null_objects.h"
 
 #include <algorithm>
 #include <vector>
 
 #include "guide/cel_trees.h"
 
-namespace portcullis::guide {
+namespace portcullis::mistakes {
 
 void NullObjectReads::Declare(std::string_view name, std::string_view source) {
   variables_["variables." + std::string(name)] = OfSource(source);
@@ -24,7 +24,7 @@ std::optional<std::uint32_t> NullObjectReads::Find(std::string_view source) cons
 
 NullObjectReads::Known NullObjectReads::OfSource(std::string_view source) const {
   cel::Ast ast;
-  return ParseAnyCel(source, ast) ? Of(ast, ast.root) : Known();
+  return guide::ParseAnyCel(source, ast) ? Of(ast, ast.root) : Known();
 }
 
 // Of something that needs both values.
@@ -57,7 +57,7 @@ NullObjectReads::Known NullObjectReads::Of(const cel::Ast& ast, cel::ExprId id) 
 NullObjectReads::Known NullObjectReads::OfSelection(const cel::Ast& ast, cel::ExprId id) const {
   using enum Known::Is;
   const cel::Expr& node = ast.node(id);
-  const std::string path = PathOfNode(ast, id);
+  const std::string path = guide::PathOfNode(ast, id);
   if (path == "request.operation") return {kOperation};
   if (path == "request." + std::string(absent_)) return {node.test_only ? kGuard : kAbsent};
   if (const auto variable = variables_.find(path); variable != variables_.end())
@@ -72,7 +72,7 @@ std::optional<bool> NullObjectReads::Equal(const cel::Ast& ast, Known::Is a, cel
   const cel::Expr& constant = ast.node(b);
   if (constant.kind != cel::ExprKind::kConst) return std::nullopt;
   if (a == Known::Is::kAbsent) return constant.value.is_null();
-  if (a == Known::Is::kOperation) return TextOfNode(ast, b) == operation_;
+  if (a == Known::Is::kOperation) return guide::TextOfNode(ast, b) == operation_;
   return std::nullopt;
 }
 
@@ -109,4 +109,4 @@ NullObjectReads::Known NullObjectReads::OfCall(const cel::Ast& ast, const cel::E
   return out;
 }
 
-}  // namespace portcullis::guide
+}  // namespace portcullis::mistakes
