@@ -347,7 +347,7 @@ class Searcher {
 
   base::Result<void> VisitLayer(const doc::Value& layer, const doc::Value& manifest, Format format,
                                 bool declares_type) {
-    if (search_.only_presence) {
+    if (search_.only_presence && (declares_type || !wants_documents())) {
       is_signed_ = true;
       return {};
     }
@@ -366,6 +366,10 @@ class Searcher {
     PC_ASSIGN(const std::string content, repository_.GetBlob(digest));
     if (wants_documents() && !declares_type && Skips(signature::ClaimedPredicateType(content)))
       return {};
+    if (search_.only_presence) {
+      is_signed_ = true;
+      return {};
+    }
     base::Result<signature::Verified> verified = Verify(layer, content, format);
     if (!verified.ok()) {
       NoteRejected(verified.TakeError());

@@ -1,6 +1,7 @@
 #include "policy/kyverno/classic/image_entry.h"
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <utility>
 
@@ -76,6 +77,11 @@ Value OptionalPartsOf(std::span<const Value> blocks, base::Arena& arena) {
 // What nobody could find out is an error, and all else that is not verified a failure.
 Outcome OutcomeOf(const AttestorAnswer& answer) {
   return answer.state == ImageCheck::State::kRefused ? Outcome::kFail : Outcome::kError;
+}
+
+// Under Ignore an error admits the image, so the remaining checks must still get to deny it.
+bool EndsVerification(const RuleResult& problem, const RuleRun& run) {
+  return problem.outcome == Outcome::kFail || run.policy.fail;
 }
 
 // Asks about a signature if `attestation` is null. A verified attestation has payloads.
@@ -204,8 +210,11 @@ RuleResult ImageEntry::VerifyOnce(RuleRun& run, const Value& who, std::string_vi
       },
       run.arena());
   if (answer.state != ImageCheck::State::kVerified) {
-    return RuleResult::Of(OutcomeOf(answer),
-                          run.Join({"failed to verify image ", image, ": ", answer.text}));
+    const RuleResult problem = RuleResult::Of(
+        OutcomeOf(answer), run.Join({"failed to verify image ", image, ": ", answer.text}));
+    if (attestations_.empty() || EndsVerification(problem, run)) return problem;
+    const RuleResult rest = VerifyAttestations(run, who, defaults, image, credentials);
+    return rest.outcome == Outcome::kFail ? rest : problem;
   }
   if (!attestations_.empty()) return VerifyAttestations(run, who, defaults, image, credentials);
   return RuleResult::Of(Outcome::kPass, run.Join({"verified image signatures for ", image}));
@@ -220,6 +229,7 @@ RuleResult ImageEntry::VerifyAttestations(RuleRun& run, const Value& who,
       OneAttestor(doc::WithEntry(arena, Value::EmptyMap(), "keyless", Value::EmptyMap()), arena);
   const auto items = doc::Items(who, "attestations");
   const Context::Level level(run.context);
+  std::optional<RuleResult> undecided;
   for (std::size_t i = 0; i < attestations_.size() && i < items.size(); ++i) {
     const Attestation& rule = attestations_[i];
     const std::string path = Index(".attestations", i);
@@ -248,13 +258,17 @@ RuleResult ImageEntry::VerifyAttestations(RuleRun& run, const Value& who,
         },
         arena);
     if (answer.state != ImageCheck::State::kVerified) {
-      return RuleResult::Of(OutcomeOf(answer),
-                            run.Join({"image attestations verification failed, verifiedCount: ",
-                                      Number(answer.verified, arena), ", requiredCount: ",
-                                      Number(answer.required, arena), ", error: ", answer.text}));
+      const RuleResult problem = RuleResult::Of(
+          OutcomeOf(answer), run.Join({"image attestations verification failed, verifiedCount: ",
+                                       Number(answer.verified, arena), ", requiredCount: ",
+                                       Number(answer.required, arena), ", error: ", answer.text}));
+      if (EndsVerification(problem, run)) return problem;
+      if (!undecided) undecided = problem;
+      continue;
     }
     if (!rule.name.empty()) run.context.Set(rule.name, payload);
   }
+  if (undecided) return *undecided;
   if (deny_) return Validate(run);
   return RuleResult::Of(Outcome::kPass, run.Join({"verified image attestations for ", image}));
 }

@@ -287,6 +287,24 @@ class InVault(KmsScenario):
         self.judge(policy, key.address, (pod(image=image), "no matching attestations"))
         registry.attest("app", image.partition("@")[2], key, {})
         self.apply(policy, key.address, pod(image=image), 0, "status 412")
+        registry.attest("app", image.partition("@")[2], key, {}, predicate_type="sbom")
+        self.judge(policy, key.address, (pod(image=image), "not found for predicate type scan"))
+
+    def test_a_missing_key_does_not_excuse_the_failed_scan_of_another(self):
+        scanner, missing = VaultKey(vault), VaultKey(vault)
+        self.kms.hook = lambda request: reply({}, 307) if missing.name in request.path else vault.relay(request)
+        listed, image = f"{scanner.address},{missing.address}", image_of(missing)
+        is_clean = {"all": [{"key": "{{ clean }}", "operator": "Equals", "value": True}]}
+        scan = {"type": "scan", "attestors": key_attestors(scanner.address), "conditions": [is_clean]}
+        undecided = {"type": "scan", "attestors": key_attestors(missing.address)}
+        for policy in (
+            classic_images(missing.address, attestations=[scan]),
+            classic_images(attestations=[undecided, scan]),
+        ):
+            registry.attest("app", image.partition("@")[2], scanner, {"clean": True})
+            self.apply(ignoring(policy), listed, pod(image=image), 0, "status 307")
+            registry.attest("app", image.partition("@")[2], scanner, {"clean": False})
+            self.judge(ignoring(policy), listed, (pod(image=image), "attestation checks failed"))
 
     def test_each_type_of_key(self):
         for kind in ("ecdsa-p384", "ecdsa-p521", "rsa-2048"):
