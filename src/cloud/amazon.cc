@@ -222,7 +222,9 @@ base::Result<KmsKey> AmazonKey(const signature::KmsAddress& address, Exchange& e
                                          algorithms.front()));
   // The state comes last, so that an outage of that call hides no reason to refuse the key.
   PC_TRY(CheckKeyIsSupported(key));
-  PC_ASSIGN(key.state, AmazonKeyState(call, keys, exchange));
+  const base::Result<KmsKey::State> state = AmazonKeyState(call, keys, exchange);
+  key.state = state.ok() ? *state : KmsKey::State::kUnknown;
+  if (!state.ok()) key.state_error = state.error().message;
   return key;
 }
 

@@ -20,11 +20,13 @@ struct KmsKey {
   std::string hash = {};  // such as "sha384"; empty if the signer chooses it, as in Vault
   bool rsa_pss = false;
   State state = State::kEnabled;
+  // Why the call for the state has failed. Such a key can rule a signature out, but verifies none.
+  std::string state_error = {};
 };
 
 // Logs in, and asks for the version of the key that Kyverno would use. The caller must check the
-// key's `state`. Errors hold no secrets, and their code means nothing: only `fetch` can tell an
-// outage.
+// key's `state` and `state_error`. Errors hold no secrets, and their code means nothing: only
+// `fetch` can tell an outage.
 base::Result<KmsKey> FetchKmsKey(const signature::KmsAddress& address,
                                  const Environment& environment);
 

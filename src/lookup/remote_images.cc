@@ -173,7 +173,8 @@ TaskAnswer RemoteImages::LoadKmsKey(Value& attestor, std::string_view tenant) co
   const Value algorithm =
       doc::MapWithoutUnset(arena, {{"hash", key.hash}, {"rsaPss", Value::Bool(key.rsa_pss)}});
   attestor = WithPublicKey(attestor, key.pem, algorithm, arena);
-  return kSucceeded;
+  if (key.state_error.empty()) return kSucceeded;
+  return failure(TaskState::kUndecided, arena.Join({address, ": ", key.state_error}));
 }
 
 TaskAnswer RemoteImages::Ask(const registry::ImageName& image,
@@ -294,9 +295,11 @@ ImageCheck RemoteImages::VerifyAttestation(std::string_view image, const Value& 
   if (!answer.is_done() && must_exist) return unreadable(answer);
   // An image without any signature fails whatever the key is, so an outage of the KMS does not
   // excuse it. The attestor still has the key's address, which keeps that result apart in the
-  // cache.
-  const bool lacks_key = key.state == TaskState::kUndecided && !is_blob;
-  if (answer.is_done() && (key.is_done() || lacks_key))
+  // cache. If only the key's state is missing, the key still rules out the signatures of others.
+  const bool is_outage = key.state == TaskState::kUndecided;
+  const bool lacks_key = is_outage && signature::HasKmsScheme(KeyTextOf(signer));
+  const bool can_refuse = is_outage && (!lacks_key || !is_blob);
+  if (answer.is_done() && (key.is_done() || can_refuse))
     answer = Verify(name, attestation, signer, credentials, lacks_key);
   if (answer.is_done() && !key.is_done()) answer = key;
   if (answer.state == TaskState::kRefused) {

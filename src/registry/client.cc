@@ -167,8 +167,17 @@ base::Result<cloud::KmsKey> DownloadKmsKey(net::GuardedClient& http,
       return base::Error(base::ErrorCode::kInvalid, "VAULT_CACERT: " + trust.error().message);
     vault.emplace(*trust);
   }
-  return AskCloud(vault ? *vault : http, budget, std::bind_front(cloud::FetchKmsKey, address),
-                  std::bind_front(cloud::IsKmsOutage, address.service));
+  // AskCloud tells whether a failed call for the state is an outage. Only then is the key kept.
+  cloud::KmsKey key;
+  const auto ask = [&](const cloud::Environment& environment) -> base::Result<cloud::KmsKey> {
+    PC_ASSIGN(key, cloud::FetchKmsKey(address, environment));
+    if (key.state_error.empty()) return key;
+    return base::Error(base::ErrorCode::kIo, key.state_error);
+  };
+  auto found = AskCloud(vault ? *vault : http, budget, ask,
+                        std::bind_front(cloud::IsKmsOutage, address.service));
+  if (!key.state_error.empty() && found.error().code == base::ErrorCode::kIo) return key;
+  return found;
 }
 
 std::map<std::size_t, LoginIssuer> Client::AddAmbientLogins(const ImageName& image,

@@ -43,6 +43,7 @@ std::optional<KmsKeys::Answer> KmsKeys::Find(std::string_view address) {
   // An old key counts only if the KMS has recently been asked in vain.
   if (entry.finished == 0 || now - entry.tried >= kKmsKeyLife) return std::nullopt;
   if (entry.key && now - entry.fetched < kKmsKeyLifeInOutage) return *entry.key;
+  if (entry.unconfirmed) return *entry.unconfirmed;
   return base::Error(base::ErrorCode::kIo, entry.text + ": " + entry.outage);
 }
 
@@ -93,7 +94,7 @@ KmsKeys::Answer KmsKeys::Entry::CheckState(cloud::KmsKey found) {
       base::ErrorCode::kRefused,
       found.state == State::kDisabled
           ? "the key is disabled, pending deletion or otherwise not enabled"
-          : "the key was disabled, and Portcullis may no longer call kms:DescribeKey");
+          : "the key was disabled, and Portcullis can no longer call kms:DescribeKey");
 }
 
 void KmsKeys::FetchIfDue(Entry& entry, Time now) {
@@ -117,7 +118,12 @@ void KmsKeys::Finish(Entry& entry, Time began, Answer answer) {
   const Health before = entry.health();
   if (answer.ok()) answer = entry.CheckState(std::move(answer).value());
   entry.outage.clear();
-  if (answer.ok()) {
+  entry.unconfirmed.reset();
+  if (answer.ok() && !answer->state_error.empty()) {
+    if (entry.key && entry.key->pem != answer->pem) entry.key.reset();  // an alias has moved
+    entry.outage = answer->state_error;
+    entry.unconfirmed = std::move(answer).value();
+  } else if (answer.ok()) {
     entry.key = std::move(answer).value();
     entry.fetched = began;
     entry.refusal.clear();

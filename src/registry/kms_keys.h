@@ -26,7 +26,7 @@ namespace portcullis::registry {
 
 class KmsKeys {
  public:
-  // The error kIo is an outage. Any other error denies.
+  // The error kIo is an outage, and so is a key with a `state_error`. Any other error denies.
   using Answer = base::Result<cloud::KmsKey>;
   using Fetch = std::function<Answer(const signature::KmsAddress&, net::TaskBudget&)>;
   using Time = std::chrono::steady_clock::time_point;
@@ -62,6 +62,8 @@ class KmsKeys {
     std::string text;  // of the address
     signature::KmsAddress address;
     std::optional<cloud::KmsKey> key = {};
+    // The key of the last fetch, if that has a `state_error`.
+    std::optional<cloud::KmsKey> unconfirmed = {};
     std::string refusal = {};  // why there is no key; only a new key clears it
     std::string outage = {};   // why the last fetch got no answer
     Time fetched = {};         // when the fetch of `key` began

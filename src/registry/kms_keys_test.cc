@@ -22,6 +22,7 @@ struct KmsCache : testing::Test {
   KmsKeys::Time now;
   std::string answer = "first";
   cloud::KmsKey::State state = cloud::KmsKey::State::kEnabled;
+  std::string state_error;
   std::shared_future<void> gate;  // if valid, the KMS answers only once it is ready
   std::atomic<int> calls = 0;
   std::vector<std::string> reported;
@@ -39,13 +40,13 @@ struct KmsCache : testing::Test {
     if (gate.valid()) gate.wait();
     if (answer == "down") return base::Error(base::ErrorCode::kIo, answer);
     if (answer == "refused") return base::Error(base::ErrorCode::kForbidden, answer);
-    return cloud::KmsKey{.pem = answer, .state = state};
+    return cloud::KmsKey{.pem = answer, .state = state, .state_error = state_error};
   }
 
   std::string Peek() {
     const auto found = keys.Find(address);
     if (!found) return "waiting";
-    if (found->ok()) return found->value().pem;
+    if (found->ok()) return found->value().pem + found->value().state_error;
     return found->error().code == base::ErrorCode::kIo ? "down" : "refused";
   }
 
@@ -111,6 +112,18 @@ TEST_F(KmsCache, AnUnknownStateDoesNotReviveADisabledKey) {
   EXPECT_EQ(after("first", kEnabled), "first");
   EXPECT_EQ(keys.HealthOfAll().at(0).advice, "");
   EXPECT_EQ(after("first", kUnknown), "first");
+}
+
+TEST_F(KmsCache, AnOutageOfTheStateKeepsOnlyTheSameKey) {
+  EXPECT_EQ(Ask(), "first");
+  state = cloud::KmsKey::State::kUnknown;
+  state_error = " without a state";
+  Idle(30min);
+  EXPECT_EQ(Peek(), "first");
+  EXPECT_EQ(keys.HealthOfAll().at(0).problem, state_error);
+  answer = "second";
+  Idle(1min);
+  EXPECT_EQ(Peek(), "second without a state");
 }
 
 TEST_F(KmsCache, RequestsShareAFetchAndDoNotWaitForARefresh) {

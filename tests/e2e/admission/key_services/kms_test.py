@@ -428,7 +428,10 @@ class InClouds(KmsScenario):
             fail(*case)
             self.denies(key.address, image, "failed to load public key")
         fail("DescribeKey", 503, "AccessDeniedException")
-        self.is_outage(key.address, "status 503")
+        for family in FAMILIES:
+            self.apply(family(key.address), key.address, pod(image=image), 1, "status 503")
+            self.apply(ignoring(family(key.address)), key.address, pod(image=image), 0, "status 503")
+        self.denies(key.address, foreign, WRONG_KEY)
         self.denies("awskms:///alias/missing", image, "NotFoundException")
 
     def test_errors_of_sts(self):
