@@ -34,6 +34,17 @@ class ConvertFiles(Scenario):
         self.cli(CONVERT, 2, "out/policy.yaml is an input", "no file was written")
         self.assertIn("UserInfo", self.read("out/policy.yaml"))
 
+    def test_a_path_through_a_missing_directory_replaces_nothing(self):
+        for command, why in (
+            ("convert in --max-objects 20 -o a/../in", "is an input"),
+            ("create values -o b/../in/policy.yaml", "exists already"),
+            ("create policy mine -o c/../in", "exists already"),
+        ):
+            self.write("in/policy.yaml", PINNED)
+            before = self.read("in/policy.yaml")
+            self.cli(command, 2, why)
+            self.assertEqual(self.read("in/policy.yaml"), before)
+
     def test_convert_and_autogen_name_each_other(self):
         self.write("cel.yaml", validating("cel", "true"))
         self.write("classic.yaml", PINNED)

@@ -386,16 +386,15 @@ base::Result<void> WriteScaffold(const Args& all) {
   const bool records = args.kind == "test" && document.Find("results") == nullptr &&
                        document.Find("policies") != nullptr &&
                        document.Find("resources") != nullptr;
+  std::error_code ignored;  // writing the file then fails
+  // This comes before the check, because "new/../old" leads nowhere until "new" exists.
+  std::filesystem::create_directories(std::filesystem::path(args.output).parent_path(), ignored);
   PC_TRY(CheckReplaceable(args.output, document, records));
   if (records) {
     PC_ASSIGN(document, WithCurrentResults(document, all, arena));
   }
   const std::string text = yaml::ToString(document);
-  if (!args.output.empty()) {
-    std::error_code ignored;  // writing the file then fails
-    std::filesystem::create_directories(std::filesystem::path(args.output).parent_path(), ignored);
-    return base::WriteWhole(args.output, text);
-  }
+  if (!args.output.empty()) return base::WriteWhole(args.output, text);
   std::fputs(text.c_str(), stdout);
   return {};
 }

@@ -260,11 +260,12 @@ base::Result<void> WriteExamplePolicy(const CreateArgs& args) {
   const fs::path folder = args.output.empty() ? name : args.output;
   const auto files = FilesOfExample(*example, name);
   std::error_code ignored;  // writing reports it
+  // This comes before the check, because "new/../old" leads nowhere until "new" exists.
+  fs::create_directories(folder, ignored);
   for (const auto& [file, text] : files) {
     if (fs::exists(fs::symlink_status(folder / file, ignored)))
       return base::OutputError((folder / file).string(), "the file exists already");
   }
-  fs::create_directories(folder, ignored);
   for (const auto& [file, text] : files) {
     PC_TRY(base::WriteWhole((folder / file).string(), text));
     report::PrintLine("wrote " + (folder / file).string(), stdout);

@@ -153,6 +153,9 @@ class MigrationPlanner {
         {absolute(args_.kubeconfig), args_.context, absolute(args_.migrate.chart)});
     const fs::path directory = args_.migrate.directory;
     const std::string summary = (directory / "plan.json").string();
+    // This comes before the check, because "new/../old" leads nowhere until "new" exists.
+    fs::create_directories(directory, error);
+    if (error) return base::OutputError(directory.string(), "cannot create it", error.value());
     // A values.yaml that somebody wrote must not be lost.
     const bool is_plan = fs::exists(summary, error);
     std::vector<std::string> names = migrate::OptionalPlanFiles();
@@ -162,8 +165,6 @@ class MigrationPlanner {
         return base::OutputError((directory / name).string(),
                                  "it exists and is not part of a plan; choose another directory");
     }
-    fs::create_directories(directory, error);
-    if (error) return base::OutputError(directory.string(), "cannot create it", error.value());
     for (const migrate::PlanFile& file : files) files_.push_back(file.name);
     const auto write_summary = [&] {
       return base::WriteWhole(summary, report::JsonText(Document(), 2) + "\n");

@@ -9,6 +9,9 @@ namespace portcullis::convert {
 namespace fs = std::filesystem;
 
 base::ErrorList Output::Write(const fs::path& directory, bool replaces) const {
+  std::error_code ignored;  // WriteWhole reports a missing directory
+  // This comes before the check, because "new/../old" leads nowhere until "new" exists.
+  if (!files_.empty()) fs::create_directories(directory, ignored);
   base::ErrorList errors;
   for (const auto& [place, text] : files_) {
     const std::string file = directory / place;
@@ -26,7 +29,6 @@ base::ErrorList Output::Write(const fs::path& directory, bool replaces) const {
   }
   for (const auto& [place, text] : files_) {
     const fs::path file = directory / place;
-    std::error_code ignored;  // WriteWhole reports a missing directory
     fs::create_directories(file.parent_path(), ignored);
     if (auto written = base::WriteWhole(file, text); !written.ok()) return {written.TakeError()};
   }
