@@ -44,6 +44,17 @@ def in_loops(rng, body):
     return body
 
 
+def assembled(rng, variable, copies):
+    """Fields in each of which a reference supplies a part of the variable, which may include its braces."""
+    text = variable(0)
+    start = rng.choice([1, min(len(text), len("{{request.object.spec.a0")), rng.randrange(len(text))])
+    end = max(start, len(text) - rng.choice([0, 2]))
+    fields = range(min(copies, SIZE // (start + 20)))
+    return {"a": text[start:end]} | {
+        f"b{i}": f"{text[:start].replace('0', str(i))}$(./../a) {text[end:]}" for i in fields
+    }
+
+
 def draw_classic(rng):
     kind, variable = draw_variable(rng)
     texts = [variable(i) for i in range(count(rng, min(9000, SIZE // (len(variable(9000)) + 6))))]
@@ -59,6 +70,7 @@ def draw_classic(rng):
         "one text": [{"validate": {"pattern": below_keys(rng, text)}}],
         "merge": [{"mutate": {"patchStrategicMerge": below_keys(rng, fields)}}],
         "references": [{"validate": {"pattern": below_keys(rng, {"a": text, "b": "$(./../a) " * copies})}}],
+        "assembled by references": [{"validate": {"pattern": below_keys(rng, assembled(rng, variable, copies))}}],
         "aliases in a patch": [{"mutate": {"patchesJson6902": patch}}],
         "nested loops": [{"validate": in_loops(rng, {"pattern": {"a": texts[0]}})}],
         "message of many loops": [{"validate": {"message": text, "foreach": loops}}],
@@ -87,6 +99,7 @@ def draw_expression(rng):
         "ranges": lambda i: f"object.spec.a in lists.range({width * 30 + i})",
         "Unicode classes": lambda i: f"object.spec.a.matches(r'{i}\\pL{{{repeats}}}')",
         "many classes": lambda i: f"object.spec.a.matches(r'{i}" + r"\pL\pN" * (width // 3) + "')",
+        "mistakes": lambda i: f"objct.a{i}",
         "long patterns": lambda i: f"object.spec.a.matches('{i}{'a?' * width}')",
     }
     return rng.choice(list(expressions.items()))

@@ -18,6 +18,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
 import growing_policies
 import growing_requests
 import serving
+import stretched_policies
 from growth_objects import cel, review
 
 sys.setrecursionlimit(20_000)  # for the JSON of nested loops
@@ -25,6 +26,7 @@ MIB = 1 << 20
 REQUEST_MIB, POLICY_MIB = 128, 32
 LONGEST_TEXT, LARGEST_OBJECT = 64 << 10, 3 * MIB
 CAPPED = ["prlimit", f"--data={1500 * MIB}", "--core=0", "--cpu=60"]  # a faulty build must not take the machine down
+EXAMPLES = pathlib.Path(__file__).resolve().parents[2] / "examples/guide"
 HARMLESS = cel("ValidatingPolicy", validations=[{"expression": "true"}])
 
 
@@ -36,6 +38,18 @@ class Result:
     seconds: float = 0  # of CPU time
     problem: str = ""
     allowed: bool | None = None
+
+
+def usage_of(pid):
+    """The peak of the resident memory in MiB, and the CPU time."""
+    process = pathlib.Path(f"/proc/{pid}")
+    ticks = (process / "stat").read_text().rsplit(")", 1)[1].split()[11:13]
+    peak = int((process / "status").read_text().split("VmHWM:")[1].split()[0])
+    return peak >> 10, sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
+
+
+def reset_peak(pid):
+    pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")
 
 
 class Replica(serving.Server):
@@ -53,11 +67,7 @@ class Replica(serving.Server):
         self.start()
 
     def usage(self):
-        """The peak of the resident memory in MiB, and the CPU time."""
-        process = pathlib.Path(f"/proc/{self.process.pid}")
-        ticks = (process / "stat").read_text().rsplit(")", 1)[1].split()[11:13]
-        peak = int((process / "status").read_text().split("VmHWM:")[1].split()[0])
-        return peak >> 10, sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
+        return usage_of(self.process.pid)
 
     def ask(self, obj, path="/admit", old=None):
         """The response. If there is no verdict, it has only the server's `reason`."""
@@ -68,7 +78,7 @@ class Replica(serving.Server):
             return json.load(answer)["response"] if answer.status == 200 else {"reason": answer.read().decode()}
 
     def measure(self, result, obj, path):
-        pathlib.Path(f"/proc/{self.process.pid}/clear_refs").write_text("5")  # resets the peak
+        reset_peak(self.process.pid)
         before = self.usage()
         try:
             response = self.ask(obj, path)
@@ -129,7 +139,9 @@ def run_policy(binary, folder, name, policy):
         result.problem = "its check takes too much memory"
     if result.problem or not result.allowed:
         return result
+    checked = result.mebibytes
     result = load_policy(binary, folder, Result("accepted policy", name), policy, idle)
+    result.mebibytes = max(result.mebibytes, checked)
     if result.mebibytes > POLICY_MIB:
         result.problem = "it takes too much memory"
     return result
@@ -143,39 +155,61 @@ def load_policy(binary, folder, result, policy, idle=0):
     return result
 
 
-def run(binary, seed, stored=False):
-    """Two of three seeds are requests, and the third is a policy."""
+def draw_policy(seed, originals):
     rng = random.Random(seed)
+    return growing_policies.draw(rng) if seed % 2 else stretched_policies.draw(rng, originals)
+
+
+def run(binary, seed, stored=False, originals=EXAMPLES):
+    """Two of three seeds are requests, and the third is a policy."""
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         if seed % 3:
-            case = growing_requests.draw(rng)
+            case = growing_requests.draw(random.Random(seed))
             return (run_command if case.command else run_request)(binary, folder, case)
-        description, policy = growing_policies.draw(rng)
+        description, policy = draw_policy(seed, originals)
         if stored:
             return load_policy(binary, folder, Result("stored policy", description), policy)
         return run_policy(binary, folder, description, policy)
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
+def add_arguments(parser):
     parser.add_argument("seeds", nargs="+", help="numbers, or ranges such as 1-2000")
-    parser.add_argument("--earlier", help="another executable: whatever it denies must still be denied")
-    parser.add_argument("--stored", action="store_true", help="only load the policies, without the webhook's check")
-    options = parser.parse_args()
-    ranges = [[int(number) for number in word.split("-")] for word in options.seeds]
-    seeds = [seed for ends in ranges for seed in range(ends[0], ends[-1] + 1) if not (options.stored and seed % 3)]
+    parser.add_argument("--originals", type=pathlib.Path, default=EXAMPLES, help="a folder of policies to stretch")
+
+
+def seeds_in(words):
+    ranges = [[int(number) for number in word.split("-")] for word in words]
+    return [seed for ends in ranges for seed in range(ends[0], ends[-1] + 1)]
+
+
+def report(seeds, result_of):
+    """Prints a line for each seed, and returns the exit status."""
     failed = 0
     for seed in seeds:
-        result = run(os.path.abspath(os.environ["PORTCULLIS"]), seed, options.stored)
-        is_compared = options.earlier and result.kind == "request" and result.allowed
-        if is_compared and run(options.earlier, seed).allowed is False:
-            result.problem = "the earlier executable denies it"
+        result = result_of(seed)
         failed += bool(result.problem)
         row = seed, result.kind, f"{result.mebibytes} MiB", f"{result.seconds:.2f} s", result.name, result.problem
         print(*row, sep="\t", flush=True)
     print(f"{len(seeds) - failed} passed, {failed} failed")
     return 1 if failed else 0
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    add_arguments(parser)
+    parser.add_argument("--earlier", help="another executable: whatever it denies must still be denied")
+    parser.add_argument("--stored", action="store_true", help="only load the policies, without the webhook's check")
+    options = parser.parse_args()
+
+    def result_of(seed):
+        result = run(os.path.abspath(os.environ["PORTCULLIS"]), seed, options.stored, options.originals)
+        is_compared = options.earlier and result.kind == "request" and result.allowed
+        if is_compared and run(options.earlier, seed).allowed is False:
+            result.problem = "the earlier executable denies it"
+        return result
+
+    return report([seed for seed in seeds_in(options.seeds) if not (options.stored and seed % 3)], result_of)
 
 
 if __name__ == "__main__":

@@ -37,13 +37,17 @@ def cel(kind, namespace=None, failure_policy="Fail", **fields):
     return policy("policies.kyverno.io/v1", ("Namespaced" if namespace else "") + kind, spec, namespace)
 
 
+def plural(obj):
+    return (obj["kind"].lower() + "s").replace("policys", "policies")
+
+
 def review(obj, old=None):
     group, _, version = obj["apiVersion"].rpartition("/")
     api = {"group": group, "version": version}
     request = {
         "uid": "1",
         "kind": api | {"kind": obj["kind"]},
-        "resource": api | {"resource": (obj["kind"].lower() + "s").replace("policys", "policies")},
+        "resource": api | {"resource": plural(obj)},
         "name": obj["metadata"]["name"],
         "namespace": NAMESPACE,
         "operation": "UPDATE" if old else "CREATE",
