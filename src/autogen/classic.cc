@@ -18,7 +18,6 @@ using doc::Member;
 using doc::Value;
 namespace field = model::field;
 
-constexpr std::string_view kAnnotation = "pod-policies.kyverno.io/autogen-controllers";
 constexpr std::string_view kPod = "Pod";
 constexpr std::string_view kCronJobKind = "CronJob";
 constexpr std::string_view kGeneratedPrefix = "autogen-";
@@ -86,7 +85,7 @@ void ChooseNamed(std::string_view names, Choices& choices) {
     } else if (!name.empty()) {
       unknown.push_back(name);
       choices.warnings.push_back(
-          Texts({"autogen: unknown Pod controller \"", name, "\" in ", kAnnotation,
+          Texts({"autogen: unknown Pod controller \"", name, "\" in ", kControllersAnnotation,
                  "; separate names with commas and no spaces"}));
       // With a blank it is found by those who look for the word only.
       if (name.find(kCronJobKind) != std::string::npos) choices.cronjobs.names.push_back(name);
@@ -101,7 +100,7 @@ void ChooseNamed(std::string_view names, Choices& choices) {
 
 Choices Choose(const Value& policy) {
   Choices choices;
-  const Value* named = doc::LookupKeys(policy, {"metadata", "annotations", kAnnotation});
+  const Value* named = doc::LookupKeys(policy, {"metadata", "annotations", kControllersAnnotation});
   if (named != nullptr && named->is_string()) {
     if (named->as_string() != "none") ChooseNamed(named->as_string(), choices);
   } else {

@@ -32,6 +32,10 @@
 
 namespace portcullis::autogen {
 
+// Names the Pod controllers for which a policy gets rules.
+inline constexpr std::string_view kControllersAnnotation =
+    "pod-policies.kyverno.io/autogen-controllers";
+
 // What a compiled rule keeps of a ComputedRule.
 struct RuleOrigin {
   doc::Value rule;

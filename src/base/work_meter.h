@@ -9,6 +9,7 @@
 // After a refusal its result is meaningless, so whoever installs a meter must discard the whole
 // evaluation. A meter belongs to one thread; without one, everything is allowed.
 
+#include <cstddef>
 #include <cstdint>
 
 namespace portcullis::base {
@@ -17,6 +18,9 @@ class WorkMeter {
  public:
   // `units` is an upper bound, in operations of about ten nanoseconds.
   virtual bool Allows(std::uint64_t units) = 0;
+  // `bytes` is an upper bound of the memory for a part of a policy. Only a meter around the loading
+  // of a policy counts that, because a request has the limit of its arena.
+  virtual bool AllowsCompiling(std::size_t /*bytes*/) { return true; }
   virtual bool has_refused() const = 0;
 
   static inline thread_local WorkMeter* current = nullptr;
@@ -31,6 +35,10 @@ inline constexpr std::uint64_t kLongestTenantCall = 1'000'000'000;
 inline bool MayWork(std::uint64_t units) {
   constexpr std::uint64_t kNegligible = 512;
   return units < kNegligible || WorkMeter::current == nullptr || WorkMeter::current->Allows(units);
+}
+
+inline bool MayCompile(std::size_t bytes) {
+  return WorkMeter::current == nullptr || WorkMeter::current->AllowsCompiling(bytes);
 }
 
 // Whether values may be meaningless, and so must not cause a network call.

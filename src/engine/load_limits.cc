@@ -30,7 +30,8 @@ struct SpecSize {
   std::size_t bytes = 0;
 };
 
-// Bounds the work that a `spec` does not show: checking types, and parsing regular expressions.
+// Bounds the memory for one `spec`, and the work of checking its types and parsing its regular
+// expressions.
 class CompileMeter final : private base::WorkMeter {
  public:
   CompileMeter() : outer_(current) { current = this; }
@@ -38,7 +39,8 @@ class CompileMeter final : private base::WorkMeter {
   CompileMeter(const CompileMeter&) = delete;
   CompileMeter& operator=(const CompileMeter&) = delete;
 
-  bool has_refused() const override { return used_ > 150'000'000; }
+  bool is_out_of_memory() const { return memory_ > kMostSpecMemory; }
+  bool has_refused() const override { return is_out_of_memory() || used_ > 150'000'000; }
 
  private:
   bool Allows(std::uint64_t units) override {
@@ -46,7 +48,13 @@ class CompileMeter final : private base::WorkMeter {
     return !has_refused();
   }
 
+  bool AllowsCompiling(std::size_t bytes) override {
+    memory_ += bytes;
+    return !has_refused();
+  }
+
   base::WorkMeter* const outer_;
+  std::size_t memory_ = 0;
   std::uint64_t used_ = 0;
 };
 
@@ -67,9 +75,10 @@ void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument
   const bool is_exception = document.value.StringAt("kind") == "PolicyException";
   const bool is_namespaced =
       (kind != nullptr && kind->namespaced) || document.exception_use.is_tenants;
-  const bool has_new_spec = (is_namespaced || is_exception) &&
-                            out.mode == policy::LoadMode::kWebhook &&
-                            !HasSameCost(document.value, document.replaced);
+  const bool has_new_spec =
+      (is_namespaced || is_exception) &&
+      (document.has_new_spec ||
+       (out.mode == policy::LoadMode::kWebhook && !HasSameCost(document.value, document.replaced)));
   const auto reject = [&](const std::string& why, const std::string& path = "spec") {
     base::Error error(base::ErrorCode::kResourceLimit,
                       (is_namespaced ? "too large for a namespaced policy: " : "too large: ") + why,
@@ -88,7 +97,9 @@ void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument
     if (size.values > 10'000) return reject("more than 10,000 values");
     if (size.bytes > 256 << 10) return reject("more than 256 KiB of text");
   }
+  std::optional<CompileMeter> meter;
   if (has_new_spec) {
+    meter.emplace();
     if (const auto cost = CheckSpecCost(document.value); !cost.ok())
       return reject(cost.error().message, cost.error().path);
   }
@@ -96,12 +107,11 @@ void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument
                            : is_namespaced ? kRegexesOfNamespace
                                            : kRegexesOfCluster;
   go::RegexBudget regexes(limit.instructions);
-  std::optional<CompileMeter> meter;
-  if (has_new_spec) meter.emplace();
   out.loaded = loader.Add(document, out.mode, out.arena, out.report);
   if (meter && meter->has_refused()) {
     out.report.errors.clear();  // they mean nothing
-    return reject("its expressions are too complex to compile");
+    return reject(meter->is_out_of_memory() ? kSpecTakesTooMuchMemory
+                                            : "its expressions are too complex to compile");
   }
   if ((out.loaded == nullptr || has_new_spec) && regexes.is_exceeded())
     reject(std::string("its regular expressions compile to more than ") + limit.in_words +

@@ -217,7 +217,7 @@ policy::LoadReport PolicySetBuilder::Add(const policy::SourceDocument& document,
   policy::SourceDocument copy = document;
   copy.value = out->value;
   // Only servers keep documents or check writes. What they ignore must not exempt elsewhere.
-  if (known_ != nullptr || mode == policy::LoadMode::kWebhook ||
+  if (known_ != nullptr || mode == policy::LoadMode::kWebhook || document.has_new_spec ||
       document.exception_use.is_tenants) {
     LoadWithinLimits(**loader, copy, *out);
   } else {

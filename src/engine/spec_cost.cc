@@ -5,8 +5,10 @@
 #include <string_view>
 #include <vector>
 
+#include "autogen/classic.h"
 #include "base/arena.h"
 #include "base/shorten.h"
+#include "base/work_meter.h"
 #include "doc/accessors.h"
 #include "doc/path.h"
 #include "model/field_names.h"
@@ -26,21 +28,13 @@ constexpr std::size_t kMemoryOfValue = 1300;
 constexpr std::size_t kMemoryOfTextByte = 24;
 constexpr std::size_t kMemoryOfExpression = 8000;
 constexpr std::size_t kMemoryOfCelByte = 360;
-constexpr std::size_t kMemoryOfOperator = 1400;    // in JMESPath
 constexpr std::size_t kMemoryOfWildcard = 16'000;  // in a glob, which becomes a regular expression
 constexpr std::size_t kMemoryOfKind = 500;         // that autogen adds to a list of kinds
-constexpr std::size_t kMostSpecMemory = std::size_t{24} << 20;
 constexpr std::size_t kLongestSpecPath = 1024;
 
 std::size_t CountAnyOf(std::string_view text, std::string_view characters) {
   return static_cast<std::size_t>(
       std::ranges::count_if(text, [&](char c) { return characters.find(c) != characters.npos; }));
-}
-
-std::size_t MemoryOfJmesPath(std::string_view text) {
-  // A projection compiles to several operators.
-  const std::size_t operators = CountAnyOf(text, ".,:(!|&=<>") + 4 * CountAnyOf(text, "[*");
-  return kMemoryOfExpression + operators * kMemoryOfOperator + text.size() * kMemoryOfTextByte;
 }
 
 std::size_t MemoryOfCel(std::string_view text) {
@@ -50,9 +44,19 @@ std::size_t MemoryOfCel(std::string_view text) {
 // What a string takes because the field `key` holds an expression.
 std::size_t MemoryOfField(std::string_view key, std::string_view text) {
   if (key == "expression" || key.ends_with("Expression")) return MemoryOfCel(text);
-  if (key == "jmesPath" || key == "list") return MemoryOfJmesPath(text);
   if (key == "glob") return MemoryOfCel(text) + CountAnyOf(text, "*?[{,") * kMemoryOfWildcard;
   return 0;
+}
+
+std::size_t MemoryOfVariables(const std::vector<variables::Piece>& pieces) {
+  std::size_t memory = 0;
+  for (const variables::Piece& piece : pieces) {
+    for (const variables::ScannedHole& variable : piece.hole) {
+      memory += kMemoryOfExpression + variable.source.size() * kMemoryOfTextByte +
+                MemoryOfVariables(variable.pieces);
+    }
+  }
+  return memory;
 }
 
 std::size_t MemoryOfPlaceholders(std::string_view text) {
@@ -67,8 +71,7 @@ std::size_t MemoryOfPlaceholders(std::string_view text) {
 }
 
 std::string_view AutogenKindsOf(const doc::Value& policy) {
-  return doc::MapAt(policy, {"metadata", "annotations"})
-      .StringAt("pod-policies.kyverno.io/autogen-controllers");
+  return doc::MapAt(policy, {"metadata", "annotations"}).StringAt(autogen::kControllersAnnotation);
 }
 
 class SpecWalk {
@@ -102,11 +105,9 @@ class SpecWalk {
   }
 
  private:
-  base::Result<void> Add(std::size_t memory) {
-    memory_ += memory;
-    // A reference `$(PATH)` copies another string, which may be the costliest one.
-    if (memory_ + references_ * costliest_string_ <= kMostSpecMemory) return {};
-    return Exceeded("its values and expressions could take more than 24 MiB to compile");
+  base::Result<void> Add(std::size_t memory) const {
+    if (base::MayCompile(memory)) return {};
+    return Exceeded(kSpecTakesTooMuchMemory);
   }
 
   base::Error Exceeded(const char* limit) const {
@@ -118,13 +119,9 @@ class SpecWalk {
                                  std::string_view parent) {
     std::string restored;
     if (patch_ != nullptr) text = restored = patch_->Restore(text);
-    const std::size_t before = memory_;
     PC_TRY(Add(text.size() * kMemoryOfTextByte + MemoryOfField(key, text)));
     if (is_classic_) PC_TRY(Add(MemoryOfVariables(variables::ScanText(text).pieces)));
     if (is_in_template_) PC_TRY(Add(MemoryOfPlaceholders(text)));
-    if (is_classic_) CountReferences(text);
-    costliest_string_ = std::max(costliest_string_, memory_ - before);
-    PC_TRY(Add(0));
     if (is_classic_ && patch_ == nullptr && key == model::field::kJsonPatch)
       return VisitPatch(text);
     if (!is_classic_ && !is_in_template_ && parent == "template" && key == "value")
@@ -154,34 +151,11 @@ class SpecWalk {
     return Visit(yaml::Parse(text, arena).value_or({}), {}, {});
   }
 
-  void CountReferences(std::string_view text) {
-    for (std::size_t at = text.find("$("); at != text.npos; at = text.find("$(", at + 1)) {
-      if (at == 0 || text[at - 1] != '\\') ++references_;
-    }
-  }
-
-  std::size_t MemoryOfVariables(const std::vector<variables::Piece>& pieces) const {
-    std::size_t memory = 0;
-    for (const variables::Piece& piece : pieces) {
-      for (const variables::ScannedHole& variable : piece.hole) {
-        // `{{@}}` stands for the path of its field, which differs in the rules for Pod controllers.
-        const bool is_place = variable.pieces.size() == 1 && variable.pieces.front().text == "@";
-        memory += is_place ? 2 * MemoryOfJmesPath(path_) : MemoryOfJmesPath(variable.source);
-        memory += MemoryOfVariables(variable.pieces);
-        if (memory > kMostSpecMemory) return memory;
-      }
-    }
-    return memory;
-  }
-
   const bool is_classic_;
   const std::size_t memory_of_autogen_kinds_;
   std::string path_ = "spec";
   const MarkedPatch* patch_ = nullptr;  // whose YAML is being visited
   bool is_in_template_ = false;
-  std::size_t memory_ = 0;
-  std::size_t costliest_string_ = 0;
-  std::size_t references_ = 0;
 };
 
 }  // namespace

@@ -11,7 +11,15 @@
 namespace portcullis::jmespath {
 
 namespace {
+
 thread_local SharedExpressions* shared_expressions = nullptr;
+
+bool IsPathOfFields(const syntax::Node* node) {
+  return node->kind == syntax::Kind::kField ||
+         (node->kind == syntax::Kind::kSubexpression &&
+          std::ranges::all_of(node->children, IsPathOfFields));
+}
+
 }  // namespace
 
 SharedExpressions::SharedExpressions() {
@@ -85,6 +93,8 @@ std::string_view ClosestFunction(std::string_view name) {
   for (const Function& function : AllFunctions()) names.push_back(function.row->name);
   return base::ClosestName(name, names);
 }
+
+bool Expression::SelectsOnlyFields() const { return IsPathOfFields(&program_->tree->root()); }
 
 bool Expression::reads_whole_root() const { return program_->compiled.reads_whole_root; }
 

@@ -111,6 +111,8 @@ class Expression {
   // Whether it calls a function that depends on the current time, or one that gives random values.
   bool reads_clock() const;
   bool is_random() const;
+  // Whether it only selects fields, as in `a.b.c`.
+  bool SelectsOnlyFields() const;
   // Whether it uses the root as a whole.
   bool reads_whole_root() const;
   // The functions that it calls and that do not exist. It compiles, and fails where it is

@@ -2,6 +2,7 @@
 #include <string>
 
 #include "base/text.h"
+#include "base/work_meter.h"
 #include "doc/expansion.h"
 #include "jmespath/jmespath.h"
 #include "jmespath/syntax.h"
@@ -68,22 +69,30 @@ std::string QuotedCharacter(std::string_view text, std::size_t at) {
   return out + "'";
 }
 
+// Upper bounds of the memory that an expression takes, with its syntax tree and its program.
+constexpr std::size_t kBytesToCompileExpression = 2600;
+constexpr std::size_t kBytesToKeepByte = 12;  // a literal list has a value for two bytes
+constexpr std::size_t kBytesToCompileToken = 400;
+
+std::size_t BytesToCompile(TokenType type) {
+  if (type == TokenType::kDot) return sizeof(Token);  // the name behind it counts for the step
+  const bool is_projection = type == TokenType::kFlatten || type == TokenType::kStar;
+  return is_projection ? 2 * kBytesToCompileToken : kBytesToCompileToken;
+}
+
 class Lexer {
  public:
   Lexer(std::string_view text, const ParseOptions& options, base::Arena& arena)
       : text_(text), options_(options), arena_(arena) {}
 
   base::Result<std::vector<Token>> Run() {
+    PC_TRY(Charge(kBytesToCompileExpression + text_.size() * kBytesToKeepByte));
     std::vector<Token> tokens;
     tokens.reserve(text_.size() / 4 + 4);
     while (at_ < text_.size()) {
       const std::size_t start = at_;
       const char c = text_[at_++];
       if (c == ' ' || c == '\t' || c == '\n' || c == '\r') continue;
-      constexpr std::size_t kBytesToCompileToken = 400;
-      if (options_.request_arena != nullptr &&
-          !options_.request_arena->MayExpand(tokens.size() * kBytesToCompileToken))
-        return SyntaxErrorAt(std::string(doc::kTooLargeToExpand), start);
       Token token;
       token.offset = static_cast<std::uint32_t>(start);
       if (IsIdentifierStart(c) || IsHole(start)) {
@@ -107,6 +116,7 @@ class Lexer {
           return SyntaxErrorAt("Unknown char: " + QuotedCharacter(text_, start), start);
         }
       }
+      PC_TRY(Charge(BytesToCompile(token.type)));
       tokens.push_back(token);
     }
     Token end;
@@ -116,6 +126,14 @@ class Lexer {
   }
 
  private:
+  // Every expression is counted here, however its text was put together.
+  base::Result<void> Charge(std::size_t bytes) {
+    memory_ += bytes;
+    base::Arena* const request = options_.request_arena;
+    if (request == nullptr ? base::MayCompile(bytes) : request->MayExpand(memory_)) return {};
+    return SyntaxErrorAt(std::string(doc::kTooLargeToExpand), at_);
+  }
+
   bool IsHole(std::size_t at) const { return text_.substr(at, kHole.size()) == kHole; }
 
   void CountHoles(Token& token) {
@@ -249,6 +267,7 @@ class Lexer {
   const ParseOptions& options_;
   base::Arena& arena_;
   std::size_t at_ = 0;
+  std::size_t memory_ = 0;
   std::int32_t holes_ = 0;
 };
 

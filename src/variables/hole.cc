@@ -109,15 +109,19 @@ HoleCode::HoleCode(const ScannedHole& hole, const SharedField& place) : source_(
     CompilePlace(place);
   } else {
     text_ = hole.pieces[0].text;
-    auto parsed = Expression::Parse(text_);
-    compiled_ = parsed.ok();
-    if (compiled_) {
-      expression_ = std::move(parsed).value();
-      may_name_template_ = !hole.is_shallow && IsPlainDataKey(expression_);
-      if (may_name_template_) place_ = place;
-    } else {
-      error_ = "incorrect query " + text_ + ": " + parsed.error().message;
-    }
+    CompileExpression(text_);
+    may_name_template_ = compiled_ && !hole.is_shallow && IsPlainDataKey(expression_);
+    if (may_name_template_) place_ = place;
+  }
+}
+
+void HoleCode::CompileExpression(const std::string& text) {
+  auto parsed = Expression::Parse(text);
+  compiled_ = parsed.ok();
+  if (compiled_) {
+    expression_ = std::move(parsed).value();
+  } else {
+    error_ = "incorrect query " + text + ": " + parsed.error().message;
   }
 }
 
@@ -127,8 +131,7 @@ void HoleCode::CompilePlace(const SharedField& place) {
   // To the checks of a policy, a long place reads the nearest field above it that is short.
   const Field* compiled = place.get();
   while (IsLongPlace(compiled)) compiled = compiled->parent.get();
-  expression_ = Expression::Parse(PlaceText("request.object", compiled)).value();
-  compiled_ = true;
+  CompileExpression(PlaceText("request.object", compiled));
 }
 
 void HoleCode::CompileParts(const std::vector<Piece>& pieces, const SharedField& place) {

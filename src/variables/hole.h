@@ -103,6 +103,7 @@ class HoleCode {
     Place place = Place::kBare;
   };
 
+  void CompileExpression(const std::string& text);
   void CompilePlace(const SharedField& place);
   void CompileParts(const std::vector<Piece>& pieces, const SharedField& place);
   void FindPlaces();

@@ -1,10 +1,14 @@
 #include "variables/references.h"
 
+#include <algorithm>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "base/shorten.h"
 #include "base/text.h"
+#include "base/work_meter.h"
+#include "doc/expansion.h"
 #include "go/regex.h"
 #include "go/text.h"
 #include "json/json.h"
@@ -61,28 +65,47 @@ std::string JoinPaths(std::string_view base, std::string_view relative) {
   return out;
 }
 
-// The end of the reference that begins at `at`, or 0. It reaches to the last parenthesis before a
-// blank; its first character may be a blank.
-std::size_t ReferenceEnd(std::string_view text, std::size_t at) {
-  if (!text.substr(at).starts_with("$(")) return 0;
-  const base::Rune first = base::DecodeRune(text, at + 2);
-  if (first.size == 0 || first.code == '\n') return 0;
-  const std::size_t rest = at + 2 + first.size;
-  const std::size_t blank = text.find(' ', rest);
-  const std::size_t size = blank == std::string_view::npos ? text.size() : blank;
-  const std::size_t last = text.substr(0, size).rfind(')');
-  return last == std::string_view::npos || last < rest ? 0 : last + 1;
+// Finds where the references of one text end. Asked from left to right, it reads each word once.
+class ReferenceEnds {
+ public:
+  explicit ReferenceEnds(std::string_view text) : text_(text) {}
+
+  // The end of the reference whose `$(` is at `at`, or 0. It reaches to the last parenthesis before
+  // a blank; its first character may be a blank.
+  std::size_t Of(std::size_t at) {
+    const base::Rune first = base::DecodeRune(text_, at + 2);
+    if (first.size == 0 || first.code == '\n') return 0;
+    const std::size_t rest = at + 2 + first.size;
+    for (read_ = std::max(read_, rest); read_ < text_.size() && text_[read_] != ' '; ++read_) {
+      if (text_[read_] == ')') behind_parenthesis_ = read_ + 1;
+    }
+    return behind_parenthesis_ > rest ? behind_parenthesis_ : 0;
+  }
+
+ private:
+  std::string_view text_;
+  std::size_t read_ = 0;
+  std::size_t behind_parenthesis_ = 0;
+};
+
+// References make text that the `spec` does not show, and in which each brace may open a variable.
+bool MayCompileAssembled(std::string_view text) {
+  constexpr std::size_t kBytesOfPiece = 500;
+  constexpr std::size_t kBytesOfByte = 24;
+  const auto braces = static_cast<std::size_t>(std::ranges::count(text, '{'));
+  return base::MayCompile((1 + braces) * kBytesOfPiece + text.size() * kBytesOfByte);
 }
 
 // Takes the backslash from `\$(x)`.
 std::string WithoutEscapes(std::string_view text) {
   std::string out;
   std::size_t done = 0;
+  std::size_t end = 0;
   for (std::size_t at = text.find("\\$("); at != std::string_view::npos;
        at = text.find("\\$(", at)) {
     const base::Rune first = base::DecodeRune(text, at + 3);
     const std::size_t rest = at + 3 + first.size;
-    const std::size_t end = text.find_first_of(" )", rest);
+    if (end < rest) end = text.find_first_of(" )", rest);
     if (first.size == 0 || first.code == '\n' || end == std::string_view::npos ||
         text[end] != ')') {
       at += 3;
@@ -119,20 +142,29 @@ std::string ChildPath(std::string_view path, std::string_view key) {
 bool References::Replace(std::string& text, std::string_view path, std::string& error) {
   std::string out;
   std::size_t done = 0;
-  // As with holes, a reference takes the character before it along.
-  std::size_t free_from = 0;
+  std::size_t charged = 0;
+  const auto may_keep = [&] {
+    if (MayCompileAssembled(std::string_view(out).substr(std::exchange(charged, out.size()))))
+      return true;
+    error = doc::kTooLargeToExpand;
+    return false;
+  };
+  ReferenceEnds ends(text);
   for (std::size_t at = text.find("$("); at != std::string::npos; at = text.find("$(", at)) {
-    const bool guarded = at == 0 || (at > free_from && text[at - 1] != '\\');
-    const std::size_t end = guarded ? ReferenceEnd(text, at) : 0;
+    // As with holes, a reference takes the character before it along.
+    const bool guarded = at == 0 || (at > done && text[at - 1] != '\\');
+    const std::size_t end = guarded ? ends.Of(at) : 0;
     if (end == 0) {
       ++at;
       continue;
     }
     out.append(text, done, at - done);
-    if (!Resolve(std::string_view(text).substr(at, end - at), path, out, error)) return false;
-    at = done = free_from = end;
+    if (!Resolve(std::string_view(text).substr(at, end - at), path, out, error) || !may_keep())
+      return false;
+    at = done = end;
   }
   out.append(text, done);
+  if (done != 0 && !may_keep()) return false;
   text = WithoutEscapes(out);
   return true;
 }

@@ -7,7 +7,6 @@
 #include "base/shorten.h"
 #include "doc/expansion.h"
 #include "jmespath/shared_expressions.h"
-#include "jmespath/syntax.h"
 #include "variables/scan.h"
 
 namespace portcullis::variables {
@@ -27,20 +26,12 @@ HoleCode CompileStoredHole(const ScannedHole& hole, const SharedField& place) {
   return HoleCode(hole, place);
 }
 
-// Whether the node only selects fields, as in `a.b.c`.
-bool SelectsOnlyFields(const jmespath::syntax::Node* node) {
-  using Kind = jmespath::syntax::Kind;
-  return node->kind == Kind::kField || (node->kind == Kind::kSubexpression &&
-                                        std::ranges::all_of(node->children, SelectsOnlyFields));
-}
-
 }  // namespace
 
 bool IsPlainDataKey(const jmespath::Expression& expression) {
   const auto paths = expression.root_paths();
-  if (paths.size() != 1 || paths[0].size() != 3 || paths[0][1] != "data") return false;
-  const auto tree = jmespath::syntax::Parse(expression.text());
-  return tree.ok() && SelectsOnlyFields(&(*tree)->root());
+  return paths.size() == 1 && paths[0].size() == 3 && paths[0][1] == "data" &&
+         expression.SelectsOnlyFields();
 }
 
 Filling StoredTemplate::Render(std::string_view text, const SharedField& place) {

@@ -12,6 +12,7 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "engine/policy_set.h"
+#include "engine/spec_cost.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/kinds.h"
 #include "policy/common/status.h"
@@ -130,20 +131,35 @@ struct WriteReports {
   policy::LoadReport strict;
 };
 
-// The reports live as long as `builder`.
-WriteReports LoadForWrite(engine::PolicySetBuilder& builder, const schema::TypeTable& types,
-                          const Value& object, const Value& replaced, WriteEndpoint endpoint,
-                          base::Arena& arena) {
+// Keeps only the findings, so that a check holds one compiled copy of the policy at a time.
+policy::LoadReport FindingsOfLoad(const policy::SourceDocument& document, policy::LoadMode mode,
+                                  base::Arena& arena) {
+  engine::PolicySetBuilder builder;
+  policy::LoadReport report = builder.Add(document, mode);
+  policy::LoadReport out;
+  out.errors = std::move(report.errors);
+  out.warnings = std::move(report.warnings);
+  out.notes = std::move(report.notes);
+  if (report.refusal) out.refusal = policy::CopyStatus(*report.refusal, arena);
+  return out;
+}
+
+WriteReports LoadForWrite(const schema::TypeTable& types, const Value& object,
+                          const Value& replaced, WriteEndpoint endpoint, base::Arena& arena) {
   WriteReports out;
-  out.compatible = builder.Add({.value = object, .span = {}, .types = &types, .replaced = replaced},
-                               policy::LoadMode::kWebhook);
+  out.compatible =
+      FindingsOfLoad({.value = object, .span = {}, .types = &types, .replaced = replaced},
+                     policy::LoadMode::kWebhook, arena);
   const base::ErrorList& errors = out.compatible.errors;
   if (!errors.empty() && errors.front().code == base::ErrorCode::kResourceLimit) {
-    out.strict.errors = {errors.front()};  // the strict load has no limits
+    out.strict.errors = {errors.front()};
   } else if (endpoint == WriteEndpoint::kDetailed) {
-    out.strict = builder.Add(
-        {.value = InWatchedVersion(object, arena), .span = {}, .types = &types, .replaced = {}},
-        policy::LoadMode::kStrict);
+    out.strict = FindingsOfLoad({.value = InWatchedVersion(object, arena),
+                                 .span = {},
+                                 .types = &types,
+                                 .replaced = {},
+                                 .has_new_spec = !engine::HasSameCost(object, replaced)},
+                                policy::LoadMode::kStrict, arena);
   }
   if (out.compatible.errors.empty() && out.strict.errors.empty())
     out.strict.errors = WebhookFieldErrors(object, arena);
@@ -154,10 +170,8 @@ WriteReports LoadForWrite(engine::PolicySetBuilder& builder, const schema::TypeT
 
 base::ErrorList WriteErrors(const schema::TypeTable& types, const Value& object,
                             const Value& replaced) {
-  engine::PolicySetBuilder builder;
   base::Arena arena;
-  WriteReports reports =
-      LoadForWrite(builder, types, object, replaced, WriteEndpoint::kDetailed, arena);
+  WriteReports reports = LoadForWrite(types, object, replaced, WriteEndpoint::kDetailed, arena);
   return std::move(reports.compatible.refusal ? reports.compatible.errors : reports.strict.errors);
 }
 
@@ -195,11 +209,11 @@ base::Result<engine::Answer> AnswerWrite(const schema::TypeTable& types,
         "policies of kind " + std::string(object.StringAt("kind")) + " are not supported");
   }
   const auto [compatible, strict] =
-      LoadForWrite(builder, types, object, request.old_object, endpoint, arena);
+      LoadForWrite(types, object, request.old_object, endpoint, arena);
 
   answer.allowed = !compatible.refusal && strict.errors.empty();
   if (compatible.refusal) {
-    answer.status = policy::CopyStatus(*compatible.refusal, arena);
+    answer.status = *compatible.refusal;
   } else if (!answer.allowed) {
     answer.status.code = 400;
     answer.status.has_details = false;

@@ -50,6 +50,8 @@ struct SourceDocument {
   // Documents are read again when this has changed: another number for other `types`.
   std::uint64_t types_state = 0;
   ExceptionUse exception_use = {};
+  // A write brings this `spec`, so the webhook's limits apply in every LoadMode.
+  bool has_new_spec = false;
 };
 
 // How documents are read.
