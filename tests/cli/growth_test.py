@@ -34,6 +34,11 @@ def tenant(**rule):
     return classic(rule, namespace=NAMESPACE)
 
 
+def generating(data):
+    template = f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a, namespace: {NAMESPACE}}}\ndata: {data}"
+    return cel("GeneratingPolicy", NAMESPACE, generate=[{"template": {"interpolate": "cel", "value": template}}])
+
+
 class Growth(unit.Case):
     def replica(self, *documents, **options):
         return growth.Replica(BINARY, self.directory, *documents, **options)
@@ -178,6 +183,45 @@ class Loading(Growth):
                     self.assertTrue(replica.ask(annotated, WRITES, old=written)["allowed"])
                     cluster_wide = policy("kyverno.io/v1", "ClusterPolicy", written["spec"])
                     self.assertTrue(replica.ask(cluster_wide, WRITES)["allowed"])
+
+    def test_an_expression_counts_however_it_is_put_together(self):
+        inside = {"a": "[]" * 200} | {f"b{i}": "{{ request.object.spec.x%d $(./../a) }}" % i for i in range(500)}
+        braces = {"a": "{request.name" + "[]" * 200} | {f"b{i}": "{$(./../a) .x%d}}" % i for i in range(500)}
+        bare = "request.name" + "[]" * 200
+        for validate in (
+            {"pattern": {"spec": inside}},
+            {"pattern": {"spec": braces}},
+            {"deny": {"conditions": conditions(" || ".join([bare] * 500), "Equals", "a")}},
+        ):
+            with self.subTest(str(validate)[:40]), self.replica(growth.HARMLESS) as replica:
+                self.assert_denied(replica.ask(tenant(validate=validate), WRITES), "24 MiB")
+                self.assertLess(replica.usage()[0], growth.REQUEST_MIB)
+
+    def test_a_large_ordinary_policy_is_accepted(self):
+        fields = {f"a{i}": "{{ request.object.spec.labels.a%d }}" % i for i in range(700)}
+        limits = {"a": "1Gi"} | {f"b{i}": "$(<=./../a)" for i in range(300)}
+        script = {"a": "\\$(" * 80_000, "b": "echo \\$(date) " * 1000}
+        with self.replica(growth.HARMLESS) as replica:
+            for pattern in fields, limits, script:
+                response = replica.ask(tenant(validate={"pattern": {"spec": pattern}}), WRITES)
+                self.assertTrue(response["allowed"], response)
+
+    def test_many_errors_do_not_each_copy_a_long_value(self):
+        entries = [{"name": f"a{i}", "configMap": {"name": "a" * 50}} for i in range(2000)]
+        cleanup = policy("kyverno.io/v2", "CleanupPolicy", {"schedule": "* * * * *", "context": entries}, NAMESPACE)
+        cleanup["spec"]["match"] = {"any": [{"resources": {"kinds": ["Pod"]}}]}
+        for written in cleanup, generating(f"[{'x' * 200_000}{', (( objct ))' * 1000}]"):
+            with self.subTest(written["kind"]), self.replica(growth.HARMLESS) as replica:
+                self.assert_denied(replica.ask(written, WRITES), "Invalid value")
+                self.assertLess(replica.usage()[0], growth.REQUEST_MIB)
+
+    def test_the_aliases_of_a_stored_template_share_its_expressions(self):
+        with self.replica(generating(f"[&a {'(( object.kind ))' * 300}{', *a' * 3000}]")) as replica:
+            self.assertIn("\nportcullis_policies 1\n", replica.get("/metrics")[1])
+            self.assertLess(replica.usage()[0], growth.REQUEST_MIB)
+        self.write("policy.json", json.dumps(generating("{a: &a (( object.kind ))!, b: *a}")))
+        self.write("pod.json", json.dumps(pod()))
+        self.assertIn("b: Pod!", self.call(BINARY, "apply", "policy.json", "-r", "pod.json"))
 
     def test_a_stored_policy_shares_its_paths_and_expressions(self):
         loops = {"deny": {}}

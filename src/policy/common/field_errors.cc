@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "base/shorten.h"
 #include "go/text.h"
 #include "schema/names.h"
 
@@ -46,12 +47,19 @@ void FieldErrors::Required(std::string path, std::string_view detail) {
 }
 
 void FieldErrors::Invalid(std::string path, std::string_view value, std::string_view detail) {
-  InvalidJson(std::move(path), go::GoQuote(value), detail);
+  InvalidJson(std::move(path), go::GoQuote(value.substr(0, LongestShownValue())), detail);
 }
 
 void FieldErrors::InvalidJson(std::string path, std::string_view json, std::string_view detail) {
-  errors_.emplace_back(base::ErrorCode::kInvalid,
-                       WithDetail("Invalid value: " + std::string(json), detail), std::move(path));
+  const std::string shown = base::Shortened(json, LongestShownValue());
+  shown_bytes_ += shown.size();
+  errors_.emplace_back(base::ErrorCode::kInvalid, WithDetail("Invalid value: " + shown, detail),
+                       std::move(path));
+}
+
+// Many errors can quote the same long value, such as a template with many wrong placeholders.
+std::size_t FieldErrors::LongestShownValue() const {
+  return shown_bytes_ < base::kLongestText ? base::kLongestText : base::kLongestShownPath;
 }
 
 void FieldErrors::Unsupported(std::string path, std::string_view value,

@@ -64,7 +64,10 @@ class FieldErrors {
                   base::Arena& arena) const;
 
  private:
+  std::size_t LongestShownValue() const;
+
   base::ErrorList errors_;
+  std::size_t shown_bytes_ = 0;  // of invalid values
   Extent extent_ = Extent::kAsServers;
 };
 

@@ -1,6 +1,7 @@
 #include "policy/kyverno/cel/generating_template.h"
 
 #include <functional>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -48,15 +49,16 @@ class TemplateCompiler {
   // `add_error` takes what is wrong, and our help.
   using AddError = std::function<void(std::string text, std::string help)>;
   // `has_enough`: whether to end at an error that could be passed over.
-  TemplateCompiler(bool interpolate, const Scope& scope, base::Arena& arena, AddError add_error,
-                   std::function<bool()> has_enough)
-      : interpolate_(interpolate),
+  TemplateCompiler(Template& out, bool interpolate, const Scope& scope, base::Arena& arena,
+                   AddError add_error, std::function<bool()> has_enough)
+      : template_(out),
+        interpolate_(interpolate),
         scope_(scope),
         arena_(arena),
         add_error_(std::move(add_error)),
         has_enough_(std::move(has_enough)) {}
 
-  bool AddDocument(const yaml::Chunk& chunk, Template& out) {
+  bool AddDocument(const yaml::Chunk& chunk) {
     yaml::ReadOptions options;
     options.strict = true;
     options.first_line = chunk.first_line;
@@ -75,7 +77,7 @@ class TemplateCompiler {
     }
     Template::Node node;
     if (!Build(root, 0, node)) return false;
-    out.documents_.push_back(std::move(node));
+    template_.documents_.push_back(std::move(node));
     return true;
   }
 
@@ -94,7 +96,7 @@ class TemplateCompiler {
     if (depth > kGeneratingTemplateMaxDepth) return Fail("the template is nested too deeply");
     out.constant = value;
     if (!interpolate_) return true;
-    if (value.is_string()) return BuildScalar(value, out);
+    if (value.is_string()) return BuildScalarOnce(value, out);
     bool constant = true;
     if (value.is_list()) {
       out.kind = Template::Node::Kind::kList;
@@ -137,6 +139,14 @@ class TemplateCompiler {
     return doc::MakeMap(arena_, entries);
   }
 
+  bool BuildScalarOnce(const Value& value, Template::Node& out) {
+    const auto [built, is_new] =
+        built_scalars_.try_emplace({value.as_string().data(), value.size()}, out);
+    if (is_new && !BuildScalar(value, built->second)) return false;
+    out = built->second;
+    return true;
+  }
+
   bool BuildScalar(const Value& value, Template::Node& out) {
     const std::string_view text = value.as_string();
     if (!MayHavePlaceholders(text)) return true;
@@ -150,8 +160,9 @@ class TemplateCompiler {
       return true;
     }
     out.kind = Template::Node::Kind::kScalar;
+    std::vector<Template::Part>& parts = template_.scalars_.emplace_back();
     for (Segment& segment : segments) {
-      Template::Part& part = out.parts.emplace_back();
+      Template::Part& part = parts.emplace_back();
       if (!segment.is_expression) {
         part.text = std::move(segment.text);
         continue;
@@ -165,9 +176,11 @@ class TemplateCompiler {
           part.expression.help);
       if (has_enough_()) return false;
     }
+    out.parts = parts;
     return true;
   }
 
+  Template& template_;
   bool interpolate_;
   const Scope& scope_;
   base::Arena& arena_;
@@ -176,6 +189,8 @@ class TemplateCompiler {
   doc::SourceText text_;
   Value root_;
   doc::Path path_;
+  // By the address and size of their text, which aliases share.
+  std::map<std::pair<const char*, std::size_t>, Template::Node> built_scalars_;
 };
 
 class TemplateRenderer {
@@ -243,7 +258,7 @@ class TemplateRenderer {
     return false;
   }
 
-  bool Embedded(const std::vector<Template::Part>& parts, Value& out) {
+  bool Embedded(std::span<const Template::Part> parts, Value& out) {
     std::string text;
     for (const Template::Part& part : parts) {
       if (!part.expression) {
@@ -282,14 +297,14 @@ std::shared_ptr<const Template> Template::Compile(std::string_view text, bool in
     errors.HelpWithLast(std::move(help));
     return nullptr;
   };
-  TemplateCompiler compiler(interpolate, scope, arena, fail, [&] { return errors.enough(); });
+  TemplateCompiler compiler(*out, interpolate, scope, arena, fail, [&] { return errors.enough(); });
   yaml::Splitter splitter(text);
   yaml::Chunk chunk;
   while (true) {
     const base::Result<bool> next = splitter.Next(&chunk);
     if (!next.ok()) return fail(next.error().message, {});
     if (!next.value()) break;
-    if (chunk.has_content && !compiler.AddDocument(chunk, *out)) return nullptr;
+    if (chunk.has_content && !compiler.AddDocument(chunk)) return nullptr;
   }
   if (errors.size() != before) return nullptr;
   if (out->documents_.empty()) return fail("template must contain at least one YAML document", {});
@@ -298,18 +313,9 @@ std::shared_ptr<const Template> Template::Compile(std::string_view text, bool in
 
 std::vector<const Expression*> Template::expressions() const {
   std::vector<const Expression*> out;
-  std::vector<const Node*> pending;
-  for (auto document = documents_.rbegin(); document != documents_.rend(); ++document) {
-    pending.push_back(&*document);
-  }
-  while (!pending.empty()) {
-    const Node& node = *pending.back();
-    pending.pop_back();
-    for (const Part& part : node.parts) {
+  for (const std::vector<Part>& parts : scalars_) {
+    for (const Part& part : parts) {
       if (part.expression) out.push_back(&part.expression);
-    }
-    for (auto child = node.children.rbegin(); child != node.children.rend(); ++child) {
-      pending.push_back(&*child);
     }
   }
   return out;

@@ -9,7 +9,9 @@
 // (docs/spec/kyverno-cel-policies.md 5.3). Pure.
 
 #include <cstdint>
+#include <list>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,7 +35,7 @@ class Template {
   bool Render(Activation& activation, base::Arena& arena, std::vector<doc::Value>& out,
               std::string& error) const;
 
-  // Of the placeholders, in the order of the text.
+  // Of the placeholders, in the order of the text. An alias does not repeat them.
   std::vector<const Expression*> expressions() const;
 
  private:
@@ -51,10 +53,11 @@ class Template {
     doc::Value constant;           // kConstant
     std::vector<doc::Value> keys;  // kMap
     std::vector<Node> children;    // kMap, kList
-    std::vector<Part> parts;       // kScalar
+    std::span<const Part> parts;   // kScalar
   };
 
   std::vector<Node> documents_;
+  std::list<std::vector<Part>> scalars_;  // the aliases of a scalar share its parts
 };
 
 // The first problem of one YAML document that parses, or empty.

@@ -99,11 +99,12 @@ void ValidateCleanup(const Value& document, const Surroundings& surroundings, Fi
   const Value* spec = doc::Member(document, "spec");
   if (spec == nullptr) return errors.Required("spec");
   const std::span<const Value> context = doc::Items(*spec, "context");
+  const std::string shown_context = ShowValue(Value::List(context), ShownType::kAny);
   for (std::size_t i = 0; i < context.size(); ++i) {
     for (const auto& [name, text] :
          {std::pair("imageRegistry", "ImageRegistry"), {"configMap", "ConfigMap"}}) {
       if (doc::Member(context[i], name) == nullptr) continue;
-      errors.InvalidJson("spec.context", ShowValue(*doc::Member(*spec, "context"), ShownType::kAny),
+      errors.InvalidJson("spec.context", shown_context,
                          std::string(text) + " is not allowed in CleanUp Policy");
       errors.PlaceLast(Index("spec.context", i) + "." + name);
       break;
