@@ -1,6 +1,7 @@
 #include "podsecurity/probe.h"
 
 #include <algorithm>
+#include <unordered_set>
 #include <vector>
 
 #include "go/text.h"
@@ -166,10 +167,12 @@ std::span<const std::string_view> ContainersOf(std::span<const FieldError> error
                                                base::Arena& arena) {
   auto* names = arena.AllocateArray<std::string_view>(errors.size());
   std::size_t count = 0;
+  using Allocator = base::ArenaAllocator<std::string_view>;
+  std::unordered_set<std::string_view, std::hash<std::string_view>, std::equal_to<>, Allocator>
+      seen(errors.size(), Allocator(arena));
   for (const FieldError& error : errors) {
-    if (error.container.empty()) continue;
-    if (std::find(names, names + count, error.container) != names + count) continue;
-    names[count++] = error.container;
+    if (!error.container.empty() && seen.insert(error.container).second)
+      names[count++] = error.container;
   }
   return {names, count};
 }

@@ -1,5 +1,6 @@
 // `validate.podSecurity` (docs/spec/kyverno-classic.md 7).
 
+#include <unordered_map>
 #include <utility>
 
 #include "functions/image_reference.h"
@@ -52,8 +53,10 @@ class PodSecurityCheck final : public Check {
     if (out.outcome == Outcome::kFail) {
       properties.emplace_back("controls", arena.CopyString(podsecurity::Controls(*found)));
       if (run.request.purpose == Purpose::kReport) {
+        const auto images = ImagesByContainer(*pod, run);
         const auto image_of = [&](std::string_view container) {
-          return ImageOf(*pod, container, run);
+          const auto image = images.find(container);
+          return std::string(image == images.end() ? container : image->second);
         };
         properties.emplace_back("controlsJSON",
                                 arena.CopyString(podsecurity::ControlsJson(*found, image_of)));
@@ -64,22 +67,24 @@ class PodSecurityCheck final : public Check {
   }
 
  private:
-  // The full name of the container's image, or else the container's name.
-  static std::string ImageOf(const Value& pod, std::string_view container, const RuleRun& run) {
+  // The full name of each valid image.
+  static std::unordered_map<std::string_view, std::string_view> ImagesByContainer(
+      const Value& pod, const RuleRun& run) {
+    std::unordered_map<std::string_view, std::string_view> images;
     for (const std::string_view list : {"initContainers", "containers", "ephemeralContainers"}) {
       for (const Value& item : doc::Items(MapAt(pod, "spec"), list)) {
         functions::CanonicalImage image;
         std::string error;
-        if (item.StringAt("name") != container ||
-            !functions::ParseCanonicalImage(item.StringAt("image"), image, error,
+        if (!functions::ParseCanonicalImage(item.StringAt("image"), image, error,
                                             run.request.providers.settings->image_registry()))
           continue;
         const bool is_pinned = !image.digest.empty();
-        return std::string(run.Join({image.registry, image.registry.empty() ? "" : "/", image.path,
-                                     is_pinned ? "@" : ":", is_pinned ? image.digest : image.tag}));
+        images.emplace(item.StringAt("name"),
+                       run.Join({image.registry, image.registry.empty() ? "" : "/", image.path,
+                                 is_pinned ? "@" : ":", is_pinned ? image.digest : image.tag}));
       }
     }
-    return std::string(container);
+    return images;
   }
 
   base::Result<std::span<const Violation>> Ask(const Value& pod,
