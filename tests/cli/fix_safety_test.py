@@ -179,3 +179,26 @@ class SafeFix(Scenario):
         self.assertEqual(self.cli("apply policy.yaml --post-renderer", 0, "no manifests"), "")
         self.cli("apply policy.yaml --post-renderer --strict", 3)
         self.cli("apply policy.yaml --post-renderer", 0, absent="no manifests", stdin=dump(pod()))
+
+
+class OutputFile(Scenario):
+    def assert_kept(self, path, flags):
+        self.write("policy.yaml", merge("team", {"metadata": {"labels": {"team": "shop"}}}))
+        before = self.read(path)
+        self.cli(f"apply policy.yaml {flags} -o {path}", 2, "not overwritten")
+        self.assertEqual(self.read(path), before)
+        for _ in range(2):  # an earlier output is replaced
+            self.cli(f"apply policy.yaml {flags} -o mutated.yaml", 0)
+
+    def test_the_configuration_is_kept(self):
+        self.write("app.yaml", pod())
+        self.write("portcullis.yaml", {"strict": False})
+        self.assert_kept("portcullis.yaml", "-r app.yaml")
+
+    def test_the_source_of_a_build_is_kept(self):
+        if not shutil.which("kubectl"):
+            self.skipTest("kubectl is not installed")
+        self.write("base/app.yaml", pod(), obj("v1", "ConfigMap", "settings"))
+        self.write("base/kustomization.yaml", {"resources": ["app.yaml"]})
+        self.write("overlay/kustomization.yaml", {"resources": ["../base"]})
+        self.assert_kept("base/app.yaml", "-r overlay --render")

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "base/output_file.h"
+#include "base/read_files.h"
 #include "doc/path.h"
 #include "doc/value.h"
 #include "input/document_stream.h"
@@ -371,11 +372,12 @@ base::Result<void> MutatedOutput::CheckInputs() const {
     if (id != FileId()) replaced.emplace(id, pending.objects);
   }
   if (replaced.empty()) return {};
+  const auto another_input = [](const std::string& path) {
+    return base::OutputError(path, "the file is another input of this run and was not overwritten");
+  };
   input::Diagnostics ignored;
   for (const input::InputFile& file : input::ExpandPaths(others_, &ignored)) {
-    if (!replaced.contains(id_of(NameOnDisk(file)))) continue;
-    return base::OutputError(file.path,
-                             "the file is another input of this run and was not overwritten");
+    if (replaced.contains(id_of(NameOnDisk(file)))) return another_input(file.path);
   }
   for (const input::InputFile& file : input::ExpandPaths(policies_, &ignored)) {
     const std::string names[] = {NameOnDisk(file)};
@@ -402,6 +404,12 @@ base::Result<void> MutatedOutput::CheckInputs() const {
         file, "the file is an input that could not be fully evaluated, and was not overwritten");
     lost.hint = "choose another file for the mutated objects";
     return lost;
+  }
+  if (!protects_read_files_) return {};
+  for (const auto& [file, passed] : passed_) replaced.erase(id_of(file));
+  for (const auto& [name, pending] : pending_) {
+    if (replaced.contains(id_of(pending.target)) && base::WasRead(pending.target))
+      return another_input(name);
   }
   return {};
 }

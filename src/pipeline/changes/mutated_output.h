@@ -48,6 +48,10 @@ class MutatedOutput {
     others_.insert(others_.end(), paths.begin(), paths.end());
   }
 
+  // For a run that renders, in which any file that was read may be a source of other objects. Such
+  // a file is replaced only if its own objects were handed to Pass.
+  void ProtectReadFiles() { protects_read_files_ = true; }
+
   // Tells before the work begins whether the path can be written to. Creates nothing.
   base::Result<void> Check();
 
@@ -103,6 +107,7 @@ class MutatedOutput {
   bool loses_comments_ = false;  // and that was told
   std::vector<std::string> policies_;
   std::vector<std::string> others_;
+  bool protects_read_files_ = false;
 };
 
 // How `after` differs from `before`, in document order; values as JSON.

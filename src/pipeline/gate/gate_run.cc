@@ -91,10 +91,11 @@ class ApplyRun {
          {&options_.namespaces, &options_.params, &options_.crds, &options_.context_files}) {
       mutated_.ProtectAll(*paths);
     }
-    for (const std::string* path :
-         {&options_.old_file, &options_.values_file, &options_.userinfo}) {
+    for (const std::string* path : {&options_.old_file, &options_.values_file, &options_.userinfo,
+                                    &options_.config_file, &options_.apply.baseline}) {
       if (!path->empty()) mutated_.ProtectAll({*path});
     }
+    if (session_.reader().renders()) mutated_.ProtectReadFiles();
     std::size_t seen = 0;
     session_.Load();
     if (!options_.apply.baseline.empty()) {
