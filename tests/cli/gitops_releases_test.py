@@ -595,8 +595,8 @@ class BuildCache(Repository):
             self.cli("validate app --render", 0, "pass: 1")
         self.assertEqual(self.read(".calls").count("kustomize"), 1)
         [entry] = builds.iterdir()
-        self.assertNotIn(b"Secret", entry.read_bytes())
-        entry.write_bytes(entry.read_bytes()[:-1])
+        self.assertNotIn(b"Secret", entry.read_bytes() + base64.b64decode(entry.read_bytes()))
+        entry.write_bytes(base64.b64encode(base64.b64decode(entry.read_bytes())[:-1]))
         self.cli("validate app --render", 0, "pass: 1")
         self.assertEqual(self.read(".calls").count("kustomize"), 2)
 

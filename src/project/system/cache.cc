@@ -15,7 +15,8 @@
 #include "base/output_file.h"
 #include "functions/crypto.h"
 #include "functions/encryption.h"
-#include "project/system/paths.h"
+#include "go/encoding.h"
+#include "input/files.h"
 #include "project/system/process.h"
 
 namespace portcullis::project {
@@ -84,9 +85,10 @@ std::string Cache::PathOf(std::string_view key) {
 std::optional<Cache::Entry> Cache::Read(std::string_view key) {
   const std::string path = PathOf(key);
   if (path.empty()) return std::nullopt;
-  const std::string stored = FileBytes(path).value_or("");
+  const std::string stored = input::ReadWhole({.path = path}).value_or("");
   if (is_encrypted_) {
-    std::optional<std::string> text = functions::Decrypt(key, stored);
+    std::optional<std::string> text =
+        functions::Decrypt(key, go::Base64Decode(stored).value_or(""));
     if (!text) return std::nullopt;
     return Entry{std::move(*text), AgeOf(path)};
   }
@@ -103,7 +105,7 @@ void Cache::Write(std::string_view key, std::string_view text) {
     static_cast<void>(
         base::WriteWhole(path, std::string(functions::Sha256(text).view()).append(text)));
   } else if (const auto stored = functions::Encrypt(key, text)) {
-    static_cast<void>(base::WriteWhole(path, *stored));
+    static_cast<void>(base::WriteWhole(path, go::Base64Encode(*stored)));
   }
 }
 
