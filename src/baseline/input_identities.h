@@ -46,7 +46,7 @@ struct InputFiles {
   const std::string& baseline;
   // Null gives the digests of Portcullis 0.5, which may depend on a patched value of a Secret.
   SecretPatches* patches = nullptr;
-  // Finds the directories that releases patch. Null gives the digests of Portcullis 0.6.0, which
+  // Finds the directories that releases patch. Null gives the digests of commit 8414e4e7, which
   // mask a ConfigMap's data if the target has no kind, and mask no patch in a template.
   project::GitOpsIndex* index = nullptr;
 };

@@ -32,7 +32,7 @@ std::pair<std::string, std::string> SubjectOfUnchecked(const project::UncheckedI
   return {std::string(unchecked.file), unchecked.object};
 }
 
-// Returns a function that computes the digests of Portcullis 0.6.0 and 0.5.
+// Returns a function that computes the digests of commit 8414e4e7 and of Portcullis 0.5.
 template <class Identify>
 auto FormerDigests(const baseline::InputFiles& files, Identify identify) {
   return [&files, identify] {
