@@ -121,6 +121,7 @@ bool Comparison::Accept(const Identity& id, const Observation& observed, const F
       former.digest = std::move(digest);
       if (reason == nullptr) reason = Take(former, observed);
     }
+    if (reason != nullptr && observed.on_former_digest) observed.on_former_digest();
   }
   if (reason == nullptr && fallback && !Has(id) && !IsRecordedByCommand(id)) reason = fallback(id);
   Entry& seen =

@@ -8,6 +8,7 @@ APPLY = "apply -r app --strict --baseline known.yaml"
 TARGETS = [{"name": "database"}, {"labelSelector": "part=database"}, {"kind": "Secret|ConfigMap"}]
 SETTINGS = obj("v1", "ConfigMap", "settings", metadata={"labels": {"part": "web"}}, data={"login": "none"})
 CHANGED = "it has changed since the baseline accepted it"
+OUTDATED = "an older version wrote the baseline's entry"
 UNWATCHED = "does not notice changes to the data of a patch"
 TEMPLATE = """\
 apiVersion: kustomize.toolkit.fluxcd.io/v1
@@ -89,10 +90,10 @@ class SecretPatches(Scenario):
     def test_a_digest_of_release_0_5_is_accepted_until_an_update_replaces_it(self):
         self.write_patch("inline", TARGETS[0], operations("dHVsaXA=", "dev"))
         self.write("known.yaml", STORED)
-        self.cli(APPLY, 0, absent="no longer occur")
+        self.cli(APPLY, 0, OUTDATED, absent="no longer occur")
         self.cli(APPLY + " --update-baseline", 0)
         self.assertNotIn("d2698d198f02", self.read("known.yaml"))
-        self.cli(APPLY, 0)
+        self.cli(APPLY, 0, absent=OUTDATED)
 
     def test_the_files_show_that_a_target_is_a_config_map(self):
         self.git("init -q")
@@ -134,7 +135,7 @@ class SecretPatches(Scenario):
             self.assertNotEqual(baseline(target, "test", path="test"), baseline(target, "prod", path="prod"))
         self.assertNotEqual(baseline("{kind: ConfigMap}", "one"), baseline("{kind: ConfigMap}", "two"))
 
-    def test_a_digest_of_release_0_6_is_accepted(self):
+    def test_a_digest_of_commit_8414e4e7_is_accepted(self):
         self.write_patch("inline", {"name": "settings"}, operations("one", "dev"), SETTINGS)
         self.write("known.yaml", STORED.replace("d2698d198f02", "1ccf33f030c4"))
-        self.cli(APPLY, 0, absent="no longer occur")
+        self.cli(APPLY, 0, OUTDATED, absent="no longer occur")

@@ -228,6 +228,15 @@ baseline::Match Gate::Observe(baseline::Observation observed,
       options_.show_secrets
           ? ""
           : JoinedLine(excuses_->secrets().Hide(observed.reason, HidingFor(from.input)));
+  observed.on_former_digest = [this, file = observed.id.source] {
+    if (options_.apply.update_baseline) return;
+    base::Error note(base::ErrorCode::kUnsupported,
+                     "an older version wrote the baseline's entry for this input, so it may miss "
+                     "changes to a patch, or hold a hash of a password");
+    note.span.file = file;
+    note.hint = "review the patches, and run with --update-baseline";
+    sink_.Notice(note);
+  };
   return excuses_->Observe(std::move(observed), old);
 }
 
