@@ -184,6 +184,7 @@ class SafeFix(Scenario):
 class OutputFile(Scenario):
     def assert_kept(self, path, flags):
         self.write("policy.yaml", merge("team", {"metadata": {"labels": {"team": "shop"}}}))
+        self.git("init -q")
         before = self.read(path)
         self.cli(f"apply policy.yaml {flags} -o {path}", 2, "not overwritten")
         self.assertEqual(self.read(path), before)

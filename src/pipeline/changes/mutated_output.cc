@@ -7,16 +7,19 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "base/output_file.h"
-#include "base/read_files.h"
 #include "doc/path.h"
 #include "doc/value.h"
 #include "input/document_stream.h"
+#include "input/source_names.h"
 #include "json/json.h"
+#include "project/graph/build.h"
+#include "project/system/paths.h"
 #include "world/object_checks.h"
 #include "yaml/text_edits.h"
 #include "yaml/yaml.h"
@@ -359,6 +362,21 @@ base::Result<void> MutatedOutput::Pass(const input::Document& document, bool cha
   return {};
 }
 
+std::vector<std::string> MutatedOutput::ProtectedPaths() const {
+  std::vector<std::string> paths = others_;
+  for (const auto& [name, passed] : passed_) {
+    if (graph_ == nullptr || input::RenderedSource(name) == name) continue;
+    const std::string source = project::SourcePath(name);
+    if (project::IsFile(source)) {
+      paths.push_back(source);  // such as a chart's template
+    } else {
+      const project::KustomizeBuild build(*graph_, source, {});
+      std::ranges::copy_if(build.paths(), std::back_inserter(paths), project::IsFile);
+    }
+  }
+  return paths;
+}
+
 // Every object of an input that is replaced must have been handed to Pass.
 base::Result<void> MutatedOutput::CheckInputs() const {
   using FileId = std::pair<dev_t, ino_t>;
@@ -372,12 +390,11 @@ base::Result<void> MutatedOutput::CheckInputs() const {
     if (id != FileId()) replaced.emplace(id, pending.objects);
   }
   if (replaced.empty()) return {};
-  const auto another_input = [](const std::string& path) {
-    return base::OutputError(path, "the file is another input of this run and was not overwritten");
-  };
   input::Diagnostics ignored;
-  for (const input::InputFile& file : input::ExpandPaths(others_, &ignored)) {
-    if (replaced.contains(id_of(NameOnDisk(file)))) return another_input(file.path);
+  for (const input::InputFile& file : input::ExpandPaths(ProtectedPaths(), &ignored)) {
+    if (!replaced.contains(id_of(NameOnDisk(file)))) continue;
+    return base::OutputError(file.path,
+                             "the file is another input of this run and was not overwritten");
   }
   for (const input::InputFile& file : input::ExpandPaths(policies_, &ignored)) {
     const std::string names[] = {NameOnDisk(file)};
@@ -404,12 +421,6 @@ base::Result<void> MutatedOutput::CheckInputs() const {
         file, "the file is an input that could not be fully evaluated, and was not overwritten");
     lost.hint = "choose another file for the mutated objects";
     return lost;
-  }
-  if (!protects_read_files_) return {};
-  for (const auto& [file, passed] : passed_) replaced.erase(id_of(file));
-  for (const auto& [name, pending] : pending_) {
-    if (replaced.contains(id_of(pending.target)) && base::WasRead(pending.target))
-      return another_input(name);
   }
   return {};
 }

@@ -21,6 +21,7 @@
 #include "base/error.h"
 #include "doc/value.h"
 #include "input/document.h"
+#include "project/graph/graph.h"
 #include "report/results.h"
 
 namespace portcullis::pipeline {
@@ -48,9 +49,9 @@ class MutatedOutput {
     others_.insert(others_.end(), paths.begin(), paths.end());
   }
 
-  // For a run that renders, in which any file that was read may be a source of other objects. Such
-  // a file is replaced only if its own objects were handed to Pass.
-  void ProtectReadFiles() { protects_read_files_ = true; }
+  // The files from which objects under test were rendered are never replaced either. `graph` must
+  // outlive this object.
+  void ProtectSources(project::Graph& graph) { graph_ = &graph; }
 
   // Tells before the work begins whether the path can be written to. Creates nothing.
   base::Result<void> Check();
@@ -89,6 +90,7 @@ class MutatedOutput {
   base::Result<void> OpenPending(Pending& pending, bool again);
   base::Result<void> CloseCurrent();
   base::Result<void> CheckInputs() const;
+  std::vector<std::string> ProtectedPaths() const;
   base::Error GiveUp(base::Error error);
   void RemoveTemporaries();
 
@@ -107,7 +109,7 @@ class MutatedOutput {
   bool loses_comments_ = false;  // and that was told
   std::vector<std::string> policies_;
   std::vector<std::string> others_;
-  bool protects_read_files_ = false;
+  project::Graph* graph_ = nullptr;
 };
 
 // How `after` differs from `before`, in document order; values as JSON.

@@ -95,7 +95,7 @@ class ApplyRun {
                                     &options_.config_file, &options_.apply.baseline}) {
       if (!path->empty()) mutated_.ProtectAll({*path});
     }
-    if (session_.reader().renders()) mutated_.ProtectReadFiles();
+    mutated_.ProtectSources(session_.reader().graph());
     std::size_t seen = 0;
     session_.Load();
     if (!options_.apply.baseline.empty()) {
