@@ -8,6 +8,7 @@
 // lists the limits.
 
 #include <cstddef>
+
 #include "base/error.h"
 #include "doc/value.h"
 
