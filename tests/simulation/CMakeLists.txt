@@ -8,7 +8,8 @@ list(TRANSFORM simulated PREPEND "LINKER:--wrap=")
 add_library(simulation STATIC)
 pc_join(simulation api_server.cc causes.cc cluster.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc
         shrink.cc change_history.cc change_invariants.cc team_history.cc team_invariants.cc
-        tenant_history.cc tenant_invariants.cc verdict.cc)
+        tenant_history.cc tenant_invariants.cc caller_history.cc caller_invariants.cc member_history.cc
+        member_invariants.cc verdict.cc)
 target_link_libraries(simulation PUBLIC pc_background PRIVATE pc_warnings pc_test_warnings)
 target_link_options(simulation INTERFACE ${simulated})
 
@@ -18,6 +19,8 @@ add_test(NAME controller_simulation COMMAND controller_simulator $<IF:$<CONFIG:R
 add_test(NAME team_simulation COMMAND controller_simulator --teams $<IF:$<CONFIG:Release>,50,3>)
 add_test(NAME change_simulation COMMAND controller_simulator --changes $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME tenant_simulation COMMAND controller_simulator --tenants $<IF:$<CONFIG:Release>,40,2>)
+add_test(NAME caller_simulation COMMAND controller_simulator --callers $<IF:$<CONFIG:Release>,40,2>)
+add_test(NAME member_simulation COMMAND controller_simulator --members $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(hold_examples)

@@ -185,12 +185,14 @@ Value ApiServer::Discovery(bool is_core) {
   std::map<std::pair<std::string, std::string>, std::string> groups;
   for (const ApiResource& one : resources_) {
     if (one.group.empty() != is_core) continue;
+    constexpr const char* kVerbsOfStored = R"(,"delete","get","list","patch","update","watch")";
+    const bool is_stored = one.group != "authorization.k8s.io";
     std::string& list = groups[{one.group, one.version}];
     list += std::string(list.empty() ? "" : ",") + R"({"resource":")" + one.plural +
             R"(","responseKind":{"kind":")" + one.kind + R"("},"scope":")" +
-            (one.namespaced ? "Namespaced" : "Cluster") +
-            R"(","verbs":["create","delete","get","list","patch","update","watch"],)" +
-            R"("subresources":[)" + (one.has_status ? R"({"subresource":"status"})" : "") + "]}";
+            (one.namespaced ? "Namespaced" : "Cluster") + R"(","verbs":["create")" +
+            (is_stored ? kVerbsOfStored : "") + "]," + R"("subresources":[)" +
+            (one.has_status ? R"({"subresource":"status"})" : "") + "]}";
   }
   std::string items;
   for (const auto& [name, list] : groups)

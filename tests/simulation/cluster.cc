@@ -345,15 +345,22 @@ bool Cluster::Admit(const match::AdmissionRequest& request) {
   if (request.ns == "portcullis" || IsPolicy(request.object) || IsPolicy(request.old_object))
     return true;
   const Policies& policies = CurrentPolicies();
+  if (see_) see_(request, /*is_answered=*/false);
   for (const bool fails_closed : {true, false}) {
     if (!Record(request, policies, fails_closed) && fails_closed) return false;
   }
+  if (see_) see_(request, /*is_answered=*/true);
   const std::string_view user = request.user_info.StringAt("username");
   return user != kRejectedUser && !(user == kControllersUser && refuses_ && refuses_(request));
 }
 
+void Cluster::ReceiveReview(const match::AdmissionRequest& review) {
+  for (const bool fails_closed : {true, false})
+    Record(review, CurrentPolicies(), fails_closed, /*is_routed=*/false);
+}
+
 bool Cluster::Record(const match::AdmissionRequest& request, const Policies& policies,
-                     bool fails_closed) {
+                     bool fails_closed, bool is_routed) {
   std::vector<const policy::PolicyInfo*> asked;
   for (const webhooks::PolicyNeed& need : policies.webhooks) {
     const auto has_request = [&](const match::Rule& rule) {
@@ -361,7 +368,7 @@ bool Cluster::Record(const match::AdmissionRequest& request, const Policies& pol
     };
     if ((need.can_deny && !need.policy->fails_open) == fails_closed &&
         (need.policy->ns.empty() || need.policy->ns == request.ns) &&
-        std::ranges::any_of(need.rules, has_request))
+        (!is_routed || std::ranges::any_of(need.rules, has_request)))
       asked.push_back(need.policy);
   }
   if (asked.empty()) return true;
@@ -398,11 +405,14 @@ bool Cluster::Record(const match::AdmissionRequest& request, const Policies& pol
 void Cluster::Receive(const std::shared_ptr<Call>& call) {
   Dice& dice = scheduler_.dice();
   call->has_arrived = true;
+  const bool reads_trigger = call->request.method == "GET" &&
+                             call->request.target.find("/deployments/") != std::string::npos;
   if (faults_.errors != 0 && dice.Chance(faults_.errors)) {
     constexpr std::array kStatuses = {403, 429, 500, 503};
     Note(Kind::kFailedCall);
-    return Answer(call, {kStatuses[dice.Below(kStatuses.size())],
-                         server_.Parse(R"({"kind":"Status","message":"injected"})")});
+    const int status = kStatuses[dice.Below(kStatuses.size())];
+    if (status == 403 && reads_trigger) ++observations_.forbidden_trigger_reads;
+    return Answer(call, {status, server_.Parse(R"({"kind":"Status","message":"injected"})")});
   }
   call->watch = server_.WatchOf(call->request);
   if (call->watch) {
@@ -416,8 +426,7 @@ void Cluster::Receive(const std::shared_ptr<Call>& call) {
       call->End();
     });
   } else if (call->request.method == "GET") {
-    if (call->request.target.find("/deployments/") != std::string::npos)
-      ++observations_.trigger_reads;
+    if (reads_trigger) ++observations_.trigger_reads;
     NoteStartOfLeader(call->request);
     Answer(call, server_.Handle(call->request));
   } else {

@@ -64,6 +64,7 @@ struct Observations {
   std::array<std::map<std::uint64_t, bool>, 2> pauses;
   std::set<std::string> loaded_policies;  // the UIDs of those that a leader has had
   unsigned trigger_reads = 0;             // by the replicas; each run of a rule begins with one
+  unsigned forbidden_trigger_reads = 0;   // that a fault has answered with 403
 };
 
 // The JSON of a value in a Secret of the journal.
@@ -88,6 +89,7 @@ class Cluster {
                  const std::string& user = "ann");
   Response Delete(const std::string& key, const std::string& options = {},
                   const std::string& user = "ann");
+  void Complete(const std::function<void()>& task) { scheduler_.Complete(task); }
   void Pause(bool is_paused);
   // As `portcullis triggers retry` does.
   void RetryFailed();
@@ -108,6 +110,14 @@ class Cluster {
   void Refuse(std::function<bool(const match::AdmissionRequest&)> which) {
     refuses_ = std::move(which);
   }
+
+  // Some other webhook sees each request twice: before ours is called, and once ours has answered.
+  void ShowRequests(std::function<void(const match::AdmissionRequest&, bool is_answered)> see) {
+    see_ = std::move(see);
+  }
+  // Posts a review to each of our webhooks, as a client other than the API server does. It blocks,
+  // so call it from a task.
+  void ReceiveReview(const match::AdmissionRequest& review);
 
   // The replica that has last written the controllers' Lease.
   int leader() const { return leader_; }
@@ -136,7 +146,9 @@ class Cluster {
   void LoadPolicies(Replica& replica);
   bool Admit(const match::AdmissionRequest& request);
   // Whether the webhook has answered that the request may pass.
-  bool Record(const match::AdmissionRequest& request, const Policies& policies, bool fails_closed);
+  // Unless `is_routed`, the webhook gets the request even if none of its rules matches.
+  bool Record(const match::AdmissionRequest& request, const Policies& policies, bool fails_closed,
+              bool is_routed = true);
   void Receive(const std::shared_ptr<Call>& call);
   void Answer(const std::shared_ptr<Call>& call, const Response& response);
   void SendEvents(const std::shared_ptr<Call>& call);
@@ -159,6 +171,7 @@ class Cluster {
   int leader_ = 0;
   Faults faults_;
   std::function<bool(const match::AdmissionRequest&)> refuses_;
+  std::function<void(const match::AdmissionRequest&, bool is_answered)> see_;
   Observations observations_;
 };
 

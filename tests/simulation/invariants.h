@@ -6,8 +6,10 @@
 
 #include <cstdint>
 
+#include "caller_history.h"
 #include "change_history.h"
 #include "history.h"
+#include "member_history.h"
 #include "team_history.h"
 #include "tenant_history.h"
 #include "verdict.h"
@@ -19,12 +21,16 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
 Verdict Simulate(const TeamHistory& history, std::uint64_t seed, telemetry::Log& log);
 Verdict Simulate(const ChangeHistory& history, std::uint64_t seed, telemetry::Log& log);
 Verdict Simulate(const TenantHistory& history, std::uint64_t seed, telemetry::Log& log);
+Verdict Simulate(const CallerHistory& history, std::uint64_t seed, telemetry::Log& log);
+Verdict Simulate(const MemberHistory& history, std::uint64_t seed, telemetry::Log& log);
 
 // A history with fewer steps and rules that breaks the same invariant with this seed.
 History Shrink(History history, std::uint64_t seed, int invariant, telemetry::Log& log);
 TeamHistory Shrink(TeamHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 ChangeHistory Shrink(ChangeHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 TenantHistory Shrink(TenantHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
+MemberHistory Shrink(MemberHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
+CallerHistory Shrink(CallerHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 
 }  // namespace portcullis::simulation
 

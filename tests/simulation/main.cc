@@ -22,8 +22,8 @@ namespace portcullis::simulation {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: controller_simulator [--teams | --changes | --tenants] [--verbose] [--no-shrink] "
-    "[--traces] COUNT [FIRST_SEED]\n"
+    "usage: controller_simulator [--teams | --changes | --tenants | --callers | --members]\n"
+    "                            [--verbose] [--no-shrink] [--traces] COUNT [FIRST_SEED]\n"
     "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
 
@@ -115,6 +115,18 @@ void PrintSteps(const TenantHistory& history) {
   for (const TenantStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
 }
 
+void PrintSteps(const CallerHistory& history) {
+  std::printf("  setup: %s %s\n", history.is_cel ? "cel" : "classic",
+              history.fails_closed ? "Fail" : "Ignore");
+  for (const CallerStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
+}
+
+void PrintSteps(const MemberHistory& history) {
+  std::printf("  setup: CREATE%s%s\n", history.matches_updates ? " UPDATE" : "",
+              history.has_random_name ? " random-name" : "");
+  for (const MemberStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
+}
+
 void PrintHistory(const auto& history, const Verdict& verdict) {
   PrintSteps(history);
   std::printf("  result: %s\n  writes, by milliseconds since the start:\n%s",
@@ -129,6 +141,8 @@ int Main(std::vector<std::string> words) {
   const bool has_teams = std::erase(words, "--teams") != 0;
   const bool has_changes = std::erase(words, "--changes") != 0;
   const bool has_tenants = std::erase(words, "--tenants") != 0;
+  const bool has_callers = std::erase(words, "--callers") != 0;
+  const bool has_members = std::erase(words, "--members") != 0;
   const bool is_transcript = std::erase(words, "--transcript") != 0;
   std::vector<std::uint64_t> numbers;
   for (const std::string& word : words) {
@@ -177,6 +191,10 @@ int Main(std::vector<std::string> words) {
       play(ChangeHistory::Draw(seed), seed);
     } else if (has_tenants) {
       play(TenantHistory::Draw(seed), seed);
+    } else if (has_callers) {
+      play(CallerHistory::Draw(seed), seed);
+    } else if (has_members) {
+      play(MemberHistory::Draw(seed), seed);
     } else if (has_teams) {
       play(TeamHistory::Draw(seed), seed);
     } else {

@@ -70,4 +70,16 @@ TenantHistory Shrink(TenantHistory history, std::uint64_t seed, int invariant,
   return history;
 }
 
+MemberHistory Shrink(MemberHistory history, std::uint64_t seed, int invariant,
+                     telemetry::Log& log) {
+  DropSteps(history, &MemberHistory::steps, AttemptOn(history, seed, invariant, log));
+  return history;
+}
+
+CallerHistory Shrink(CallerHistory history, std::uint64_t seed, int invariant,
+                     telemetry::Log& log) {
+  DropSteps(history, &CallerHistory::steps, AttemptOn(history, seed, invariant, log));
+  return history;
+}
+
 }  // namespace portcullis::simulation
