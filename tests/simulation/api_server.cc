@@ -241,6 +241,8 @@ Response ApiServer::Handle(const Request& request) {
                                      "resources":["configmaps","secrets","deployments",
                                                   "persistentvolumeclaims"]},
         {"verbs":["*"],"apiGroups":["rbac.authorization.k8s.io"],"resources":["rolebindings"]}]}})")};
+  if (request.target == "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews")
+    return {201, Parse(R"({"status":{"allowed":true}})")};
   if (request.target == "/apis/authentication.k8s.io/v1/selfsubjectreviews")
     return {201, Parse(R"({"status":{"userInfo":{"username":")" + request.user + R"("}}})")};
   const Selection selection = Select(request);
@@ -503,7 +505,8 @@ Response ApiServer::Delete(const Request& request, const Selection& selection) {
     if (propagation == "Orphan") finalizers.Add(Value::String("orphan"));
     if (is_namespace) deleted_namespaces_.insert(selection.name);
     if (finalizers.size() == 0 && !is_namespace) return Store(request, selection, before, {});
-    const Value held = WithMetadata(before, "finalizers", finalizers.Build(arena_), arena_);
+    const Value list = finalizers.size() == 0 ? Value() : finalizers.Build(arena_);
+    const Value held = WithMetadata(before, "finalizers", list, arena_);
     return Store(request, selection, before,
                  WithMetadata(held, "deletionTimestamp", Value::String(Timestamp()), arena_));
   }
