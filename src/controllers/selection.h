@@ -52,6 +52,7 @@ struct Tuning {
   std::string
       update_requests_from;  // the namespace of Kyverno's UpdateRequests; empty: none are run
   bool protects_generation_labels = true;
+  bool authenticates_reviews = false;  // --client-ca: only the API server gets a review answered
 };
 
 }  // namespace portcullis::controllers

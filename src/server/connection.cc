@@ -41,6 +41,14 @@ void ClearAnswers(std::string& buffer) {
 
 }  // namespace
 
+void Room::TrustClients(std::shared_ptr<const transport::ClientTrust> trust, std::uint64_t now) {
+  // A busy connection gets an answer in this time, and so is closed without losing a request.
+  constexpr std::uint64_t kRetirement = 2000;
+  if (trust == clients) return;
+  clients = std::move(trust);
+  retired_until = now + kRetirement;
+}
+
 void Room::GoToSleep() {
   awake_ = false;
   asleep_since_ = std::chrono::steady_clock::now();
@@ -57,7 +65,14 @@ void Room::WakeUp() {
 }
 
 Connection::Connection(Room& room, const transport::TlsIdentity& identity)
-    : room_(room), socket_(), tls_(identity), http_(room.limits.http) {}
+    : room_(room),
+      socket_(),
+      tls_(identity),
+      http_(room.limits.http),
+      clients_(room.clients),
+      may_post_(clients_ == nullptr) {
+  if (clients_ != nullptr) tls_.AskForCertificate();
+}
 
 void Connection::Open(Room& room, uv_loop_t* loop, int socket,
                       const transport::TlsIdentity& identity) {
@@ -151,7 +166,13 @@ void Connection::OnPlain(std::string_view text) {
   for (;;) {
     std::string& answer = room_.answer;
     answer.clear();
-    switch (http_.Next(&request)) {
+    const HttpReader::Step step = http_.Next(&request);
+    // A stranger's body is not waited for, because it would take the memory of real requests.
+    if (!may_post_ &&
+        (step == HttpReader::Step::kRequest ? request.method == "POST" : http_.in_body()) &&
+        RefusesClient())
+      return;
+    switch (step) {
       case HttpReader::Step::kMore:
         return;
       case HttpReader::Step::kContinue:
@@ -159,7 +180,7 @@ void Connection::OnPlain(std::string_view text) {
         continue;
       case HttpReader::Step::kRequest: {
         const bool keep_alive =
-            request.keep_alive && !room_.says_goodbye && room_.answers.size() < kMaxAnswers;
+            request.keep_alive && MayKeepAlive() && room_.answers.size() < kMaxAnswers;
         std::shared_ptr<Job> job = room_.handler.Answer(request, keep_alive, answer);
         ends_ = 0;  // the next one has time of its own
         if (job != nullptr) {
@@ -187,6 +208,23 @@ void Connection::OnPlain(std::string_view text) {
     ClearAnswers(answer);
     if (last_answer_) return;
   }
+}
+
+bool Connection::RefusesClient() {
+  const std::string problem = tls_.WhyUntrusted(*clients_);
+  may_post_ = problem.empty();
+  if (may_post_) return false;
+  room_.counters.refusal(telemetry::Refusal::kTls).Add();
+  room_.log.Write(telemetry::Level::kWarning, "a request is refused because of --client-ca",
+                  {{"problem", problem}});
+  const std::string text = "only the API server may post reviews, and " + problem + "\n";
+  transport::HttpAnswer refusal = PlainAnswer(403, text);
+  refusal.keep_alive = false;
+  std::string answer;
+  transport::AppendAnswer(answer, refusal);
+  tls_.Write(answer, &room_.answers);
+  last_answer_ = true;
+  return true;
 }
 
 // ---- requests that wait for the API server ------------------------------------------------------
@@ -218,7 +256,7 @@ void Connection::Resume() {
   if (parked_ == nullptr) return;
   std::string& answer = room_.answer;
   answer.clear();
-  const bool keep_alive = parked_->job->request.keep_alive && !room_.says_goodbye;
+  const bool keep_alive = parked_->job->request.keep_alive && MayKeepAlive();
   if (!room_.handler.Resume(parked_->job, keep_alive, answer)) return;
   const std::string rest = std::move(parked_->rest);
   Unpark();
@@ -316,7 +354,8 @@ void Connection::CheckTime(std::uint64_t now, bool closes_idle) {
     return;
   }
   const bool is_idle = stage_ == Stage::kIdle;
-  if (now < ends_ && !(closes_idle && is_idle)) return;
+  const bool is_unwanted = closes_idle || (is_retired() && now >= room_.retired_until);
+  if (now < ends_ && !(is_unwanted && is_idle)) return;
   if (!is_idle && stage_ != Stage::kLingering)
     room_.counters.refusal(telemetry::Refusal::kSlowClient).Add();
   Close();

@@ -40,17 +40,27 @@ struct Room {
       : limits(the_limits),
         counters(*state.loops[loop]),
         bodies(state.bodies),
+        log(state.log),
         handler(state, loop, max_wait, std::move(wake)) {}
 
   const ClientLimits limits;
   telemetry::LoopCounters& counters;
   base::ByteBudget& bodies;
+  telemetry::Log& log;
   Handler handler;
   std::vector<Connection*> connections;
   std::vector<Connection*> waiting;  // those of them whose request is a job
   // Answers tell clients to open another connection, to another server.
   bool says_goodbye = false;
 
+  // Who may post reviews. If it is null, everybody may.
+  std::shared_ptr<const transport::ClientTrust> clients;
+  // Connections from before the last change of `clients` are retired: each ends with its next
+  // answer, or when it is idle after this time of the loop.
+  std::uint64_t retired_until = 0;
+
+  // Sets `clients`. `now` is the time of the loop.
+  void TrustClients(std::shared_ptr<const transport::ClientTrust> trust, std::uint64_t now);
   // Around the loop's look at what has come.
   void GoToSleep();
   void WakeUp();
@@ -105,6 +115,10 @@ class Connection {
   void Unpark();
   void OnRead(ssize_t size);
   void OnPlain(std::string_view text);
+  // Answers with 403 and returns true if the client may not post reviews.
+  bool RefusesClient();
+  bool is_retired() const { return clients_ != room_.clients; }
+  bool MayKeepAlive() const { return !room_.says_goodbye && !is_retired(); }
   void Enter(Stage stage);
   void Flush();
   void Finish();
@@ -116,6 +130,9 @@ class Connection {
   uv_tcp_t socket_;
   transport::TlsStream tls_;
   transport::HttpReader http_;
+  // Room::clients as it was when the connection began.
+  const std::shared_ptr<const transport::ClientTrust> clients_;
+  bool may_post_;                   // false until the client's certificate has been accepted
   std::unique_ptr<Parked> parked_;  // null: none waits
   Stage stage_ = Stage::kHandshake;
   bool last_answer_ = false;  // nothing more is read

@@ -34,6 +34,10 @@ std::shared_ptr<Job> Handler::Answer(const HttpRequest& request, bool keep_alive
 
 std::shared_ptr<Job> Handler::AnswerPost(const HttpRequest& request, std::uint64_t cpu_start,
                                          HttpAnswer& answer) {
+  if (!state_.is_webhook) {
+    answer = PlainAnswer(404, "this process runs only the controllers, and answers no review\n");
+    return nullptr;
+  }
   // The probe is not counted, and is answered under overload and with --observe too.
   if (request.target.starts_with(webhooks::kProbePath)) {
     text_ = webhooks::AnswerProbe(request.body).value_or("");

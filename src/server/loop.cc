@@ -14,6 +14,7 @@ constexpr std::uint64_t kTick = 250;  // milliseconds between looks at the clien
 Loop::Loop(ServerState& state, std::size_t number, const ClientLimits& limits,
            std::chrono::nanoseconds max_wait)
     : identity_(state.identity),
+      clients_(state.clients),
       room_(state, number, limits, max_wait, [this] { Refresh(); }),
       loop_(),
       wake_(),
@@ -50,6 +51,7 @@ void Loop::Obey() {
     std::swap(orders, orders_);
   }
   room_.handler.Refresh();
+  room_.TrustClients(clients_.Get(), uv_now(&loop_));
   // One that is answered goes from the list.
   for (std::size_t i = room_.waiting.size(); i-- != 0;) {
     if (i < room_.waiting.size()) room_.waiting[i]->Resume();

@@ -73,6 +73,7 @@ class Loop {
   void CheckTimes();
 
   const transport::IdentityHolder& identity_;
+  const ClientAuthority& clients_;
   Room room_;
   uv_loop_t loop_;
   uv_async_t wake_;

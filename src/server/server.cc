@@ -151,6 +151,7 @@ class Server {
   void OnQuiet();
   void OnCheck();
   void LoadIdentity();
+  void LoadClientAuthority();
   void OnLoaded();
   void WatchFolders();
   void OnSignal(int signal);
@@ -185,6 +186,7 @@ class Server {
   std::size_t next_loop_ = 0;
   bool stopping_ = false;
   std::string identity_problem_;
+  std::string client_authority_problem_;
 
   std::mutex mutex_;
   std::vector<std::string> folders_;  // to be watched; from the loader's thread
@@ -206,6 +208,11 @@ base::Result<void> Server::Run() {
     }
   } else {
     PC_TRY(files_.Load());
+  }
+  if (!options_.client_authority_file.empty()) {
+    const auto loaded = state_.clients.Load(options_.client_authority_file, options_.client_name);
+    if (!loaded.ok())
+      return base::Error(loaded.error().code, "--client-ca " + loaded.error().message);
   }
   std::optional<kube::ApiServer> api_server;
   std::optional<kube::ApiServer> background_server;  // credentials belong to one thread
@@ -386,7 +393,8 @@ void Server::WatchFolders() {
     const std::lock_guard lock(mutex_);
     wanted.insert(folders_.begin(), folders_.end());
   }
-  for (const std::string& file : {options_.certificate_file, options_.key_file}) {
+  for (const std::string& file :
+       {options_.certificate_file, options_.key_file, options_.client_authority_file}) {
     if (file.empty()) continue;
     std::error_code error;
     wanted.insert(std::filesystem::absolute(file, error).parent_path().string());
@@ -445,6 +453,7 @@ void Server::OnQuiet() {
   first_change_ = 0;
   loader_->Reload();
   LoadIdentity();
+  LoadClientAuthority();
 }
 
 void Server::OnCheck() {
@@ -452,6 +461,7 @@ void Server::OnCheck() {
   loader_->Check();
   remote_->kms().RefreshDue();
   LoadIdentity();
+  LoadClientAuthority();
 }
 
 void Server::LoadIdentity() {
@@ -462,6 +472,21 @@ void Server::LoadIdentity() {
                {{"problem", problem}});
   }
   identity_problem_ = std::move(problem);
+}
+
+void Server::LoadClientAuthority() {
+  if (options_.client_authority_file.empty()) return;
+  const base::Result<bool> has_changed =
+      state_.clients.Load(options_.client_authority_file, options_.client_name);
+  std::string problem = has_changed.ok() ? std::string() : has_changed.error().message;
+  if (!problem.empty() && problem != client_authority_problem_) {
+    log_.Write(telemetry::Level::kError, "the new client CA cannot be used; the old one stays",
+               {{"problem", problem}});
+  }
+  client_authority_problem_ = std::move(problem);
+  if (!has_changed.value_or(false)) return;
+  for (const auto& loop : loops_) loop->Refresh();
+  log_.Write(telemetry::Level::kInfo, "loaded the new client CA");
 }
 
 // ---- the end ------------------------------------------------------------------------------------

@@ -55,7 +55,10 @@ struct ServerOptions {
   std::string certificate_file;
   std::string key_file;
   std::string own_certificate_file;  // where to write that certificate, for clients
-  std::size_t threads = 0;           // 0: one for each processor that the process may use
+  // PEM. If it is set, only a client with a certificate from these CAs may post reviews.
+  std::string client_authority_file;
+  std::string client_name;  // the common name of that certificate
+  std::size_t threads = 0;  // 0: one for each processor that the process may use
   std::size_t max_body = std::size_t{8} << 20;
   std::size_t max_connections = 10'000;
   std::chrono::milliseconds client_timeout{10'000};

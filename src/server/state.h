@@ -18,6 +18,7 @@
 #include "lookup/session.h"
 #include "net/expiring_cache.h"
 #include "server/budgets.h"
+#include "server/client_authority.h"
 #include "server/generation.h"
 #include "server/observation.h"
 #include "server/permission_check.h"
@@ -48,6 +49,7 @@ struct ServerState {
   base::ByteBudget bodies;
   Publisher publisher;
   transport::IdentityHolder identity;
+  ClientAuthority clients;
   std::vector<std::unique_ptr<telemetry::LoopCounters>> loops;  // of the loops, then of the workers
 
   // Set before the first loop starts.

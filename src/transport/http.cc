@@ -268,6 +268,7 @@ std::string_view StatusText(int status) {
       {200, "OK"},
       {307, "Temporary Redirect"},
       {400, "Bad Request"},
+      {403, "Forbidden"},
       {404, "Not Found"},
       {405, "Method Not Allowed"},
       {408, "Request Timeout"},

@@ -67,6 +67,8 @@ class HttpReader {
   const HttpProblem& problem() const { return problem_; }
   // Whether a part of a request was read, and waits for the rest.
   bool in_request() const { return stage_ == Stage::kBody || !saved_head_.empty(); }
+  // Whether the head of a request was read, and its body has not come yet.
+  bool in_body() const { return stage_ == Stage::kBody; }
   // Bytes that are kept until the rest of a request comes.
   std::size_t buffered() const { return saved_head_.size() + saved_body_.size(); }
   // Frees the body of a request that will not be read to its end. Nothing may be fed afterwards.

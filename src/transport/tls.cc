@@ -120,6 +120,33 @@ bool UseKey(SSL_CTX* context, std::string_view text) {
   return used && SSL_CTX_check_private_key(context) == 1;
 }
 
+// Returns how many CAs it has added. The text may go on with one that cannot be read.
+int AddAuthorities(X509_STORE* store, std::string_view text) {
+  const Bio bio = OpenText(text);
+  // Whoever is named here is trusted, also one that others vouch for.
+  X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+  int count = 0;
+  while (X509* next = PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr)) {
+    count += X509_STORE_add_cert(store, next);
+    X509_free(next);
+  }
+  return count;
+}
+
+// Empty unless the subject has exactly one common name.
+std::string CommonNameOf(const X509* certificate) {
+  const X509_NAME* subject = X509_get_subject_name(certificate);
+  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+  if (at < 0 || X509_NAME_get_index_by_NID(subject, NID_commonName, at) >= 0) return {};
+  unsigned char* text = nullptr;
+  const int size =
+      ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
+  if (size < 0) return {};
+  std::string out(reinterpret_cast<const char*>(text), static_cast<std::size_t>(size));
+  OPENSSL_free(text);
+  return out;
+}
+
 }  // namespace
 
 base::Result<std::shared_ptr<const TlsIdentity>> TlsIdentity::FromPem(std::string_view certificates,
@@ -168,15 +195,8 @@ base::Result<std::shared_ptr<const TlsTrust>> TlsTrust::FromPem(std::string_view
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   if (!authorities.empty()) {
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
-    const Bio bio = OpenText(authorities);
-    // Whoever is named here is trusted, also one that others vouch for.
-    X509_STORE_set_flags(SSL_CTX_get_cert_store(context), X509_V_FLAG_PARTIAL_CHAIN);
-    int count = 0;
-    while (X509* next = PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr)) {
-      count += X509_STORE_add_cert(SSL_CTX_get_cert_store(context), next);
-      X509_free(next);
-    }
-    if (count == 0) return Unusable("the CA certificate cannot be used");
+    if (AddAuthorities(SSL_CTX_get_cert_store(context), authorities) == 0)
+      return Unusable("the CA certificate cannot be used");
     ERR_clear_error();
   }
   if (!certificate.empty()) {
@@ -188,6 +208,20 @@ base::Result<std::shared_ptr<const TlsTrust>> TlsTrust::FromPem(std::string_view
 }
 
 TlsTrust::~TlsTrust() { SSL_CTX_free(context_); }
+
+base::Result<std::shared_ptr<const ClientTrust>> ClientTrust::FromPem(std::string_view authorities,
+                                                                      std::string name) {
+  InitializeTls();
+  ERR_clear_error();
+  X509_STORE* store = X509_STORE_new();
+  if (store == nullptr) return Unusable("TLS cannot be used");
+  std::shared_ptr<const ClientTrust> out(new ClientTrust(store, std::move(name)));
+  if (AddAuthorities(store, authorities) == 0 || !IsEndOfPem())
+    return Unusable("the CA certificate cannot be used");
+  return out;
+}
+
+ClientTrust::~ClientTrust() { X509_STORE_free(store_); }
 
 TlsStream::TlsStream(const TlsIdentity& identity) : TlsStream(identity.context_) {
   SSL_set_accept_state(ssl_);
@@ -211,6 +245,29 @@ TlsStream::TlsStream(ssl_ctx_st* context) : ssl_(SSL_new(context)) {
 }
 
 TlsStream::~TlsStream() { SSL_free(ssl_); }
+
+void TlsStream::AskForCertificate() {
+  SSL_set_verify(ssl_, SSL_VERIFY_PEER, [](int /*is_valid*/, X509_STORE_CTX*) { return 1; });
+}
+
+// The handshake has shown that the client has the key of its certificate.
+std::string TlsStream::WhyUntrusted(const ClientTrust& trust) const {
+  X509* certificate = SSL_get0_peer_certificate(ssl_);
+  if (certificate == nullptr) return "the client shows no certificate";
+  const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> check(X509_STORE_CTX_new(),
+                                                                              X509_STORE_CTX_free);
+  PC_CHECK(check != nullptr && X509_STORE_CTX_init(check.get(), trust.store_, certificate,
+                                                   SSL_get_peer_cert_chain(ssl_)) == 1);
+  PC_CHECK(X509_STORE_CTX_set_default(check.get(), "ssl_client") == 1);
+  constexpr int kRefusesSha1 = 1;
+  X509_VERIFY_PARAM_set_auth_level(X509_STORE_CTX_get0_param(check.get()), kRefusesSha1);
+  if (X509_verify_cert(check.get()) != 1)
+    return std::string("the client's certificate is not accepted: ") +
+           X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()));
+  const std::string name = CommonNameOf(certificate);
+  if (!name.empty() && name == trust.name_) return {};
+  return "the client's certificate is for \"" + name + "\", which is not the expected name";
+}
 
 void TlsStream::Note(int result) {
   switch (SSL_get_error(ssl_, result)) {

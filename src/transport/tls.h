@@ -16,20 +16,22 @@
 // A client's stream begins by itself: the first Read() gives nothing and leaves the greeting in
 // `to_peer`. What is written before state() is kOpen is refused.
 //
-// TlsIdentity and TlsTrust are immutable and may be shared by threads; a TlsStream belongs to one
-// thread.
+// TlsIdentity, TlsTrust and ClientTrust are immutable and may be shared by threads; a TlsStream
+// belongs to one thread.
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/error.h"
 
 extern "C" {
 struct ssl_ctx_st;
 struct ssl_st;
+struct x509_store_st;
 }
 
 namespace portcullis::transport {
@@ -78,6 +80,24 @@ class TlsTrust {
   ssl_ctx_st* context_;
 };
 
+// The clients that a server trusts: those with a certificate from certain CAs for one common name.
+class ClientTrust {
+ public:
+  // `authorities` is the PEM text of at least one CA.
+  static base::Result<std::shared_ptr<const ClientTrust>> FromPem(std::string_view authorities,
+                                                                  std::string name);
+  ~ClientTrust();
+  ClientTrust(const ClientTrust&) = delete;
+  ClientTrust& operator=(const ClientTrust&) = delete;
+
+ private:
+  friend class TlsStream;
+  ClientTrust(x509_store_st* store, std::string name) : store_(store), name_(std::move(name)) {}
+
+  x509_store_st* store_;
+  std::string name_;
+};
+
 class TlsStream {
  public:
   enum class State : std::uint8_t {
@@ -95,6 +115,12 @@ class TlsStream {
   ~TlsStream();
   TlsStream(const TlsStream&) = delete;
   TlsStream& operator=(const TlsStream&) = delete;
+
+  // Makes the server's side ask for a client certificate. Call it before the first Read(). The
+  // handshake succeeds with any certificate, and without one.
+  void AskForCertificate();
+  // Returns why `trust` does not accept the client, or an empty string. The handshake must be over.
+  std::string WhyUntrusted(const ClientTrust& trust) const;
 
   // The next bytes of the peer. They must stay where they are until Read() gives 0.
   void Feed(std::string_view bytes) { in_ = bytes; }

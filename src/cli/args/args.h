@@ -60,6 +60,8 @@ struct ServeArgs {
   std::string certificate;
   std::string key;
   std::string write_certificate;
+  std::string client_ca;
+  std::string client_name = "kube-apiserver";
   std::string log_format;
   std::string client_timeout = "10s";
   std::string max_wait = "20ms";

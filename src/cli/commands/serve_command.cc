@@ -190,6 +190,11 @@ int RunServe(const Args& args) {
   options.certificate_file = given.certificate;
   options.key_file = given.key;
   options.own_certificate_file = given.write_certificate;
+  // The controllers' own Pod answers no review, whoever sends it.
+  if (options.controllers.role != controllers::Role::kWorker)
+    options.client_authority_file = given.client_ca;
+  options.client_name = given.client_name;
+  options.tuning.authenticates_reviews = !options.client_authority_file.empty();
   options.threads = given.threads;
   options.max_body = given.max_body;
   options.max_connections = given.max_connections;

@@ -153,6 +153,18 @@ void AddServeAddress(FlagGroup flags, ServeArgs& serve) {
   flags.Add("--key FILE", &serve.key, "PEM file with the TLS key");
   flags.Add("--write-cert FILE", &serve.write_certificate,
             "write the self-signed certificate to this file, for clients to trust");
+  // An empty value, as from an unset shell variable, must not turn the check off.
+  const auto requires_value = [](const std::string& word) {
+    return std::string(word.empty() ? "the value is empty" : "");
+  };
+  flags
+      .Add("--client-ca FILE", &serve.client_ca,
+           "PEM file with the CA of the API server's client certificate, reloaded when it changes; "
+           "other clients get no review answered (default: answer every client)")
+      .Check(requires_value);
+  flags.Add("--client-name NAME", &serve.client_name, "the common name in that certificate")
+      .Check(requires_value)
+      .Needs("--client-ca");
 }
 
 void AddServeLimits(FlagGroup flags, ServeArgs& serve) {

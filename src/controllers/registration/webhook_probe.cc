@@ -94,7 +94,8 @@ void WebhookProbe::SetVerdict(Verdict verdict) {
               "between the control plane and the nodes, a NetworkPolicy, a Pod network that the "
               "control plane cannot reach, a Service without ready Pods, and a certificate that "
               "the API server rejects. Open the port, or set the chart value containerPort (10250 "
-              "on private GKE clusters) or hostNetwork";
+              "on private GKE clusters) or hostNetwork. With --client-ca, the replicas' logs say "
+              "if they refuse the API server's certificate";
   }
   const std::string what = "webhook " + webhooks::ProbeWebhookName(options_.name);
   verdict == Verdict::kUnknown ? complaints_.Forget(what) : complaints_.Tell(what, problem);
