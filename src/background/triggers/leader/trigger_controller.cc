@@ -327,7 +327,7 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
     }
     if (item.causes != 0) queue_->Add(trigger.uid, change.object, std::move(item));
   }
-  if (change.type == Type::kDeleted) queue_->RetryFailed(trigger.uid);
+  if (change.type == Type::kDeleted) queue_->OnDeleted(trigger.uid);
 }
 
 void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downstream* former) {

@@ -65,6 +65,7 @@ struct TriggerQueue::Run {
   std::vector<ResourcePtr> versions;  // in which each rule reads the trigger; null: any
   std::vector<RuleOutcome> outcomes;
   bool has_postponed = false;  // a rule waits for the journal
+  bool is_deleted = false;     // as in Work
 
   void ExecuteAll(Environment& env, Writer writer) {
     std::atomic<std::uint64_t> writes{0};
@@ -117,7 +118,11 @@ struct TriggerQueue::Run {
     base::Arena arena;
     doc::Value object;
     if (!ref.name.empty()) {
-      PC_ASSIGN(object, writer.client.Get(ref.Path(), arena));
+      const base::Result<doc::Value> read = writer.client.Get(ref.Path(), arena);
+      // With kNotFound, the trigger's kind is not served.
+      if (!read.ok() && !(is_deleted && read.error().code == base::ErrorCode::kNotFound))
+        return read.error();
+      object = read.value_or({});
     }
     return RunRule(writer, *view, task, ref, uid,
                    MetadataField(object, "uid") == uid ? object : doc::Value());
@@ -245,6 +250,7 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
   }
   auto run = std::make_shared<Run>(
       Run{env_.view, uid, work.trigger, parts_.generated.clock(), {}, {}, {}});
+  run->is_deleted = work.is_deleted;
   std::vector<Item> items = std::exchange(work.waiting, {});
   // In the order of the policy, and for each rule in that of the requests.
   std::ranges::stable_sort(items, {}, [](const Item& item) {

@@ -190,6 +190,8 @@ class TriggerQueue {
   void OnRuleChanged(const std::string& id);
   // If the watch shows that the trigger is gone, drops the work that would find nothing to do.
   void ForgetDeleted(const std::string& uid);
+  // The watch has reported the deletion of the trigger. Its failed work is tried again now.
+  void OnDeleted(const std::string& uid);
   // Call it when Environment::paused has changed.
   void OnPauseToggled();
   // Starts no more work, and leaves the requests that wait to the next leader.
@@ -222,6 +224,9 @@ class TriggerQueue {
     controllers::WorkQueue::Done retried;
     // Whether a job runs for the trigger. That can be so even if `running` is empty.
     bool is_running = false;
+    // The watch has reported the trigger's deletion. While its kind is not served, nothing else can
+    // show that the trigger is gone.
+    bool is_deleted = false;
   };
   struct Run;
 

@@ -28,6 +28,13 @@ bool TriggerQueue::OutlivesTrigger(const std::string& uid, const Item& item) con
          !parts_.generated.IsCompleteFor(*rule);
 }
 
+void TriggerQueue::OnDeleted(const std::string& uid) {
+  // The watch also reports a trigger that only begins to terminate, if Kyverno is predicted.
+  if (const auto found = work_.find(uid); found != work_.end())
+    found->second.is_deleted = parts_.triggers.Find(uid) == nullptr;
+  RetryFailed(uid);
+}
+
 void TriggerQueue::ForgetDeleted(const std::string& uid) {
   const auto found = work_.find(uid);
   if (found == work_.end()) return;

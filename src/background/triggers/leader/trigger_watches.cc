@@ -23,6 +23,7 @@ void TriggerWatches::Want(const std::map<std::string, ResourcePtr>& resources) {
     Watched& watched = watched_[path];
     watched.resource = resource;
     if (watched.informer) continue;
+    definitions_.LookUp(*resource);
     const auto store = [&watched](const doc::Value& object, const Trigger* previous) {
       Trigger out = TriggerOf(*watched.resource, object);
       if (previous != nullptr && previous->uid == out.uid) out.is_own = previous->is_own;

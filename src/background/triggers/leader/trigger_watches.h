@@ -16,6 +16,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/environment.h"
+#include "background/triggers/leader/trigger_definitions.h"
 #include "kube/informer.h"
 
 namespace portcullis::background {
@@ -82,6 +83,7 @@ class TriggerWatches {
   // Returns the time and resourceVersion up to which all changes of the resource have been
   // reported, so that the next leader can resume there. Returns nullopt while that is not certain.
   std::optional<Moment> Progress(const std::string& path) const;
+  const TriggerDefinitions& definitions() const { return definitions_; }
 
  private:
   using Informer = kube::Informer<Trigger>;
@@ -107,6 +109,7 @@ class TriggerWatches {
   // response tells whether a change is ours. The timer `release_` tries them again.
   std::vector<Change> held_;
   net::Timer release_;
+  TriggerDefinitions definitions_{env_};
 };
 
 }  // namespace portcullis::background

@@ -163,6 +163,9 @@ struct RuleTask {
   std::vector<Downstream> mutated = {};
   // The UIDs of triggers that seem to be gone. Other triggers may take their objects over.
   std::shared_ptr<const std::set<std::string>> lost_triggers = {};
+  // The ApiResource::name of each resource of triggers that is known to have no CRD, although it is
+  // not built in. It may be null.
+  std::shared_ptr<const std::set<std::string>> aggregated_resources = {};
   // The removed rules whose objects this rule may take over.
   std::shared_ptr<const RemovedRuleSet> removed_rules = {};
   std::shared_ptr<const OfferedObjects> offered = {};

@@ -207,7 +207,8 @@ base::Result<void> GenerateRun::Create(const ObjectRef& ref, const Value& wanted
     PC_TRY(EvaluateAgain());
     if (rule_.reads_clock || (*results_)[ref.Key()].second.is_null())
       skipped_.insert(ref.resource->name());
-    return {};
+    PC_ASSIGN(const bool is_steady, IsSteadyAccess(ref));
+    if (!is_steady) return {};
   }
   if (!IsFresh() && IsLeaving(ref.ns)) return {};
   if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());

@@ -20,6 +20,7 @@
 #include <string>
 #include <vector>
 
+#include "background/cluster/definitions.h"
 #include "background/triggers/model/rule_lookups.h"
 #include "background/triggers/run/downstream_calls.h"
 #include "background/triggers/run/name_ownership.h"
@@ -118,6 +119,14 @@ class GenerateRun final : public RuleEvaluation {
   bool IsMatchedUpdate() const;
   // Returns whether a run that keeps its values may create an object that the trigger has not had.
   bool MayAdd(const Downstream& missing) const;
+  // Returns whether `access_follows_` is set, and both evaluations generate the same names of this
+  // resource.
+  base::Result<bool> HasSteadyNames(const ApiResource& resource);
+  // Returns whether a missing object grants access that depends on no random value, so that a run
+  // which keeps its values creates it. A ServiceAccount counts, because a binding may name it.
+  base::Result<bool> IsSteadyAccess(const ObjectRef& ref);
+  // Returns `of_run` as it would be if the rule did not call `random`.
+  Situation WithoutRandomValues(Situation of_run) const;
   // Fills in `results_`, by evaluating the rule again with the same lookups and the same time.
   base::Result<void> EvaluateAgain();
   // Returns whether the trigger's creation is being retried, has made `live`, and lacked an object
@@ -133,6 +142,10 @@ class GenerateRun final : public RuleEvaluation {
 
   // The remaining methods deal with unwanted objects, and are in generate_run_unwanted.cc.
   base::Result<void> OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) override;
+  // Fills in `trigger_definition_`.
+  base::Result<void> ReadTriggerDefinition(const ApiResource& resource);
+  // Returns whether the object must stay because its trigger has gone with its CRD.
+  bool OutlivesTriggerDefinition(const ObjectRef& ref, const Value& live) const;
   // Returns why the rule has not generated the unwanted objects, or kUnknown if the run cannot
   // tell.
   Result ResultOfRun(bool has_evaluation_failed) const;
@@ -146,7 +159,7 @@ class GenerateRun final : public RuleEvaluation {
   // Returns whether a failed write may have been the replacement for an unwanted object.
   bool MayBeReplacedByRefused() const;
   // Reads one unwanted object, decides about it, and carries out the decision.
-  base::Result<void> SettleObject(const Situation& of_run, const Downstream& known);
+  base::Result<void> SettleObject(Situation of_run, const Downstream& known);
   // Returns whether the object is irreplaceable, and this run has no cause that may delete it.
   bool MustKeep(Downstream known, const Value& live) const;
   // Returns whether the rule may still want the object, and has only drawn another name for it.
@@ -154,7 +167,8 @@ class GenerateRun final : public RuleEvaluation {
   // Records a hold for a user's edit that must be kept if the rule generates the object again.
   void NoteIfEdited(const Downstream& known, const Value& live);
   // Records why an unwanted object stays, for `portcullis triggers list`.
-  void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known);
+  void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known,
+                  bool may_have_other_name);
   // Returns whether the rule has read a Namespace that changed after the object was last written.
   bool HasNewerNamespace(const Value& downstream) const;
   base::Result<void> CarryOut(const Decision& decision, const Downstream& known, const Value& live);
@@ -187,6 +201,10 @@ class GenerateRun final : public RuleEvaluation {
   bool has_kept_password_ = false;
   // The rule has random values or times, and still generates each object that the trigger has.
   bool generates_all_ = false;
+  // The rule is a GeneratingPolicy with random values, whose RBAC objects follow their trigger all
+  // the same. It must read neither the clock nor its own objects, because two evaluations would
+  // then agree on a result that does not last.
+  bool access_follows_ = false;
   // One object as two evaluations have generated it. What differs between them is random.
   struct TwoResults {
     ObjectRef ref;
@@ -203,6 +221,8 @@ class GenerateRun final : public RuleEvaluation {
   // The trigger is gone, so an object may be deleted only if a leader saw it while the trigger
   // existed.
   bool needs_pairing_ = false;
+  // The CRD of a deleted trigger. It is nullopt if the trigger exists, or its kind has no CRD.
+  std::optional<Definition> trigger_definition_;
 };
 
 }  // namespace portcullis::background

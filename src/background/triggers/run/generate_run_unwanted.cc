@@ -26,6 +26,7 @@ base::Result<void> GenerateRun::OnTriggerDeleted(const ObjectRef& trigger, const
   if (prediction_.NeedsEvidence()) {
     PC_ASSIGN(situation.saw_trigger_change, SawDeletion(trigger, stored, owner_.trigger_uid));
   }
+  PC_TRY(ReadTriggerDefinition(*trigger.resource));
   PC_TRY(SettleUnwanted(situation));
   // No later run can find these holds again if the rule is removed or stops synchronizing.
   for (const Hold& hold : out_.held) {
@@ -35,6 +36,22 @@ base::Result<void> GenerateRun::OnTriggerDeleted(const ObjectRef& trigger, const
                  (!situation.matches_every_request || !out_.held.empty() || is_kept_for_user_);
   out_.has_decided_all = true;
   return {};
+}
+
+base::Result<void> GenerateRun::ReadTriggerDefinition(const ApiResource& resource) {
+  if (IsBuiltIn(resource)) return {};
+  PC_ASSIGN(const Definition crd, Definition::Read(writer_.client, resource.name()));
+  const auto& aggregated = task_.aggregated_resources;
+  if (crd.exists || aggregated == nullptr || !aggregated->contains(resource.name()))
+    trigger_definition_ = crd;
+  return {};
+}
+
+// A trigger that was restored with its CRD has written its own UID into the object's labels since.
+bool GenerateRun::OutlivesTriggerDefinition(const ObjectRef& ref, const Value& live) const {
+  return trigger_definition_ && !IsRbac(*ref.resource) &&
+         trigger_definition_->WasDeletedSince(
+             std::max(LastWriteOf(live).of_controllers, CreationOf(live).seconds));
 }
 
 Situation::Result GenerateRun::ResultOfRun(bool has_evaluation_failed) const {
@@ -105,11 +122,15 @@ bool GenerateRun::MayBeReplacedByRefused() const {
          (draws_values_ || (wanted_.size() == 1 && downstreams().size() == 1));
 }
 
-base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Downstream& known) {
+base::Result<void> GenerateRun::SettleObject(Situation of_run, const Downstream& known) {
   PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
   if (MetadataField(live, "uid") != known.uid || OwnerOf(live).rule.empty())
     out_.vanished.insert(known.uid);
   if (live.is_null() || LeaveToUser(known.ref, live)) return {};
+  if (OutlivesTriggerDefinition(known.ref, live)) {
+    is_kept_for_user_ = true;
+    return {};
+  }
   if (known.grace && IsAppliedByOthers(live)) {
     // Its grace period never ends, and it outlives its trigger.
     NoteIfEdited(known, live);
@@ -122,6 +143,9 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
     awaits_replacement_ = true;
     return {};
   }
+  PC_ASSIGN(const bool is_steady, IsRbac(*known.ref.resource) ? HasSteadyNames(*known.ref.resource)
+                                                              : base::Result<bool>(false));
+  if (is_steady) of_run = WithoutRandomValues(of_run);
   Situation situation = of_run;
   prediction_.DescribeUnwanted(known, situation);
   situation.owner = OwnershipOfUnwanted(known, live);
@@ -169,7 +193,7 @@ base::Result<void> GenerateRun::SettleObject(const Situation& of_run, const Down
   out_.must_recreate =
       out_.must_recreate || (decision.reason == Reason::kSourceMissing && task_.IsEvidence(known) &&
                              of_run.event != Situation::Event::kGone);
-  NoteIfLeft(situation, decision, known);
+  NoteIfLeft(situation, decision, known, !is_steady && MayHaveOtherName(known));
   return CarryOut(decision, known, live);
 }
 
@@ -202,14 +226,14 @@ void GenerateRun::NoteIfEdited(const Downstream& known, const Value& live) {
 }
 
 void GenerateRun::NoteIfLeft(const Situation& situation, const Decision& decision,
-                             const Downstream& known) {
+                             const Downstream& known, bool may_have_other_name) {
   const bool is_certain = situation.result == Result::kOthers ||
                           situation.rule_change == Situation::RuleChange::kEdited;
   if (decision.reason == Reason::kKeptByRule && situation.IsCel() && situation.Matches() &&
       is_certain)
     out_.dropped.insert(known.uid);
   // A random name differs in each run, and "if it does not exist yet" is meant to turn false.
-  if (decision.action != Action::kLeave || MayHaveOtherName(known) ||
+  if (decision.action != Action::kLeave || may_have_other_name ||
       situation.result == Result::kNoMatchByOwnOutput)
     return;
   if (decision.reason == Reason::kKeptByRule)

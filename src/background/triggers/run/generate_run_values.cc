@@ -16,6 +16,8 @@ void GenerateRun::DecideAboutValues() {
   rotates_passwords_ = out_.matched && IsMatchedUpdate();
   // Random values differ each time, and so may names. Then only what is missing is created.
   keeps_values_ = !draws_values_ && task_.HasEvidence();
+  access_follows_ = rule_.is_cel() && rule_.synchronizes && !rule_.reads_clock &&
+                    !ShowsOutputOf(evaluator_.memo(), rule_.policy->info->name);
   const std::set<std::string> produced = ProducedKeys();
   generates_all_ = std::ranges::all_of(
       downstreams(), [&](const Downstream& known) { return produced.contains(known.ref.Key()); });
@@ -54,6 +56,31 @@ bool GenerateRun::MayAdd(const Downstream& missing) const {
   // An earlier attempt may have brought back only some, because a write failed or a name was taken.
   const bool has_failed = has_kept && task_.settled_causes != 0;
   return generates_all_ && (has_failed || task_.state.contested.contains(missing.ref.Key()));
+}
+
+base::Result<bool> GenerateRun::HasSteadyNames(const ApiResource& resource) {
+  if (!access_follows_) return false;
+  PC_TRY(EvaluateAgain());
+  return std::ranges::all_of(*results_, [name = resource.name()](const auto& item) {
+    const TwoResults& both = item.second;
+    return both.first.is_null() == both.second.is_null() || both.ref.resource->name() != name;
+  });
+}
+
+base::Result<bool> GenerateRun::IsSteadyAccess(const ObjectRef& ref) {
+  if (!IsRbac(*ref.resource) && ref.resource->name() != "serviceaccounts") return false;
+  PC_ASSIGN(const bool has_steady_names, HasSteadyNames(*ref.resource));
+  if (!has_steady_names) return false;
+  const TwoResults& both = (*results_)[ref.Key()];
+  return Fingerprint::Of(both.first).body == Fingerprint::Of(both.second).body;
+}
+
+Situation GenerateRun::WithoutRandomValues(Situation of_run) const {
+  of_run.event = Described(task_.settled_causes).event;
+  if (of_run.result == Result::kNoMatchByTime) of_run.result = Result::kNoMatch;
+  if (of_run.result == Result::kOthersByLookup && !lookups_.has_any)
+    of_run.result = Result::kOthers;
+  return of_run;
 }
 
 base::Result<void> GenerateRun::EvaluateAgain() {
@@ -112,8 +139,8 @@ base::Result<doc::Value> GenerateRun::WithPasswordsKept(const ObjectRef& ref, co
 base::Result<void> GenerateRun::LetAccessFollow(const ObjectRef& ref, const Value& live,
                                                 const Value& source, Situation& situation,
                                                 Value& wanted) {
-  // Without `generates_all_`, a binding could come to name an account that is never created.
-  if (!generates_all_ || !GrantsAccess(ref, wanted)) return {};
+  // Otherwise a binding could come to name an account that is never created.
+  if (!(generates_all_ || access_follows_) || !GrantsAccess(ref, wanted)) return {};
   const Decision decision = Decide(situation);
   const bool restores_metadata = decision.action == Action::kRestoreMetadata;
   if (decision != Decision{Action::kLeave, Reason::kKeepsValues} && !restores_metadata) return {};

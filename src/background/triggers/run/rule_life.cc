@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "background/cluster/definitions.h"
 #include "background/policy_key.h"
 #include "background/triggers/model/inherited_request.h"
 #include "background/triggers/model/irreplaceable.h"
@@ -60,11 +61,8 @@ bool LeadsTo(const Value& event, const Value& policy) {
 // Deleting the CRD, as uninstalling Kyverno does, deletes all policies.
 base::Result<void> CheckDefinition(ClusterClient& client, const ObjectRef& policy,
                                    const RuleRecord& record) {
-  base::Arena arena;
-  PC_ASSIGN(const Value crd, client.Get("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" +
-                                            policy.resource->name(),
-                                        arena));
-  if (crd.is_null() || IsTerminating(crd) || CreationOf(crd).seconds > record.since.seconds)
+  PC_ASSIGN(const Definition crd, Definition::Read(client, policy.resource->name()));
+  if (crd.WasDeletedSince(record.since.seconds))
     return base::Error(base::ErrorCode::kNotFound, "the policy was deleted with its CRD");
   return {};
 }
