@@ -380,6 +380,14 @@ bool TriggerRule::CanGenerate(std::string_view group, std::string_view kind_name
       generated_kinds, [&](const GeneratedKind& one) { return one.Matches(group, kind_name); });
 }
 
+bool TriggerRule::CanGenerateRbac() const {
+  constexpr std::string_view kKinds[] = {"Role", "RoleBinding", "ClusterRole",
+                                         "ClusterRoleBinding"};
+  return std::ranges::any_of(kKinds, [this](std::string_view one) {
+    return CanGenerate("rbac.authorization.k8s.io", one);
+  });
+}
+
 bool TriggerRule::Owns(std::string_view rule) const {
   return is_cel() || std::ranges::count(WrittenNames(rule), name) != 0;
 }
@@ -498,6 +506,7 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
     // Kyverno does not find the objects of a NamespacedGeneratingPolicy.
     rule.runs_in_background =
         analysis.runs_in_background && (finds_triggers || is_classic || info.ns.empty());
+    rule.needs_trigger_read = info.ns.empty() && rule.reads_requester;
     // Only a recorded request shows whether such an exception applies.
     rule.reads_requester = rule.reads_requester || info.exception_reads.requester;
     rule.reads_old_object = rule.reads_old_object || info.exception_reads.old_object;
@@ -546,54 +555,6 @@ bool Catalog::IsControllersOnly(std::string_view label) const {
            !policy.Has(RuleType::kVerifyImages) &&
            (label == policy.Describe() || label == policy.info->kind + " " + policy.info->name);
   });
-}
-
-std::vector<webhooks::PolicyNeed> Catalog::RecordingNeeds(const controllers::Selection& enabled,
-                                                          world::Builder& builder) const {
-  std::vector<webhooks::PolicyNeed> out;
-  const auto need_of = [&](const policy::PolicyInfo& info,
-                           bool is_required) -> webhooks::PolicyNeed& {
-    const Value document = builder.policies().FindPolicy(info)->document.root;
-    // A GeneratingPolicy has no field for it.
-    const bool can_deny =
-        is_required && (info.type->verb != policy::Verb::kGenerate ||
-                        MapAt(MapAt(document, "metadata"), "annotations")
-                                .StringAt("portcullis/failure-policy", "Ignore") != "Ignore");
-    for (auto known = out.rbegin(); known != out.rend() && known->policy == &info; ++known) {
-      if (known->can_deny == can_deny) return *known;
-    }
-    webhooks::PolicyNeed& need = out.emplace_back();
-    need.policy = &info;
-    need.document = document;
-    need.validates = need.records = true;
-    need.can_deny = can_deny;
-    need.takes_configured_conditions =
-        webhooks::TakesConfiguredConditions(info, MapAt(document, "spec"));
-    need.filter.namespace_selector =
-        FieldAt(need.document, {"spec", "matchConstraints", "namespaceSelector"});
-    need.filter.object_selector =
-        FieldAt(need.document, {"spec", "matchConstraints", "objectSelector"});
-    return need;
-  };
-  for (const TriggerRule& rule : rules_) {
-    if (!rule.IsEnabled(enabled)) continue;
-    for (const match::Rule& whole : rule.resources) {
-      for (const match::ResourcePattern& pattern : whole.resources) {
-        match::Rule part = whole;
-        part.resources = {pattern};
-        for (const Operation operation :
-             {Operation::kCreate, Operation::kUpdate, Operation::kDelete, Operation::kConnect}) {
-          if (!rule.NeedsRecord(operation, pattern.subresource))
-            part.operations &= static_cast<std::uint8_t>(~BitOf(operation));
-        }
-        if (part.operations != 0) need_of(*rule.policy->info, true).rules.Edit().push_back(part);
-        part.operations = whole.operations & BitOf(Operation::kUpdate);
-        if (part.operations != 0 && rule.WantsRecord(Operation::kUpdate, pattern.subresource))
-          need_of(*rule.policy->info, false).rules.Edit().push_back(std::move(part));
-      }
-    }
-  }
-  return out;
 }
 
 }  // namespace portcullis::background

@@ -111,7 +111,8 @@ struct TriggerRule : policy::FollowUpRule {
   // two versions of a trigger apart. Otherwise null.
   std::function<bool(const doc::Value& before, const doc::Value& after)> tells_apart;
   bool can_stop_generating = false;  // through an update of the trigger
-  // The next two are set only in a Catalog.
+  // The next three are set only in a Catalog.
+  bool needs_trigger_read = false;  // it is cluster-wide, and its own text reads the requester
   bool runs_in_background = false;  // Kyverno runs it without a request too
   // With --kyverno-compat, an update of the trigger deletes only if its request was recorded.
   bool deletes_on_record = false;
@@ -146,6 +147,8 @@ struct TriggerRule : policy::FollowUpRule {
   bool WantsRecord(match::Operation operation, std::string_view subresource) const;
   // Whether an object of this kind can be its own. On other kinds, anybody may write its labels.
   bool CanGenerate(std::string_view group, std::string_view kind_name) const;
+  // Whether it can generate a role or a binding.
+  bool CanGenerateRbac() const;
   // Whether a result's rule is this one, or made of it for a Pod controller.
   bool Owns(std::string_view rule) const;
   bool IsEnabled(const controllers::Selection& enabled) const {

@@ -87,7 +87,8 @@ struct RuntimeOptions {
   KyvernoMetrics* kyverno_metrics = nullptr;           // the same; null without --kyverno-compat
   // The same. Whether Kyverno does the work of `enabled`; no value until that is known.
   const std::atomic<std::optional<bool>>* waits_for_kyverno = nullptr;
-  std::size_t max_watches = 512;  // see Environment::watch_limit
+  std::size_t max_watches = 512;                         // see Environment::watch_limit
+  std::size_t max_review_bytes = std::size_t{32} << 20;  // of the reviews that wait for a read
 };
 
 // It outlives all controllers and their jobs.

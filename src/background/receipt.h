@@ -3,9 +3,12 @@
 
 // Tells a waiting admission request whether it has reached the journal.
 
+#include <array>
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace portcullis::background {
 
@@ -16,14 +19,36 @@ enum class Unrecorded : std::uint8_t {
   kExcluded,  // admitted too, and it triggers nothing, because its user is excluded
 };
 
-// kStored includes an entry that the replica holds until the journal takes it.
+// Why a review is allowed without being recorded (triggers/journal/review_screen.h).
+enum class DropReason : std::uint8_t { kExcludedNamespace, kContradictory, kOutdated, kUnread };
+inline constexpr std::array<std::string_view, 4> kDropReasonNames = {
+    "excluded_namespace", "contradictory", "outdated", "unread"};
+using DropCounts = std::array<std::atomic<std::uint64_t>, kDropReasonNames.size()>;
+
+// How long the webhook waits for a request to be recorded, and what it does otherwise.
+struct RecordTerms {
+  Unrecorded otherwise = Unrecorded::kRejected;
+  std::chrono::steady_clock::time_point deadline;
+  // The same for a request that no rule requires.
+  std::chrono::steady_clock::time_point optional_deadline;
+};
+
+// kStored includes an entry that the replica holds until the journal takes it, and a review that is
+// allowed without being recorded.
 enum class Recording : std::uint8_t { kPending, kStored, kFailed };
 struct Receipt : std::atomic<Recording> {
   Receipt() : std::atomic<Recording>(Recording::kPending) {}
 
-  // If no journal could take the request: a message that names the policies and the size. It is set
-  // before the receipt is shared.
+  // No rule requires the request, so it is admitted whatever becomes of it. This is set before the
+  // receipt is shared.
+  bool is_optional = false;
+
+  // Read the next two only once the state is kFailed.
+  //
+  // If no journal could take the request: a message that names the policies and the size.
   std::string too_large;
+  // If the object of the request could not be read: the reason.
+  std::string unread;
 };
 
 }  // namespace portcullis::background

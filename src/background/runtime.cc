@@ -13,7 +13,9 @@
 #include "background/reports/events.h"
 #include "background/reports/report_scanner.h"
 #include "background/switches.h"
-#include "background/triggers/journal/request_recorder.h"
+#include "background/trigger_reads.h"
+#include "background/triggers/journal/review_checks.h"
+#include "background/triggers/journal/review_screen.h"
 #include "background/triggers/leader/trigger_controller.h"
 #include "background/triggers/run/recorded_update.h"
 #include "base/join.h"
@@ -84,6 +86,9 @@ struct Runtime::Parts {
         events(runtime.env_),
         reports(runtime.env_),
         recorder(runtime.env_),
+        screen(runtime.env_, recorder, runtime.dropped_reviews_,
+               {.discover = [&runtime] { runtime.DiscoverSoon(); }, .recorded = runtime.recorded_}),
+        trigger_reads(runtime.env_, runtime.unreadable_triggers_),
         jobs(runtime.env_),
         grants(runtime.env_.ns),
         tick(runtime.env_.loop(), [&runtime] { runtime.Tick(); }),
@@ -106,6 +111,8 @@ struct Runtime::Parts {
   EventRecorder events;
   ReportQueue reports;
   RequestRecorder recorder;
+  ReviewScreen screen;
+  TriggerReads trigger_reads;
   Jobs jobs;
   lookup::OwnGrants grants;
   net::Timer tick;
@@ -115,8 +122,10 @@ struct Runtime::Parts {
   std::unique_ptr<Leader> leader;
   std::shared_ptr<const ApiResources> resources;
   std::uint64_t last_resync = 0;
-  std::uint64_t release_by = 0;  // 0: it is not stopping
-  std::uint64_t report_by = 0;   // until when a shutdown waits for admission results
+  std::uint64_t last_discovery = 0;  // when it began
+  unsigned discoveries = 0;          // that are under way
+  std::uint64_t release_by = 0;      // 0: it is not stopping
+  std::uint64_t report_by = 0;       // until when a shutdown waits for admission results
   std::size_t peak_queued = 0;
 };
 
@@ -148,17 +157,28 @@ Runtime::~Runtime() {
   client_->Interrupt();
   env_.pool.Stop();
   client_->Stop();
+  parts_->screen.Abandon();
   parts_->recorder.Abandon();
   parts_.reset();
 }
 
 void Runtime::Discover() {
+  parts_->last_discovery = uv_now(env_.loop());
+  ++parts_->discoveries;
   parts_->jobs.Run([](Environment& env) { return env.client.Discover(); },
                    [this](const base::Result<void>& found) {
+                     --parts_->discoveries;
                      env_.complaints.Tell("discovery", found.ok() ? "" : found.error().message);
                      parts_->discovery.StartWithin(found.ok() ? 30'000 : 1000);
                      Refresh();
                    });
+}
+
+void Runtime::DiscoverSoon() {
+  constexpr std::uint64_t kShortestPeriod = 1000;
+  if (parts_->discoveries != 0) return;
+  const std::uint64_t age = uv_now(env_.loop()) - parts_->last_discovery;
+  parts_->discovery.StartWithin(kShortestPeriod - std::min(age, kShortestPeriod));
 }
 
 void Runtime::OnLoaded() {
@@ -180,6 +200,10 @@ void Runtime::Refresh() {
   }
   if (parts_->manager && (has_new_policies || has_new_resources))
     env_.complaints.Tell("API versions", VersionProblems(env_, *resources));
+  const bool checks_reviews =
+      env_.enabled.role != controllers::Role::kWorker && !env_.tuning.authenticates_reviews;
+  if (checks_reviews && (has_new_policies || has_new_resources || has_new_grants))
+    parts_->trigger_reads.Update();
   parts_->reports.Resume();
   if (parts_->manager) parts_->manager->OnProgress();
   // They are also loaded again when a CRD changes.
@@ -215,7 +239,8 @@ void Runtime::Tick() {
       parts.manager->election().Release();
     released_ = (!parts.manager || parts.manager->election().released()) &&
                 (!parts.reports.has_observations() || env_.shows_pause || now >= parts.report_by) &&
-                (parts.recorder.held() == 0 || now >= parts.release_by + kHeldRequestGrace);
+                (parts.screen.size() + parts.recorder.held() == 0 ||
+                 now >= parts.release_by + kHeldRequestGrace);
   }
   const bool leads = parts.manager && parts.manager->may_write() && env_.view != nullptr &&
                      parts.switches.is_known();
@@ -318,12 +343,12 @@ void Runtime::OnAdmission(const std::shared_ptr<const Catalog>& catalog,
 }
 
 std::shared_ptr<const Receipt> Runtime::Record(
-    const Catalog& catalog, const match::AdmissionRequest& request,
-    std::span<const policy::ResultRow> rows, Unrecorded otherwise,
+    const std::shared_ptr<const Catalog>& catalog, const match::AdmissionRequest& request,
+    std::span<const policy::ResultRow> rows, const RecordTerms& terms,
     std::span<const policy::PolicyInfo* const> undecided) {
   std::vector<const TriggerRule*> rules;
   bool is_required = false;
-  for (const TriggerRule& rule : catalog.rules()) {
+  for (const TriggerRule& rule : catalog->rules()) {
     const bool needs_it = rule.NeedsRecord(request.operation, request.sub_resource);
     const auto concerns_it = [&](bool for_deletion) {
       if (std::ranges::count(undecided, rule.policy->info) != 0)
@@ -338,29 +363,21 @@ std::shared_ptr<const Receipt> Runtime::Record(
     is_required = is_required || (needs_it && concerns_it(/*for_deletion=*/false));
   }
   if (rules.empty() || HasNoEffect(request)) return nullptr;
-  auto receipt = std::make_shared<Receipt>();
-  JournalEntry made = EntryFor(request, rules, otherwise == Unrecorded::kExcluded);
-  if (!FitsJournal(made.packed)) {
-    const auto reader = std::ranges::find_if(rules, &TriggerRule::reads_old_content);
-    const TriggerRule& blamed = reader == rules.end() ? *rules.front() : **reader;
-    receipt->too_large = "the request triggers " + blamed.policy->Describe() +
-                         ", and could not be recorded: it has " +
-                         std::to_string(made.packed.size() / 4 * 3 / 1024) +
-                         " KiB after compression, and the limit is " +
-                         std::to_string(kJournalShardBytes / 1024) + " KiB";
-    if (request.operation == match::Operation::kUpdate && blamed.reads_old_content)
-      receipt->too_large += "; the old content counts too, because the rule reads oldObject";
+  const auto review = std::make_shared<ReviewToRecord>();
+  review->request = AsRecorded(request, review->arena);
+  if (const ViewPtr view = current_();
+      view != nullptr && IsInNamespaces(review->request, view->excluded_namespaces)) {
+    ++dropped_reviews_[static_cast<std::size_t>(DropReason::kExcludedNamespace)];
+    return nullptr;
   }
-  client_->Post([this, receipt, otherwise, is_required, entry = std::move(made)] {
-    const auto done = [this, receipt, is_required](bool is_stored) {
-      receipt->store(is_stored || !is_required ? Recording::kStored : Recording::kFailed);
-      recorded_();
-    };
-    if (!is_required) return parts_->recorder.RecordOptional(entry, done);
-    parts_->recorder.Record(entry, otherwise != Unrecorded::kRejected, done);
-  });
-  // A webhook that fails closed for the sake of another rule must not time out over this entry.
-  return !is_required && otherwise == Unrecorded::kRejected ? nullptr : receipt;
+  review->catalog = catalog;
+  review->rules = std::move(rules);
+  review->otherwise = terms.otherwise;
+  review->deadline = is_required ? terms.deadline : terms.optional_deadline;
+  const auto receipt = review->receipt = std::make_shared<Receipt>();
+  receipt->is_optional = !is_required;
+  client_->Post([this, review] { parts_->screen.Add(review); });
+  return receipt;
 }
 
 void Runtime::AddMetrics(telemetry::MetricsText& out) const {
@@ -378,6 +395,11 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
   add("portcullis_controller_dropped_total",
       "Work dropped after retries, or because a queue was full, by controller.",
       &Counters::dropped);
+  out.Begin("portcullis_dropped_reviews_total", "counter",
+            "Reviews that were allowed but start no rule, by reason: excluded_namespace, "
+            "contradictory, outdated or unread.");
+  for (std::size_t i = 0; i < kDropReasonNames.size(); ++i)
+    out.Sample({{"reason", kDropReasonNames[i]}}, static_cast<double>(dropped_reviews_[i].load()));
   out.Single("portcullis_controller_leader", "gauge", "Whether this replica runs the controllers.",
              env_.leads() ? 1 : 0);
   out.Single("portcullis_controller_heartbeats_total", "counter",

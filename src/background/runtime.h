@@ -37,11 +37,11 @@ class Runtime {
                    bool is_mutation, const input::SecretMask& secrets);
 
   // Records a request for the rules that `rows` name, and for those of the `undecided` policies,
-  // which the leader then matches itself. Null: none of them needs it.
-  std::shared_ptr<const Receipt> Record(const Catalog& catalog,
+  // which the leader then matches itself. Null: nothing is recorded, so the request need not wait.
+  std::shared_ptr<const Receipt> Record(const std::shared_ptr<const Catalog>& catalog,
                                         const match::AdmissionRequest& request,
                                         std::span<const policy::ResultRow> rows,
-                                        Unrecorded otherwise,
+                                        const RecordTerms& terms,
                                         std::span<const policy::PolicyInfo* const> undecided = {});
 
   // Finishes what is running, and lets another replica lead.
@@ -49,13 +49,17 @@ class Runtime {
   bool released() const { return posted_ == 0 && released_; }
 
   void AddMetrics(telemetry::MetricsText& out) const;
-  std::string Problems() const { return env_.troubles.Text(); }
+  std::string Problems() const { return env_.troubles.Text() + unreadable_triggers_.Text(); }
+  // How many resources the webhook must read to check reviews, but may not.
+  std::size_t unreadable_triggers() const { return unreadable_triggers_.count(); }
 
  private:
   struct Parts;
 
   void Refresh();
   void Discover();
+  // Discovers as soon as a second has passed since the last time.
+  void DiscoverSoon();
   void Tick();
   void OnPauseToggled();
 
@@ -63,6 +67,8 @@ class Runtime {
   Environment env_;
   const std::function<ViewPtr()> current_;
   const std::function<void()> recorded_;
+  DropCounts dropped_reviews_{};
+  telemetry::Troubles unreadable_triggers_;
   std::unique_ptr<Parts> parts_;  // thread of the loop only
   std::atomic<bool> wants_successes_{false};
   std::atomic<bool> released_{false};

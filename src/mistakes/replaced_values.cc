@@ -6,10 +6,13 @@
 #include <utility>
 
 #include "analysis/analysis.h"
-#include "analysis/deletions.h"
 #include "analysis/random_values.h"
+#include "analysis/requests.h"
 #include "doc/accessors.h"
-#include "match/request.h"
+#include "jmespath/jmespath.h"
+#include "model/policy.h"
+#include "policy/kyverno/classic/match.h"
+#include "variables/template.h"
 
 namespace portcullis::mistakes {
 namespace {
@@ -24,26 +27,6 @@ bool IsSynchronizedRule(const analysis::Rule& rule) {
                              : doc::BoolAt(rule.spec, {"evaluation", "synchronize", "enabled"});
 }
 
-bool RunsForUpdates(const analysis::Rule& rule) {
-  using match::Operation;
-  // A condition that compares the operation only with CREATE is another way to write `operations`.
-  if (IsReadIn(rule, "request/operation", {"preconditions", "matchConditions"})) {
-    const analysis::Texts& compared = rule.reads.at("request/operation").constants;
-    if (compared.contains("CREATE") && !compared.contains("UPDATE")) return false;
-  }
-  if (IsClassicRule(rule))
-    return doc::BoolAt(doc::MapAt(rule.document, "spec"), "admission", true) &&
-           analysis::DeletesOn(Operation::kUpdate, rule.document, rule.spec) !=
-               analysis::Deletes::kNever;
-  const auto has_update = [](const doc::Value& one) {
-    return (match::Rule::FromValue(one).operations & BitOf(Operation::kUpdate)) != 0;
-  };
-  return doc::BoolAt(doc::MapAt(doc::MapAt(rule.spec, "evaluation"), "admission"), "enabled",
-                     true) &&
-         std::ranges::any_of(doc::Items(doc::MapAt(rule.spec, "matchConstraints"), "resourceRules"),
-                             has_update);
-}
-
 // "spec.rules[2]", or "spec" for a CEL policy.
 std::string PathOfRule(const analysis::Rule& rule) {
   if (!IsClassicRule(rule)) return "spec";
@@ -51,6 +34,10 @@ std::string PathOfRule(const analysis::Rule& rule) {
   const auto found = std::ranges::find(rules, rule.name,
                                        [](const doc::Value& one) { return one.StringAt("name"); });
   return "spec.rules[" + std::to_string(found - rules.begin()) + "]";
+}
+
+std::string PathOfMatch(const analysis::Rule& rule) {
+  return PathOfRule(rule) + (IsClassicRule(rule) ? ".match" : ".matchConstraints");
 }
 
 base::Error ValueWarning(std::string path, std::string message, std::string hint) {
@@ -76,6 +63,55 @@ struct KindsWithValues {
   }
 };
 
+// Whether the text is one variable that gives the name of a Namespace which is the trigger.
+bool IsNameOfTrigger(std::string_view text) {
+  base::Arena arena;
+  const auto compiled = variables::Template::Compile(doc::Value::String(text), {}, arena);
+  if (compiled.holes().size() != 1) return false;
+  const variables::Hole& hole = compiled.holes().front();
+  const jmespath::KeyPath names[] = {
+      {"request", "object", "metadata", "name"}, {"request", "name"}, {"request", "namespace"}};
+  return !hole.is_embedded && hole.expression != nullptr &&
+         hole.expression->root_paths().size() == 1 &&
+         std::ranges::count(names, hole.expression->root_paths().front()) != 0;
+}
+
+// Whether a classic rule generates only in the Namespace that triggers it, so that Kubernetes
+// deletes its objects with their trigger.
+bool GeneratesInsideTrigger(const analysis::Rule& rule) {
+  namespace classic = policy::kyverno::classic;
+  const classic::Block match = classic::Block::Compile(doc::MapAt(rule.spec, "match"));
+  const auto matches_namespaces = [](const classic::Filter& filter) {
+    return std::ranges::all_of(filter.kinds,
+                               [](const auto& one) { return one.kind == "Namespace"; });
+  };
+  const model::Rule decoded = model::DecodeRule(rule.spec);
+  return std::ranges::all_of(match.filters(), matches_namespaces) &&
+         std::ranges::all_of(decoded.generate.parts(), [](const model::Generation& part) {
+           return IsNameOfTrigger(part.value.StringAt("namespace"));
+         });
+}
+
+std::string AdviceAgainstUpdates(const analysis::Rule& rule) {
+  const bool has_passwords = KindsWithValues::Of(rule).secrets;
+  if (IsClassicRule(rule)) {
+    std::string out =
+        "set `operations: [CREATE]`, in a renamed copy if the policy is installed; the objects "
+        "then outlive their trigger";
+    if (has_passwords && !GeneratesInsideTrigger(rule))
+      out += ", and the next trigger that generates the Secret's name gets its old password";
+    return out;
+  }
+  std::string out =
+      "set `operations: [CREATE]`, unless Kyverno runs the policy, because it then deletes the "
+      "objects at each update";
+  if (has_passwords)
+    out +=
+        "; also generate passwords in a separate policy, because the objects beside a password, "
+        "except most RBAC objects, then stop following their trigger";
+  return out;
+}
+
 bool AreVersionsOfOnePolicy(const doc::Value& a, const doc::Value& b) {
   const auto agree = [&](std::string_view field) {
     return doc::MapAt(a, "metadata").StringAt(field) == doc::MapAt(b, "metadata").StringAt(field);
@@ -96,15 +132,24 @@ std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy) {
           .append("generates its objects again for the user who made that update");
     if (effect.empty()) continue;
     out.push_back(ValueWarning(
-        PathOfRule(rule) + (IsClassicRule(rule) ? ".match" : ".matchConstraints"),
+        PathOfMatch(rule),
         "this synchronized rule matches UPDATE, so any update of a trigger, such as a new label, " +
             effect,
-        IsClassicRule(rule) ? "set `operations: [CREATE]`, in a renamed copy if the policy is "
-                              "installed; the objects then outlive their trigger"
-                            : "set `operations: [CREATE]`, unless Kyverno runs the policy, because "
-                              "it then deletes the objects at each update"));
+        AdviceAgainstUpdates(rule)));
   }
   return out;
+}
+
+std::optional<base::Error> FindClaimableRequester(const analysis::Rule& rule) {
+  if (!RunsForMoreThanCreation(rule) || !ReadsRequester(rule)) return std::nullopt;
+  return ValueWarning(
+      PathOfMatch(rule),
+      "this rule reads the requester, can generate RBAC objects and matches more than CREATE, so "
+      "any client that reaches the webhook can get access by claiming somebody's update or "
+      "deletion",
+      "set `operations: [CREATE]`, or the chart value clientCA; for CREATE alone, a classic rule "
+      "keeps a binding outside its trigger as `unclaimed` when the trigger is deleted, and a "
+      "GeneratingPolicy does not");
 }
 
 std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before,

@@ -105,8 +105,7 @@ void Attempt::CheckPolicy(const doc::Value& policy, engine::Answer& answer) {
   if (!in_.state.permissions) return;
   session_.emplace(*in_.state.cluster, in_.review.memo, in_.arena, in_.review.deadline);
   CheckPermissions(policy, *in_.state.permissions, in_.generation, *session_,
-                   PolicyWarnings(policy, in_.generation, in_.state.permissions->exceptions),
-                   answer);
+                   PolicyWarnings(policy, in_.generation, *in_.state.permissions), answer);
 }
 
 void Attempt::Comment(const match::AdmissionRequest& request, const engine::Options& options,

@@ -53,7 +53,7 @@ BackgroundLink::BackgroundLink(uv_loop_t* loop, kube::ApiServer server,
           {options.controllers, options.tuning, options.service->service_namespace,
            options.service->service_name, options.native, &state.other_writers,
            state.kyverno_metrics.get(), options.kyverno_compat ? &state.waits_for_kyverno : nullptr,
-           state.budgets.watches},
+           state.budgets.watches, state.budgets.look_ups},
           NewBackgroundClient(std::move(server), state), state.log,
           [&state] { return state.StartCatchUp(); },
           [&options, &state] { return ViewOf(options, state); }, [this] { recorded_.Send(); }) {

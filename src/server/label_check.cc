@@ -23,12 +23,7 @@ std::string RuleNamedByLabels(const doc::Value& object, const background::Catalo
 
 // Labels start no other rule, and a denial would lose the object in `kubectl replace --force`.
 bool HasProtectedLabels(const background::TriggerRule& rule) {
-  const auto is_rbac = [&rule](std::string_view kind) {
-    return rule.CanGenerate("rbac.authorization.k8s.io", kind);
-  };
-  constexpr std::string_view kRbacKinds[] = {"Role", "RoleBinding", "ClusterRole",
-                                             "ClusterRoleBinding"};
-  return rule.synchronizes || std::ranges::any_of(kRbacKinds, is_rbac);
+  return rule.synchronizes || rule.CanGenerateRbac();
 }
 
 bool SetsGenerationLabel(const match::AdmissionRequest& request) {

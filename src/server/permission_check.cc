@@ -123,7 +123,8 @@ controllers::Installed InstalledOf(const PermissionSettings& settings,
           std::bind_front(NeedsOfEntry, std::cref(generation)),
           settings.tuning.controllers_account,
           settings.tuning.cleanup_account,
-          settings.kyverno_compat};
+          settings.kyverno_compat,
+          settings.tuning.authenticates_reviews};
 }
 
 void CheckPermissions(const doc::Value& policy, const PermissionSettings& settings,

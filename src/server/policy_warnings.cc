@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <set>
 
+#include "background/catalog.h"
 #include "doc/accessors.h"
 #include "mistakes/debug_containers.h"
 #include "mistakes/replaced_values.h"
@@ -20,6 +22,21 @@ std::string WarningOfMistake(const base::Error& mistake) {
 void AddSelectorWarnings(const doc::Value& document, std::vector<std::string>& out) {
   for (const base::Error& one : mistakes::FindSelectorsOnSubresources(document))
     out.push_back(WarningOfMistake(one));
+}
+
+void AddClaimableGrants(const doc::Value& policy, const schema::TypeTable& types,
+                        std::vector<std::string>& out) {
+  std::set<std::string, std::less<>> granting;
+  for (background::TriggerRule& rule : background::ReadTriggerRules(policy)) {
+    rule.generated_kinds = background::ResolveGeneratedKinds(rule.generated_kinds, types);
+    if (rule.CanGenerateRbac()) granting.insert(rule.name);
+  }
+  if (granting.empty()) return;
+  for (const analysis::Rule& rule : analysis::RulesOf(policy)) {
+    if (!granting.contains(rule.name)) continue;
+    if (const auto warning = mistakes::FindClaimableRequester(rule))
+      out.push_back(WarningOfMistake(*warning));
+  }
 }
 
 // Whether an exception of either API group names the policy.
@@ -98,13 +115,13 @@ std::vector<std::string> ExceptionWarnings(const input::Document& exception,
 }  // namespace
 
 std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
-                                        const world::ExceptionSettings& exceptions) {
+                                        const PermissionSettings& settings) {
   input::Document document;
   document.root = policy;
   document.api_version = policy.StringAt("apiVersion");
   document.kind = policy.StringAt("kind");
   if (document.kind == "PolicyException")
-    return ExceptionWarnings(document, exceptions, generation);
+    return ExceptionWarnings(document, settings.exceptions, generation);
   const schema::TypeTable& types = *generation.snapshot->types;
   engine::PolicySetBuilder builder;
   builder.Add({.value = policy, .span = {}, .types = &types, .replaced = {}},
@@ -124,6 +141,7 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
     out.push_back(WarningOfMistake(*gap));
   for (const base::Error& one : mistakes::FindValuesReplacedByUpdates(policy))
     out.push_back(WarningOfMistake(one));
+  if (!settings.tuning.authenticates_reviews) AddClaimableGrants(policy, types, out);
   if (const webhooks::WebhookTarget* target = generation.routing->target()) {
     const webhooks::Installation installation{types, *target, generation.settings->filter(), true};
     for (const base::Error& one : webhooks::ReachOf(policy, installation).unreachable)

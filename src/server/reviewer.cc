@@ -81,6 +81,12 @@ bool AddUnconverted(std::span<const policy::PolicyInfo* const> policies, Review&
   return !policies.empty();
 }
 
+// A request that no rule requires waits for half of its time at most, and is then admitted.
+background::Recording RecordingOf(const Review& review, Time now) {
+  return review.receipt->is_optional && now >= review.half_time() ? background::Recording::kStored
+                                                                  : review.receipt->load();
+}
+
 // A Deployment does not recognize a ReplicaSet whose template was changed, and creates another.
 bool ChangesOwnedReplicaSet(const webhooks::Reply& reply) {
   const match::AdmissionRequest& request = reply.request;
@@ -135,9 +141,9 @@ void Reviewer::Release() {
 
 bool Reviewer::CanResume(const Review& review) const {
   const Time now = steady_clock::now();
-  return now >= review.deadline ||
-         (now >= review.resume_at && review.memo.is_complete() &&
-          (review.receipt == nullptr || *review.receipt != background::Recording::kPending));
+  return now >= review.deadline || (now >= review.resume_at && review.memo.is_complete() &&
+                                    (review.receipt == nullptr ||
+                                     RecordingOf(review, now) != background::Recording::kPending));
 }
 
 bool Reviewer::IsBehind(const webhooks::Endpoint& endpoint, Review& review) {
@@ -328,10 +334,15 @@ Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::R
   if (can_record && review.receipt == nullptr) {
     std::vector<const policy::PolicyInfo*> undecided;
     for (const Review::Undecided& item : review.undecided) undecided.push_back(item.policy);
-    review.receipt = state_.background->Record(*inputs.generation.catalog, reply.request,
-                                               reply.answer.rows, otherwise, undecided);
+    // The last twentieth of the time is left for the answer.
+    const background::RecordTerms terms{
+        .otherwise = otherwise,
+        .deadline = review.deadline - (review.deadline - review.begun) / 20,
+        .optional_deadline = review.half_time()};
+    review.receipt = state_.background->Record(inputs.generation.catalog, reply.request,
+                                               reply.answer.rows, terms, undecided);
   }
-  const Recording state = review.receipt != nullptr  ? review.receipt->load()
+  const Recording state = review.receipt != nullptr  ? RecordingOf(review, steady_clock::now())
                           : review.undecided.empty() ? Recording::kStored
                                                      : Recording::kFailed;
   if (state == Recording::kPending && steady_clock::now() < review.deadline) return Step::kWaits;
@@ -348,6 +359,8 @@ Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::R
   if (state != Recording::kStored)
     problems.emplace_back(
         "the request triggers a generate or mutate-existing rule, and could not be recorded");
+  if (state == Recording::kFailed && review.receipt != nullptr && !review.receipt->unread.empty())
+    problems.emplace_back(review.receipt->unread);
   for (const Review::Undecided& item : review.undecided)
     problems.push_back(ReportUndecided(*item.policy, item.why, reply, traceparent));
   answer = NoVerdict(Refusal::kLookUp, arena_.JoinAll(problems, "; "));

@@ -43,10 +43,10 @@ void AppendPolicies(const Generation& generation, std::string& out) {
 }
 
 // Several policies may read the same resource.
-std::size_t UnreadableResources(const Generation& generation) {
+std::size_t UnreadableResources(const ServerState& state, const Generation& generation) {
   std::set<std::string_view> names;
   for (const lookup::Unreadable& item : generation.unreadable) names.insert(item.what);
-  return names.size();
+  return names.size() + (state.background == nullptr ? 0 : state.background->unreadable_triggers());
 }
 
 // Null: it is ready.
@@ -162,7 +162,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
                static_cast<double>(UnreachablePolicies(*generation).size()));
     out.Single("portcullis_unreadable_resources", "gauge",
                "Resources that policies need but the server cannot read.",
-               static_cast<double>(UnreadableResources(*generation)));
+               static_cast<double>(UnreadableResources(state, *generation)));
     constexpr double kNano = 1e-9;
     out.Single("portcullis_policy_load_seconds", "gauge", "Duration of the last policy load.",
                kNano * static_cast<double>(state.load_nanoseconds.load()));

@@ -67,6 +67,26 @@ class ChartValues(Scenario):
         )
         self.assertEqual(values, controller("generate", rule("resourcequotas", ["get", "create", "update", "delete"])))
 
+    def test_triggers_are_read_for_rules_that_read_the_requester(self):
+        def noting(kind, value="{{request.userInfo.username}}"):
+            policy = generates(data={"metadata": {"annotations": {"by": value}}})
+            policy["spec"]["rules"][0]["match"]["any"][0]["resources"]["kinds"] = [kind]
+            return policy
+
+        for policy, reads in (
+            (noting("Deployment"), ["apps/deployments"]),
+            (noting("Deployment", "{{serviceAccountName}}"), ["apps/deployments"]),
+            (noting("Deployment", "{{request.name}}"), None),
+            (noting("Namespace"), None),
+            (noting("Pod/exec"), None),
+            (of_tenant(noting("Deployment")), None),
+        ):
+            with self.subTest(policy):
+                self.assertEqual(self.values(policy).get("triggerReads"), reads)
+        self.assertFalse(self.values(noting("Secret"), says=["could then read every Secret"]).get("triggerReads"))
+        self.write("v.yaml", {"clientCA": "-----BEGIN CERTIFICATE-----"})
+        self.assertNotIn("triggerReads", self.values(noting("Deployment"), flags="-f v.yaml"))
+
     def test_secrets_are_pointed_out(self):
         self.assertEqual(
             self.values(generates("Secret", synchronize=True), says=["all Secrets in the cluster"]),

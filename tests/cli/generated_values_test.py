@@ -46,6 +46,22 @@ class GeneratedValues(Scenario):
                 self.write("p.yaml", policy)
                 self.cli("check p.yaml", 0, AT_UPDATE, "operations: [CREATE]", "p.yaml:")
 
+    def test_check_says_what_its_advice_does_to_a_password(self):
+        apart, inherited = "in a separate policy", "gets its old password"
+        outside = of_kind("Secret", rule(RANDOM))
+        outside["spec"]["rules"][0]["generate"]["namespace"] = "shared"
+        for policy, hints in (
+            (of_kind("Secret", cel(RANDOM)), [apart]),
+            (outside, [inherited]),
+            (of_kind("Secret", rule(RANDOM)), []),
+            (cel(USER), []),
+        ):
+            with self.subTest(policy):
+                self.write("p.yaml", policy)
+                self.cli("check p.yaml", 0, AT_UPDATE, *hints)
+                for other in {apart, inherited} - set(hints):
+                    self.cli("check p.yaml", 0, absent=other)
+
     def test_check_accepts_stable_rules(self):
         creates = {"all": [{"key": "{{request.operation}}", "operator": "Equals", "value": "CREATE"}]}
         policies = [

@@ -20,6 +20,8 @@ add_test(NAME team_simulation COMMAND controller_simulator --teams $<IF:$<CONFIG
 add_test(NAME change_simulation COMMAND controller_simulator --changes $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME tenant_simulation COMMAND controller_simulator --tenants $<IF:$<CONFIG:Release>,40,2>)
 add_test(NAME caller_simulation COMMAND controller_simulator --callers $<IF:$<CONFIG:Release>,40,2>)
+# The stranger repeats the creation of a Namespace, and leaves out the field `namespace`.
+add_test(NAME repeated_creation COMMAND controller_simulator --callers 1 1641)
 add_test(NAME member_simulation COMMAND controller_simulator --members $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 

@@ -1,6 +1,7 @@
 #include "cluster.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "background/cluster/objects.h"
@@ -389,17 +390,22 @@ bool Cluster::Record(const match::AdmissionRequest& request, const Policies& pol
     return std::ranges::count(asked, &one) != 0;
   };
   base::Arena arena;
-  const background::Catalog& catalog = *policies.view->catalog;
-  const engine::Answer answer = engine::Evaluate(catalog.snapshot(), request, options, arena);
-  const auto receipt = replica.runtime->Record(
-      catalog, request, answer.rows,
-      fails_closed ? background::Unrecorded::kRejected : background::Unrecorded::kAdmitted);
+  const std::shared_ptr<const background::Catalog>& catalog = policies.view->catalog;
+  const engine::Answer answer = engine::Evaluate(catalog->snapshot(), request, options, arena);
+  const auto begun = std::chrono::steady_clock::now();
+  const std::chrono::milliseconds timeout(kWebhookTimeout);
+  const auto receipt =
+      replica.runtime->Record(catalog, request, answer.rows,
+                              {.otherwise = fails_closed ? background::Unrecorded::kRejected
+                                                         : background::Unrecorded::kAdmitted,
+                               .deadline = begun + timeout * 9 / 10,
+                               .optional_deadline = begun + timeout / 2});
   if (receipt == nullptr) return true;
   const auto has_answer = [&, life = replica.life] {
     return receipt->load() != background::Recording::kPending || replica.life != life;
   };
-  scheduler_.Block(has_answer, kWebhookTimeout);
-  return receipt->load() == background::Recording::kStored;
+  scheduler_.Block(has_answer, receipt->is_optional ? kWebhookTimeout / 2 : kWebhookTimeout);
+  return receipt->is_optional || receipt->load() == background::Recording::kStored;
 }
 
 void Cluster::Receive(const std::shared_ptr<Call>& call) {

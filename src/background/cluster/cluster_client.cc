@@ -173,8 +173,9 @@ kube::ApiAnswer ClusterClient::Call(const kube::ApiRequest& request, base::Arena
   return answer;
 }
 
-base::Result<Value> ClusterClient::Get(const std::string& path, base::Arena& arena) {
-  const kube::ApiAnswer answer = Call({.target = path}, arena);
+base::Result<Value> ClusterClient::Get(const std::string& path, base::Arena& arena,
+                                       std::string_view accept) {
+  const kube::ApiAnswer answer = Call({.target = path, .accept = accept}, arena);
   if (IsMissing(answer)) return Value();
   if (!answer.ok()) return ErrorOf("get " + path, answer);
   if (doc::Member(answer.object, "metadata") == nullptr)

@@ -81,7 +81,8 @@ class ClusterClient {
   kube::ApiAnswer Call(const kube::ApiRequest& request, base::Arena& arena,
                        const std::function<bool()>& may_repeat = {});
   // Null: the object does not exist.
-  base::Result<doc::Value> Get(const std::string& path, base::Arena& arena);
+  base::Result<doc::Value> Get(const std::string& path, base::Arena& arena,
+                               std::string_view accept = "application/json");
   // Visits each object, page by page, until `visit` returns false.
   base::Result<void> List(const ApiResource& resource, const ListOptions& options,
                           const std::function<bool(const doc::Value& object)>& visit);

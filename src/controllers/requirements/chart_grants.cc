@@ -69,6 +69,8 @@ doc::Path ChartPathOf(const Requirement& requirement) {
       return {"lookUp"};
     case kParameters:
       return {"parameters"};
+    case kTriggerRead:
+      return {"triggerReads"};
     case kExceptionNamespace:
       return {"exceptionNamespaces"};
     case kHost:
@@ -181,6 +183,7 @@ bool IsMetByValues(const Requirement& requirement, const Value& values) {
         lookup::LookUpName(permission.resource.group, permission.resource.resource);
     return ListsOrHasAll(given, name) || ListsOrHasAll(given, name + "@" + permission.ns);
   }
+  if (requirement.type == kTriggerRead && !values.StringAt("clientCA").empty()) return true;
   if (requirement.type == kHost) return MayAllowHost(doc::StringsOf(given), requirement.entry);
   if (!requirement.entry.empty()) return ListsOrHasAll(given, requirement.entry);
   return given.is_bool() ? given.as_bool() : requirement.type == kRegistry;

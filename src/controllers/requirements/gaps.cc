@@ -111,6 +111,13 @@ class GapFinder {
       case kParameters:
         if (DeniedVerbs(one.permission, {}).empty()) break;
         return "the policy cannot read its parameters: RBAC does not allow watching " + one.entry;
+      case kTriggerRead:
+        if (installed_.authenticates_reviews || one.has_wildcard() ||
+            DeniedVerbs(one.permission, {}).empty())
+          break;
+        return "the webhook may not get " + one.entry +
+               ", so it cannot check reviews of them, and any client that reaches it can pass for "
+               "their requester";
       case kHost:
         if (MayAllowHost(registry.http_hosts, one.entry)) break;
         return "the policy cannot call " + one.entry + ": --allow-http does not allow it";

@@ -28,6 +28,7 @@ struct Installed {
   std::string controllers_account;
   std::string cleanup_account;
   bool kyverno_compat = false;
+  bool authenticates_reviews = false;
 };
 
 struct Gaps {

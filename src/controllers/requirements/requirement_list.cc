@@ -27,6 +27,9 @@ constexpr std::string_view kEscalateRisk =
     "does not need it if it has all permissions of that role itself.";
 constexpr std::string_view kExceptionRisk =
     "Whoever can create a PolicyException in this namespace can exempt any object from any policy.";
+constexpr std::string_view kSecretReadRisk =
+    "The webhook could then read every Secret in the cluster. It needs no such permission if you "
+    "set clientCA instead.";
 constexpr const char* kComputedKind = "it computes the kind of an object that it reads or writes";
 
 // False for a text with a variable or a placeholder.
@@ -223,6 +226,23 @@ void RequirementList::AddParameters(const std::string& kind) {
     parameters.type = Requirement::Type::kLookUp;
     if (out_.is_namespaced) out_.all.push_back(std::move(parameters));
   }
+}
+
+void RequirementList::AddTriggerRead(KindResource resource) {
+  if (resource.resource == "pods/ephemeralcontainers") resource.resource = "pods";
+  const schema::Kind* kind = types_.PreferredResource(resource.group, resource.resource);
+  if (resource.resource.find('/') != std::string::npos ||
+      lookup::IsAlwaysAllowed(resource.group, resource.resource) ||
+      (kind != nullptr && (kind->verbs & schema::kVerbWatch) == 0))
+    return;
+  Requirement read{.type = Requirement::Type::kTriggerRead,
+                   .permission = {.resource = resource, .verbs = {"get"}},
+                   .entry = lookup::LookUpName(resource.group, resource.resource),
+                   .is_essential = false};
+  if (read.entry == "secrets") read.risk = kSecretReadRisk;
+  if (read.has_wildcard()) read.risk = kWildcardRisk;
+  if (ambiguous_.contains(resource)) read.risk = kNamesakeRisk;
+  if (read.has_wildcard() || CanBeLookedUp(resource)) out_.all.push_back(std::move(read));
 }
 
 void RequirementList::AddOutside(const analysis::Outside& outside, bool uses_registry) {

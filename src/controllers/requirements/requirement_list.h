@@ -36,11 +36,14 @@ class RequirementList {
   void AddTtl(const KindResource& resource);
   void AddLookUp(Permission permission);
   void AddParameters(const std::string& kind);
+  // Adds nothing for a resource whose reviews the webhook cannot compare with a stored object.
+  void AddTriggerRead(KindResource resource);
   void AddOutside(const analysis::Outside& outside, bool uses_registry);
   void AddKeys(const analysis::Keys& keys);
   void AddGlobalEntry(const std::string& name);
   void AddExceptionNamespace();
 
+  bool is_namespaced() const { return out_.is_namespaced; }
   PolicyRequirements Take() && { return std::move(out_); }
 
  private:

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "analysis/analysis.h"
+#include "analysis/requests.h"
 #include "controllers/native/translate.h"
 #include "controllers/requirements/requirement_list.h"
 #include "doc/accessors.h"
@@ -87,6 +88,7 @@ class RuleRequirements {
       const ControllerName& controller = decoded.generate ? kGenerateController : kMutateController;
       out_.AddController(controller);
       AddWatches(controller, Matched(match));
+      AddTriggerReads(Matched(match));
       AddLookUps(controller);
     } else {
       if (with_reports && doc::BoolAt(spec_, "background", true))
@@ -153,6 +155,11 @@ class RuleRequirements {
         out_.AddRule(controller, {.resource = one.resource, .verbs = {}, .kind = one.kind},
                      {"get", "list", "watch"});
     }
+  }
+
+  void AddTriggerReads(const std::vector<Permission>& resources) {
+    if (out_.is_namespaced() || !analysis::ReadsRequester(rule_)) return;
+    for (const Permission& one : resources) out_.AddTriggerRead(one.resource);
   }
 
   void AddTtl(const std::vector<Permission>& resources) {
@@ -228,6 +235,7 @@ class RuleRequirements {
   void AddGeneratingPolicy(bool synchronizes) {
     out_.AddController(kGenerateController);
     AddWatches(kGenerateController, Constrained("matchConstraints"));
+    AddTriggerReads(Constrained("matchConstraints"));
     for (const analysis::Objects& objects : rule_.written) {
       for (Permission& one : Named(objects)) AddGenerated(std::move(one), synchronizes);
     }
@@ -237,6 +245,7 @@ class RuleRequirements {
   void AddMutatingPolicy(bool has_targets) {
     out_.AddController(kMutateController);
     AddWatches(kMutateController, Constrained("matchConstraints"));
+    AddTriggerReads(Constrained("matchConstraints"));
     const std::vector<Permission> targets =
         Constrained(has_targets ? "targetMatchConstraints" : "matchConstraints");
     for (const Permission& one : targets) AddTarget(one, /*is_listed=*/rule_.written.empty());

@@ -35,6 +35,7 @@ struct Requirement {
   enum class Type : std::uint8_t {
     kLookUp,
     kParameters,
+    kTriggerRead,  // the webhook reads a trigger to check its review
     kExceptionNamespace,
     kHost,
     kTenantsHttp,
@@ -48,7 +49,7 @@ struct Requirement {
 
   Type type;
   const ControllerName* controller = nullptr;  // with kController and kRule
-  Permission permission = {};                  // with kLookUp, kParameters and kRule
+  Permission permission = {};                  // with kLookUp, kParameters, kTriggerRead and kRule
   std::string entry = {};                      // of the chart's list, other than a rule
   // If not empty, granting it hands out more trust than this policy needs. A whole sentence.
   std::string_view risk = {};

@@ -39,6 +39,9 @@ bool IsScaledInstead(const match::AdmissionRequest& update, const Value& after) 
          std::ranges::any_of(doc::Items(MapAt(after, "metadata"), "managedFields"), is_of_scaling);
 }
 
+// Whether it has more than the three fields that WithoutContent leaves.
+bool HasContent(const Value& object) { return object.is_map() && object.size() > 3; }
+
 base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionRequest& request,
                                 const ObjectRef& ref, const Value& stored) {
   const std::string_view version = MetadataField(request.old_object, "resourceVersion");
@@ -48,18 +51,24 @@ base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionReq
     return request.sub_resource == "status" ? MapAt(object, "status")
                                             : ref.resource->Updatable(object, arena);
   };
+  const Value from = part(request.old_object);
+  const Value to = part(request.object);
+  // Any later write would pass for an update whose changes the old object has already, such as a
+  // new empty map. Without the content of the old object, that cannot be ruled out.
+  const bool must_be_equal = IsAboutWholeObject(request) &&
+                             (HasChanges(from, from, to) ||
+                              (HasContent(request.object) && !HasContent(request.old_object)));
   const auto fate = [&](const Value& object) {
-    return object.is_map() &&
-                   HasChanges(part(object), part(request.old_object), part(request.object))
-               ? Fate::kStored
-               : Fate::kRejected;
+    const bool has_update = must_be_equal
+                                ? !doc::DataEqual(from, to) && doc::DataEqual(part(object), to)
+                                : HasChanges(part(object), from, to);
+    return object.is_map() && has_update ? Fate::kStored : Fate::kRejected;
   };
   if (request.sub_resource == "scale") {
     PC_ASSIGN(const Value scale, client.Get(ref.Path() + "/scale", arena));
     return fate(scale);
   }
-  if (doc::DataEqual(part(stored), part(request.object)) && !IsScaledInstead(request, stored))
-    return fate(stored);
+  if (doc::DataEqual(part(stored), to) && !IsScaledInstead(request, stored)) return fate(stored);
   // It may have changed again.
   PC_ASSIGN(const Value after, AfterUpdate(client, request, ref, {}, arena));
   if (after.is_null()) return fate(stored);
@@ -79,13 +88,10 @@ Value WithoutContent(const Value& object, base::Arena& arena) {
                                  {"metadata", MapAt(object, "metadata")}});
 }
 
-// Whether it has more than the three fields that WithoutContent leaves.
-bool HasContent(const Value& object) { return object.is_map() && object.size() > 3; }
-
 JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
                            std::span<const TriggerRule* const> rules, bool is_excluded) {
   base::Arena arena;
-  const Value after = WithoutManagedFields(request.object, arena);
+  const Value after = request.object;
   const Value before = WithoutManagedFields(request.old_object, arena);
   // Beyond this distance, gzip does not notice that the two are nearly the same.
   constexpr std::size_t kGzipWindow = 30'000;
@@ -93,11 +99,6 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
       after.is_map() && before.is_map() && json::ToString(before).size() > kGzipWindow
           ? patch::ToDocument(arena, patch::Diff(arena, after, before))
           : Value();
-  // Deleting a collection names no object.
-  const std::string_view name =
-      request.name.empty()
-          ? MetadataField(request.object.is_null() ? request.old_object : request.object, "name")
-          : request.name;
   const Value kind = MapWithoutUnset(arena, {{"group", Value::String(request.kind.group)},
                                              {"version", request.kind.version},
                                              {"kind", request.kind.kind}});
@@ -109,7 +110,7 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
                               {"kind", kind},
                               {"resource", resource},
                               {"subResource", request.sub_resource},
-                              {"name", name},
+                              {"name", request.name},
                               {"namespace", request.ns},
                               {"operation", match::OperationName(request.operation)},
                               {"userInfo", request.user_info},
@@ -124,19 +125,17 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
                               {"time", Value::Int(NowSeconds())},
                               {is_excluded ? "excludedFrom" : "rules", ids.Build(arena)},
                               {"request", recorded}}));
-  const std::string object =
-      webhooks::ShortDigest(arena.Join({request.resource.group, "/", request.resource.resource, "/",
-                                        request.ns, "/", name}),
-                            16);
+  // Not every review of a Namespace repeats its name as the namespace.
+  const std::string_view ns = IsAboutNamespace(request) ? request.name : request.ns;
+  const std::string object = webhooks::ShortDigest(
+      arena.Join(
+          {request.resource.group, "/", request.resource.resource, "/", ns, "/", request.name}),
+      16);
   const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   return {ShardOf(kRequestShards, object, !rules.front()->policy->info->ns.empty()),
           object + "." + std::to_string(now.count()) + "." + webhooks::ShortDigest(text, 8),
-          PackEntry(text),
-          std::string(is_excluded ? ""
-                                  : arena.Join({match::OperationName(request.operation), " ",
-                                                request.resource.resource, " ", request.ns,
-                                                request.ns.empty() ? "" : "/", name}))};
+          PackEntry(text), is_excluded ? "" : DescriptionOf(request)};
 }
 
 // An eviction is no DELETE, so the request that removes an evicted Pod is the first that rules see.
@@ -153,6 +152,50 @@ bool RemovesEvictedPod(const match::AdmissionRequest& request, base::Arena& aren
 }
 
 }  // namespace
+
+match::AdmissionRequest AsRecorded(const match::AdmissionRequest& request, base::Arena& arena) {
+  match::AdmissionRequest out;
+  const auto copy = [&arena](std::string_view text) { return arena.CopyString(text); };
+  base::Arena scratch;
+  out.uid = copy(request.uid);
+  out.request_kind =
+      out.kind = {copy(request.kind.group), copy(request.kind.version), copy(request.kind.kind)};
+  out.request_resource =
+      out.resource = {copy(request.resource.group), copy(request.resource.version),
+                      copy(request.resource.resource)};
+  out.request_sub_resource = out.sub_resource = copy(request.sub_resource);
+  // Deleting a collection names no object.
+  out.name = copy(
+      request.name.empty()
+          ? MetadataField(request.object.is_null() ? request.old_object : request.object, "name")
+          : request.name);
+  out.ns = copy(request.ns);
+  out.operation = request.operation;
+  out.user_info = doc::DeepCopy(arena, request.user_info);
+  out.options = doc::DeepCopy(arena, request.options);
+  out.object = doc::DeepCopy(arena, WithoutManagedFields(request.object, scratch));
+  out.old_object = doc::DeepCopy(arena, WithoutManagedFields(request.old_object, scratch));
+  return out;
+}
+
+ObjectRef ObjectOfRequest(const ResourcePtr& resource, const match::AdmissionRequest& request) {
+  return {resource, std::string(resource->namespaced ? request.ns : ""), std::string(request.name)};
+}
+
+std::string DescriptionOf(const match::AdmissionRequest& request) {
+  base::Arena arena;
+  return std::string(
+      arena.Join({match::OperationName(request.operation), " ", request.resource.resource, " ",
+                  request.ns, request.ns.empty() ? "" : "/", request.name}));
+}
+
+bool IsAboutNamespace(const match::AdmissionRequest& request) {
+  return request.resource.group.empty() && request.resource.resource == "namespaces";
+}
+
+bool IsAboutWholeObject(const match::AdmissionRequest& request) {
+  return request.sub_resource.empty() || request.sub_resource == "ephemeralcontainers";
+}
 
 bool HasNoEffect(const match::AdmissionRequest& request) {
   if (request.dry_run) return true;

@@ -28,14 +28,25 @@ struct JournalEntry {
   std::string key;
   // The request and the IDs of its rules, as gzipped JSON in base64.
   std::string packed;
-  // Names the request in the log, as in "DELETE pods shop/web". It is empty for an excluded user.
+  // Names the request in the log, as DescriptionOf does. It is empty for an excluded user.
   std::string description;
 };
 
+// Returns a copy of the request in `arena`, as the leader will read it from the journal. It always
+// has the name of its object, and its objects have no managedFields.
+match::AdmissionRequest AsRecorded(const match::AdmissionRequest& request, base::Arena& arena);
+// Returns the object that the request names. `resource` is one of the versions of its resource.
+ObjectRef ObjectOfRequest(const ResourcePtr& resource, const match::AdmissionRequest& request);
+// Returns a text such as "DELETE pods shop/web".
+std::string DescriptionOf(const match::AdmissionRequest& request);
+// Returns whether the request names the object itself, so that a read can confirm it. That includes
+// the subresource `ephemeralcontainers`, which every classic rule for Pods matches.
+bool IsAboutWholeObject(const match::AdmissionRequest& request);
+bool IsAboutNamespace(const match::AdmissionRequest& request);
 // Returns true for a dry run, an update that changes nothing, and a repeated deletion.
 bool HasNoEffect(const match::AdmissionRequest& request);
-// Returns the entry for a request that matches `rules`, which must not be empty. If an update is
-// too large, only the metadata of its old object is kept, unless a rule reads more.
+// Returns the entry for a result of AsRecorded that matches `rules`, which must not be empty. If an
+// update is too large, only the metadata of its old object is kept, unless a rule reads more.
 //
 // `is_excluded` says that the rules exclude the requesting user, so the entry runs no rule. It only
 // shows who made the change: if Ann's deletion is rejected and the excluded Bob then deletes the

@@ -36,6 +36,9 @@ class RequestRecorder {
   std::size_t held() const;
   // Drops the entries that wait in memory, and logs and counts them as lost. Call it at shutdown.
   void Abandon();
+  // Logs and counts a request that is admitted but starts no rule, which raises an alert.
+  // `description` is as in JournalEntry, so nothing happens if it is empty.
+  void Lose(const std::string& description, const std::string& why);
 
  private:
   // The entries that wait in memory for one Secret.
@@ -58,8 +61,6 @@ class RequestRecorder {
   void MeasureWhatIsDue();
   // Keeps the entry in memory for a retry. Drops it and returns false if too many entries wait.
   bool Hold(JournalEntry entry);
-  // Logs and counts an entry that is dropped.
-  void Lose(const JournalEntry& entry, const std::string& why);
   void Retry(Backlog& backlog);
   void OnRetried(Backlog& backlog, const std::string& key, bool is_stored);
 

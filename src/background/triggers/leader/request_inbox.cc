@@ -56,7 +56,8 @@ base::Result<Fate> FateAmong(const Records& records, ClusterClient& client, cons
   return fate;
 }
 
-// Equal for requests of which at most one can have been stored. That is taken to be the last.
+// Equal for requests of which at most one can have been stored. That is taken to be the last,
+// except among creations.
 std::string RivalKey(const match::AdmissionRequest& request) {
   if (request.operation == match::Operation::kUpdate)
     return std::string(MetadataField(request.old_object, "resourceVersion")) + "/" +
@@ -67,6 +68,19 @@ std::string RivalKey(const match::AdmissionRequest& request) {
   if (request.sub_resource == "eviction") return "eviction";
   const std::string_view uid = MetadataField(request.object, "uid");
   return std::string(uid.empty() ? request.uid : uid).append(request.sub_resource);
+}
+
+// Whether an earlier entry has recorded the same creation for this rule. The API server draws a new
+// UID for each attempt, so whoever sends one a second time has learnt it from the first.
+bool RepeatsCreation(const Records& records, const std::string& key, const Value& rule) {
+  const match::AdmissionRequest& request = records.at(key)->request;
+  if (request.operation != match::Operation::kCreate || !request.sub_resource.empty()) return false;
+  return std::any_of(records.begin(), records.find(key), [&](const auto& earlier) {
+    const base::Result<Record>& other = earlier.second;
+    return other.ok() && RivalKey(other->request) == RivalKey(request) &&
+           std::ranges::any_of(doc::Items(other->entry, "rules"),
+                               [&](const Value& id) { return doc::DataEqual(id, rule); });
+  });
 }
 
 // Cleanup deletes with the same account, but `skipBackgroundRequests` does not cover that.
@@ -180,12 +194,14 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       return id.is_string() &&
              IsLoadedOrGone(env.client, view, removed_rules, std::string(id.as_string()));
     });
-    const auto named = std::make_shared<ApiResource>(
-        ApiResource{std::string(request.resource.group), std::string(request.resource.version),
-                    std::string(request.resource.resource), std::string(request.kind.kind)});
+    const auto named =
+        std::make_shared<ApiResource>(ApiResource{.group = std::string(request.resource.group),
+                                                  .version = std::string(request.resource.version),
+                                                  .plural = std::string(request.resource.resource),
+                                                  .kind = std::string(request.kind.kind),
+                                                  .namespaced = true});
     const ResourcePtr served = env.client.resources()->Served(*named);
-    ObjectRef ref{served == nullptr ? named : served, {}, std::string(request.name)};
-    if (served == nullptr || served->namespaced) ref.ns = request.ns;
+    const ObjectRef ref = ObjectOfRequest(served == nullptr ? named : served, request);
     const bool is_recent = MayBeUnderWay(time, NowSeconds());
     base::Result<Fate> fate = Fate::kUndecided;
     const bool can_compare = served != nullptr && (knows_rules || !is_recent);
@@ -229,7 +245,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       trigger = MetadataField(request.old_object, "uid").empty() ? stored[ref.Path()]
                                                                  : request.old_object;
     for (auto id = rules.rbegin(); id != rules.rend(); ++id) {
-      if (!id->is_string() || !handled.insert(RivalKey(request).append(id->as_string())).second)
+      if (!id->is_string() || RepeatsCreation(records, item->first, *id) ||
+          !handled.insert(RivalKey(request).append(id->as_string())).second)
         continue;
       const Value recorded = MapAt(record->entry, "request");
       const auto rule = std::ranges::find(view.catalog->rules(), id->as_string(), &TriggerRule::id);

@@ -1,0 +1,72 @@
+#include "analysis/requests.h"
+
+#include <algorithm>
+#include <string_view>
+#include <vector>
+
+#include "analysis/deletions.h"
+#include "analysis/random_values.h"
+#include "doc/accessors.h"
+#include "match/request.h"
+#include "policy/common/reads.h"
+#include "policy/kyverno/classic/facts.h"
+#include "policy/kyverno/classic/match.h"
+
+namespace portcullis::analysis {
+namespace {
+
+bool RunsFor(const Rule& rule, match::Operation operation) {
+  namespace classic = policy::kyverno::classic;
+  // A condition that compares the operation only with CREATE is another way to write `operations`.
+  if (IsReadIn(rule, "request/operation", {"preconditions", "matchConditions"})) {
+    const Texts& compared = rule.reads.at("request/operation").constants;
+    if (compared.contains("CREATE") && !compared.contains(match::OperationName(operation)))
+      return false;
+  }
+  if (rule.family != policy::Family::kKyvernoClassic) {
+    const auto has_it = [operation](const doc::Value& one) {
+      return (match::Rule::FromValue(one).operations & BitOf(operation)) != 0;
+    };
+    return doc::BoolAt(doc::MapAt(rule.spec, {"evaluation", "admission"}), "enabled", true) &&
+           std::ranges::any_of(
+               doc::Items(doc::MapAt(rule.spec, "matchConstraints"), "resourceRules"), has_it);
+  }
+  if (!doc::BoolAt(doc::MapAt(rule.document, "spec"), "admission", true)) return false;
+  if (operation == match::Operation::kUpdate)
+    return DeletesOn(operation, rule.document, rule.spec) != Deletes::kNever;
+  // A classic rule runs for the other operations only if it names them.
+  const classic::Block block = classic::Block::Compile(doc::MapAt(rule.spec, "match"));
+  return std::ranges::any_of(block.filters(), [operation](const classic::Filter& filter) {
+    return std::ranges::count(filter.operations, operation) != 0;
+  });
+}
+
+}  // namespace
+
+bool ReadsRequester(const Rule& rule) {
+  if (rule.family == policy::Family::kKyvernoClassic) {
+    base::Arena arena;
+    const policy::PolicyFacts facts = policy::kyverno::classic::FactsOf(rule.document, arena);
+    return std::ranges::any_of(facts.follow_ups, [&](const policy::FollowUp& one) {
+      return one.rule.name == rule.name && one.rule.reads_requester;
+    });
+  }
+  return std::ranges::any_of(rule.reads, [&](const auto& read) {
+    const std::string_view path = read.first;
+    if (path == "request") return rule.ReadsWhole(path);
+    // The parents of each field have an entry too, and the first two steps decide.
+    const std::size_t slash = path.find('/');
+    std::vector<std::string_view> steps = {path.substr(0, slash)};
+    if (slash != std::string_view::npos) steps.push_back(path.substr(slash + 1));
+    return policy::ReadsOf(steps).requester;
+  });
+}
+
+bool RunsForUpdates(const Rule& rule) { return RunsFor(rule, match::Operation::kUpdate); }
+
+bool RunsForMoreThanCreation(const Rule& rule) {
+  return RunsForUpdates(rule) || RunsFor(rule, match::Operation::kDelete) ||
+         RunsFor(rule, match::Operation::kConnect);
+}
+
+}  // namespace portcullis::analysis

@@ -1,0 +1,203 @@
+#include "background/triggers/journal/review_screen.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "background/triggers/journal/review_checks.h"
+
+namespace portcullis::background {
+namespace {
+
+constexpr std::size_t kMaxReadsOfResource = 32;
+constexpr std::uint64_t kReadRetryPause = 250;  // milliseconds
+
+std::string WhyTooLarge(const ReviewToRecord& review, const JournalEntry& entry) {
+  const auto reader = std::ranges::find_if(review.rules, &TriggerRule::reads_old_content);
+  const TriggerRule& blamed = reader == review.rules.end() ? *review.rules.front() : **reader;
+  std::string out = "the request triggers " + blamed.policy->Describe() +
+                    ", and could not be recorded: it has " +
+                    std::to_string(entry.packed.size() / 4 * 3 / 1024) +
+                    " KiB after compression, and the limit is " +
+                    std::to_string(kJournalShardBytes / 1024) + " KiB";
+  if (review.request.operation == match::Operation::kUpdate && blamed.reads_old_content)
+    out += "; the old content counts too, because the rule reads oldObject";
+  return out;
+}
+
+}  // namespace
+
+ReviewScreen::ReviewScreen(Environment& env, RequestRecorder& recorder, DropCounts& dropped,
+                           Callbacks callbacks)
+    : env_(env),
+      recorder_(recorder),
+      dropped_(dropped),
+      callbacks_(std::move(callbacks)),
+      timer_(env.loop(), [this] { Advance(); }) {}
+
+ReviewScreen::~ReviewScreen() {
+  for (Waiting& one : waiting_) EndCall(one);
+}
+
+void ReviewScreen::Add(std::shared_ptr<ReviewToRecord> review) {
+  if (env_.tuning.authenticates_reviews || !IsAboutWholeObject(review->request))
+    return Record(*review);
+  const std::size_t bytes = review->arena.bytes_reserved();
+  if (!waiting_.empty() && waiting_bytes_ + bytes > env_.max_review_bytes)
+    return GiveUp(*review, "too many requests are waiting for their objects to be read");
+  const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(
+      review->deadline - std::chrono::steady_clock::now());
+  waiting_bytes_ += bytes;
+  waiting_.push_back(
+      {.review = std::move(review),
+       .give_up_at = uv_now(env_.loop()) +
+                     static_cast<std::uint64_t>(std::max<std::int64_t>(left.count(), 0))});
+  timer_.StartWithin(0);
+}
+
+void ReviewScreen::Abandon() {
+  while (!waiting_.empty()) GiveUp(*Take(waiting_.begin()), "the replica has stopped");
+}
+
+void ReviewScreen::Advance() {
+  const std::uint64_t now = uv_now(env_.loop());
+  for (auto next = waiting_.begin(); next != waiting_.end();) {
+    const Place one = next++;
+    if (now >= one->give_up_at) {
+      const std::string problem = one->problem;
+      GiveUp(*Take(one), problem);
+    } else if (one->call == 0 && now >= one->retry_at) {
+      one->object.resource == nullptr ? Identify(one) : Read(one);
+    }
+  }
+  for (const Waiting& one : waiting_)
+    timer_.StartWithin(
+        std::min(one.retry_at > now ? one.retry_at : one.give_up_at, one.give_up_at) - now);
+}
+
+void ReviewScreen::Identify(Place one) {
+  const match::AdmissionRequest& request = one->review->request;
+  const std::shared_ptr<const ApiResources> served = env_.client.resources();
+  const ResourcePtr resource =
+      served == nullptr
+          ? nullptr
+          : ResourceOfReview(request, *served, *one->review->catalog->snapshot().types);
+  if (resource == nullptr) {
+    // An API server that has just started lacks its CRDs in discovery.
+    one->problem = "the API server does not serve its resource";
+    one->retry_at = uv_now(env_.loop()) + kReadRetryPause;
+    return callbacks_.discover();
+  }
+  if (const std::string_view why = ContradictionIn(request, resource); !why.empty()) {
+    env_.log.Write(telemetry::Level::kWarning,
+                   "a review starts no rule, because the API server cannot have sent it",
+                   {{"request", DescriptionOf(request)}, {"problem", why}});
+    return Drop(*Take(one), DropReason::kContradictory);
+  }
+  if (!resource->is_stored) return Record(*Take(one));
+  one->object = ObjectOfRequest(resource, request);
+  Read(one);
+}
+
+void ReviewScreen::Read(Place one) {
+  std::size_t& reads = reads_[one->object.resource->name()];
+  if (reads == kMaxReadsOfResource) return;
+  ++reads;
+  const bool needs_content = one->review->request.operation != match::Operation::kCreate;
+  one->call =
+      env_.client.api().Send({.target = one->object.Path(),
+                              .accept = needs_content ? "application/json" : kube::kMetadataOnly},
+                             std::bind_front(&ReviewScreen::OnRead, this, one));
+}
+
+void ReviewScreen::OnRead(Place one, const kube::ApiAnswer& answer) {
+  EndCall(*one);
+  timer_.StartWithin(0);
+  const ResourcePtr resource = one->object.resource;
+  if (IsMissing(answer)) return Compare(*Take(one), *resource, {});
+  if (answer.ok() && doc::Member(answer.object, "metadata") != nullptr)
+    return Compare(*Take(one), *resource, answer.object);
+  // No caller can take a permission away, and every installation may read Namespaces.
+  if (answer.status == 403 && resource->name() != "namespaces") return Record(*Take(one));
+  one->problem = ErrorOf("read " + one->object.Describe(), answer).message;
+  one->retry_at = uv_now(env_.loop()) + std::max(kReadRetryPause, answer.retry_after);
+  if (!answer.is_absent()) return;
+  // Its version may no longer be served.
+  one->object = {};
+  callbacks_.discover();
+}
+
+void ReviewScreen::EndCall(Waiting& one) {
+  if (one.call == 0) return;
+  env_.client.api().Cancel(std::exchange(one.call, 0));
+  --reads_[one.object.resource->name()];
+}
+
+std::shared_ptr<ReviewToRecord> ReviewScreen::Take(Place one) {
+  EndCall(*one);
+  std::shared_ptr<ReviewToRecord> review = std::move(one->review);
+  waiting_bytes_ -= review->arena.bytes_reserved();
+  waiting_.erase(one);
+  return review;
+}
+
+void ReviewScreen::Compare(ReviewToRecord& review, const ApiResource& resource,
+                           const doc::Value& stored) {
+  match::AdmissionRequest& request = review.request;
+  const bool is_creation = request.operation == match::Operation::kCreate;
+  if (!PrecedesItsWrite(request, stored)) {
+    // The API server repeats the review of an update or deletion, but not that of a creation.
+    if (is_creation)
+      recorder_.Lose(DescriptionOf(request),
+                     "its object is already stored, so the review came late or was replayed");
+    return Drop(review, DropReason::kOutdated);
+  }
+  if (is_creation || resource.version != request.resource.version) return Record(review);
+  request.old_object = doc::DeepCopy(review.arena, stored);
+  const bool changes_nothing = request.operation == match::Operation::kUpdate &&
+                               doc::DataEqual(resource.Updatable(request.object, review.arena),
+                                              resource.Updatable(stored, review.arena));
+  if (changes_nothing || HasNoEffect(request)) return Answer(*review.receipt, Recording::kStored);
+  Record(review);
+}
+
+void ReviewScreen::Record(const ReviewToRecord& review) {
+  const std::shared_ptr<Receipt> receipt = review.receipt;
+  const bool is_rejected = review.otherwise == Unrecorded::kRejected;
+  JournalEntry entry =
+      EntryFor(review.request, review.rules, review.otherwise == Unrecorded::kExcluded);
+  const auto done = [receipt, recorded = callbacks_.recorded](bool is_stored) {
+    receipt->store(is_stored || receipt->is_optional ? Recording::kStored : Recording::kFailed);
+    recorded();
+  };
+  if (receipt->is_optional) {
+    // A webhook that fails closed for the sake of another rule does not wait for this write.
+    if (is_rejected) Answer(*receipt, Recording::kStored);
+    return recorder_.RecordOptional(std::move(entry), done);
+  }
+  if (!FitsJournal(entry.packed)) receipt->too_large = WhyTooLarge(review, entry);
+  recorder_.Record(std::move(entry), /*may_hold=*/!is_rejected, done);
+}
+
+void ReviewScreen::Drop(const ReviewToRecord& review, DropReason reason) {
+  ++dropped_[static_cast<std::size_t>(reason)];
+  Answer(*review.receipt, Recording::kStored);
+}
+
+// A failed read is never believed, because a caller can cause it with load.
+void ReviewScreen::GiveUp(const ReviewToRecord& review, const std::string& problem) {
+  if (review.otherwise == Unrecorded::kRejected && !review.receipt->is_optional) {
+    review.receipt->unread = problem;
+    return Answer(*review.receipt, Recording::kFailed);
+  }
+  if (review.otherwise != Unrecorded::kExcluded)
+    recorder_.Lose(DescriptionOf(review.request), problem);
+  Drop(review, DropReason::kUnread);
+}
+
+void ReviewScreen::Answer(Receipt& receipt, Recording state) const {
+  receipt.store(state);
+  callbacks_.recorded();
+}
+
+}  // namespace portcullis::background
