@@ -25,7 +25,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: The API server does not reach the webhook, so requests are admitted unchecked or denied. Check firewalls and NetworkPolicies. The log names the port.
+          summary: The API server does not reach the webhook, so requests are admitted unchecked or denied. Check firewalls, NetworkPolicies and clientCA. The log names the port.
       - alert: PortcullisWebhooksWeakened
         expr: max(portcullis_weakened_webhooks) > 0
         for: 5m
@@ -94,7 +94,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: A policy reads a resource that RBAC or --look-up does not allow.
+          summary: A policy reads a resource that RBAC or --look-up does not allow, or the webhook may not read a trigger that triggerReads should list. See /readyz?verbose.
       - alert: PortcullisUnansweredRequests
         expr: sum by (reason) (rate(portcullis_unanswered_requests_total{reason!="malformed"}[5m])) > 0
         for: 10m

@@ -27,6 +27,9 @@ lookUp: []
 cachedLookUps: false
 # Resources that policies use as parameters: [configmaps, example.com/limits].
 parameters: []
+# Triggers of cluster-wide rules that read the requester: [configmaps, apps/deployments]. Without clientCA, the webhook reads each such object
+# to check its review. The chart grants only `get`, and only to the webhook.
+triggerReads: []
 # Also evaluate the cluster's ValidatingAdmissionPolicies and MutatingAdmissionPolicies.
 native: false
 # Namespaces whose PolicyExceptions apply; ["*"] for all.
@@ -124,6 +127,11 @@ extraVolumeMounts: [] # more mounts of the container
 
 # A Secret with tls.crt, tls.key and ca.crt for the Service, for example from cert-manager. If empty, the server issues and renews its own.
 tlsSecret: ""
+# The CA of the API server's client certificate, in PEM: `--set-file clientCA=ca.crt`. If it is set, no other client gets a review answered.
+# Configure the API server first, or it cannot call the webhook.
+clientCA: ""
+# The common name in that certificate. If empty, kube-apiserver.
+clientName: ""
 
 resources:
   requests: {cpu: 100m, memory: 64Mi} # what each replica requests

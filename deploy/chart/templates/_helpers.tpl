@@ -18,10 +18,15 @@ releases lack; tests/e2e/install/chart_values.py holds the two equal.
 {{- if lookup "v1" "Namespace" "" "kube-system" }}true{{ end }}
 {{- end }}
 
-{{- /* The RBAC rule to read a resource, named as in --look-up. */}}
-{{- define "portcullis.reads" -}}
+{{- /* An RBAC rule without its verbs, for a resource that is named as in --look-up. */}}
+{{- define "portcullis.ruleFor" -}}
 - apiGroups: [{{ contains "/" . | ternary (first (splitList "/" .)) "" | quote }}]
   resources: [{{ last (splitList "/" .) | quote }}]
+{{- end }}
+
+{{- /* The RBAC rule to read such a resource. */}}
+{{- define "portcullis.reads" -}}
+{{ include "portcullis.ruleFor" . }}
   verbs: [get, list, watch]
 {{- end }}
 
@@ -156,6 +161,14 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- if .Values.tlsSecret }}
 - --cert=/tls/tls.crt
 - --key=/tls/tls.key
+{{- end }}
+{{- if .Values.clientCA }}
+- --client-ca=/client-ca/ca.crt
+{{- with .Values.clientName }}
+- {{ printf "--client-name=%s" . | quote }}
+{{- end }}
+{{- else if .Values.clientName }}
+{{- fail "clientName authenticates nobody without clientCA: set clientCA, or unset clientName" }}
 {{- end }}
 {{- range $flag, $list := dict
   "look-up" .Values.lookUp

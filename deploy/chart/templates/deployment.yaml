@@ -66,6 +66,9 @@ spec:
             {{- if .Values.tlsSecret }}
             - {name: tls, mountPath: /tls, readOnly: true}
             {{- end }}
+            {{- if .Values.clientCA }}
+            - {name: portcullis-client-ca, mountPath: /client-ca, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -76,6 +79,9 @@ spec:
         {{- end }}
         {{- if .Values.tlsSecret }}
         - {name: tls, secret: {secretName: {{ .Values.tlsSecret }}, defaultMode: 0440}}
+        {{- end }}
+        {{- if .Values.clientCA }}
+        - {name: portcullis-client-ca, configMap: {name: portcullis-client-ca}}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

@@ -69,6 +69,10 @@ rules:
     resources: [validatingwebhookconfigurations]
     resourceNames: [kyverno-resource-validating-webhook-cfg]
     verbs: [get]
+  {{- range $.Values.triggerReads }}
+  {{- include "portcullis.ruleFor" . | nindent 2 }}
+    verbs: [get]
+  {{- end }}
   {{- end }}
   {{- if or $.Values.native (eq $account "portcullis-scan") (($.Values.controllers).reports).enabled }}
   - apiGroups: [admissionregistration.k8s.io]

@@ -331,6 +331,9 @@ def mistakes():
         ({"lookUp": "pods"}, "lookUp"),
         ({"image": {"repository": "p:1", "tag": "2"}}, "image.tag"),
         ({"resourceFilters": ["Event"]}, "resourceFilters"),
+        ({"clientCA": "ca.crt"}, "clientCA"),
+        ({"clientName": "front"}, "without clientCA"),
+        ({"triggerReads": ["secrets@vault"]}, "triggerReads"),
         ({"prometheusRule": {"enabled": True, "disabledAlerts": ["Down"]}}, "no such alert: Down"),
     ]:
         status, _, errors = template(values)
