@@ -52,7 +52,7 @@ FAULTS = {
 # Every other metric must be read by an alert. These tell of no fault, or of one that an alert reads from another metric.
 WITHOUT_ALERT = """accepted_connections_total access_reviews_total admission_requests_total audit_failures_total build_info connections controller_queued
     controller_polled_resources controller_violations controller_writes_total exception_uses_total exempt_requests_total log_lines_dropped_total policies
-    controller_heartbeats_total policy_duration_seconds policy_excepted_total policy_generation policy_load_seconds turned_away_connections_total""".split()
+    controller_heartbeats_total dropped_reviews_total policy_duration_seconds policy_excepted_total policy_generation policy_load_seconds turned_away_connections_total""".split()
 
 
 def fires_alone(healthy, alert, pattern, faulty):

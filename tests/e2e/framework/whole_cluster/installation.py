@@ -113,7 +113,11 @@ class WholeCluster(ControlPlane):
 
 @contextlib.contextmanager
 def whole_cluster(
-    work: pathlib.Path | None = None, node_count: int = 2, audit: bool = False, kyverno: Kyverno | None = None
+    work: pathlib.Path | None = None,
+    node_count: int = 2,
+    audit: bool = False,
+    kyverno: Kyverno | None = None,
+    api_flags: Object | None = None,
 ) -> Iterator[WholeCluster]:
     """A cluster without Portcullis. Its logs stay in `work`; without one they are removed unless a check has failed. It can run the Pods of `kyverno`."""
     if not isolation.is_isolated():
@@ -122,7 +126,7 @@ def whole_cluster(
     (cluster.work / "images").mkdir(exist_ok=True)
     with (
         cluster.tidied(keep_logs=bool(work)),
-        cluster.api_server(audit),
+        cluster.api_server(audit, api_flags),
         cluster.controllers(),
         nodes.running(cluster, node_count, kyverno.namespace if kyverno else None),
         local_pods.running(cluster) as cluster.pods,

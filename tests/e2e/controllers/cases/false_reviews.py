@@ -1,0 +1,170 @@
+"""A review that the API server has not sent starts no rule. The simulation draws many more of them."""
+
+import json
+import uuid
+
+from framework.installation import eventually
+from stage import check
+
+from controllers.cases.common import ALL, account, becomes, generates, settle, start, stored, writes
+from controllers.cases.recorded_requests import user
+from controllers.cases.revoked_access import BINDINGS, access, binds
+
+REQUESTER = "{{request.userInfo.username}}"
+
+
+def noting(ns, **match):
+    """Generates the ConfigMap by-NAME-USER for each request."""
+    name = "by-{{request.name || request.oldObject.metadata.name}}-" + REQUESTER
+    return generates("by", ns, {"a": "b"}, match, name=name, synchronize=False)
+
+
+def notes(site, ns):
+    return sorted(o["metadata"]["name"] for o in site.api.req("GET", f"/api/v1/namespaces/{ns}/configmaps")[2]["items"])
+
+
+def changed(o, **metadata):
+    return o | {"metadata": o["metadata"] | metadata}
+
+
+def paths_of(site, resource):
+    return [
+        hook["clientConfig"]["service"]["path"]
+        for hook in site.registered()
+        if any(resource in rule["resources"] for rule in hook["rules"])
+    ]
+
+
+def claim(replica, path, operation, new=None, old=None, /, **members):
+    """Posts a review of a ServiceAccount as the user `stranger`, and returns the HTTP status."""
+    metadata = (new or old)["metadata"]
+    request = {
+        "uid": str(uuid.uuid4()),
+        "kind": {"group": "", "version": "v1", "kind": "ServiceAccount"},
+        "resource": {"group": "", "version": "v1", "resource": "serviceaccounts"},
+        "operation": operation,
+        "name": metadata["name"],
+        "namespace": metadata["namespace"],
+        "object": new,
+        "oldObject": old,
+        "userInfo": {"username": "stranger"},
+    } | members
+    review = {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "request": request}
+    with replica.connection() as connection:
+        connection.request("POST", path, json.dumps(review), {"Content-Type": "application/json"})
+        return connection.getresponse().status
+
+
+def dropped(replica):
+    """By reason, without those that are zero."""
+    prefix = 'portcullis_dropped_reviews_total{reason="'
+    lines = [line.removeprefix(prefix) for line in replica.get("/metrics")[1].splitlines() if line.startswith(prefix)]
+    return {reason: int(count) for reason, count in (line.split('"} ') for line in lines) if count != "0"}
+
+
+def test_false_reviews_start_no_rule(site, ns):
+    site.put(account("old", ns), account("system", "kube-system"))
+    replica = start(site)
+    site.enact(noting(ns, namespaces=[ns, "kube-system"], operations=["CREATE", "UPDATE", "DELETE"]))
+    site.create(account("new", ns), dry=False, user=user("ann"))
+    old, new, system = (site.get(o) for o in (account("old", ns), account("new", ns), account("system", "kube-system")))
+    [path] = paths_of(site, "serviceaccounts")
+    invented = changed(old, name="invented", uid=str(uuid.uuid4()))
+    labelled = changed(old, labels={"tier": "gold"})
+    false_reviews = {
+        "outdated": [
+            ("CREATE", old, None, {}),
+            ("CREATE", new, None, {}),
+            ("CREATE", new, None, {"name": ""}),
+            ("DELETE", None, invented, {}),
+            ("UPDATE", labelled, changed(old, resourceVersion="1"), {}),
+        ],
+        "contradictory": [
+            ("CREATE", new, None, {"name": "unused"}),
+            ("CREATE", new, None, {"resource": {"group": "", "version": "v1", "resource": "secrets"}}),
+            ("CREATE", new, None, {"subResource": "token"}),
+            ("UPDATE", changed(labelled, name="new"), old, {"name": "old"}),
+            ("UPDATE", changed(labelled, uid=new["metadata"]["uid"]), old, {}),
+        ],
+        "excluded_namespace": [("DELETE", None, system, {})],
+    }
+    for reviews in false_reviews.values():
+        for operation, claimed_new, claimed_old, members in reviews:
+            claim(replica, path, operation, claimed_new, claimed_old, **members)
+    # This one changes nothing, so it must not wait for the next update.
+    claim(replica, path, "UPDATE", changed(old, generation=7), old)
+    site.remove(system)
+    site.patch(old, {"metadata": {"labels": {"tier": "gold"}}}, user=user("bob"))
+    becomes("real requests start the rule", lambda: notes(site, ns), ["by-new-ann", "by-old-bob"])
+    settle(replica, timers=1)
+    check("and no other review does", notes(site, ns) == ["by-new-ann", "by-old-bob"], notes(site, ns))
+    check("each reason is counted", dropped(replica).keys() == false_reviews.keys(), dropped(replica))
+    check("also each replay", dropped(replica).get("outdated") == len(false_reviews["outdated"]), dropped(replica))
+
+
+def test_a_failed_read_is_not_believed(site, ns):
+    replica = start(site)
+    closed, opened = noting(ns, names=["closed"]), noting(ns, names=["open"])
+    closed["spec"] |= {"webhookTimeoutSeconds": 2}
+    opened["spec"] |= {"webhookTimeoutSeconds": 2, "failurePolicy": "Ignore"}
+    site.enact(closed, changed(opened, name="open"))
+    replica.proxy.fail(f"/namespaces/{ns}/serviceaccounts/", 429)
+    answer = site.create(account("closed", ns), dry=False, user=user("ann"))
+    check("under Fail, the request is refused with the reason", "injected fault" in answer.message, answer)
+    answer = site.create(account("open", ns), dry=False, user=user("ann"))
+    check("under Ignore, it is admitted", answer.allowed, answer)
+    check("and counted", dropped(replica) == {"unread": 1}, dropped(replica))
+    check("neither is recorded", not writes(replica, "-journal-4") + writes(replica, "-journal-5"))
+    replica.proxy.heal()
+    site.create(account("closed", ns), dry=False, user=user("bob"))
+    becomes("the next request starts its rule", lambda: notes(site, ns), ["by-closed-bob"])
+
+
+def test_a_kind_that_may_not_be_read_is_recorded_and_reported(site, ns):
+    replica = start(site)
+
+    def deny_reads(target, body):
+        if "selfsubjectaccessreviews" not in target:
+            return body
+        review = json.loads(body)
+        is_denied = review["spec"]["resourceAttributes"].get("resource") == "serviceaccounts"
+        return json.dumps(review | {"status": {"allowed": not is_denied}}).encode()
+
+    replica.proxy.rewrite = deny_reads
+    site.enact(noting(ns, operations=["CREATE"]))
+    becomes("the alert's metric counts the kind", lambda: replica.metric("portcullis_unreadable_resources"), 1)
+    check("the probe names the chart value", "triggerReads" in replica.get("/readyz?verbose")[1])
+    replica.proxy.fault = lambda target: (
+        403 if target.endswith("/serviceaccounts/a") and not stored(site, account("a", ns)) else None
+    )
+    check("a request is admitted", site.create(account("a", ns), dry=False, user=user("ann")).allowed)
+    becomes("and starts its rule", lambda: notes(site, ns), ["by-a-ann"])
+    site.remove(noting(ns))
+    becomes("the alert ends with the policy", lambda: replica.metric("portcullis_unreadable_resources"), 0)
+
+
+def test_the_controllers_pod_takes_no_review(site, ns):
+    site.replica(ALL, "--controllers-role=webhook")
+    worker = site.replica(ALL, "--controllers-role=worker", asked=False)
+    site.enact(noting(ns))
+    [path] = paths_of(site, "serviceaccounts")
+    invented = changed(account("a", ns), uid=str(uuid.uuid4()))
+    statuses = {claim(worker, one, "CREATE", invented) for one in (path, "/admit/validate", "/validate")}
+    check("it has no such path", statuses == {404}, statuses)
+
+
+def test_a_rule_that_a_stranger_can_claim_gets_a_warning(site, ns):
+    site.put(*BINDINGS)
+    start(site)
+
+    def is_warned_of(subject, **match):
+        policy = binds(ns, "view", match)
+        policy["spec"]["rules"][0]["generate"]["data"] = access("view", subject)
+        return any("claiming somebody's update" in text for text in site.create(policy).warnings)
+
+    check("a grant to the requester of an update", eventually(lambda: is_warned_of(REQUESTER)))
+    check("or of a deletion", is_warned_of(REQUESTER, operations=["CREATE", "DELETE"]))
+    check("not if it follows the advice", not is_warned_of(REQUESTER, operations=["CREATE"]))
+    check("not a grant to a fixed user", not is_warned_of("ann"))
+    warnings = site.create(noting(ns)).warnings
+    check("not a rule that grants nothing", not any("claiming" in text for text in warnings), warnings)
