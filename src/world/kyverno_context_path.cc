@@ -1,7 +1,9 @@
 // Reads of the Kubernetes API by their path, for `context.apiCall` of classic policies.
 
+#include "doc/accessors.h"
 #include "doc/edit.h"
 #include "go/url.h"
+#include "match/selector_text.h"
 #include "world/api_path.h"
 #include "world/kyverno_context.h"
 
@@ -14,20 +16,9 @@ using provider::ResourceName;
 
 // `a=b,c==d` as a map of strings; false for every other kind of selector.
 bool ReadEqualities(std::string_view selector, base::Arena& arena, Value* labels) {
-  doc::MapBuilder out;
-  while (!selector.empty()) {
-    const std::size_t comma = selector.find(',');
-    const std::string_view term = selector.substr(0, comma);
-    selector = comma == std::string_view::npos ? std::string_view() : selector.substr(comma + 1);
-    const std::size_t equals = term.find('=');
-    if (equals == std::string_view::npos || term.find_first_of("!() ") != std::string_view::npos) {
-      return false;
-    }
-    const std::size_t value = term.substr(equals).starts_with("==") ? equals + 2 : equals + 1;
-    out.Set(doc::MakeString(arena, term.substr(0, equals)),
-            doc::MakeString(arena, term.substr(value)));
-  }
-  *labels = out.Build(arena);
+  const auto parsed = match::ParseLabelSelector(selector, arena);
+  if (!parsed || !doc::Items(*parsed, "matchExpressions").empty()) return false;
+  *labels = doc::MapAt(*parsed, "matchLabels");
   return true;
 }
 

@@ -117,6 +117,27 @@ class Variables(Scenario):
         self.write("clusters/root.yaml", flux("./clusters/a", patches=[patch]))
         self.cli(APPLY, 1)
 
+    def test_a_parent_selects_its_children_by_label(self):
+        child = flux(postBuild={"substitute": {"COUNT": "1"}})
+        child["metadata"]["labels"] = {"env": "prod", "tier": "web"}
+        self.write("clusters/a/apps.yaml", child)
+        selecting = ["env=prod", "env == prod,tier", "env in (dev, prod), !old", "env!=nonprod", "old notin (a)"]
+        others = [
+            "env=nonprod",
+            "env=prod,tier=db",
+            "env=prod,env=dev",
+            "!env",
+            "env notin (prod)",
+            "old",
+            "env in (p)",
+        ]
+        for selector in selecting + others:
+            target = {"kind": "Kustomization", "labelSelector": selector}
+            patch = {"target": target, "patch": dump(flux(postBuild={"substitute": {"COUNT": "9"}}))}
+            self.write("clusters/root.yaml", flux("./clusters/a", patches=[patch]))
+            with self.subTest(selector):
+                self.cli(APPLY, int(selector in selecting))
+
     def test_unknown_values_spoil_only_their_readers(self):
         self.write(
             "policy.yaml",

@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "json/json.h"
+#include "match/match_resources.h"
+#include "match/selector_text.h"
 #include "project/gitops/release_sources.h"
 #include "project/gitops/releases.h"
 #include "yaml/yaml.h"
@@ -19,24 +21,14 @@ namespace {
 
 using doc::Value;
 
-// Whether an inline patch of a parent Kustomization selects the child. Label selectors are
-// supported with one requirement, which is how repositories opt in and out of substitution.
+// Whether an inline patch of a parent Kustomization selects the child.
 bool PatchSelects(const Value& target, const input::Document& child) {
   if (target.StringAt("kind") != "Kustomization" ||
       target.StringAt("name", child.name()) != child.name())
     return false;
-  const std::string_view selector = target.StringAt("labelSelector");
-  if (selector.empty()) return true;
-  const std::size_t start = selector.starts_with('!') ? 1 : 0;
-  const std::size_t end = std::min(selector.find_first_of(" =!", start), selector.size());
-  const Value label =
-      FieldAt(child.root, {"metadata", "labels", selector.substr(start, end - start)});
-  const bool matches =
-      label.is_string() &&
-      (end == selector.size() || selector.find(label.as_string(), end) != std::string_view::npos);
-  const bool negated = selector.find('!') != std::string_view::npos ||
-                       selector.find(" notin") != std::string_view::npos;
-  return matches != negated;
+  base::Arena arena;
+  const auto selector = match::ParseLabelSelector(target.StringAt("labelSelector"), arena);
+  return selector && match::LabelSelector::Compile(*selector).Matches(match::LabelsOf(child.root));
 }
 
 }  // namespace

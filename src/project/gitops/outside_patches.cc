@@ -7,6 +7,7 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
+#include "match/selector_text.h"
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/release_fields.h"
 
@@ -53,10 +54,11 @@ bool SetsRevision(const std::string& pointer) {
 // Whether FluxVariables merges this part of a parent's patch into the child.
 bool IsMergedPostBuild(const PatchFields& patch, const PatchedField& field,
                        const input::Document& child) {
+  base::Arena arena;
   return patch.merges_by_target && field.pointer.starts_with("/spec/postBuild/") &&
          patch.target.StringAt("kind") == "Kustomization" &&
          patch.target.StringAt("name", child.name()) == child.name() &&
-         patch.target.StringAt("labelSelector").find(',') == std::string_view::npos &&
+         match::ParseLabelSelector(patch.target.StringAt("labelSelector"), arena).has_value() &&
          patch.target.StringAt("annotationSelector").empty();
 }
 

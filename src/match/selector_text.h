@@ -1,0 +1,22 @@
+#ifndef PORTCULLIS_MATCH_SELECTOR_TEXT_H_
+#define PORTCULLIS_MATCH_SELECTOR_TEXT_H_
+
+// Reads a label selector as kubectl, Kustomize and the query of a list write it. Pure.
+
+#include <optional>
+#include <string_view>
+
+#include "base/arena.h"
+#include "doc/value.h"
+
+namespace portcullis::match {
+
+// Turns `env=prod,tier in (a,b),!legacy` into the object that LabelSelector::Compile takes. The
+// first equality of each key goes to `matchLabels`, and every other requirement to
+// `matchExpressions`. Both members are always there. Returns nothing for a text that is no
+// selector, or that compares numbers with `<` or `>`.
+std::optional<doc::Value> ParseLabelSelector(std::string_view text, base::Arena& arena);
+
+}  // namespace portcullis::match
+
+#endif  // PORTCULLIS_MATCH_SELECTOR_TEXT_H_
