@@ -7,7 +7,7 @@
 #include "background/cluster/objects.h"
 #include "go/url.h"
 #include "json/json.h"
-#include "schema/names.h"
+#include "match/selector_text.h"
 #include "world/api_path.h"
 
 namespace portcullis::background {
@@ -28,22 +28,15 @@ bool HasOutputOf(const Value& answer, std::string_view policy) {
 std::string EqualitiesOf(const std::string& target, base::Arena& arena) {
   const std::size_t mark = target.find('?');
   if (mark == std::string::npos) return {};
-  doc::MapBuilder labels;
-  for (const auto& [option, selector] : go::ParseQuery(target.substr(mark + 1))) {
+  for (const auto& [option, text] : go::ParseQuery(target.substr(mark + 1))) {
     if (option != "labelSelector") continue;
-    for (std::string_view rest = arena.CopyString(selector); !rest.empty();) {
-      const std::string_view term = rest.substr(0, rest.find(','));
-      rest.remove_prefix(std::min(term.size() + 1, rest.size()));
-      const std::size_t sign = term.find('=');
-      if (sign != std::string_view::npos && schema::IsQualifiedName(term.substr(0, sign)) &&
-          schema::IsLabelValue(term.substr(sign + 1)))
-        labels.Set(term.substr(0, sign), Value::String(term.substr(sign + 1)));
-    }
-    break;  // the API server reads only the first
+    // The API server reads only the first.
+    const Value selector = match::ParseLabelSelector(text, arena).value_or(Value::EmptyMap());
+    const Value labels = doc::MapAt(selector, "matchLabels");
+    if (labels.size() == 0) break;
+    return json::ToString(MapWithoutUnset(arena, {{"matchLabels", labels}}));
   }
-  return labels.size() == 0
-             ? ""
-             : json::ToString(MapWithoutUnset(arena, {{"matchLabels", labels.Build(arena)}}));
+  return {};
 }
 
 }  // namespace
