@@ -6,6 +6,7 @@
 
 #include "background/cluster/objects.h"
 #include "base/shorten.h"
+#include "base/text.h"
 #include "go/time.h"
 #include "json/json.h"
 #include "net/backoff.h"
@@ -62,7 +63,7 @@ void EventRecorder::Record(Event event) {
       (!env_.view->success_events ||
        (!actions.empty() && actions.find(event.action) == std::string::npos)))
     return;
-  event.note = base::Shortened(event.note, 1024);
+  event.note = base::Shortened(base::ToValidUtf8(event.note), 1024);
   // Each attempt to create a denied object has another UID, so that of `related` does not count.
   const std::string key = std::to_string(std::hash<std::string>()(
       (event.regarding.Describe() + event.regarding.uid + event.related.Describe() + event.note)
