@@ -1,13 +1,15 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_WARNING_LINE_H_
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_WARNING_LINE_H_
 
-// The API server drops a warning that has a control character, such as a tab or a line break.
+// The API server drops a warning that has a control character, such as a tab or a line break, or
+// bytes that are not UTF-8.
 
 #include <cstddef>
 #include <string_view>
 
 #include "base/arena.h"
 #include "base/shorten.h"
+#include "base/text.h"
 
 namespace portcullis::policy {
 
@@ -15,6 +17,7 @@ namespace portcullis::policy {
 inline std::string_view WarningLine(std::string_view text, base::Arena& arena) {
   // The API server would cut a warning of more than 4,096 characters to 256, without saying so.
   constexpr std::size_t kLongestWarning = 3500;
+  if (!base::IsValidUtf8(text)) text = arena.CopyString(base::ToValidUtf8(text));
   text = base::Shortened(text, kLongestWarning, arena);
   char* out = arena.AllocateArray<char>(text.size());
   std::size_t size = 0;
