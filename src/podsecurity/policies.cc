@@ -168,6 +168,8 @@ class PolicyMaker {
       doc::MapBuilder validation;
       validation.Set("expression", Text(expression));
       validation.Set("message", Text(rule.message));
+      // After the default, Invalid, `kubectl apply --force` would delete the object.
+      validation.Set("reason", Text("Forbidden"));
       out.push_back(validation.Build(arena_));
     }
     return doc::MakeList(arena_, out);
