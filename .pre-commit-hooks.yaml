@@ -4,5 +4,5 @@
   description: Check Kubernetes manifests against admission policies
   entry: portcullis apply
   language: system
-  types_or: [yaml, json]
+  always_run: true
   pass_filenames: false

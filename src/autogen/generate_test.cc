@@ -413,7 +413,8 @@ spec:
             R"json([{"name":"a","expression":"!((has(object.a) // c\n) && (has(object.b)))"},)json"
             R"json({"name":"m","expression":"object.metadata.name in []"}])json");
   EXPECT_EQ(json::ToString(*spec.Find("validations")),
-            R"json([{"expression":"object.spec.all(c, c in variables.allowedImages)"}])json");
+            R"json([{"expression":"object.spec.all(c, c in variables.allowedImages)",)json"
+            R"json("reason":"Forbidden"}])json");
   EXPECT_EQ(json::ToString(*spec.Find("variables")),
             R"json([{"name":"allowedImages","expression":"['it\\'s']"}])json");
   EXPECT_EQ(json::ToString(*form.objects[1].Find("spec")),
@@ -459,7 +460,8 @@ spec:
   const doc::Value& spec = *forms[1].objects[0].Find("spec");
   EXPECT_EQ(json::ToString(*spec.Find("validations")),
             R"json([{"expression":"(!has(object.spec.template.spec.hostNetwork)) || )json"
-            R"json((object.spec.template.spec.hostPID)","message":"failed validation"}])json");
+            R"json((object.spec.template.spec.hostPID)","message":"failed validation",)json"
+            R"json("reason":"Forbidden"}])json");
 }
 
 TEST_F(GenerateTest, NativeMutating) {

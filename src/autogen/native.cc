@@ -361,6 +361,19 @@ class Translation {
     spec.Set("validations", validations.Build(arena_));
   }
 
+  // The API server's default is Invalid, to which `kubectl apply --force` reacts by deleting the
+  // object.
+  void AddReasons(doc::MapBuilder& spec) {
+    const doc::Value* own = spec.Find("validations");
+    if (own == nullptr) return;
+    doc::ListBuilder validations(*own);
+    for (doc::Value& validation : validations.items()) {
+      if (validation.is_map() && validation.StringAt("reason").empty())
+        validation = doc::WithEntry(arena_, validation, "reason", Text("Forbidden"));
+    }
+    spec.Set("validations", validations.Build(arena_));
+  }
+
   doc::Value PolicySpec() {
     doc::MapBuilder spec;
     if (const doc::Value* policy = spec_->Find("failurePolicy")) spec.Set("failurePolicy", *policy);
@@ -374,6 +387,7 @@ class Translation {
     if (!mutating_) {
       Copy(spec, "validations", {"expression", "messageExpression"});
       AddAlternatives(spec);
+      AddReasons(spec);
       Copy(spec, "auditAnnotations", {"valueExpression"});
       return spec.Build(arena_);
     }
@@ -390,7 +404,13 @@ class Translation {
     if (mutating_) return spec.Build(arena_);
     const doc::Value* actions = spec_->Find("validationActions");
     if (actions != nullptr && actions->is_list() && actions->size() != 0) {
-      spec.Set("validationActions", *actions);
+      // The API server rejects a binding with both Deny and Warn.
+      const auto is = [](std::string_view name) {
+        return [name](const doc::Value& one) { return one.is_string() && one.as_string() == name; };
+      };
+      doc::ListBuilder kept(*actions);
+      if (std::ranges::any_of(kept.items(), is("Deny"))) std::erase_if(kept.items(), is("Warn"));
+      spec.Set("validationActions", kept.Build(arena_));
     } else {
       const std::array deny{doc::Value::String("Deny")};
       spec.Set("validationActions", doc::MakeList(arena_, deny));

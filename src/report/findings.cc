@@ -46,7 +46,15 @@ namespace {
 constexpr std::string_view kSeverities[] = {"critical", "high", "medium", "low", "info"};
 constexpr int kMedium = 2;
 
+bool IsAtOrIn(const std::filesystem::path& path, const std::filesystem::path& directory) {
+  return std::ranges::mismatch(path, directory).in2 == directory.end();
+}
+
 }  // namespace
+
+bool IsKnownSeverity(std::string_view severity) {
+  return std::ranges::count(kSeverities, severity) != 0;
+}
 
 int SeverityRank(std::string_view severity) {
   for (int rank = 0; rank < static_cast<int>(std::size(kSeverities)); ++rank) {
@@ -191,6 +199,12 @@ std::string RepositoryPaths::Of(const std::string& file) {
     fs::path root = here;
     while (!fs::exists(root / ".git", error) && root.has_relative_path()) {
       root = root.parent_path();
+    }
+    // A platform knows the files of a submodule by their paths in the repository that it checks.
+    const fs::path working = fs::current_path(error);
+    for (fs::path above = root.parent_path(); above.has_relative_path() && !IsAtOrIn(working, root);
+         above = above.parent_path()) {
+      if (fs::exists(above / ".gitmodules", error)) root = above;
     }
     at->second = root.has_relative_path() ? here.lexically_relative(root).string()
                                           : WorkingPath(here.string());

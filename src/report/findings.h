@@ -44,6 +44,8 @@ std::string_view DefinitionsOf(const policy::ResultRow& row);
 // Fail, warn or error: what a reader must look at.
 bool IsFinding(policy::Outcome outcome);
 
+// Whether it is one of the five below.
+bool IsKnownSeverity(std::string_view severity);
 // 0 for critical, then high, medium, low and info (4). A policy that says nothing is medium.
 int SeverityRank(std::string_view severity);
 

@@ -116,7 +116,8 @@ class ReportWriter : public FileWriter {
     out.Add("result", policy::OutcomeName(result.outcome));
     add(out, "rule", result.rule);
     out.Add("scored", Value::Bool(result.info().scored));
-    add(out, "severity", result.info().severity);
+    // The CRD rejects a report with any other.
+    if (IsKnownSeverity(result.info().severity)) add(out, "severity", result.info().severity);
     add(out, "source", SourceOf(result.info().kind));
     constexpr std::int64_t kSecond = 1'000'000'000;
     Members time;

@@ -45,17 +45,6 @@ std::string_view LevelOf(Outcome outcome) {
   return "none";
 }
 
-std::string_view KindOf(Outcome outcome) {
-  switch (outcome) {
-    case Outcome::kPass:
-      return "pass";
-    case Outcome::kSkip:
-      return "notApplicable";
-    default:
-      return "fail";
-  }
-}
-
 class SarifWriter : public FileWriter {
  public:
   explicit SarifWriter(const WriterOptions& options) : FileWriter(options), options_(options) {
@@ -67,7 +56,7 @@ class SarifWriter : public FileWriter {
   void Add(const ResourceResults& results) override {
     for (const Result& result : results.results) {
       if (!Wants(result.outcome)) continue;
-      const auto rank = static_cast<std::size_t>(IsFinding(result.outcome) ? Rank(result) : kRanks);
+      const auto rank = static_cast<std::size_t>(Rank(result));
       if (++results_ > kMaxResults && !DropLessSevere(rank)) continue;
       by_rank_[rank].push_back(results_);
       kept_[results_] = JsonText(ResultDocument(results, result));
@@ -95,7 +84,8 @@ class SarifWriter : public FileWriter {
   }
 
   bool Escapes() const override { return true; }
-  bool Wants(Outcome outcome) const override { return options_.show_passes || IsFinding(outcome); }
+  // GitHub opens an alert for every result, whatever its kind.
+  bool Wants(Outcome outcome) const override { return IsFinding(outcome); }
 
   void Finish(const Summary& summary) override {
     for (const auto& [number, text] : kept_) {
@@ -265,7 +255,7 @@ class SarifWriter : public FileWriter {
     out.Add("ruleId", arena_.CopyString(RuleId(result)));
     out.Add("ruleIndex", Value::Int(static_cast<std::int64_t>(RuleIndex(result))));
     out.Add("level", LevelOf(result.outcome));
-    out.Add("kind", KindOf(result.outcome));
+    out.Add("kind", "fail");
     Members message;
     std::string text = FullMessage(result);
     if (text.empty()) text = "no message";
@@ -308,8 +298,8 @@ class SarifWriter : public FileWriter {
   WriterOptions options_;
   base::Arena arena_;
   std::size_t results_ = 0;
-  std::map<std::size_t, std::string> kept_;                   // by their numbers
-  std::array<std::vector<std::size_t>, kRanks + 1> by_rank_;  // those numbers
+  std::map<std::size_t, std::string> kept_;               // by their numbers
+  std::array<std::vector<std::size_t>, kRanks> by_rank_;  // those numbers
   std::map<std::string, Rule> rules_;
   RepositoryPaths paths_;
   std::string file_;

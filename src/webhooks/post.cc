@@ -292,6 +292,8 @@ Reply AnswerPost(const engine::Snapshot& snapshot, const Endpoint& endpoint, std
   const Value* object = request->Find("object");
   const Value posted = object == nullptr ? Value() : *object;
   engine::Answer sent = reply.answer;
+  if (options.setup != nullptr && !options.setup->WantsAuditAnnotations())
+    sent.audit_annotations = {};
   if (CallOf(endpoint) == Route::Call::kFirst) sent = WithFirstCallMark(sent, arena);
   if (CallOf(endpoint) == Route::Call::kAgain && HasFirstCallMark(posted) && !sent.mutated) {
     sent.object = reply.request.object;

@@ -38,6 +38,9 @@ class RequestSetup {
   // The request has its verdict, which these options gave. May add warnings.
   virtual void Comment(const match::AdmissionRequest& /*request*/,
                        const engine::Options& /*options*/, engine::Answer& /*answer*/) {}
+  // An API server would only log an error for an audit annotation: it adds the webhook's name and a
+  // slash to the key, which has a slash already.
+  virtual bool WantsAuditAnnotations() const { return false; }
 };
 
 void AddWarnings(const std::vector<std::string>& warnings, engine::Answer& answer,

@@ -42,6 +42,7 @@ class ReviewSetup final : public webhooks::RequestSetup {
         secrets_(secrets),
         arena_(arena) {}
 
+  bool WantsAuditAnnotations() const override { return true; }
   bool Prepare(const match::AdmissionRequest& request, engine::Options& options) override {
     options.providers = &providers_;
     options.only = [this, concerns = std::move(options.only),
