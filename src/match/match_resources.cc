@@ -65,6 +65,24 @@ bool LabelSelector::OnlyReads(std::string_view key) const {
                      [&](const Requirement& requirement) { return requirement.key == key; });
 }
 
+bool LabelSelector::Contradicts(const LabelSelector& other) const {
+  std::vector<Requirement> all = requirements_;
+  all.insert(all.end(), other.requirements_.begin(), other.requirements_.end());
+  return std::ranges::any_of(all, [&all](const Requirement& one) {
+    // Only a requirement that needs the label can be contradicted.
+    if (one.op != Operator::kIn && one.op != Operator::kExists) return false;
+    std::vector<std::string> possible = one.values;
+    for (const Requirement& next : all) {
+      if (next.key != one.key || next.op == Operator::kExists) continue;
+      if (next.op == Operator::kDoesNotExist) return true;
+      std::erase_if(possible, [&next](const std::string& value) {
+        return (std::ranges::count(next.values, value) != 0) != (next.op == Operator::kIn);
+      });
+    }
+    return one.op == Operator::kIn && possible.empty();
+  });
+}
+
 bool LabelSelector::Matches(const doc::Value& labels) const {
   if (!error_.empty()) return false;
   for (const Requirement& requirement : requirements_) {

@@ -32,6 +32,9 @@ class LabelSelector {
   // True if the selector looks at no other label than `key`.
   bool OnlyReads(std::string_view key) const;
 
+  // True if no set of labels matches both selectors.
+  bool Contradicts(const LabelSelector& other) const;
+
   // As kubectl writes selectors: `env=prod,tier in (a,b),!legacy`.
   std::string ToString() const;
 

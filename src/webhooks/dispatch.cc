@@ -17,6 +17,7 @@
 #include "policy/common/status.h"
 #include "policy/native/common/invocation.h"
 #include "policy/native/mutating/policy.h"
+#include "schema/kubernetes_version.h"
 #include "schema/names.h"
 
 namespace portcullis::webhooks {
@@ -85,9 +86,12 @@ std::string AnnotationKey(std::string_view kind, int round, std::size_t index) {
 }  // namespace
 
 bool ExemptFromHooks(const match::AdmissionRequest& request) {
-  if (match::ExemptFromPolicies(request)) return true;
-  return request.resource.group == "admissionregistration.k8s.io" &&
-         request.resource.resource.ends_with("webhookconfigurations");
+  constexpr int kFirstWithoutReviews = 37;
+  if (request.resource.group == "admissionregistration.k8s.io") {
+    return match::ExemptFromPolicies(request) ||
+           request.resource.resource.ends_with("webhookconfigurations");
+  }
+  return match::ExemptFromPolicies(request) && schema::TargetKubernetes() >= kFirstWithoutReviews;
 }
 
 HookMatch MatchHook(const Hook& hook, const GroupVersionKind& kind, RequestContext& context) {

@@ -61,6 +61,10 @@ constexpr Probe kProbes[] = {
      kUpdate, "coordination.k8s.io", "v1", "leases", "Lease", "", "kube-system", "kube-scheduler", "system:kube-scheduler", "system:authenticated"},
     {"Pods cannot get ServiceAccount tokens",
      kCreate, "", "v1", "serviceaccounts", "TokenRequest", "token", "kube-system", "coredns", "system:node:node-1", kNodes},
+    {"kubelets and aggregated APIs cannot authorize their clients",
+     kCreate, "authorization.k8s.io", "v1", "subjectaccessreviews", "SubjectAccessReview", "", "", "", "system:node:node-1", kNodes},
+    {"kubelets and aggregated APIs cannot authenticate their clients",
+     kCreate, "authentication.k8s.io", "v1", "tokenreviews", "TokenReview", "", "", "", "system:node:node-1", kNodes},
 };
 // clang-format on
 
@@ -192,12 +196,14 @@ std::string ExcludeNamespace(std::string_view ns) {
          std::string(ns) + "]}]}";
 }
 
+std::string ExcludeResource(std::string_view resource) {
+  return "a namespaceSelector cannot exclude this: list the resources that the webhook needs, or "
+         "add a match condition such as request.resource.resource != '" +
+         std::string(resource) + "'";
+}
+
 std::string ExcludeHousekeeping(const Hook& hook, const HousekeepingEntry& entry) {
-  if (entry.example.ns.empty()) {
-    return "a namespaceSelector cannot exclude this: list the resources that the webhook needs, or "
-           "add a match condition such as request.resource.resource != '" +
-           std::string(entry.example.resource.resource) + "'";
-  }
+  if (entry.example.ns.empty()) return ExcludeResource(entry.example.resource.resource);
   return "leave out DELETE of pods and UPDATE of pods/status, or add the match condition !(" +
          HousekeepingAmong(hook.core.constraints.rules).condition + ")";
 }
@@ -218,6 +224,17 @@ std::vector<Probe> ProbesFor(std::span<const Value> daemon_sets, base::Arena& ar
         arena.Join({"new nodes cannot start the node-critical DaemonSet ", ns, "/", name});
     out.push_back(
         {effect, kCreate, "", "v1", "pods", "Pod", "", ns, name, kDaemons, kAccounts, *pod});
+  }
+  // A Pod that was created still needs the scheduler to bind it to a node.
+  for (const Probe& pod : std::vector(out)) {
+    if (!pod.is_pod()) continue;
+    constexpr std::string_view kUncreated = "Pods cannot be created";
+    const std::string_view effect =
+        pod.effect.starts_with(kUncreated)
+            ? arena.Join({"Pods cannot be scheduled", pod.effect.substr(kUncreated.size())})
+            : pod.effect;
+    out.push_back({effect, kCreate, "", "v1", "pods", "Binding", "binding", pod.ns, pod.name,
+                   "system:kube-scheduler", "system:authenticated"});
   }
   return out;
 }
@@ -240,6 +257,7 @@ std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& typ
   for (const Probe& probe : ProbesFor(daemon_sets, arena)) {
     if (probe.ns == kOwn && hook.service_namespace.empty()) continue;
     const match::AdmissionRequest request = RequestOf(probe, hook, arena);
+    if (ExemptFromHooks(request)) continue;
     const HookMatch found = MatchProbe(hook, request, types, arena);
     // The other probes have only a name, so an error says nothing about the real objects.
     const bool is_rejected = probe.is_pod() && found.state == HookMatch::State::kError;
@@ -255,7 +273,9 @@ std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& typ
               "; a match condition fails, which rejects such a Pod even while the webhook is up: ")
           .append(found.conditions.error);
     }
-    add({std::move(effect), ExcludeNamespace(request.ns), is_certain});
+    add({std::move(effect),
+         request.ns.empty() ? ExcludeResource(probe.resource) : ExcludeNamespace(request.ns),
+         is_certain});
   }
   for (const HousekeepingEntry& entry : HousekeepingTable()) {
     if (!entry.blocked.empty() &&

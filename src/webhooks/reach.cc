@@ -257,7 +257,8 @@ class ReachFinder {
     request.resource = {kind.group, kind.version, kind.plural};
     request.sub_resource = subresource;
     const std::string resource(kind.plural);
-    if (is_native_ ? match::ExemptFromPolicies(request) : ExemptFromHooks(request)) {
+    // Our own webhooks get no reviews in any version.
+    if (match::ExemptFromPolicies(request) || (!is_native_ && ExemptFromHooks(request))) {
       return "the API server asks no " + std::string(is_native_ ? "policy" : "webhook") +
              " about " + resource;
     }

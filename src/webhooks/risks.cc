@@ -50,13 +50,31 @@ bool IsEverything(const Rule& rule) {
                      [](const ResourcePattern& pattern) { return pattern.resource == "*"; });
 }
 
-// Whether some request meets both hooks, as far as their rules say.
-bool Meet(const Hook& a, const Hook& b) {
-  const auto& rules = a.core.constraints.rules;
-  const auto& others = b.core.constraints.rules;
-  return std::any_of(rules.begin(), rules.end(), [&](const Rule& rule) {
-    return std::any_of(others.begin(), others.end(),
-                       [&](const Rule& other) { return Overlap(rule, other); });
+// A namespaceSelector does not apply to such objects. A kind that nobody defines is taken to be
+// namespaced.
+bool MayMatchOutsideNamespaces(const Rule& rule, const schema::TypeTable& types) {
+  if (rule.scope == match::Scope::kNamespaced) return false;
+  return std::ranges::any_of(rule.resources, [&](const ResourcePattern& pattern) {
+    if (pattern.resource == "namespaces") return false;
+    return pattern.resource == "*" || std::ranges::any_of(rule.groups, [&](const auto& group) {
+             const schema::Kind* kind = types.PreferredResource(group, pattern.resource);
+             return kind != nullptr && !kind->namespaced;
+           });
+  });
+}
+
+// Whether some request meets both hooks, as far as their rules and selectors say.
+bool Meet(const Hook& a, const Hook& b, const schema::TypeTable& types) {
+  const auto& first = a.core.constraints;
+  const auto& second = b.core.constraints;
+  if (first.object_selector.Contradicts(second.object_selector)) return false;
+  const bool share_namespaces = !first.namespace_selector.Contradicts(second.namespace_selector);
+  return std::ranges::any_of(first.rules, [&](const Rule& rule) {
+    return std::ranges::any_of(second.rules, [&](const Rule& other) {
+      return Overlap(rule, other) &&
+             (share_namespaces ||
+              (MayMatchOutsideNamespaces(rule, types) && MayMatchOutsideNamespaces(other, types)));
+    });
   });
 }
 
@@ -82,10 +100,11 @@ class Finder {
   }
 
  private:
-  void Add(bool is_error, std::string path, std::string text, std::string fix) {
+  void Add(bool is_error, std::string path, std::string text, std::string fix,
+           Risk::Bundle bundle = Risk::Bundle::kNothing) {
     const Hook& hook = hooks_[at_];
     out_.push_back({at_, is_error, path.empty() ? hook.path() : hook.path() + "." + path,
-                    hook.name() + " " + std::move(text), std::move(fix)});
+                    hook.name() + " " + std::move(text), std::move(fix), bundle});
   }
 
   void FindIdleRules(const Hook& hook) {
@@ -153,7 +172,7 @@ class Finder {
     std::string later;
     for (std::size_t i = 0; i < hooks_.size(); ++i) {
       const Hook& other = hooks_[i];
-      if (!other.mutating || !IsBehind(other, hook) || !Meet(hook, other)) continue;
+      if (!other.mutating || !IsBehind(other, hook) || !Meet(hook, other, types_)) continue;
       later += (later.empty() ? "" : ", ") + other.name();
     }
     if (later.empty()) return;
@@ -174,9 +193,12 @@ class Finder {
     std::int64_t total = 0;
     std::int64_t longest = 0;
     bool is_last = true;
+    std::vector<const Hook*> called = {&hook};  // they all meet each other
     for (const Hook& other : hooks_) {
-      if (!Meet(hook, other)) continue;
+      const auto meets = [&](const Hook* one) { return Meet(*one, other, types_); };
+      if (!std::ranges::all_of(called, meets)) continue;
       if (other.mutating) {
+        called.push_back(&other);
         total += other.timeout_seconds;
         is_last = is_last && !IsBehind(other, hook);
       } else {
@@ -196,11 +218,12 @@ class Finder {
     const std::string path = "clientConfig.caBundle";
     if (hook.ca_bundle.empty()) {
       if (hook.service_name.empty()) return;
-      Add(false, path,
+      Add(true, path,
           "has no caBundle, and no public CA signs a certificate for " + hook.service_name + "." +
               hook.service_namespace + ".svc",
           "add the CA certificate, or an injector annotation such as "
-          "cert-manager.io/inject-ca-from");
+          "cert-manager.io/inject-ca-from",
+          Risk::Bundle::kWrite);
       return;
     }
     const auto pem = go::Base64Decode(hook.ca_bundle);
@@ -208,7 +231,7 @@ class Finder {
         functions::CertificatesOf(pem.ok() ? std::string_view(*pem) : std::string_view());
     if (certificates.empty()) {
       Add(true, path, "has a caBundle without a certificate: every call fails",
-          "use base64-encoded PEM certificates");
+          "use base64-encoded PEM certificates", Risk::Bundle::kWrite);
       return;
     }
     FindMismatch(hook, path);
@@ -224,7 +247,8 @@ class Finder {
     } else if (!begun) {
       Add(true, path, "trusts only certificates that are not valid yet", fix);
     } else if (until < now_ + kSoon) {
-      Add(false, path, "trusts only certificates that expire on " + DayOf(until), fix);
+      Add(false, path, "trusts only certificates that expire on " + DayOf(until), fix,
+          Risk::Bundle::kRenew);
     }
   }
 
@@ -237,7 +261,7 @@ class Finder {
     Add(false, path,
         "trusts a different CA than " + hooks_[first->second].name() +
             ", which uses the same Service",
-        "use the same caBundle for both");
+        "use the same caBundle for both", Risk::Bundle::kRenew);
   }
 
   std::span<const Hook> hooks_;

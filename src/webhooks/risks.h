@@ -19,11 +19,19 @@
 namespace portcullis::webhooks {
 
 struct Risk {
+  // What a program that manages the caBundle would do about the risk.
+  enum class Bundle : std::uint8_t {
+    kNothing,
+    kWrite,  // the bundle has no certificate yet
+    kRenew,  // it is about to expire, or differs from that of another hook
+  };
+
   std::size_t hook = 0;   // its number in the list
   bool is_error = false;  // somebody is locked out, or the hook cannot work
   std::string path;       // in the document of its configuration
   std::string text;
   std::string fix;
+  Bundle bundle = Bundle::kNothing;
 };
 
 // `now` is in seconds since 1970. Risks come in the order of the hooks. For `daemon_sets`, see

@@ -1,5 +1,6 @@
 """`webhooks check` and `webhooks route` on rendered charts. tests/e2e/commands/lockouts.py asks an API server."""
 
+import itertools
 import json
 
 from scenario import PINNED, POD_RULES, Scenario, deployment, native, obj, pod
@@ -42,6 +43,68 @@ class Charts(Scenario):
         self.write("chart.yaml", SAFE, deployment("other"), PINNED, *native("open", "true"), *others)
         self.cli("webhooks check chart.yaml --strict", 0, "0 warnings", absent="other")
         self.route(0, "mutating    a.example.com", absent="chart.yaml")
+
+    def test_a_controller_may_write_the_rules_and_the_ca_later(self):
+        skeleton = configuration(hook(rules=[])) | {"metadata": {"name": "mesh"}}
+        self.write("chart.yaml", skeleton)
+        self.cli("webhooks check chart.yaml --strict", 0, "has no rules and no CA certificate yet")
+        self.write("chart.yaml", skeleton | {"metadata": {"name": "mesh", "uid": "stored"}})
+        self.cli("webhooks check chart.yaml --strict", 1, "is never called")
+
+    def test_a_pod_must_be_bound_too(self):
+        bindings = [PODS | {"resources": ["pods/binding"]}]
+        self.write("chart.yaml", configuration(hook(rules=bindings)))
+        self.cli("webhooks check chart.yaml", 1, "Pods cannot be scheduled in its own namespace mesh")
+        self.write(
+            "chart.yaml", configuration(hook(rules=bindings, namespaceSelector=without(NAME, "mesh", "kube-system")))
+        )
+        self.cli("webhooks check chart.yaml --strict", 0)
+
+    def test_reviews_reach_webhooks_before_1_37(self):
+        for group, resource in (
+            ("authorization.k8s.io", "subjectaccessreviews"),
+            ("authentication.k8s.io", "tokenreviews"),
+        ):
+            self.write(
+                "chart.yaml", configuration(hook(rules=[PODS | {"apiGroups": [group], "resources": [resource]}]))
+            )
+            self.cli("webhooks check chart.yaml --kubernetes-version 1.36", 1, "kubelets and aggregated APIs")
+            self.cli("webhooks check chart.yaml --kubernetes-version 1.37", 0)
+            request = {
+                "id": "a",
+                "operation": "CREATE",
+                "resource": {"group": group, "version": "v1", "resource": resource},
+            }
+            self.write("requests.yaml", [request])
+            self.cli(
+                "webhooks route chart.yaml -r requests.yaml --down --kubernetes-version 1.36", None, "is down: denied"
+            )
+
+    def test_webhooks_meet_unless_their_selectors_contradict(self):
+        def selector(operator, *values):
+            return {"matchExpressions": [{"key": "a", "operator": operator} | ({"values": values} if values else {})]}
+
+        # With the values of the label that each admits. None is the absent label, and z any other value.
+        selectors = [
+            (selector("Exists"), {"x", "w", "z"}),
+            (selector("DoesNotExist"), {None}),
+            (selector("In", "x"), {"x"}),
+            (selector("In", "x", "w"), {"x", "w"}),
+            (selector("NotIn", "x"), {None, "w", "z"}),
+            ({"matchLabels": {"a": "w"}}, {"w"}),
+        ]
+        for (first, one), (second, other) in itertools.product(selectors, repeat=2):
+            field = self.random.choice(["namespaceSelector", "objectSelector"])
+            rules = [PODS | {"resources": ["configmaps"]}]
+            self.write(
+                "chart.yaml",
+                configuration(*(hook(n, rules=rules, **{field: s}) for n, s in (("a", first), ("b", second)))),
+            )
+            self.cli("webhooks check chart.yaml --strict", int(bool(one & other)))
+        volumes = [PODS | {"resources": ["persistentvolumes"]}]
+        hooks = [hook(name, rules=volumes, namespaceSelector=one) for name, (one, _) in zip("ab", selectors)]
+        self.write("chart.yaml", configuration(*hooks))
+        self.cli("webhooks check chart.yaml --strict", 1, "does not see changes")
 
     def test_an_unrendered_chart_gets_advice_that_works(self):
         self.chart("mesh", "{{ toYaml .Values.hooks }}", hooks=SAFE)

@@ -10,6 +10,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/repeat_check.h"
 #include "cli/commands/webhook_inputs.h"
+#include "doc/accessors.h"
 #include "pipeline/inputs/inputs.h"
 #include "webhooks/hook.h"
 #include "webhooks/risks.h"
@@ -34,10 +35,7 @@ class WebhooksCheckRun {
     constexpr std::int64_t kSecond = 1'000'000'000;
     for (const webhooks::Risk& risk :
          webhooks::FindRisks(hooks_, *snapshot_->types, RunTime(args_) / kSecond, daemon_sets_)) {
-      const input::Document& document = documents_[risk.hook];
-      // Someone else fills the bundle in.
-      if (risk.path.ends_with("caBundle") && IsInjected(document)) continue;
-      Add(document, risk.is_error, risk.path, risk.text, risk.fix);
+      AddRisk(risk);
     }
     if (!args_.policies.empty()) CheckRepeats(args_, report_.sink());
     report_.Print(
@@ -76,6 +74,28 @@ class WebhooksCheckRun {
       hooks_.push_back(std::move(hook));
       documents_.push_back(document);
     }
+  }
+
+  // Many charts write their CA after the installation, so only a stored configuration must have it.
+  void AddRisk(const webhooks::Risk& risk) {
+    using Bundle = webhooks::Risk::Bundle;
+    const input::Document& document = documents_[risk.hook];
+    const bool is_stored = !doc::MapAt(document.root, "metadata").StringAt("uid").empty();
+    const webhooks::Hook& hook = hooks_[risk.hook];
+    // Some controllers write the rules along with the CA.
+    const bool is_skeleton = !hook.has_rules() && hook.ca_bundle.empty() &&
+                             !hook.service_name.empty() && !IsInjected(document);
+    const bool may_follow = !is_stored && (risk.bundle == Bundle::kWrite || is_skeleton);
+    if ((may_follow || risk.bundle == Bundle::kRenew) && IsInjected(document)) return;
+    if (!may_follow) return Add(document, risk.is_error, risk.path, risk.text, risk.fix);
+    base::Error note(base::ErrorCode::kInvalid,
+                     hook.name() + (is_skeleton ? " has no rules and no CA certificate yet"
+                                                : " has no CA certificate yet"),
+                     risk.path);
+    note.span = document.LocateField(risk.path);
+    note.hint =
+        "the webhook works only after something, such as a Job or a controller, completes it";
+    report_.Note(std::move(note));
   }
 
   static bool IsInjected(const input::Document& document) {
