@@ -98,7 +98,8 @@ class Run {
         again = TakeTurn(turns[i], pass, states[i], states) || again;
         if (Ended()) return;
       }
-      if (pass == 0 && again) RunPluginsAgain();
+      if (pass == 0 && (again || options_.reinvokes_for_plugins)) RunPluginsAgain();
+      again = again || repeats_rules_;
       if (options_.hear_all) verdict_.EndTurn();
       if (Ended()) return;
     }
@@ -111,6 +112,8 @@ class Run {
     apiserver::PluginResult result = apiserver::RunMutatingPlugins(
         request_, {providers_.params, snapshot_.complete, options_.server->service_accounts},
         context_.arena);
+    repeats_rules_ =
+        options_.reinvokes_for_plugins && !doc::DataEqual(request_.object, result.object);
     request_.object = result.object;
     if (!result.refusal.empty()) {
       verdict_.fatal = policy::ForbiddenStatus(request_, result.refusal, context_.arena);
@@ -294,6 +297,7 @@ class Run {
     const doc::Value before = request_.object;
     bool again = false;
     InTheirVersions(member, [&](std::span<const std::uint32_t> policies) {
+      if (is_rules && repeats_rules_) return RepeatRules(member, policies, state);
       again =
           member.set->Mutate(policies, pass, state.of_family.get(), context_, verdict_) || again;
     });
@@ -305,6 +309,26 @@ class Run {
     if (doc::DataEqual(before, request_.object)) return again;
     ends_with_rules_ = is_rules;
     return again || (is_rules && !options_.mutates_by_family);
+  }
+
+  // The webhook cannot tell this call from a first one. Only its new findings get rows.
+  void RepeatRules(const PolicySet::Member& member, std::span<const std::uint32_t> policies,
+                   TurnState& state) {
+    auto& rows = verdict_.rows;
+    const auto known = std::ssize(rows);
+    context_.observer = nullptr;
+    context_.silences = nullptr;
+    member.set->Mutate(policies, /*pass=*/0, state.of_family.get(), context_, verdict_);
+    context_.observer = options_.observer;
+    context_.silences = options_.silences;
+    const auto is_old = [&](const policy::ResultRow& row) {
+      return row.outcome == policy::Outcome::kPass || row.outcome == policy::Outcome::kSkip ||
+             std::any_of(rows.begin(), rows.begin() + known, [&](const policy::ResultRow& first) {
+               return first.policy == row.policy && first.rule == row.rule &&
+                      first.outcome == row.outcome;
+             });
+    };
+    rows.erase(std::remove_if(rows.begin() + known, rows.end(), is_old), rows.end());
   }
 
   void WarnOfError(const PolicySet::Member& member, std::uint32_t number) {
@@ -502,6 +526,7 @@ class Run {
   doc::Value defaulted_;  // the last object that is known to have its defaults
   std::optional<bool> may_convert_;
   bool ends_with_rules_ = false;
+  bool repeats_rules_ = false;  // see Options::reinvokes_for_plugins
   bool is_existing_ = false;
   bool misread_in_mutation_ = false;
   std::uint64_t refused_ = 0;  // where all are heard: the families that refused, a bit for each

@@ -95,6 +95,9 @@ struct Options {
   const schema::TypeTable* types = nullptr;
   // Whether mutations that ask for it run a second time. False when the caller reinvokes them.
   bool reinvoke = true;
+  // With `server`: the built-in plug-ins see every mutation. If they change the object, all classic
+  // rules run again, as they do when the API server calls their webhook a second time.
+  bool reinvokes_for_plugins = false;
   // Mutations have had their first run, in another call.
   bool is_reinvoked = false;
   // With `is_reinvoked`: nothing has changed the object since the classic rules.

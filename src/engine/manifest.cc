@@ -324,6 +324,7 @@ base::Result<ManifestResult> EvaluateOnce(const Snapshot& snapshot, const Value&
   admission.silences = options.silences;
   admission.validate = options.validate;
   admission.mutates_by_family = options.mutates_by_family;
+  admission.reinvokes_for_plugins = options.reinvokes_for_plugins;
   ManifestResult out;
   out.answer = Evaluate(snapshot, request, admission, arena);
   if (options.warnings != nullptr && out.answer.allowed) {

@@ -86,6 +86,7 @@ struct ManifestOptions {
   enum class Spelled : std::uint8_t { kNever, kIfMutated, kAlways };
   Spelled spelled_fields = Spelled::kNever;
   bool mutates_by_family = false;                  // see Options
+  bool reinvokes_for_plugins = false;              // see Options
   bool validate = false;                           // see Options
   const provider::Providers* providers = nullptr;  // see Options
 };

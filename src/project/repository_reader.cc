@@ -399,35 +399,6 @@ std::vector<MissingPath> RepositoryReader::MissingPathsOf(const input::Document&
   return missing;
 }
 
-PathSet RepositoryReader::AddIncludedFiles(ChangedFiles& changed) {
-  std::set<std::string> parts, deployed;
-  for (const std::string& file : changed.files()) {
-    if (IsKustomizationName(file) || FileNameOf(file) == "Chart.yaml")
-      graph_.CollectParts(base::FolderOf(file), parts);
-  }
-  const auto has_changed = [&](const auto& file) { return changed.Contains(file.path); };
-  for (const std::string& directory : graph_.Kustomizations()) {
-    if (std::ranges::any_of(graph_.KustomizationIn(directory)->files, has_changed))
-      graph_.CollectParts(directory, parts);
-  }
-  for (const GitOpsIndex::Object& release : index_.Releases()) {
-    if (!has_changed(release)) continue;
-    for (const ReleaseSource& source : SourcesOf(release.document, {}, {}, index_))
-      graph_.CollectParts(source.path, deployed);
-  }
-  changed.files().insert(parts.begin(), parts.end());
-  std::erase_if(deployed, [&](const auto& path) { return !changed.files().insert(path).second; });
-  return {deployed.begin(), deployed.end()};
-}
-
-bool RepositoryReader::HasChanged(std::string_view input, const ChangedFiles& changed) {
-  const std::string path = SourcePath(input);
-  if (!IsRendered(input)) return changed.Contains(path);
-  const std::string& chart = graph_.ChartAround(path);
-  return std::ranges::any_of(KustomizeBuild(graph_, chart.empty() ? path : chart, {}).paths(),
-                             [&](const std::string& part) { return changed.Contains(part); });
-}
-
 bool RepositoryReader::IsAppliedServerSide(const input::Document& document) {
   const auto has_option = [](const GitOpsIndex::Object* release) {
     const doc::Value policy = FieldAt(release->document.root, {"spec", "syncPolicy"});

@@ -86,11 +86,6 @@ class RepositoryReader {
   std::string_view WithoutHash(const input::Document& document, std::string_view name) {
     return context_.origins.WithoutHash(document, name);
   }
-  // Adds to `changed` every file that a changed or deleted kustomization, chart or release
-  // includes. Returns the files that were added only because of a release.
-  PathSet AddIncludedFiles(ChangedFiles& changed);
-  // Returns true if `changed` contains the input, or a file that the input is rendered from.
-  bool HasChanged(std::string_view input, const ChangedFiles& changed);
 
   // Adds the kind to `.Capabilities.APIVersions` for the charts that are rendered from now on.
   void AddServedKind(std::string_view group, std::string_view version, std::string_view kind) {
@@ -112,6 +107,7 @@ class RepositoryReader {
   Graph& graph() { return graph_; }
   BuildCache& builds() { return context_.builds; }
   GitOpsIndex& index() { return index_; }
+  FluxVariables& variables() { return variables_; }
 
  private:
   Deployers DeployersAsWritten(std::string_view input);

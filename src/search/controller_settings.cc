@@ -1,45 +1,70 @@
 #include "search/controller_settings.h"
 
+#include <map>
 #include <set>
 #include <string_view>
+#include <utility>
 
-#include "doc/edit.h"
-#include "json/json.h"
-#include "model/policy.h"
+#include "base/join.h"
 
 namespace portcullis::search {
 namespace {
 
-// The values that the policies give a setting, apart from `false`.
-std::multiset<std::string> SettingValues(std::span<const doc::Value> policies,
-                                         std::string_view name) {
-  std::multiset<std::string> out;
-  const auto add = [&out](const doc::Value* value) {
-    if (value != nullptr && (value->is_string() || (value->is_bool() && value->as_bool())))
-      out.insert(json::ToString(*value));
-  };
-  for (const doc::Value& policy : policies) {
-    const doc::Value* spec = doc::Member(policy, "spec");
-    if (spec == nullptr) continue;
-    add(doc::LookupKeys(*spec, {"evaluation", name, "enabled"}));
-    if (spec->Find("rules") == nullptr) add(doc::Member(*spec, name));
-    for (const model::Rule& rule : model::DecodePolicy(*spec).rules) {
-      if (!rule.generate) continue;
-      const doc::Value* own = doc::Member(rule.generate.value, name);
-      add(own != nullptr ? own : doc::Member(*spec, name));
+// The settings that are turned on, with their values, for each rule or policy that writes later.
+using SettingsByRule = std::map<std::string, std::map<std::string_view, std::string>>;
+
+SettingsByRule LaterSettingsOf(const world::PolicySources& policies) {
+  SettingsByRule out;
+  for (const world::PolicySource& source : policies.all()) {
+    if (!source.loaded) continue;
+    const input::Document& document = source.document;
+    const std::string name = base::Join(
+        std::vector<std::string_view>{document.kind, document.namespace_name(), document.name()},
+        "/");
+    const policy::PolicyFacts& facts = source.report.facts;
+    auto& of_policy = out[name + "/"];
+    if (!facts.schedule.empty()) of_policy["schedule"] = facts.schedule;
+    if (!facts.propagation.empty()) of_policy["deletionPropagationPolicy"] = facts.propagation;
+    for (const policy::FollowUp& follow_up : facts.follow_ups) {
+      const policy::FollowUpRule& rule = follow_up.rule;
+      auto& of_rule = out[name + "/" + rule.name];
+      for (const auto& [setting, is_on] :
+           {std::pair{"synchronize", rule.synchronizes},
+            std::pair{"orphanDownstreamOnPolicyDelete", rule.orphans},
+            std::pair{"useServerSideApply", rule.generates && rule.applies},
+            std::pair{rule.generates ? "generateExisting" : "mutateExisting", rule.on_existing}}) {
+        if (is_on) of_rule[setting] = "true";
+      }
     }
+  }
+  return out;
+}
+
+// Each value with its rule, or with an empty name if the other side lacks the rule.
+using SettingValues =
+    std::map<std::string_view, std::multiset<std::pair<std::string, std::string>>>;
+
+SettingValues ValuesBeside(const SettingsByRule& own, const SettingsByRule& other) {
+  SettingValues out;
+  for (const auto& [rule, settings] : own) {
+    for (const auto& [setting, value] : settings)
+      out[setting].emplace(other.contains(rule) ? rule : "", value);
   }
   return out;
 }
 
 }  // namespace
 
-std::vector<std::string> ChangedControllerSettings(std::span<const doc::Value> before,
-                                                   std::span<const doc::Value> after) {
+std::vector<std::string> ChangedControllerSettings(const world::PolicySources& before,
+                                                   const world::PolicySources& after) {
+  const SettingsByRule old_rules = LaterSettingsOf(before);
+  const SettingsByRule new_rules = LaterSettingsOf(after);
+  SettingValues old_values = ValuesBeside(old_rules, new_rules);
+  SettingValues new_values = ValuesBeside(new_rules, old_rules);
+  for (const auto& [setting, values] : old_values) new_values.try_emplace(setting);
   std::vector<std::string> out;
-  for (const std::string_view name :
-       {"synchronize", "generateExisting", "orphanDownstreamOnPolicyDelete", "schedule"}) {
-    if (SettingValues(before, name) != SettingValues(after, name)) out.emplace_back(name);
+  for (const auto& [setting, values] : new_values) {
+    if (values != old_values[setting]) out.emplace_back(setting);
   }
   return out;
 }

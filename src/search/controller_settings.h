@@ -4,17 +4,17 @@
 // Compares settings such as `synchronize`. They affect only what the controllers do later, so
 // comparing the decisions about an object cannot reveal a change. The function is pure.
 
-#include <span>
 #include <string>
 #include <vector>
 
-#include "doc/value.h"
+#include "world/policy_sources.h"
 
 namespace portcullis::search {
 
-// Returns the names of the settings that differ. Either set may have classic and CEL policies.
-std::vector<std::string> ChangedControllerSettings(std::span<const doc::Value> before,
-                                                   std::span<const doc::Value> after);
+// Returns the names of the settings that differ. A rule that both sides have is compared with
+// itself. The others are compared as a whole, so that a conversion to CEL changes nothing.
+std::vector<std::string> ChangedControllerSettings(const world::PolicySources& before,
+                                                   const world::PolicySources& after);
 
 }  // namespace portcullis::search
 

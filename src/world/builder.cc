@@ -26,12 +26,6 @@ bool IsGivenAsPolicy(Given given) {
   return given == Given::kPolicy || given == Given::kPolicyFolder || given == Given::kPolicyBundle;
 }
 
-// The API server's own admission plug-ins look these objects up, whatever policies there are.
-bool IsReadByPlugins(std::string_view kind) {
-  return kind == "PriorityClass" || kind == "RuntimeClass" || kind == "LimitRange" ||
-         kind == "StorageClass" || kind == "IngressClass" || kind == "ServiceAccount";
-}
-
 // Documents that mean something whatever policies there are.
 bool DefinesSomething(DocumentRole role) {
   return role == DocumentRole::kCrd || role == DocumentRole::kNamespace ||
@@ -155,7 +149,7 @@ void Builder::AddObject(const Value& object, Given given) {
 }
 
 void Builder::AddResources(input::DocumentStream& stream) {
-  const auto matters = [](std::string_view api_version, std::string_view kind) {
+  const auto matters = [this](std::string_view api_version, std::string_view kind) {
     const DocumentRole role = input::RoleOf(api_version, kind);
     return DefinesSomething(role) || role == DocumentRole::kException || IsReadByPlugins(kind);
   };
@@ -468,6 +462,12 @@ void Builder::CheckRules(const engine::PolicySet& set) {
 
 // ---- look-ups -----------------------------------------------------------------------------------
 
+bool Builder::Keeps(const Document& document) const {
+  return DefinesSomething(document.role) || IsReadByPlugins(document.kind) ||
+         (document.role == DocumentRole::kException && options_.exceptions_within_resources) ||
+         IsKeptAsParam(document) || IsKeptForLookups(document);
+}
+
 bool Builder::Keep(const Document& document, Given given) {
   bool used = DefinesSomething(document.role);
   if ((IsReadByPlugins(document.kind) || IsKyvernoConfig(document)) && given != Given::kResource) {
@@ -475,10 +475,7 @@ bool Builder::Keep(const Document& document, Given given) {
     used = true;
   } else if (reads_.IsParam(document.api_version, document.kind)) {
     used = true;
-    // Of a million ConfigMaps hardly one is a parameter. Of unknown kinds every object is kept: it
-    // tells how the kind is scoped.
-    if (given == Given::kObject || reads_.IsParamName(document.name()) ||
-        state_->types.FindKind(document.api_version, document.kind) == nullptr) {
+    if (given == Given::kObject || IsKeptAsParam(document)) {
       if (IsWanted(document, given)) state_->params.Add(Stored(document.root), SpanOf(document));
     }
   }
@@ -486,9 +483,7 @@ bool Builder::Keep(const Document& document, Given given) {
     AddGlobalEntry(document);
     return true;
   }
-  const bool is_read =
-      reads_.looks_up_objects() || (document.kind == "Secret" && reads_.uses_secrets());
-  if (!is_read || document.role == DocumentRole::kToolConfig) return used;
+  if (!IsKeptForLookups(document)) return used;
   if (IsWanted(document, given)) {
     state_->kyverno.AddResource(Stored(document.root), SpanOf(document));
   }

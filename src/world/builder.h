@@ -80,6 +80,8 @@ struct Options {
   ExceptionSettings exceptions;
   // The caller reports an unusable CRD among the objects under test as an invalid object.
   bool validates_crds = false;
+  // Lookups also find ResourceQuotas, against which the caller checks Pods.
+  bool keeps_quotas = false;
   // The answer to every question of authorisation. Without it the RBAC objects decide.
   std::optional<provider::AuthorizationDecision::Answer> authorizer;
   // The time that policies see; null: 1970.
@@ -142,6 +144,8 @@ class Builder {
   bool IsUnused(const input::Document& document) const {
     return unused_.contains(document.root.bits());
   }
+  // After Build(): whether such an object under test is kept, so that it may decide about others.
+  bool Keeps(const input::Document& document) const;
   // The kinds known so far.
   const schema::TypeTable& types() const;
   const CrdDefinitions& crds() const { return crds_; }
@@ -184,6 +188,10 @@ class Builder {
 
   // Keeps the object for look-ups. False: no policy reads it.
   bool Keep(const input::Document& document, Given given);
+  bool IsReadByPlugins(std::string_view kind) const;
+  // These two say where Keep puts an object under test.
+  bool IsKeptAsParam(const input::Document& document) const;
+  bool IsKeptForLookups(const input::Document& document) const;
   bool IsOnlyLookedUp(const input::Document& document) const;
   void ReportUnused(const Entry& entry);
   doc::Value Stored(const doc::Value& object);

@@ -176,7 +176,7 @@ class NotCached(Counted):
         command = APPLY.replace("apply", "diff --since HEAD")
         self.assertEqual(self.builds(command, 2, "HEAD:apps/web: error", "\napps/web: error"), 1)
         self.chart("apps/web", pod())
-        self.assertEqual(self.builds(command, 2, "new manifest"), 2)
+        self.assertEqual(self.builds(command, 1, "new manifest", "was not checked on the old side"), 2)
 
     def test_a_chart_that_can_read_its_repository(self):
         self.chart("apps/web", pod(image="a:{{ .Files.Get `.git/word` }}-{{ .Files.Get `data/.git/word` }}-"))

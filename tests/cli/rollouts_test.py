@@ -6,36 +6,14 @@ import threading
 
 from policy_samples import HOST_PID, PODS_ONLY, SIGNED, cel_exception, deny, merging, with_spec
 from scenario import POD_RULES, ROUNDS, Scenario, classic, native, obj, pod, validating
+from workload_samples import KINDS, containers, without_autogen, workload
 
-KINDS = ("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicationController")
 APPLY = "apply p.yaml -r r.yaml"
 GATE = APPLY + " --check-pods"
 REJECTED = "would be rejected"
 NO_PID = "!object.spec.?hostPID.orValue(false)"
 TAGGED = "object.spec.containers.all(c, !c.image.endsWith(':latest'))"
 FENCE = native("fence", NO_PID)
-
-
-def workload(kind="Deployment", name="web", spec=None, **of_pod):
-    restart = {"restartPolicy": "Never"} if "Job" in kind else {}
-    own = {"template": {"metadata": {"labels": {"app": "a"}}, "spec": pod(**of_pod)["spec"] | restart}}
-    version = "batch/v1" if "Job" in kind else "v1" if kind == "ReplicationController" else "apps/v1"
-    if version == "apps/v1":
-        own["selector"] = {"matchLabels": {"app": "a"}}
-    if kind == "CronJob":
-        own = {"schedule": "0 1 * * *", "jobTemplate": {"spec": own}}
-    return obj(version, kind, name, metadata={"namespace": "shop"}, spec=own | (spec or {}))
-
-
-def without_autogen(policy):
-    annotations = {"pod-policies.kyverno.io/autogen-controllers": "none"}
-    return policy | {"metadata": policy["metadata"] | {"annotations": annotations}}
-
-
-def containers(*images):
-    return [{"name": f"c{i}", "image": image} for i, image in enumerate(images)]
-
-
 BAD = workload(hostPID=True)
 SHOP = obj("v1", "Namespace", "shop")
 FAMILIES = (
@@ -97,18 +75,20 @@ class Rollouts(Scenario):
 
     def test_workloads_that_start_no_pods(self):
         idle = [("Deployment", {"replicas": 0}), ("Deployment", {"paused": True}), ("CronJob", {"suspend": True})]
-        idle += [("Job", {"parallelism": 0}), ("Deployment", {"minReadySeconds": -1})]
+        idle += [("Job", {"parallelism": 0})]
         self.given(FENCE, *(workload(kind, f"w{i}", spec, hostPID=True) for i, (kind, spec) in enumerate(idle)))
         self.silent()
         self.given(FENCE, BAD)
         self.silent("--operation DELETE")
         self.reported(flags="--operation UPDATE")
 
-    def test_a_denied_workload_is_not_followed(self):
+    def test_only_the_flag_follows_a_denied_or_invalid_workload(self):
         self.given([*FENCE, HOST_PID], BAD)
-        self.assertEqual(self.verdicts(GATE, 1), [("p", "web", "fail")])
+        self.assertEqual(self.verdicts(GATE, 1), [("fence", "web", "fail"), ("p", "web", "fail")])
         self.cli(APPLY + " --baseline b.yaml --update-baseline", 0)
-        self.silent("--baseline b.yaml")
+        self.silent("--baseline b.yaml", gate=1)
+        self.given(FENCE, workload(spec={"minReadySeconds": -1}, hostPID=True))
+        self.silent(gate=1)
 
     def test_an_exception_must_cover_the_pods(self):
         self.given([HOST_PID, cel_exception("request.name == 'web'")], BAD)

@@ -97,13 +97,14 @@ class DiffRun {
                                   base::Join(keys)});
     }
     problems_.EndLoading();
-    for (const std::string& name :
-         search::ChangedControllerSettings(old_side.Documents(), new_side.Documents()))
+    for (const std::string& name : search::ChangedControllerSettings(old_side.session().policies(),
+                                                                     new_side.session().policies()))
       new_side.sink().Advice(
           {base::ErrorCode::kUnsupported,
            "the sides differ in " + name + ", whose later effects are not compared"});
     WarnOfReplacedValues(old_side, new_side);
     RunOutcome outcome = args_.diff.search ? SearchDifferences(args_, before_, after_) : Compare();
+    if (args_.diff.search) CompareUncheckedInputs();
     if (!missing.empty()) {
       outcome.nothing_evaluated = true;
       outcome.nothing =
@@ -125,8 +126,14 @@ class DiffRun {
             std::deque<DiffSide>& sides) {
     for (const Args& environment : environments) {
       TargetClusterOf(environment);
-      all_.push_back(&sides.emplace_back(environment, inputs_, problems_, results));
+      all_.push_back(&sides.emplace_back(environment, inputs_, problems_, results,
+                                         &results == &old_results_ ? nullptr : &old_results_));
     }
+  }
+
+  UncheckedChanges CompareUncheckedInputs() {
+    return CompareUnchecked(old_results_.unchecked, new_results_.unchecked, before_.front().sink(),
+                            after_.front().sink());
   }
 
   RunOutcome Compare() {
@@ -149,6 +156,8 @@ class DiffRun {
       after.sink().Advice(problem);
     }
     diff.uncompared_settings = inputs_.settings().changed;
+    UncheckedChanges unchecked = CompareUncheckedInputs();
+    diff.unchecked_inputs = std::move(unchecked.names);
     if (inputs_.settings().has_excuses && diff.decisions.empty() && diff.has_lasting_violations) {
       after.sink().Advice({base::ErrorCode::kUnsupported,
                            "some objects have violations on both sides; only `apply` shows whether "
@@ -167,9 +176,12 @@ class DiffRun {
     }
     RunOutcome outcome;
     outcome.failures = diff.decisions.size() + diff.workloads.size();
+    outcome.unchecked = std::move(unchecked.causes);
     outcome.nothing_evaluated = diff.rows == 0 || !diff.undecided.empty();
     if (!diff.shown_workloads().empty())
-      outcome.nothing = "the policies apply only to the Pods of these workloads";
+      outcome.nothing =
+          "the policies apply only to the Pods of these workloads, which count with --since and "
+          "--check-pods";
     if (!diff.undecided.empty())
       outcome.nothing =
           base::CountText(diff.undecided.size(), "object was", "objects were") + " not compared";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <system_error>
 #include <utility>
@@ -11,7 +12,10 @@
 #include "cli/args/revision_flags.h"
 #include "go/time.h"
 #include "input/oci_inputs.h"
+#include "pipeline/inputs/valid_crds.h"
 #include "project/findings/verdicts.h"
+#include "project/render/build_cache.h"
+#include "project/render/changed_dependencies.h"
 #include "report/output.h"
 #include "report/results.h"
 
@@ -34,12 +38,32 @@ base::Error SharedPipeError(const std::string& path) {
           "both sides read " + path + ": pass a file, not a pipe or standard input"};
 }
 
+// Ends the search of a directory with its first file.
+class FirstFileFilter final : public input::FolderFilter {
+ public:
+  explicit FirstFileFilter(const project::SearchOptions& search) : filter_(search) {}
+
+  bool LeavesOut(const std::string& path, bool is_folder) override {
+    if (has_file_ || filter_.LeavesOut(path, is_folder)) return true;
+    has_file_ = !is_folder && input::HasManifestExtension(path) && project::IsFile(path);
+    return false;
+  }
+
+ private:
+  project::SearchFilter filter_;
+  bool has_file_ = false;
+};
+
 // Returns true if the path does not exist, or is a directory or glob without manifests.
 bool NamesNoFile(const std::string& path, const project::SearchOptions& search) {
   if (project::Exists(path) && !project::IsDirectory(path)) return false;
-  project::SearchFilter filter(search);
+  // The filter of a glob is also asked about files that the glob does not match.
+  FirstFileFilter first_file(search);
+  project::SearchFilter all_files(search);
+  input::FolderFilter* filter = &all_files;
+  if (project::IsDirectory(path)) filter = &first_file;
   input::Diagnostics problems;
-  return input::ExpandPaths({&path, 1}, &problems, &filter).empty() &&
+  return input::ExpandPaths({&path, 1}, &problems, filter).empty() &&
          std::ranges::all_of(problems, [](const input::Diagnostic& problem) {
            return problem.error.code == base::ErrorCode::kNotFound;
          });
@@ -93,6 +117,14 @@ bool DiffInputs::Open(const Args& args) {
       args.now.empty() ? go::FormatRfc3339({RunTime(args) / 1'000'000'000, 0}) : args.now;
   for (Args& side : before_) side.now = args.diff.old_now.empty() ? now : args.diff.old_now;
   for (Args& side : after_) side.now = now;
+  const auto crds = std::make_shared<pipeline::ValidCrds>();
+  const auto builds = std::make_shared<project::SharedBuilds>();
+  for (std::vector<Args>* sides : {&before_, &after_}) {
+    for (Args& side : *sides) {
+      side.valid_crds = crds;
+      side.search.shared_builds = builds;
+    }
+  }
   const auto located = LocateFiles(args);
   return located.ok() || RefuseDiff(located.error());
 }
@@ -102,13 +134,20 @@ bool DiffInputs::ReadEnvironments(const Args& args) {
   const auto checkout = CheckoutOf(args.diff.since);
   if (!checkout.ok()) return RefuseDiff(checkout.error());
   since_ = *checkout;
-  if (const auto added = since_->AddUnversionedFiles(); !added.ok())
+  auto changed = project::ChangedFiles::From(since_->commit(), since_->repository());
+  if (!changed.ok()) return RefuseDiff(changed.error());
+  changed_ = std::move(changed).value();
+  const project::PathSet withheld = project::FilesOfChangedDependencies(*since_, *changed_);
+  if (const auto added = since_->AddUnversionedFiles(withheld); !added.ok())
     return RefuseDiff(added.error());
   const std::optional<Args> old = args.diff.parse_at_revision(*since_);
   if (!old) return false;
   settings_ = CompareSettings(old->config_file, args.config_file, *since_);
   before_ = old->environments.empty() ? std::vector{*old} : old->environments;
   after_ = args.environments.empty() ? std::vector{args} : args.environments;
+  for (std::vector<Args>* sides : {&before_, &after_}) {
+    for (Args& side : *sides) side.strict = settings_.strict;
+  }
   // A change may add the first manifests to the configuration, or remove the last.
   const auto has_manifests = [](const Args& side) { return !side.resources.empty(); };
   if (std::ranges::none_of(before_, has_manifests) && std::ranges::none_of(after_, has_manifests))

@@ -5,6 +5,7 @@
 // (docs/diff.md). Not thread-safe.
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@
 #include "cli/args/args.h"
 #include "cli/commands/diff_settings.h"
 #include "project/git/checkout.h"
+#include "project/git/revisions.h"
 
 namespace portcullis::cli {
 
@@ -33,6 +35,8 @@ class DiffInputs {
   // Returns a warning for each part of the repository that the old side lacks.
   base::ErrorList MissingParts() const;
   const UncomparedSettings& settings() const { return settings_; }
+  // What differs from the revision of --since; null without that flag.
+  const project::ChangedFiles* changed() const { return changed_ ? &*changed_ : nullptr; }
 
  private:
   base::Result<const project::Checkout*> CheckoutOf(const std::string& revision);
@@ -47,6 +51,7 @@ class DiffInputs {
 
   std::map<std::string, project::Checkout> checkouts_;
   const project::Checkout* since_ = nullptr;
+  std::optional<project::ChangedFiles> changed_;
   std::vector<Args> before_;
   std::vector<Args> after_;
   UncomparedSettings settings_;

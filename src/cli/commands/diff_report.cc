@@ -161,6 +161,11 @@ std::string DiffSummary(const DiffReport& diff) {
   if (!diff.uncompared_settings.empty())
     out +=
         "changed settings that were not compared: " + base::Join(diff.uncompared_settings) + "\n";
+  if (!diff.unchecked_inputs.empty()) {
+    constexpr std::size_t kMostNames = 5;
+    out += "changed inputs that were not compared: " +
+           report::PrintableLine(base::JoinSome(diff.unchecked_inputs, kMostNames)) + "\n";
+  }
   std::set<std::string_view> worse;
   for (const project::VerdictChange& verdict : diff.verdicts) {
     if (verdict.is_worse() && !changed.contains(verdict.id.resource))
@@ -320,6 +325,9 @@ doc::MapBuilder DiffDocument(const DiffReport& diff, base::Arena& arena) {
   doc::ListBuilder settings;
   for (const std::string& key : diff.uncompared_settings) settings.Add(Value::String(key));
   if (settings.size() != 0) out.Set("settingsNotCompared", settings.Build(arena));
+  doc::ListBuilder inputs;
+  for (const std::string& name : diff.unchecked_inputs) inputs.Add(Value::String(name));
+  if (inputs.size() != 0) out.Set("inputsNotCompared", inputs.Build(arena));
   out.Set("workloads", workloads.Build(arena));
   out.Set("changes", verdicts.Build(arena));
   out.Set("worse", CountValue(worse));

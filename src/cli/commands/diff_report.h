@@ -57,6 +57,8 @@ struct DiffReport {
   std::vector<BlockedWorkload> manifest_workloads;
   // The changed keys of portcullis.yaml whose effect is not compared.
   std::vector<std::string> uncompared_settings;
+  // The inputs that have changed, and that at least one side could not check.
+  std::vector<std::string> unchecked_inputs;
   // True if policies object to some manifest on both sides, with the same decision.
   bool has_lasting_violations = false;
 

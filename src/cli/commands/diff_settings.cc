@@ -63,6 +63,13 @@ UncomparedSettings CompareSettings(const std::string& old_file, const std::strin
   SettingContents after = ReadUncomparedSettings(new_file, nullptr);
   UncomparedSettings out;
   out.has_excuses = after.contains("baseline") || after.contains("allowIgnores");
+  const project::Config config =
+      new_file.empty() ? project::Config() : project::ReadConfig(new_file);
+  for (const project::Setting& setting : config.settings) {
+    if (setting.key->name == "strict") out.strict = true;
+    if (setting.key->name == "baseline") out.baseline = setting.values.front();
+    if (setting.key->name == "accept") out.accept = setting.values;
+  }
   for (const project::ConfigKey& key : project::ConfigKeys()) {
     if (before[key.name] != after[key.name]) out.changed.emplace_back(key.name);
   }

@@ -17,6 +17,10 @@ struct UncomparedSettings {
   std::vector<std::string> changed;
   // True if the new side has a baseline or allows inline ignores.
   bool has_excuses = false;
+  // Today's values of the keys that decide whether an unchecked input fails the run.
+  bool strict = false;
+  std::string baseline;
+  std::vector<std::string> accept;
 };
 
 // The files are the configurations of the two sides. An empty path means that a side has none.

@@ -6,6 +6,8 @@
 #include <tuple>
 
 #include "input/source_names.h"
+#include "pipeline/gate/finding_filter.h"
+#include "pipeline/session/validation_results.h"
 #include "policy/native/common/core.h"
 #include "report/created_kind.h"
 #include "report/validation_errors.h"
@@ -100,7 +102,7 @@ void TargetClusterOf(const Args& side) {
 }
 
 DiffSide::DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems,
-                   DiffResults& results)
+                   DiffResults& results, const DiffResults* old_results)
     : args_(std::move(args)),
       inputs_(inputs),
       results_(results),
@@ -110,6 +112,10 @@ DiffSide::DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems
       session_(args_, sink_) {
   args_.shows_objects = false;  // or the session would spell out defaults in mutated objects
   results_.environments.insert(args_.environment);
+  if (inputs.changed() != nullptr) {
+    unchecked_.emplace(args_, inputs, session_, sink_, problems, results.unchecked,
+                       old_results == nullptr ? nullptr : &old_results->unchecked);
+  }
   session_.Load();
 }
 
@@ -147,8 +153,15 @@ void DiffSide::EvaluateManifests() {
   Session::Trial trial;
   trial.only = only();
   base::Arena arena;
-  session_.EvaluateAll([&](const input::Document& document, const engine::ManifestResult& first) {
+  input::Diagnostics no_problems;
+  baseline::Excuses no_excuses({}, no_problems);
+  pipeline::FindingFilter filter(session_, no_excuses, /*reports_all=*/false);
+  pipeline::ValidationNotes validation(args_.apply.validate, sink_, session_.record());
+  session_.EvaluateAll([&](const input::Document& document, const engine::ManifestResult& all) {
     arena.Reset();
+    const engine::ManifestResult& first = filter.Start(document, all, /*has_excuses=*/false);
+    if (args_.apply.validate == pipeline::ValidateMode::kStrict)
+      validation.AddGap(document, first, !session_.variables().unknown.empty());
     engine::ManifestResult result = trial.only ? session_.Try(document, trial, arena) : first;
     std::vector<policy::ResultRow> rows;
     if (trial.only) {

@@ -8,6 +8,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -16,6 +17,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_inputs.h"
 #include "cli/commands/diff_report.h"
+#include "cli/commands/diff_unchecked.h"
 #include "pipeline/session/session.h"
 
 namespace portcullis::cli {
@@ -31,14 +33,17 @@ struct DiffResults {
   std::set<std::string> environments;
   project::Verdicts verdicts;
   std::map<std::string, std::vector<Recorded>> decisions;  // by resource
+  std::vector<UncheckedPart> unchecked;                    // with --since
   std::size_t resources = 0;
   std::size_t rows = 0;
 };
 
 class DiffSide {
  public:
-  // Loads the policies. The references must outlive this object.
-  DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems, DiffResults& results);
+  // Loads the policies. `old_results` is null for the old side. The arguments must outlive this
+  // object.
+  DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems, DiffResults& results,
+           const DiffResults* old_results);
 
   // A native policy without a binding is normally evaluated as if it denied. If the other side
   // binds it, the binding is the change, and the policy does nothing on this side. Returns the
@@ -72,6 +77,7 @@ class DiffSide {
   input::SecretMask secrets_;
   DiagnosticSink sink_;
   Session session_;
+  std::optional<UncheckedWatch> unchecked_;
   std::set<std::pair<std::string, std::string>> ignored_;  // kind and name
 };
 

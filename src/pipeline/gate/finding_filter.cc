@@ -34,7 +34,16 @@ std::string_view PathOfRow(const policy::ResultRow& row, RowPath path) {
   return path == RowPath::kStable ? row.stable_path() : row.path;
 }
 
-// The row of a trial on a cluster's object lives only until the next trial.
+// Not a guess about fields that the rule never reached, nor a part of what was told already.
+bool IsNewViolation(const project::Violation& violation, const std::vector<std::string>& told) {
+  return violation.digest.empty() && std::ranges::none_of(told, [&](const std::string& path) {
+           return path.empty() || violation.path == path ||
+                  violation.path.starts_with(path + ".") || violation.path.starts_with(path + "[");
+         });
+}
+
+}  // namespace
+
 policy::ResultRow CopyOfRow(const policy::ResultRow& row, base::Arena& arena) {
   policy::ResultRow out = row;
   for (std::string_view* text :
@@ -49,16 +58,6 @@ policy::ResultRow CopyOfRow(const policy::ResultRow& row, base::Arena& arena) {
   out.exceptions = out.withheld_exceptions = out.used_exceptions = {};
   return out;
 }
-
-// Not a guess about fields that the rule never reached, nor a part of what was told already.
-bool IsNewViolation(const project::Violation& violation, const std::vector<std::string>& told) {
-  return violation.digest.empty() && std::ranges::none_of(told, [&](const std::string& path) {
-           return path.empty() || violation.path == path ||
-                  violation.path.starts_with(path + ".") || violation.path.starts_with(path + "[");
-         });
-}
-
-}  // namespace
 
 std::size_t ValidationOf(const policy::ResultRow& row) {
   const doc::Path path = doc::ParsePath(row.policy_path).value_or({});
@@ -84,8 +83,9 @@ project::CheckResult CheckResultOf(const policy::ResultRow* row, std::size_t val
           std::string(PathOfRow(*row, path))};
 }
 
-void FindingFilter::Start(const input::Document& document, const engine::ManifestResult& result,
-                          bool has_excuses) {
+const engine::ManifestResult& FindingFilter::Start(const input::Document& document,
+                                                   const engine::ManifestResult& result,
+                                                   bool has_excuses) {
   document_ = &document;
   result_ = &result;
   recordable_.reset();
@@ -93,13 +93,15 @@ void FindingFilter::Start(const input::Document& document, const engine::Manifes
   is_made_by_tool_.reset();
   later_failures_.clear();
   arena_.Reset();
-  if (!has_excuses) return;
+  DropRepeatedViolations();
+  if (!has_excuses) return *result_;
   const input::Document written = session_.Unsubstituted(document);
   report::ResourceId id = session_.IdOf(written);
   std::string name = id.ToString();
   id.name.resize(session_.reader().WithoutHash(document, id.name).size());
   excuses_.Start(written, std::move(name), id.ToString(),
                  session_.reader().DeployersOf(document, session_.variables()));
+  return *result_;
 }
 
 std::string FindingFilter::ReasonFor(const policy::ResultRow& row, bool is_shown) {

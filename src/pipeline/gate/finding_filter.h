@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <tuple>
@@ -35,10 +36,12 @@ class FindingFilter {
   FindingFilter(Session& session, baseline::Excuses& excuses, bool reports_all)
       : session_(session), excuses_(excuses), reports_all_(reports_all) {}
 
-  // The next resource. Both are borrowed until ReportHidden has returned.
-  void Start(const input::Document& document, const engine::ManifestResult& result,
-             bool has_excuses);
-  // Why the finding, one of the result's rows, does not count; empty if it does. `is_shown`: the
+  // The next resource. Both are borrowed until ReportHidden has returned. Returns the result
+  // without those findings about a workload's Pod or Job that only repeat a violation of its
+  // template.
+  const engine::ManifestResult& Start(const input::Document& document,
+                                      const engine::ManifestResult& result, bool has_excuses);
+  // Why the finding, one of that result's rows, does not count; empty if it does. `is_shown`: the
   // run reports the findings of its policy.
   std::string ReasonFor(const policy::ResultRow& row, bool is_shown);
   // After the rows: reports the first violation that each suppressed one was hiding, or with
@@ -96,6 +99,16 @@ class FindingFilter {
   policy::ResultRow RowFor(const policy::ResultRow& failed, const doc::Value& object,
                            const std::string& path);
 
+  // These are in finding_filter_templates.cc, and compare a workload's Pod or Job with its
+  // template.
+  void DropRepeatedViolations();
+  // The failures of the same rule for the workload, and for its Job if `failed` is about the Pod.
+  std::vector<const policy::ResultRow*> TemplateFailuresOf(const policy::ResultRow& failed);
+  // Returns the row of a violation that the template does not have, or nothing if there is none.
+  std::optional<policy::ResultRow> BeyondTemplate(const policy::ResultRow& failed);
+  // Whether the check reads the same in the Pod or Job as in another form of it.
+  bool ReadsAlike(const policy::ResultRow& failed, const doc::Value& other);
+
   // These are in finding_filter_current.cc, and apply the entries of version 3 or later.
   std::string CurrentReasonFor(const policy::ResultRow& row, bool is_shown);
   using Normalize = std::function<doc::Value(const doc::Value&)>;
@@ -131,6 +144,9 @@ class FindingFilter {
   // Of the current resource.
   const input::Document* document_ = nullptr;
   const engine::ManifestResult* result_ = nullptr;
+  std::span<const policy::ResultRow> all_rows_;  // with the repeated violations
+  engine::ManifestResult without_repeats_;
+  std::set<std::pair<std::string, std::string>> template_violations_;  // policy and path
   std::optional<doc::Value> recordable_;
   std::optional<bool> is_made_by_tool_;
   Ask ask_about_invalid_field_;
@@ -142,6 +158,8 @@ class FindingFilter {
   base::Arena scratch_;  // of one evaluation
 };
 
+// The row of a trial lives only until the next trial.
+policy::ResultRow CopyOfRow(const policy::ResultRow& row, base::Arena& arena);
 // The number of the failed validation, from 1; 0 if the rule has none.
 std::size_t ValidationOf(const policy::ResultRow& row);
 // Where an evaluation must begin to reach that validation; see engine::Options.

@@ -249,6 +249,9 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
   const Ask ask = AskAbout(Recordable(), normalize, {});
   for (const baseline::Violation& violation : violations) {
     const std::string path = doc::RenderPath(violation.path);
+    if (!report::CreatedKindOf(failed).empty() &&
+        template_violations_.contains({failed.policy->name, path}))
+      continue;
     const bool is_detail = !items.insert(path.substr(0, path.rfind(']') + 1)).second;
     const auto describe = [&](const Value& object, auto) -> baseline::Finding {
       return {.policy = failed.policy->name,
@@ -302,6 +305,7 @@ std::string FindingFilter::CurrentReasonFor(const policy::ResultRow& row, bool i
   if (is_shown) WarnOf(all.unverified, row);
   for (const policy::ResultRow* next = NextFailure(row); next != nullptr;
        next = NextFailure(*next)) {
+    if (!report::CreatedKindOf(*next).empty() && !BeyondTemplate(*next)) continue;
     const Judgement later = Judge(*next);
     if (is_shown) WarnOf(later.unverified, row);
     if (later.reason.empty()) all.others.push_back(*next);

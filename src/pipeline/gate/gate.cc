@@ -18,16 +18,6 @@ using project::Gap;
 
 std::string_view NameOfGap(Gap gap) { return project::kGapNames[static_cast<std::size_t>(gap)]; }
 
-// Whether the error says that an input is wrong, rather than that it cannot be read or found, that
-// a tool is missing, or that a download may have failed.
-bool IsMistakeInInput(const base::Error& error) {
-  using Code = base::ErrorCode;
-  constexpr Code kMistakes[] = {Code::kInvalid, Code::kRefused, Code::kRequired, Code::kDuplicate,
-                                Code::kForbidden};
-  return std::ranges::count(kMistakes, error.code) != 0 &&
-         (project::IsFile(error.span.file) || project::IsDirectory(error.span.file));
-}
-
 std::pair<std::string, std::string> SubjectOfUnchecked(const project::UncheckedInput& unchecked) {
   return {std::string(unchecked.file), unchecked.object};
 }
@@ -44,6 +34,14 @@ auto FormerDigests(const baseline::InputFiles& files, Identify identify) {
 
 }  // namespace
 
+bool IsMistakeInInput(const base::Error& error) {
+  using Code = base::ErrorCode;
+  constexpr Code kMistakes[] = {Code::kInvalid, Code::kRefused, Code::kRequired, Code::kDuplicate,
+                                Code::kForbidden};
+  return std::ranges::count(kMistakes, error.code) != 0 &&
+         (project::IsFile(error.span.file) || project::IsDirectory(error.span.file));
+}
+
 bool CountsWhenStrict(Gap gap, ValidateMode mode) {
   if (gap == Gap::kSchema || gap == Gap::kRules) return mode >= ValidateMode::kStrict;
   return gap != Gap::kEncrypted;
@@ -58,9 +56,13 @@ Gate::Gate(const Options& options, std::size_t environments, ResultSink& output)
   summary_.only_validates = !options.evaluation.has_policies;
 }
 
-void Gate::Start(baseline::Excuses& excuses, project::RepositoryReader& reader) {
+void Gate::Use(baseline::Excuses& excuses, project::RepositoryReader& reader) {
   excuses_ = &excuses;
   reader_ = &reader;
+}
+
+void Gate::Start(baseline::Excuses& excuses, project::RepositoryReader& reader) {
+  Use(excuses, reader);
   earlier_.merge(told_);
   reader.found().record().Observe([this](const project::UncheckedInput& unchecked) {
     return unchecked.reason.error ? AddFailedRelease(unchecked) : AddUnchecked(unchecked);

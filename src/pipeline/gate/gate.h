@@ -31,6 +31,10 @@ namespace portcullis::pipeline {
 // schemas only if it is told so.
 bool CountsWhenStrict(project::Gap gap, ValidateMode mode);
 
+// Whether the error says that an input is wrong, rather than that it cannot be read or found, that
+// a tool is missing, or that a download may have failed.
+bool IsMistakeInInput(const base::Error& error);
+
 class Gate {
  public:
   // `options` and `output` are borrowed. `environments`: how many will run.
@@ -41,6 +45,11 @@ class Gate {
 
   // The next environment. Both are borrowed until the one after it.
   void Start(baseline::Excuses& excuses, project::RepositoryReader& reader);
+  // The same for a caller that itself passes on what the baseline may accept, with the next two.
+  void Use(baseline::Excuses& excuses, project::RepositoryReader& reader);
+  // These return whether the baseline accepts a release that fails to build, or a problem.
+  bool AddFailedRelease(const project::UncheckedInput& unchecked);
+  bool Excuses(const input::Diagnostic& problem, const input::Document* object);
   // Whether the run looks for unchecked inputs of this class of a baseline.
   bool LooksFor(std::string_view gap) const;
   // Whether an earlier environment had this finding.
@@ -68,13 +77,11 @@ class Gate {
   void WarnOfUnknownTargets(std::string_view file);
   // The file to edit: the one that defines the unchecked input's object, or else its input.
   std::string FileOf(const project::UncheckedInput& unchecked);
-  // These two return whether the baseline accepts the unchecked input.
+  // Returns whether the baseline accepts the unchecked input.
   bool AddUnchecked(const project::UncheckedInput& unchecked);
-  bool AddFailedRelease(const project::UncheckedInput& unchecked);
   void FailOn(const project::UncheckedInput& unchecked, baseline::Match match);
   void ShowExcused(base::Error error, bool is_error);
   bool IsRecorded(const input::Diagnostic& problem, const input::Document* object);
-  bool Excuses(const input::Diagnostic& problem, const input::Document* object);
   bool IsAccepted(project::Gap gap) const;
   bool IsNamed(project::Gap gap) const;
   const report::Summary& Judge();

@@ -221,8 +221,10 @@ class ApplyRun {
     sink_.Notice(RejectedPodsWarning(document, session_.IdOf(document).ToString(), shown));
   }
 
-  void Report(const input::Document& document, const engine::ManifestResult& result) {
-    if (why_.is_choosy()) ShowWhy(document, result);
+  void Report(const input::Document& document, const engine::ManifestResult& evaluated) {
+    if (why_.is_choosy()) ShowWhy(document, evaluated);
+    const engine::ManifestResult& result = filter_.Start(
+        document, evaluated, options_.apply.allow_ignores || !options_.apply.baseline.empty());
     report::ResourceResults out;
     uses_.NoteKind(document.kind);
     const auto gap = validation_.AddGap(document, result, !session_.variables().unknown.empty());
@@ -234,8 +236,6 @@ class ApplyRun {
     bool explained = result.answer.allowed;
     arena_.Reset();
     const input::Document written = session_.Unsubstituted(document);
-    filter_.Start(document, result,
-                  options_.apply.allow_ignores || !options_.apply.baseline.empty());
     MutationCheck mutations(document.root, result.answer, session_.types());
     for (const policy::ResultRow& row : result.answer.rows) {
       if (PolicyUses::IsAboutOthers(row)) continue;

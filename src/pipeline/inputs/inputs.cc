@@ -9,6 +9,7 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "doc/accessors.h"
+#include "doc/edit.h"
 #include "input/files.h"
 #include "pipeline/inputs/parallel_read.h"
 #include "pipeline/inputs/pod_security.h"
@@ -64,6 +65,7 @@ Inputs::Inputs(world::Options options, DiagnosticSink& sink, const project::Sear
     : sink_(sink),
       reader_(WithDefaultNamespace(search)),
       keeps_exceptions_(options.exceptions_within_resources),
+      checks_pods_(options.keeps_quotas),
       builder_(WithFiles(
           std::move(options),
           [this](const std::string& path) {
@@ -113,7 +115,7 @@ void Inputs::TakeProblems(const input::Diagnostics& problems, const project::Cha
                           InputUse use) {
   for (const input::Diagnostic& problem : problems) {
     const std::string& file = problem.error.span.file;
-    if (changed != nullptr && !project::IsRendered(file) && !changed->Contains(file)) {
+    if (changed != nullptr && !project::IsRendered(file) && changed->IsUnchanged(file)) {
       record().Add(use, file, InputState::kSkipped, "unchanged");
     } else if (problem.error.code == base::ErrorCode::kDuplicate &&
                problem.severity == input::Severity::kWarning) {
@@ -139,13 +141,6 @@ std::vector<input::InputFile> Inputs::FilesBesideResources() const {
     if (stream.get() != resources_) std::ranges::copy(stream->files(), std::back_inserter(files));
   }
   return files;
-}
-
-bool Inputs::HasChanged(const project::ChangedFiles& changed) const {
-  return std::ranges::any_of(FilesBesideResources(), [&changed](const input::InputFile& file) {
-    // What is built in has no file.
-    return file.path != "-" && !file.path.empty() && changed.Contains(file.path);
-  });
 }
 
 void Inputs::RecordResource(const input::Document& document, InputState state,
@@ -190,6 +185,14 @@ void Inputs::SubstituteOnce(input::Document& document, base::Arena& arena, bool 
   const std::vector<project::Substituted> variants = reader_.Variants(document, arena);
   if (variants.empty()) return;
   document.root = variants.front().object;
+  substituted_files_.insert(project::SourcePath(document.input));
+  for (const project::Substituted& variant : variants)
+    substituted_files_.insert(variant.scope->files.begin(), variant.scope->files.end());
+  // A placeholder must not become a bound that rejects Pods.
+  if (checks_pods_ && document.kind == "LimitRange") {
+    for (const project::UnknownField& field : variants.front().unknown)
+      document.root = doc::RemoveAt(arena, document.root, field.path).value_or(document.root);
+  }
   // Test manifests beside the policies may have placeholders that are not Flux's.
   if (!warns || (variants.front().scope->mode == project::VariableScope::Mode::kTypedFields &&
                  !input::IsPolicyRole(document.role)))

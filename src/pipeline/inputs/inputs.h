@@ -124,8 +124,8 @@ class Inputs {
                     project::InputUse use = project::InputUse::kResources);
   // Those that were read so far.
   std::vector<input::InputFile> FilesBesideResources() const;
-  // Whether one of those has changed.
-  bool HasChanged(const project::ChangedFiles& changed) const;
+  // The files of the policies and lookup data that use Flux variables, and those that define them.
+  const std::set<std::string>& substituted_files() const { return substituted_files_; }
   // Records what became of a document among the resources. The caller tells why it is unchecked.
   void RecordResource(const input::Document& document, project::InputState state,
                       std::string_view reason = {});
@@ -186,6 +186,8 @@ class Inputs {
   std::vector<std::unique_ptr<const std::string>> texts_;  // under streams
   project::RepositoryReader reader_;
   bool keeps_exceptions_;
+  bool checks_pods_;
+  std::set<std::string> substituted_files_;
   std::map<std::pair<std::string, std::string>, base::SourceSpan> given_crds_;  // by group and kind
   std::set<std::string> given_namespaces_;
   std::vector<std::string> own_files_;

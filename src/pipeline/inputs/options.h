@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,6 +15,8 @@
 #include "registry/options.h"
 
 namespace portcullis::pipeline {
+
+class ValidCrds;
 
 // What becomes of the API server's own validation: nothing, warnings, or failures.
 enum class ValidateMode : std::uint8_t { kOff, kWarn, kStrict };
@@ -138,6 +141,8 @@ struct Options {
   std::string output_path;             // file or folder for mutated objects
   std::optional<bool> output_is_file;  // not set: the suffix of that path decides
   std::size_t threads = 0;             // 0: one for each processor
+
+  std::shared_ptr<ValidCrds> valid_crds;  // shared with other runs of this process; may be null
 
   ApplyOptions apply;
   ScanOptions scan;

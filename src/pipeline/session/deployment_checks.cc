@@ -111,7 +111,7 @@ void CheckBuiltInKind(const Deployment& deployment, const schema::Kind& kind, co
   const doc::Value namespace_object = NamespaceObjectOf(deployment, object);
   if (is_pod && namespace_object.is_map())
     validation::CheckPodSecurity(manifest.With(object), namespace_object);
-  if (!warns) return;
+  if (!warns || deployment.checks_pod) return;
   validation::Context doubts(manifest.value(), {}, manifest.context().arena);
   if (is_pod) {
     validation::CheckClassFields(Node(doubts));

@@ -29,6 +29,7 @@ struct Deployment {
   ValidateMode mode;
   bool is_server_side;
   std::vector<std::string>& advice;  // `PATH: TEXT`, for what is no warning in this mode
+  bool checks_pod;                   // --check-pods judges the Pod itself, so nothing is guessed
 };
 
 // Adds errors to the validation in `result`. Where validation counts, it also adds to `problems` a

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "apiserver/complete.h"
+#include "apiserver/plugins.h"
 #include "base/join.h"
 #include "doc/accessors.h"
 #include "engine/manifest.h"
@@ -17,9 +18,11 @@
 #include "pipeline/cluster/workloads.h"
 #include "pipeline/session/missing_inputs.h"
 #include "pipeline/session/validation_results.h"
+#include "policy/common/status.h"
 #include "report/created_kind.h"
 #include "report/findings.h"
 #include "validation/deployment_rules.h"
+#include "validation/resource_bounds.h"
 #include "webhooks/needs.h"
 #include "world/object_checks.h"
 
@@ -30,9 +33,9 @@ using doc::Value;
 using policy::Outcome;
 using policy::ResultRow;
 
-// The policies of --pss have no file. They have checked the template already.
-bool JudgesRollouts(const policy::PolicyInfo& policy) {
-  return !policy.span.file.empty() && !policy.background_only;
+// The policies of --pss have no file. For advice it is enough that they have checked the template.
+bool JudgesRollouts(const policy::PolicyInfo& policy, bool is_advice) {
+  return !policy.background_only && !(is_advice && policy.span.file.empty());
 }
 
 bool CanDenyOrMutate(const policy::PolicyKind& kind, const Value& spec) {
@@ -100,102 +103,6 @@ std::vector<ResultRow> RejectionsIn(const engine::Answer& answer, bool was_denie
   return out;
 }
 
-// One request of a controller. All arguments are borrowed.
-class CreationRun {
- public:
-  CreationRun(const engine::Snapshot& snapshot, const match::AdmissionRequest& request,
-              const RolloutOptions& options, base::Arena& arena)
-      : snapshot_(snapshot), request_(request), options_(options), arena_(arena) {}
-
-  // Nothing if a missing input leaves open what the mutations would make of the object.
-  std::optional<Creation> Run() {
-    const Value sent = request_.object;
-    if (options_.is_advice) {
-      // Most Pods are admitted, and to learn that takes no rows.
-      const engine::Answer quick = engine::Evaluate(snapshot_, request_, options_.engine, arena_);
-      out_.object = quick.object;
-      if (quick.allowed) AddServerChecks(quick.mutated);
-      if (quick.allowed && out_.rejections.empty()) return std::move(out_);
-      out_ = {};
-    }
-    // In these two parts, a report names every policy that objects, and runs no generate rule.
-    if (!Evaluate(engine::Part::kMutation)) return std::nullopt;
-    request_.object = out_.object;
-    AddServerChecks(!doc::DataEqual(sent, out_.object));
-    Evaluate(engine::Part::kValidation);
-    return std::move(out_);
-  }
-
- private:
-  // Returns false if this is advice, and a policy has lacked an object.
-  bool Evaluate(engine::Part part) {
-    engine::Options options = options_.engine;
-    options.purpose = policy::Purpose::kReport;
-    options.part = part;
-    options.rows = options.places = true;
-    lookup::OutageWatch outages(options_.runner);
-    options.limits.timer = outages.timer();
-    std::optional<MissingInputs> missing;
-    if (options_.is_advice) missing.emplace(options);
-    engine::Answer answer = engine::Evaluate(snapshot_, request_, options, arena_);
-    const bool was_denied = !answer.allowed;
-    outages.MarkIgnored(answer, arena_);
-    out_.has_outage = out_.has_outage ||
-                      std::ranges::any_of(outages.unanswered(), &lookup::Unanswered::is_remote);
-    out_.object = answer.object;
-    for (const ResultRow& row : RejectionsIn(answer, was_denied, part)) {
-      if (!missing || !missing->Affects(row)) out_.rejections.push_back(row);
-    }
-    if (missing) return !missing->AnyLacksObject(answer.rows);
-    for (const ResultRow& row : answer.rows) {
-      out_.rows.push_back(row);
-      if (part == engine::Part::kValidation && !report::IsFinding(row.outcome) &&
-          policy::Refuses(row.action))
-        out_.approvals.push_back(row);
-    }
-    return true;
-  }
-
-  void AddServerChecks(bool is_mutated) {
-    const auto add = [&](std::span<const validation::FieldError> errors) {
-      for (const validation::FieldError& error : errors) {
-        out_.rejections.push_back(RejectionByServer(
-            arena_.Join({is_mutated ? "after mutation: " : "", error.ToString()}), error.source));
-      }
-    };
-    const bool is_pod = request_.kind.kind == "Pod";
-    // A valid template gives a valid Pod, except in a StatefulSet. That names its Pods, and copies
-    // the name into labels and the hostname, for which it can be too long.
-    if (options_.validates && (is_mutated || (is_pod && !request_.name.empty()))) {
-      const std::string undecodable =
-          is_mutated ? world::CheckChangedObject(out_.object, *snapshot_.types).refusal : "";
-      if (!undecodable.empty()) {
-        out_.rejections.push_back(
-            RejectionByServer(arena_.Join({"after mutation: ", undecodable})));
-        return;
-      }
-      match::AdmissionRequest request = request_;
-      request.object = out_.object;
-      request.object = apiserver::CompleteForValidation(request, *snapshot_.types, arena_,
-                                                        *options_.engine.server);
-      add(engine::ValidateObject(request, /*completed=*/!is_mutated, *snapshot_.types, arena_)
-              .errors);
-    }
-    if (!options_.checks_pod_security || !is_pod) return;
-    const Value ns = options_.engine.providers->namespaces->Find(request_.ns).object;
-    if (!ns.is_map()) return;
-    validation::Context found(out_.object, {}, arena_);
-    validation::CheckPodSecurity(validation::Node(found), ns);
-    add(found.errors);
-  }
-
-  const engine::Snapshot& snapshot_;
-  match::AdmissionRequest request_;
-  const RolloutOptions& options_;
-  base::Arena& arena_;
-  Creation out_;
-};
-
 // The path in the manifest from which a field of `created` comes. It is empty for a list item that
 // Kubernetes or a mutation has added. Those can shift the other items, so items are found by name.
 std::string PathInManifest(std::string_view path, Value created, const Value& manifest) {
@@ -221,6 +128,143 @@ std::string PathInManifest(std::string_view path, Value created, const Value& ma
   return doc::RenderPath(out);
 }
 
+std::optional<Replacement> FirstObjectOf(const Value& workload, base::Arena& arena) {
+  // A paused Deployment still replaces its old Pods, but starts none from this template.
+  if (doc::BoolAt(workload, {"spec", "paused"})) return std::nullopt;
+  const std::vector<Replacement> replacements = ReplacementsOf(workload, arena);
+  if (replacements.empty()) return std::nullopt;
+  return replacements.front();
+}
+
+// One request of a controller. All arguments are borrowed.
+class CreationRun {
+ public:
+  CreationRun(const engine::Snapshot& snapshot, const match::AdmissionRequest& request,
+              const Value& owner, const RolloutOptions& options, base::Arena& arena)
+      : snapshot_(snapshot), request_(request), owner_(owner), options_(options), arena_(arena) {}
+
+  // Nothing if a missing input leaves open what the mutations would make of the object.
+  std::optional<Creation> Run() {
+    const Value sent = request_.object;
+    if (options_.is_advice) {
+      // Most Pods are admitted, and to learn that takes no rows.
+      const engine::Answer quick = engine::Evaluate(snapshot_, request_, options_.engine, arena_);
+      out_.object = quick.object;
+      if (quick.allowed) AddServerChecks(quick.mutated);
+      if (quick.allowed && out_.rejections.empty()) return std::move(out_);
+      out_ = {};
+    }
+    // In these two parts, a report names every policy that objects, and runs no generate rule.
+    if (!Evaluate(engine::Part::kMutation)) return std::nullopt;
+    if (!options_.is_advice && request_.kind.kind == "Pod") AddPluginRefusals();
+    request_.object = out_.object;
+    out_.sent = sent;
+    AddServerChecks(!doc::DataEqual(sent, out_.object));
+    Evaluate(engine::Part::kValidation);
+    return std::move(out_);
+  }
+
+ private:
+  // Returns false if this is advice, and a policy has lacked an object.
+  bool Evaluate(engine::Part part) {
+    engine::Options options = options_.engine;
+    options.purpose = policy::Purpose::kReport;
+    options.part = part;
+    options.rows = options.places = true;
+    options.reinvokes_for_plugins = !options_.is_advice && request_.kind.kind == "Pod";
+    lookup::OutageWatch outages(options_.runner);
+    options.limits.timer = outages.timer();
+    std::optional<MissingInputs> missing;
+    if (options_.is_advice) missing.emplace(options);
+    engine::Answer answer = engine::Evaluate(snapshot_, request_, options, arena_);
+    const bool was_denied = !answer.allowed;
+    outages.MarkIgnored(answer, arena_);
+    out_.has_outage = out_.has_outage ||
+                      std::ranges::any_of(outages.unanswered(), &lookup::Unanswered::is_remote);
+    out_.object = answer.object;
+    for (const ResultRow& row : RejectionsIn(answer, was_denied, part)) {
+      if (!missing || !missing->Affects(row)) out_.rejections.push_back(row);
+    }
+    if (missing) return !missing->AnyLacksObject(answer.rows);
+    for (const ResultRow& row : answer.rows) {
+      out_.rows.push_back(row);
+      if (part == engine::Part::kValidation && !report::IsFinding(row.outcome) &&
+          policy::Refuses(row.action))
+        out_.approvals.push_back(row);
+    }
+    return true;
+  }
+
+  void AddPluginRefusals() {
+    for (const validation::FieldError& error : PluginRefusals(
+             snapshot_, request_, out_.object, options_.engine.providers->params, arena_)) {
+      // The engine reports a refusal that follows a mutation, unless a policy objects too.
+      const std::string message = error.ToString();
+      if (std::ranges::count(out_.rejections, message, &ResultRow::message) == 0)
+        out_.rejections.push_back(RejectionByServer(arena_.CopyString(message), error.source));
+    }
+  }
+
+  // Without those that the validation of the owner finds in its template.
+  std::vector<validation::FieldError> BeyondTemplate(
+      std::span<const validation::FieldError> errors) const {
+    std::vector<validation::FieldError> out(errors.begin(), errors.end());
+    if (out.empty()) return out;
+    const auto request = engine::BuildRequest(owner_, {}, {}, *snapshot_.types, arena_);
+    if (!request.ok()) return out;
+    for (const validation::FieldError& known :
+         engine::ValidateObject(*request, /*completed=*/false, *snapshot_.types, arena_).errors) {
+      std::erase_if(out, [&](const validation::FieldError& error) {
+        return error.message == known.message &&
+               PathInManifest(error.source, out_.object, owner_) == known.source;
+      });
+    }
+    return out;
+  }
+
+  void AddServerChecks(bool is_mutated) {
+    const auto add = [&](std::span<const validation::FieldError> errors) {
+      for (const validation::FieldError& error : errors) {
+        out_.rejections.push_back(RejectionByServer(
+            arena_.Join({is_mutated ? "after mutation: " : "", error.ToString()}), error.source));
+      }
+    };
+    const bool is_pod = request_.kind.kind == "Pod";
+    // Advice validates only where errors are likely. A StatefulSet names its Pods, and copies the
+    // name into labels and the hostname, for which it can be too long.
+    if (options_.validates &&
+        (!options_.is_advice || is_mutated || (is_pod && !request_.name.empty()))) {
+      const std::string undecodable =
+          is_mutated ? world::CheckChangedObject(out_.object, *snapshot_.types).refusal : "";
+      if (!undecodable.empty()) {
+        out_.rejections.push_back(
+            RejectionByServer(arena_.Join({"after mutation: ", undecodable})));
+        return;
+      }
+      match::AdmissionRequest request = request_;
+      request.object = out_.object;
+      request.object = apiserver::CompleteForValidation(request, *snapshot_.types, arena_,
+                                                        *options_.engine.server);
+      const validation::Result result =
+          engine::ValidateObject(request, /*completed=*/!is_mutated, *snapshot_.types, arena_);
+      add(BeyondTemplate(result.errors));
+    }
+    if (!options_.checks_pod_security || !is_pod) return;
+    const Value ns = options_.engine.providers->namespaces->Find(request_.ns).object;
+    if (!ns.is_map()) return;
+    validation::Context found(out_.object, {}, arena_);
+    validation::CheckPodSecurity(validation::Node(found), ns);
+    add(found.errors);
+  }
+
+  const engine::Snapshot& snapshot_;
+  match::AdmissionRequest request_;
+  Value owner_;  // the object whose template the request comes from
+  const RolloutOptions& options_;
+  base::Arena& arena_;
+  Creation out_;
+};
+
 }  // namespace
 
 std::unordered_set<const policy::PolicyInfo*> PoliciesThatDecideRollouts(
@@ -240,7 +284,8 @@ std::unordered_set<const policy::PolicyInfo*> PoliciesThatDecideRollouts(
     family.index.Find(job, found);
     for (const std::uint32_t number : found) {
       const policy::PolicyInfo& info = family.set->info(number);
-      if (!JudgesRollouts(info) || info.type == nullptr || out.contains(&info)) continue;
+      if (!JudgesRollouts(info, /*is_advice=*/true) || info.type == nullptr || out.contains(&info))
+        continue;
       const world::PolicySource* source = sources.FindPolicy(info);
       if (source == nullptr ||
           CanDenyOrMutate(*info.type, doc::MapAt(source->document.root, "spec")))
@@ -250,13 +295,42 @@ std::unordered_set<const policy::PolicyInfo*> PoliciesThatDecideRollouts(
   return out;
 }
 
+bool StartsPods(const Value& workload, base::Arena& arena) {
+  return FirstObjectOf(workload, arena).has_value();
+}
+
+std::vector<validation::FieldError> PluginRefusals(const engine::Snapshot& snapshot,
+                                                   match::AdmissionRequest request,
+                                                   const Value& mutated,
+                                                   const provider::Params* objects,
+                                                   base::Arena& arena) {
+  std::vector<validation::FieldError> errors;
+  for (const Value& pod : {request.object, mutated}) {
+    request.object = pod;
+    const std::string refusal =
+        apiserver::RunMutatingPlugins(request, {objects, snapshot.complete}, arena).refusal;
+    if (refusal.empty()) continue;
+    const std::string_view message = policy::ForbiddenStatus(request, refusal, arena).message;
+    errors.push_back({validation::Reason::kForbidden, {}, message, "spec"});
+    break;
+  }
+  if (request.operation != match::Operation::kCreate || objects == nullptr) return errors;
+  request.object = mutated;
+  // The server gives a Pod its own requests only after the mutations.
+  const Value pod = apiserver::CompleteForValidation(request, *snapshot.types, arena,
+                                                     apiserver::OfflineFacts(request, {}, arena));
+  for (const Value& range : objects->List("v1", "LimitRange", request.ns))
+    validation::CheckLimitRange(pod, range, arena, errors);
+  for (const Value& quota : objects->List("v1", "ResourceQuota", request.ns))
+    validation::CheckQuota(pod, quota, arena, errors);
+  return errors;
+}
+
 void FollowRollout(const engine::Snapshot& snapshot, const Value& workload,
                    const RolloutOptions& options, base::Arena& arena,
                    const std::function<void(const Creation&)>& take) {
-  // A paused Deployment still replaces its old Pods, but starts none from this template.
-  if (doc::BoolAt(workload, {"spec", "paused"})) return;
-  const std::vector<Replacement> replacements = ReplacementsOf(workload, arena);
-  if (replacements.empty()) return;
+  std::optional<Replacement> next = FirstObjectOf(workload, arena);
+  if (!next) return;
   provider::Providers providers = *options.engine.providers;
   const ValuesOfWorkload values(providers.variables,
                                 doc::MapAt(workload, "metadata").StringAt("name"));
@@ -267,10 +341,11 @@ void FollowRollout(const engine::Snapshot& snapshot, const Value& workload,
   RolloutOptions own = options;
   own.engine.providers = &providers;
   own.engine.server = &server;
-  own.engine.only = [&only = options.engine.only](const policy::PolicyInfo& policy) {
-    return JudgesRollouts(policy) && (!only || only(policy));
+  own.engine.only = [&options](const policy::PolicyInfo& policy) {
+    return JudgesRollouts(policy, options.is_advice) &&
+           (!options.engine.only || options.engine.only(policy));
   };
-  for (std::optional<Replacement> next = replacements.front(); next;) {
+  for (Value owner = workload; next;) {
     engine::ManifestOptions sender;
     sender.facts.user_info = next->user_info;
     sender.providers = &providers;
@@ -278,11 +353,14 @@ void FollowRollout(const engine::Snapshot& snapshot, const Value& workload,
     if (!request.ok()) return;
     server = apiserver::OfflineFacts(*request, now, arena);
     server.manager = "kube-controller-manager";
-    const std::optional<Creation> creation = CreationRun(snapshot, *request, own, arena).Run();
+    const std::optional<Creation> creation =
+        CreationRun(snapshot, *request, owner, own, arena).Run();
     if (!creation) return;
     take(*creation);
+    if (options.is_advice && !creation->rejections.empty()) return;
     // The Pod of a CronJob comes from its Job as the policies have mutated it.
-    next = creation->rejections.empty() ? NextObjectOf(creation->object, arena) : std::nullopt;
+    owner = creation->object;
+    next = NextObjectOf(owner, arena);
   }
 }
 

@@ -24,7 +24,8 @@ struct RolloutOptions {
   // The caller sets `providers`, and may set `only`, `first_validation`, `observer` and `silences`.
   engine::Options engine;
   // The caller only warns. So it needs no rows but the rejections, and none of those that may be
-  // due to a missing input, such as a Namespace or the answer of a registry.
+  // due to a missing input, such as a Namespace or the answer of a registry. Otherwise the Pod is
+  // judged like one that the user wrote.
   bool is_advice = false;
   bool validates = false;                // as the API server does
   bool checks_pod_security = false;      // by the labels of the Namespace
@@ -33,7 +34,8 @@ struct RolloutOptions {
 
 // One request of a controller. The paths of its rows lead into `object`.
 struct Creation {
-  doc::Value object;                          // the Pod or Job, after the mutations
+  doc::Value sent;                            // the Pod or Job, before the mutations
+  doc::Value object;                          // and after them
   std::vector<policy::ResultRow> rows;        // all that the policies say
   std::vector<policy::ResultRow> rejections;  // why the request fails; empty if it succeeds
   std::vector<policy::ResultRow> approvals;   // passes and skips of checks that could reject it
@@ -44,11 +46,22 @@ struct Creation {
 std::unordered_set<const policy::PolicyInfo*> PoliciesThatDecideRollouts(
     const engine::Snapshot& snapshot, const world::PolicySources& sources);
 
-// Calls `take` for each request, up to the first that is rejected. `workload` is the object after
-// its own mutations. It does nothing for an object that starts no Pods.
+// False if the object is no workload, or is scaled to zero, paused, suspended or owned by another.
+bool StartsPods(const doc::Value& workload, base::Arena& arena);
+
+// Calls `take` for each request. Advice ends with the first that is rejected. `workload` is the
+// object after its own mutations. It does nothing for an object that starts no Pods.
 void FollowRollout(const engine::Snapshot& snapshot, const doc::Value& workload,
                    const RolloutOptions& options, base::Arena& arena,
                    const std::function<void(const Creation&)>& take);
+
+// Why the built-in plug-ins refuse the Pod of a request, which is as engine::RequestOf gives it, or
+// what the mutations make of it. Only the classes, LimitRanges and quotas in `objects` count.
+std::vector<validation::FieldError> PluginRefusals(const engine::Snapshot& snapshot,
+                                                   match::AdmissionRequest request,
+                                                   const doc::Value& mutated,
+                                                   const provider::Params* objects,
+                                                   base::Arena& arena);
 
 // Turns a row about `created` into one about the `manifest` of its workload. Its path then leads
 // into the template, and its report::CreatedKindOf is Pod or Job.

@@ -65,6 +65,7 @@ world::Options WorldOptionsOf(const Options& options) {
                         scan.selector.empty() && !scan.cluster_scoped_only;
   out.exceptions = {options.exception_namespaces, options.self_service_exceptions,
                     /*weighs=*/sees_all && options.evaluation.weighs_exceptions};
+  out.keeps_quotas = options.check_pods;
   out.validates_crds = options.evaluation.judges_documents;
   out.clock = std::make_shared<provider::FixedClock>(RunTime(options));
   if (!options.authorizer.empty()) {
@@ -178,7 +179,6 @@ void Session::Load() {
     std::size_t seen = 0;
     sink_.Take(payloads_[form].diagnostics(), &seen);
   }
-  if (!options_.changed_since.empty()) NarrowToChanges();
   if (options_.scan.enabled) cluster_ = LiveCluster::Connect(options_, sink_);
   // The cluster decides the version of the standards.
   if (const auto standard = PodSecurityOf(options_)) {
@@ -188,10 +188,11 @@ void Session::Load() {
   rollout_policies_ = PoliciesThatDecideRollouts(*snapshot_, policies());
   ReportStrayManifests(options_.after_resources, inputs_, sink_);
   catalog_ = LoadSchemas(options_, *snapshot_, *stream_, sink_);
-  if (changed_ && HasChangedLookUps()) changed_.reset();
-  if (changed_) redeployed_ = inputs_.reader().AddIncludedFiles(*changed_);
+  if (!options_.changed_since.empty())
+    narrowing_ = Narrowing::Of(options_, inputs_, *stream_, sink_);
   values_.WarnUnknownPolicies(set(), sink_);
   inputs_.LoadOldObjects(options_.old_file);
+  if (options_.check_pods) MutateNamespaces();
   if (!options_.old_file.empty() && options_.values_file.empty() &&
       options_.operation == "CREATE" && !options_.evaluation.old_means_update) {
     base::Error unused(base::ErrorCode::kInvalid, "--old: a CREATE has no old object");
@@ -206,67 +207,6 @@ void Session::ForEachSecret(const std::function<void(const Value&, bool)>& take)
   stream_->Rewind();
   input::DocumentStream others(inputs_.FilesBesideResources());
   for (input::Document secret; others.Next(&secret, is_secret);) take(secret.root, false);
-}
-
-// What was given beside the resources decides about all of them: when it has changed, all count.
-void Session::NarrowToChanges() {
-  auto changed = project::ChangedFiles::Since(options_.changed_since, ".");
-  if (!changed.ok()) {
-    sink_.Error(changed.error());
-    return;
-  }
-  std::vector<std::string> others = {options_.values_file, options_.userinfo, options_.old_file,
-                                     options_.apply.baseline, options_.config_file};
-  // Also files that were removed from these folders.
-  others.insert(others.end(), options_.policies.begin(), options_.policies.end());
-  others.insert(others.end(), options_.exceptions.begin(), options_.exceptions.end());
-  const bool has_changed =
-      inputs_.HasChanged(*changed) || std::ranges::any_of(others, [&](const std::string& path) {
-        return !path.empty() && path != "-" && changed->Contains(path);
-      });
-  if (!has_changed) changed_ = std::move(changed).value();
-}
-
-bool Session::IsLookedUp(const input::Document& document) {
-  const world::PolicyReads& reads = inputs_.builder().reads();
-  const std::string_view name = document.kind;
-  const schema::Kind* kind = types().FindKind(document.api_version, name);
-  // Selectors and authorizers ask for these without a word in any policy.
-  if (name == "Namespace" || name == "CustomResourceDefinition") return true;
-  if (document.api_version.starts_with("rbac.authorization.k8s.io/")) return true;
-  if (reads.IsParam(document.api_version, name) && reads.IsParamName(document.name())) return true;
-  return std::ranges::any_of(reads.resources(), [kind](const auto& item) {
-    const world::ResourceRead& read = item.first;
-    return read.resource.empty() ||
-           (kind != nullptr && read.group == kind->group && read.resource == kind->plural);
-  });
-}
-
-bool Session::HasChangedLookUps() {
-  bool found = false;
-  for (input::Document document; !found && stream_->Next(&document);) {
-    found = IsLookedUp(document) && inputs_.reader().HasChanged(document.input, *changed_);
-  }
-  stream_->Rewind();
-  if (found) return true;
-  // What policies do not find any more has changed, too.
-  for (const project::ChangedFiles::OldFile& old : changed_->Before(options_.resources)) {
-    input::DocumentStream before({input::TextInput(old.path, old.text)});
-    for (input::Document document; before.Next(&document);) {
-      if (IsLookedUp(document)) return true;
-    }
-  }
-  return false;
-}
-
-bool Session::IsChosen(std::string_view file) {
-  if (!changed_) return true;
-  if (asked_file_ != file || asked_file_.empty()) {
-    asked_file_ = file;
-    // Whatever a chart or an overlay is made of may have changed.
-    is_chosen_ = file == "-" || project::IsRendered(file) || changed_->Contains(asked_file_);
-  }
-  return is_chosen_;
 }
 
 void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer,
@@ -298,8 +238,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     });
     lookup::OutageWatch outages(worker.outlook.runner());
     options.limits.timer = outages.timer();
-    auto result =
-        values_.Evaluate(*visit.snapshot, visit.document, old_object, visit.arena, options);
+    auto result = JudgeOnce(visit, old_object, options);
     if (!result.ok()) {
       AddError(result.TakeError(), visit);
       return;
@@ -362,7 +301,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
                               const std::function<void(Visit&)>& tell, bool checks_rivals) {
   constexpr std::size_t kAlone = 16;  // fewer are not worth a thread
   Progress progress(sink_.console());
-  const project::ChangedFiles* changed = changed_ ? &*changed_ : nullptr;
+  const project::ChangedFiles* changed = narrowing_ ? &narrowing_->changed() : nullptr;
   const bool hides = sink_.secrets() != nullptr && sink_.secrets()->is_on();
   std::deque<Worker> workers;
   for (std::size_t i = 0; i < threads; ++i) workers.emplace_back(inputs_, hides);
@@ -414,15 +353,8 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
     if (IsUnderTest(document, options_)) values_.Meet(document.name());
     const bool is_server_side = IsServerSide(options_, document, inputs_.reader());
     for (project::Substituted& variant : variants) {
-      const auto has_changed = [&](const std::string& file) { return changed->Contains(file); };
-      // A changed release does not affect the variants that other releases deploy.
-      const bool follows_its_scope = !redeployed_.empty() && variant.scope != nullptr &&
-                                     !variant.scope->files.empty() &&
-                                     !project::IsRendered(document.file) &&
-                                     redeployed_.contains(project::SourcePath(document.file));
-      if (IsUnderTest(document, options_) && (follows_its_scope || !IsChosen(document.file)) &&
-          !HasLostPath(inputs_.reader(), document, *changed) &&
-          (variant.scope == nullptr || std::ranges::none_of(variant.scope->files, has_changed))) {
+      if (narrowing_ && IsUnderTest(document, options_) &&
+          narrowing_->Skips(document, variant.scope)) {
         // An unchanged release still decides how the changed files deploy.
         input::Document release = document;
         release.root = variant.object;

@@ -26,6 +26,8 @@
 #include "pipeline/inputs/inputs.h"
 #include "pipeline/inputs/options.h"
 #include "pipeline/inputs/values_input.h"
+#include "pipeline/session/mutated_namespaces.h"
+#include "pipeline/session/narrowing.h"
 #include "pipeline/session/silence_log.h"
 #include "policy/common/context.h"
 #include "project/findings/rule_terms.h"
@@ -80,7 +82,7 @@ class Session {
                              base::Arena& arena);
   const project::RuleTerms& TermsOf(const policy::PolicyInfo& policy, std::string_view rule);
 
-  // While `take` runs: if `result` admits a workload, evaluates the Job and the Pod that its
+  // While `take` runs: if `result` is about a workload, evaluates the Job and the Pod that its
   // controllers would create (rollout.h). `chosen` may have `only`, `observer` and `silences`.
   using TakeCreation = std::function<void(const input::Document&, const engine::ManifestResult&,
                                           std::span<const policy::ResultRow> rejections)>;
@@ -89,6 +91,14 @@ class Session {
   // While `take` runs, with Evaluation::warns_of_pods: why that Job or Pod would be rejected. With
   // --check-pods the result has those rows itself, and these are the rows of all policies.
   const std::vector<policy::ResultRow>& rollout_rows() const { return current_->rollout_rows; }
+
+  // A Job or Pod of the current workload, before and after its mutations.
+  struct Created {
+    doc::Value sent;
+    doc::Value mutated;
+  };
+  // While `take` runs, with --check-pods: those that were tried, in their order.
+  const std::vector<Created>& creations() const { return current_->creations; }
 
   // While `take` runs: the Flux variables of the resource, and the resource before substitution.
   const project::Substituted& variables() const { return current_->variables; }
@@ -122,7 +132,7 @@ class Session {
   // The files with the objects under test.
   const std::vector<input::InputFile>& resource_files() const { return stream_->files(); }
   // Whether only files that have changed are evaluated (--changed-since).
-  bool is_narrowed() const { return changed_.has_value(); }
+  bool is_narrowed() const { return narrowing_.has_value(); }
   const schema::TypeTable& types() const { return *snapshot_->types; }
   // Somebody is named who sends the requests, or values may stand for them.
   bool has_user() const {
@@ -152,13 +162,6 @@ class Session {
  private:
   void EvaluateCluster(const Take& take, policy::ExpressionObserver* observer,
                        policy::SilenceObserver* silences);
-  void NarrowToChanges();
-  // Whether an object that has changed may change what is said of others.
-  bool HasChangedLookUps();
-  // Whether policies ask for such objects, whatever resource they are about.
-  bool IsLookedUp(const input::Document& document);
-  // Whether the file of a resource is to be evaluated.
-  bool IsChosen(std::string_view file);
 
   // A document on its way through a run, with all that is to be told about it.
   struct Visit {
@@ -182,6 +185,7 @@ class Session {
     std::vector<std::string> server_warnings;
     std::optional<engine::ManifestResult> result;  // none: it cannot be evaluated
     std::vector<policy::ResultRow> rollout_rows;
+    std::vector<Created> creations;
     std::vector<base::Error> doubts;
     input::SecretMask secrets;
     SilenceLog silences;
@@ -223,6 +227,19 @@ class Session {
   static void MergeOthers(Visit& visit);
   void AddDocumentErrors(Visit& visit) const;
   void AddValidation(Visit& visit, const Worker& worker) const;
+  // Evaluates a manifest. With --check-pods, the verdict is about the object that a cluster makes.
+  base::Result<engine::ManifestResult> Judge(const engine::Snapshot& snapshot,
+                                             const input::Document& document,
+                                             const doc::Value& old_object,
+                                             const engine::ManifestOptions& options,
+                                             base::Arena& arena) const;
+  // The same, but a CRD that an earlier run has found valid is not validated again.
+  base::Result<engine::ManifestResult> JudgeOnce(Visit& visit, const doc::Value& old_object,
+                                                 const engine::ManifestOptions& options) const;
+  void MutateNamespaces();
+  // Where the manifest describes a Pod that --check-pods judges; nothing if it has none.
+  std::optional<doc::Path> CheckedPodPath(Visit& visit) const;
+  void AddRefusalsOfPod(Visit& visit, const provider::Providers& providers) const;
   bool StartsRollout(const Visit& visit, const engine::Answer& answer) const;
   void AddRollout(Visit& visit, Worker& worker) const;
   std::span<const policy::ResultRow> TryRollout(const input::Document& document,
@@ -267,11 +284,9 @@ class Session {
   std::vector<std::string> repairable_;  // a line about each object that an overlay may repair
   std::shared_ptr<LiveCluster> cluster_;
   std::shared_ptr<ObjectCheck> cluster_trials_;  // for Try
-  std::optional<project::ChangedFiles> changed_;
-  project::PathSet redeployed_;  // those of them that changed only through a release
-  std::string asked_file_;       // the last one that IsChosen was asked about, and its answer
-  bool is_chosen_ = true;
-  base::Arena arena_;  // of payloads
+  std::optional<Narrowing> narrowing_;
+  MutatedNamespaces namespaces_;  // empty without --check-pods
+  base::Arena arena_;             // of payloads
   std::size_t resources_ = 0;
   std::size_t unchecked_objects_ = 0;
   std::size_t rejected_objects_ = 0;

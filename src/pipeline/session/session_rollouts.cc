@@ -8,9 +8,12 @@
 #include "pipeline/cluster/workloads.h"
 #include "pipeline/session/rollout.h"
 #include "pipeline/session/session.h"
+#include "pipeline/session/validation_results.h"
+#include "policy/common/kinds.h"
 #include "report/created_kind.h"
 #include "report/findings.h"
 #include "report/validation_errors.h"
+#include "world/object_checks.h"
 
 namespace portcullis::pipeline {
 namespace {
@@ -29,28 +32,126 @@ ResultRow AsResultOfWorkload(const ResultRow& row, const Creation& creation,
   return out;
 }
 
+bool IsPod(const input::Document& document) {
+  return document.kind == "Pod" && document.api_version == "v1";
+}
+
+bool MayMutate(const policy::PolicyInfo& policy) {
+  return policy.type == nullptr || policy.type->verb != policy::Verb::kValidate;
+}
+
 }  // namespace
 
+void Session::MutateNamespaces() {
+  const auto is_namespace = [](std::string_view api_version, std::string_view kind) {
+    return api_version == "v1" && kind == "Namespace";
+  };
+  engine::ManifestOptions options = OptionsFor(nullptr);
+  options.only = MayMutate;
+  base::Arena arena;
+  for (input::Document document; stream_->Next(&document, is_namespace); arena.Reset()) {
+    // Lookups find the first variant.
+    const std::vector<project::Substituted> variants = inputs_.reader().Variants(document, arena);
+    if (!variants.empty()) document.root = variants.front().object;
+    input::Diagnostics told_later;
+    if (!world::CheckObject(document, *snapshot_, told_later)) continue;
+    Outlook outlook = inputs_.NewOutlook(sink_.secrets());
+    options.providers = &outlook.From(document);
+    const auto result =
+        values_.Evaluate(*snapshot_, document, OldObject(document, told_later), arena, options);
+    if (result.ok() && result->changed) namespaces_.Add(document.root, result->object);
+  }
+  stream_->Rewind();
+}
+
+base::Result<engine::ManifestResult> Session::Judge(const engine::Snapshot& snapshot,
+                                                    const input::Document& document,
+                                                    const doc::Value& old_object,
+                                                    const engine::ManifestOptions& options,
+                                                    base::Arena& arena) const {
+  if (!options_.check_pods) return values_.Evaluate(snapshot, document, old_object, arena, options);
+  const NamespaceOverlay overlay(namespaces_, *options.providers);
+  engine::ManifestOptions in_cluster = options;
+  in_cluster.providers = &overlay.providers();
+  in_cluster.reinvokes_for_plugins = IsPod(document);
+  PC_ASSIGN(engine::ManifestResult result,
+            values_.Evaluate(snapshot, document, old_object, arena, in_cluster));
+  if (!overlay.was_used() && !(IsPod(document) && result.answer.mutated)) return result;
+  // The objects that a run prints or saves are those of a run without the flag.
+  engine::ManifestOptions plain = options;
+  plain.only = [&options](const policy::PolicyInfo& policy) {
+    return MayMutate(policy) && (!options.only || options.only(policy));
+  };
+  plain.warnings = nullptr;
+  plain.observer = nullptr;
+  plain.silences = nullptr;
+  plain.validate = false;
+  PC_ASSIGN(const engine::ManifestResult printed,
+            values_.Evaluate(snapshot, document, old_object, arena, plain));
+  result.object = printed.object;
+  result.changed = printed.changed;
+  result.answer.mutated = printed.answer.mutated;
+  result.answer.produced = printed.answer.produced;
+  return result;
+}
+
+std::optional<doc::Path> Session::CheckedPodPath(Visit& visit) const {
+  const doc::Value& object = visit.result->answer.object;
+  if (!options_.check_pods || !options_.evaluation.warns_of_pods || !object.is_map() ||
+      options_.operation == "CONNECT")
+    return std::nullopt;
+  if (IsPod(visit.document)) return doc::Path();
+  if (!StartsPods(object, visit.arena)) return std::nullopt;
+  return TemplatePathOf(object, "Job");
+}
+
+void Session::AddRefusalsOfPod(Visit& visit, const provider::Providers& providers) const {
+  engine::Answer& answer = visit.result->answer;
+  engine::ManifestOptions options = OptionsFor(nullptr);
+  options.providers = &providers;
+  options.defaulting = true;
+  input::Diagnostics told;
+  const doc::Value old_object = OldObject(visit.document, told);
+  const auto request_of = [&](const doc::Value& pod) {
+    return engine::RequestOf(*visit.snapshot, pod, old_object, visit.arena, options);
+  };
+  const auto request = request_of(visit.document.root);
+  const auto defaulted = request_of(answer.object);
+  if (!request.ok() || !defaulted.ok()) return;
+  const doc::Value& mutated = options_.defaulting ? answer.object : defaulted->object;
+  base::ArenaVector<ResultRow> rows(answer.rows.begin(), answer.rows.end(),
+                                    base::ArenaAllocator<ResultRow>(visit.arena));
+  for (const validation::FieldError& error :
+       PluginRefusals(*visit.snapshot, *request, mutated, providers.params, visit.arena)) {
+    if (!IsUncertain(error, visit.document, visit.variables.unknown))
+      rows.push_back(ValidationFailure(error, visit.document.root, visit.arena));
+  }
+  answer.rows = {rows.data(), rows.size()};
+}
+
 bool Session::StartsRollout(const Visit& visit, const engine::Answer& answer) const {
-  // With --check-pods, each result that depends on an unknown variable is withdrawn later.
-  const bool is_wanted =
-      options_.check_pods || (!rollout_policies_.empty() && visit.variables.unknown.empty());
-  return is_wanted && visit.snapshot != nullptr && IsWorkload(answer.object) && answer.allowed &&
-         options_.operation != "CONNECT" && answer.validation.errors.empty() &&
-         std::ranges::none_of(answer.rows, [](const ResultRow& row) {
-           return report::IsValidationFailure(row) && report::CreatedKindOf(row).empty();
-         });
+  if (visit.snapshot == nullptr || (!options_.check_pods && rollout_policies_.empty()) ||
+      !IsWorkload(answer.object) || options_.operation == "CONNECT")
+    return false;
+  // A baseline or an ignore may accept what is wrong with the workload itself. Each result that
+  // depends on an unknown variable is withdrawn later.
+  if (options_.check_pods) return true;
+  return visit.variables.unknown.empty() && answer.allowed && answer.validation.errors.empty() &&
+         std::ranges::none_of(answer.rows, report::IsValidationFailure);
 }
 
 void Session::AddRollout(Visit& visit, Worker& worker) const {
   visit.rollout_rows.clear();
+  visit.creations.clear();
   if (!options_.evaluation.warns_of_pods || !visit.result) return;
   engine::Answer& answer = visit.result->answer;
+  if (options_.check_pods && IsPod(visit.document) && CheckedPodPath(visit))
+    return AddRefusalsOfPod(visit, worker.outlook.providers());
   if (!StartsRollout(visit, answer)) return;
   RolloutOptions options;
   options.is_advice = !options_.check_pods;
   options.validates = validate_mode() != ValidateMode::kOff;
-  // With --validate strict, the template has got a warning about Pod Security already.
+  // With --validate strict, advice would repeat the template's warning about Pod Security.
   options.checks_pod_security =
       options.is_advice ? validate_mode() == ValidateMode::kWarn : options.validates;
   if (options.is_advice) {
@@ -67,15 +168,23 @@ void Session::AddRollout(Visit& visit, Worker& worker) const {
     worker.offline.TakeRivals();
     return;
   }
-  options.engine.providers = &worker.outlook.providers();
+  const NamespaceOverlay overlay(namespaces_, worker.outlook.providers());
+  options.engine.providers = &overlay.providers();
   options.engine.silences = visit.silences.is_started() ? &visit.silences : nullptr;
   options.runner = worker.outlook.runner();
   base::ArenaVector<ResultRow> rows(answer.rows.begin(), answer.rows.end(),
                                     base::ArenaAllocator<ResultRow>(visit.arena));
   FollowRollout(*visit.snapshot, answer.object, options, visit.arena, [&](const Creation& made) {
     visit.has_outage = visit.has_outage || made.has_outage;
-    for (const ResultRow& row : made.rejections)
-      rows.push_back(AsResultOfWorkload(row, made, visit.document, visit.arena));
+    visit.creations.push_back({made.sent, made.object});
+    for (const ResultRow& row : made.rejections) {
+      const ResultRow result = AsResultOfWorkload(row, made, visit.document, visit.arena);
+      const validation::FieldError error{
+          .field = {}, .message = row.message, .source = result.stable_path()};
+      if (row.policy != &ValidationPolicy() ||
+          !IsUncertain(error, visit.document, visit.variables.unknown))
+        rows.push_back(result);
+    }
     // A policy that has checked the template does not pass a second time.
     for (const ResultRow& row : made.approvals) {
       if (std::ranges::count(answer.rows, row.policy, &ResultRow::policy) == 0)
@@ -94,11 +203,13 @@ void Session::FollowWorkload(const engine::ManifestResult& result, engine::Optio
   base::Arena arena;
   // The commands that come here have not validated the workload.
   const auto request = engine::BuildRequest(result.answer.object, {}, {}, types(), arena);
-  if (!request.ok() || !engine::ValidateObject(*request, false, types(), arena).errors.empty())
+  if (!request.ok() || (!options_.check_pods &&
+                        !engine::ValidateObject(*request, false, types(), arena).errors.empty()))
     return;
   Outlook outlook = options_.check_pods ? inputs_.NewOutlook(sink_.secrets())
                                         : inputs_.NewOfflineOutlook(sink_.secrets());
-  chosen.providers = &outlook.From(current_->document);
+  const NamespaceOverlay overlay(namespaces_, outlook.From(current_->document));
+  chosen.providers = &overlay.providers();
   const RolloutOptions options{.engine = std::move(chosen),
                                .is_advice = !options_.check_pods,
                                .validates = true,
@@ -122,7 +233,8 @@ std::span<const ResultRow> Session::TryRollout(const input::Document& document,
                                                const provider::Providers& providers,
                                                base::Arena& arena) const {
   RolloutOptions options;
-  options.engine.providers = &providers;
+  const NamespaceOverlay overlay(namespaces_, providers);
+  options.engine.providers = &overlay.providers();
   options.engine.only = trial.only;
   options.engine.first_validation = trial.first_validation;
   base::ArenaVector<ResultRow> rows{base::ArenaAllocator<ResultRow>(arena)};

@@ -75,9 +75,8 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
     if (!trial.default_namespace.empty()) options.facts.default_namespace = trial.default_namespace;
     if (!trial.for_output) options.spelled_fields = engine::ManifestOptions::Spelled::kNever;
     input::Diagnostics reported;  // with the resource itself, as are the doubts
-    result = values_
-                 .Evaluate(current_->snapshot != nullptr ? *current_->snapshot : *snapshot_,
-                           document, OldObject(current_->document, reported), arena, options)
+    result = Judge(current_->snapshot != nullptr ? *current_->snapshot : *snapshot_, document,
+                   OldObject(current_->document, reported), options, arena)
                  .value_or(result);
     if (!trial.created_kind.empty())
       result.answer.rows = TryRollout(document, result.answer.object, trial, providers, arena);

@@ -13,6 +13,7 @@
 #include "doc/accessors.h"
 #include "pipeline/cluster/cluster_kinds.h"
 #include "pipeline/inputs/pod_security.h"
+#include "pipeline/inputs/valid_crds.h"
 #include "pipeline/session/custom_pods.h"
 #include "pipeline/session/deployment_checks.h"
 #include "pipeline/session/session.h"
@@ -81,6 +82,34 @@ void Session::ChooseSchemas(Visit& visit) const {
     visit.schemas = catalog_.get();
 }
 
+base::Result<engine::ManifestResult> Session::JudgeOnce(
+    Visit& visit, const doc::Value& old_object, const engine::ManifestOptions& options) const {
+  const input::Document& document = visit.document;
+  // A Values file can turn the request into an update.
+  if (options_.valid_crds == nullptr || document.role != input::DocumentRole::kCrd ||
+      !options.validate || !options.defaulting || has_user() ||
+      options.facts.operation != match::Operation::kCreate)
+    return Judge(*visit.snapshot, document, old_object, options, visit.arena);
+  std::string key = ValidCrds::KeyOf(document.root);
+  if (options_.valid_crds->Contains(key)) {
+    engine::ManifestOptions without_validation = options;
+    without_validation.validate = false;
+    auto result = Judge(*visit.snapshot, document, old_object, without_validation, visit.arena);
+    if (result.ok() && !result->answer.mutated) {
+      result->answer.validation.coverage = validation::RulesApplied::kFull;
+      return result;
+    }
+    visit.server_warnings.clear();
+  }
+  PC_ASSIGN(engine::ManifestResult result,
+            Judge(*visit.snapshot, document, old_object, options, visit.arena));
+  const validation::Result& validated = result.answer.validation;
+  if (!result.answer.mutated && validated.errors.empty() &&
+      validated.coverage == validation::RulesApplied::kFull)
+    options_.valid_crds->Add(std::move(key));
+  return result;
+}
+
 void Session::ValidateWithCatalog(Visit& visit, const doc::Value& old_object,
                                   engine::ManifestOptions options) const {
   if (visit.schemas == visit.snapshot || !options.validate) return;
@@ -112,12 +141,15 @@ void Session::AddDocumentErrors(Visit& visit) const {
 void Session::AddValidation(Visit& visit, const Worker& worker) const {
   if (options_.evaluation.judges_documents) AddDocumentErrors(visit);
   if (!visit.result) return;
+  const NamespaceOverlay overlay(namespaces_, worker.outlook.providers());
+  const std::optional<doc::Path> pod_path = CheckedPodPath(visit);
   const Deployment deployment{visit.document,
                               types(),
-                              worker.outlook.providers().namespaces,
+                              overlay.providers().namespaces,
                               validate_mode(),
                               visit.is_server_side,
-                              visit.server_warnings};
+                              visit.server_warnings,
+                              pod_path.has_value()};
   const std::string_view privileged = options_.pss.empty() && PodSecurityOf(options_)
                                           ? PrivilegedNamespaceOf(deployment, *visit.result)
                                           : "";
@@ -132,7 +164,8 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
   }
   CheckDeployment(deployment, *visit.result, visit.problems, visit.arena);
   AddValidationRows(
-      options_, {visit.document, visit.problems, visit.server_warnings, visit.variables.unknown},
+      options_,
+      {visit.document, visit.problems, visit.server_warnings, visit.variables.unknown, pod_path},
       *visit.schemas->types, *visit.result, visit.arena);
 }
 

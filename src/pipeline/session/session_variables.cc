@@ -17,6 +17,24 @@
 #include "project/gitops/releases.h"
 
 namespace portcullis::pipeline {
+namespace {
+
+// Whether a selector, the authorizer or a policy's own text asks for objects of this kind.
+bool IsAskedFor(const input::Document& document, const world::PolicyReads& reads,
+                const schema::TypeTable& types) {
+  const std::string_view name = document.kind;
+  const schema::Kind* kind = types.FindKind(document.api_version, name);
+  if (name == "Namespace" || name == "CustomResourceDefinition") return true;
+  if (document.api_version.starts_with("rbac.authorization.k8s.io/")) return true;
+  if (reads.IsParam(document.api_version, name)) return true;
+  return std::ranges::any_of(reads.resources(), [kind](const auto& item) {
+    const world::ResourceRead& read = item.first;
+    return read.resource.empty() ||
+           (kind != nullptr && read.group == kind->group && read.resource == kind->plural);
+  });
+}
+
+}  // namespace
 
 void Session::ReportVariables(Visit& visit) {
   for (const project::UnknownField& field : visit.variables.unknown) {
@@ -41,9 +59,10 @@ bool Session::MayBeRead(Visit& visit) {
   const auto may_change_kind = [](const project::UnresolvedVariable& variable) {
     return variable.path.size() == 1;
   };
-  if (validate_mode() >= ValidateMode::kStrict || IsLookedUp(document) ||
-      (options_.check_pods && IsWorkload(document.root)) ||
-      inputs_.builder().reads().IsParam(document.api_version, document.kind) ||
+  if (validate_mode() >= ValidateMode::kStrict ||
+      IsAskedFor(document, inputs_.builder().reads(), types()) ||
+      (options_.check_pods &&
+       (IsWorkload(document.root) || document.kind == "Pod" || document.kind == "LimitRange")) ||
       project::IsRelease(document.api_version, document.kind) ||
       std::ranges::any_of(visit.variables.unresolved, may_change_kind))
     return true;
@@ -60,7 +79,8 @@ bool Session::MayBeRead(Visit& visit) {
 }
 
 std::string Session::ReadBySkippedRules(Visit& visit) {
-  if (options_.apply.baseline.empty()) return {};
+  // A strict `diff` compares the digest without a baseline too.
+  if (options_.apply.baseline.empty() && !options_.strict) return {};
   const project::VariableScope* scope = visit.variables.scope;
   const doc::Value object = baseline::WithoutSecretValues(
       scope == nullptr || scope->secrets.empty()

@@ -69,17 +69,11 @@ bool DependsOn(const FieldError& error, const project::UnknownField& field,
 
 void DropUncertainErrors(const ManifestFindings& findings, validation::Result& result,
                          base::Arena& arena) {
-  const bool encrypted = world::IsEncrypted(findings.document.root);
-  if (!encrypted && findings.unknown.empty()) return;
+  if (!world::IsEncrypted(findings.document.root) && findings.unknown.empty()) return;
   base::ArenaVector<FieldError> kept{base::ArenaAllocator<FieldError>(arena)};
   for (const FieldError& error : result.errors) {
-    if (encrypted && (!error.source.starts_with("metadata") ||
-                      error.message.find("ENC[") != std::string_view::npos))
-      continue;
-    const auto explains = [&](const project::UnknownField& field) {
-      return DependsOn(error, field, result.errors);
-    };
-    if (std::ranges::none_of(findings.unknown, explains)) kept.push_back(error);
+    if (!IsUncertain(error, findings.document, findings.unknown, result.errors))
+      kept.push_back(error);
   }
   result = {std::min(result.coverage, RulesApplied::kPartial), {kept.data(), kept.size()}};
 }
@@ -144,14 +138,47 @@ const policy::PolicyInfo& ValidationPolicy() {
   return info;
 }
 
+bool IsUncertain(const FieldError& error, const input::Document& document,
+                 std::span<const project::UnknownField> unknown, std::span<const FieldError> all) {
+  if (world::IsEncrypted(document.root) && (!error.source.starts_with("metadata") ||
+                                            error.message.find("ENC[") != std::string_view::npos))
+    return true;
+  return std::ranges::any_of(
+      unknown, [&](const project::UnknownField& field) { return DependsOn(error, field, all); });
+}
+
+policy::ResultRow ValidationFailure(const FieldError& error, const doc::Value& object,
+                                    base::Arena& arena) {
+  policy::ResultRow row;
+  row.policy = &ValidationPolicy();
+  row.properties = {&report::InfoOf(KindOfError(error)).property, 1};
+  row.outcome = policy::Outcome::kFail;
+  row.action = "Deny";
+  row.message = arena.CopyString(error.ToString());
+  row.path = arena.CopyString(error.source);
+  row.value = arena.CopyString(ValueText(object, error.source));
+  return row;
+}
+
 void AddValidationRows(const Options& options, const ManifestFindings& findings,
                        const schema::TypeTable& types, engine::ManifestResult& result,
                        base::Arena& arena) {
   DropUncertainErrors(findings, result.answer.validation, arena);
-  if (options.apply.validate != ValidateMode::kStrict) return;
+  const bool is_strict = options.apply.validate == ValidateMode::kStrict;
+  if (!is_strict && !findings.pod_path) return;
   const input::Document& document = findings.document;
+  const doc::Value& object = result.changed ? result.object : document.root;
   base::ArenaVector<policy::ResultRow> rows(result.answer.rows.begin(), result.answer.rows.end(),
                                             base::ArenaAllocator<policy::ResultRow>(arena));
+  if (!is_strict) {
+    for (const FieldError& error : result.answer.validation.errors) {
+      const doc::Path path = doc::ParsePath(error.source).value_or({});
+      if (std::ranges::mismatch(path, *findings.pod_path).in2 == findings.pod_path->end())
+        rows.push_back(ValidationFailure(error, object, arena));
+    }
+    result.answer.rows = {rows.data(), rows.size()};
+    return;
+  }
   const auto add = [&](policy::Outcome outcome, std::string_view message, std::string_view path,
                        ValidationError kind = ValidationError::kInvalid) {
     policy::ResultRow& row = rows.emplace_back();
@@ -161,7 +188,7 @@ void AddValidationRows(const Options& options, const ManifestFindings& findings,
     row.action = "Deny";
     row.message = arena.CopyString(message);
     row.path = arena.CopyString(path);
-    row.value = arena.CopyString(ValueText(result.changed ? result.object : document.root, path));
+    row.value = arena.CopyString(ValueText(object, path));
   };
   std::erase_if(findings.problems, [&](const input::Diagnostic& problem) {
     const base::Error& error = problem.error;
@@ -186,7 +213,7 @@ void AddValidationRows(const Options& options, const ManifestFindings& findings,
     return true;
   });
   for (const FieldError& error : result.answer.validation.errors)
-    add(policy::Outcome::kFail, error.ToString(), error.source, KindOfError(error));
+    rows.push_back(ValidationFailure(error, object, arena));
   if (result.changed) {
     const std::string rejection = NewDecodeError(document.root, result.object, types);
     if (!rejection.empty()) add(policy::Outcome::kFail, "after mutation: " + rejection, "");
@@ -300,6 +327,10 @@ void ValidationNotes::Add(const input::Document& document, const engine::Manifes
   if (mode_ == ValidateMode::kOff || document.kind.empty()) return;
   if (mode_ == ValidateMode::kWarn) {
     for (const FieldError& error : result.answer.validation.errors) {
+      const auto reports_it = [&error](const policy::ResultRow& row) {
+        return report::IsValidationFailure(row) && row.message == error.ToString();
+      };
+      if (std::ranges::any_of(result.answer.rows, reports_it)) continue;
       base::Error note(base::ErrorCode::kInvalid,
                        "the API server rejects the object: " + error.ToString());
       note.span = document.LocateField(error.source);

@@ -33,7 +33,18 @@ struct ManifestFindings {
   input::Diagnostics& problems;                    // of world::CheckObject
   std::vector<std::string>& server_warnings;       // `unknown field "spec.foo"`
   std::span<const project::UnknownField> unknown;  // Flux variables without a value
+  // With --check-pods: where the manifest describes a Pod. Errors there fail in every mode.
+  std::optional<doc::Path> pod_path = {};
 };
+
+// Whether the error may be due to a Flux variable without a value, or to an encrypted one.
+bool IsUncertain(const validation::FieldError& error, const input::Document& document,
+                 std::span<const project::UnknownField> unknown,
+                 std::span<const validation::FieldError> all = {});
+
+// The failure for an error in `object`.
+policy::ResultRow ValidationFailure(const validation::FieldError& error, const doc::Value& object,
+                                    base::Arena& arena);
 
 // Drops the errors that depend on encrypted or unknown values. Then, if the mode makes them count,
 // appends a failure to `result` for each reason why `kubectl apply` would be rejected, and removes

@@ -27,6 +27,8 @@
 
 namespace portcullis::project {
 
+class SharedBuilds;
+
 struct SearchOptions {
   std::vector<std::string> excludes = {};  // patterns as in a .gitignore file
   std::string exclude_folder = ".";        // to which patterns with a slash are relative
@@ -52,6 +54,8 @@ struct SearchOptions {
   // True if a report, such as `-o json`, holds the whole objects that policies produce. It has the
   // same effect, until BuildCache::AllowCachedCharts is called.
   bool reports_objects = false;
+  // The cached output that other runs of this process have read; may be null.
+  std::shared_ptr<SharedBuilds> shared_builds = nullptr;
 
   // Whether to take what kubectl and Flux take, although YAML and Kustomize do not: a repeated key,
   // and a kustomization that lists a file outside its directory.

@@ -47,14 +47,17 @@ bool IsCheapToCopy(const std::string& path) {
 
 // Makes the file or directory `path` appear below `prefix`, but keeps what is there already. The
 // paths that were added are appended to `shared`.
-void SharePath(const std::string& path, const std::string& prefix,
+void SharePath(const std::string& path, const std::string& prefix, const PathSet& withheld,
                std::vector<std::string>& shared) {
   const fs::path target = prefix + path;
   std::error_code error;
   // The revision may have a link where the working tree has a directory.
   if (path == prefix || IsLink(target) || fs::weakly_canonical(target, error) != target) return;
+  if (withheld.contains(path)) return;
+  if (HasAtOrBelow(withheld, path)) fs::create_directories(target, error);
   if (IsDirectory(target) && !IsLink(path) && !Exists(target / ".git")) {
-    for (const std::string& entry : AllEntriesOf(path, error)) SharePath(entry, prefix, shared);
+    for (const std::string& entry : AllEntriesOf(path, error))
+      SharePath(entry, prefix, withheld, shared);
   }
   if (Exists(target)) return;
   shared.push_back(path);
@@ -83,12 +86,12 @@ std::string IgnoreLineFor(const std::string& path) {
 
 base::Result<void> Checkout::Open(const std::string& revision, const std::string& folder) {
   PC_ASSIGN(repository_, RepositoryWith(folder));
-  PC_ASSIGN(const std::string commit, CommitOf(revision, repository_));
+  PC_ASSIGN(commit_, CommitOf(revision, repository_));
   revision_ = revision;
   PC_ASSIGN(prefix_, directory_.Path());
   // The temporary directory may lie among the inputs, and a search skips hidden names.
   prefix_ += "/.revision";
-  PC_TRY(Export(repository_, commit));
+  PC_TRY(Export(repository_, commit_));
   LinkSurroundings(repository_, "/", prefix_);
   return {};
 }
@@ -100,7 +103,24 @@ base::Result<void> Checkout::Export(const std::string& repository, const std::st
   PC_TRY(RunGit(repository, {"-c", "core.splitIndex=false", "read-tree", commit}, {index}));
   PC_TRY(RunGit(repository, {"checkout-index", "--all", "--prefix=" + tree + "/"}, {index}));
   exported_.push_back(repository);
-  return CompleteLinksAndSubmodules(repository);
+  PC_TRY(CompleteLinksAndSubmodules(repository));
+  return RemoveSparseFiles(repository);
+}
+
+// `git checkout REVISION` would leave out what a sparse checkout leaves out today.
+base::Result<void> Checkout::RemoveSparseFiles(const std::string& repository) const {
+  constexpr std::string_view kSkipped = "S ";
+  PC_ASSIGN(const std::string entries, RunGit(repository, {"ls-files", "-t", "-z"}));
+  for (const std::string_view entry : Split(entries, '\0')) {
+    if (!entry.starts_with(kSkipped)) continue;
+    fs::path path = repository + "/" + std::string(entry.substr(kSkipped.size()));
+    std::error_code error;
+    // In the revision, the way to the file may be a link to the user's own files.
+    const fs::path directory = prefix_ + path.parent_path().native();
+    if (fs::weakly_canonical(directory, error) != directory) continue;
+    while (!Exists(path) && fs::remove(prefix_ + path.native(), error)) path = path.parent_path();
+  }
+  return {};
 }
 
 base::Result<void> Checkout::CompleteLinksAndSubmodules(const std::string& repository) {
@@ -128,17 +148,21 @@ base::Result<void> Checkout::CompleteLinksAndSubmodules(const std::string& repos
       const std::string target = fs::read_symlink(prefix_ + path, error);
       if (IsAtOrBelow(target, repository_) && fs::remove(prefix_ + path, error))
         fs::create_symlink(prefix_ + target, prefix_ + path, error);
+    } else if (FileNameOf(path) == "Chart.yaml") {
+      charts_.push_back(path.substr(0, path.rfind('/')));
     }
   }
   return {};
 }
 
-base::Result<void> Checkout::AddUnversionedFiles() const {
-  for (const std::string& repository : exported_) PC_TRY(ShareUnversionedFiles(repository));
+base::Result<void> Checkout::AddUnversionedFiles(const PathSet& withheld) const {
+  for (const std::string& repository : exported_)
+    PC_TRY(ShareUnversionedFiles(repository, withheld));
   return {};
 }
 
-base::Result<void> Checkout::ShareUnversionedFiles(const std::string& repository) const {
+base::Result<void> Checkout::ShareUnversionedFiles(const std::string& repository,
+                                                   const PathSet& withheld) const {
   PC_ASSIGN(PathSet paths,
             PathsFromGit(repository, {"ls-files", "-z", "--others", "--exclude-standard"}));
   // The only directories in that list are other repositories. The files in it are simply new.
@@ -150,7 +174,7 @@ base::Result<void> Checkout::ShareUnversionedFiles(const std::string& repository
   std::vector<std::string> shared;
   // Git also lists a directory that is not ignored if all its files are. Those must come first.
   for (auto path = paths.rbegin(); path != paths.rend(); ++path)
-    SharePath(JoinPath(*path, {}), prefix_, shared);
+    SharePath(JoinPath(*path, {}), prefix_, withheld, shared);
   // A search must skip these files on both sides, even if the revision does not ignore them yet.
   RepositoryFiles files{SearchOptions()};
   std::string rules;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "project/system/paths.h"
 #include "project/system/temporary_directory.h"
 
 namespace portcullis::project {
@@ -21,7 +22,8 @@ class Checkout {
   // `folder` is any directory of the repository.
   base::Result<void> Open(const std::string& revision, const std::string& folder);
   // Adds today's files that Git ignores, and other repositories that lie in the working tree.
-  base::Result<void> AddUnversionedFiles() const;
+  // `withheld` has the absolute paths of those to leave out.
+  base::Result<void> AddUnversionedFiles(const PathSet& withheld) const;
 
   // Returns where a path or glob of the working tree is in the checkout, whether or not it exists
   // there. A path that leads out of the repository is returned unchanged. It is an error if the
@@ -33,6 +35,10 @@ class Checkout {
   // The absolute paths of the working tree, and of its counterpart in the checkout.
   const std::string& repository() const { return repository_; }
   std::string root() const { return prefix_ + repository_; }
+  std::string CounterpartOf(const std::string& absolute) const { return prefix_ + absolute; }
+  const std::string& commit() const { return commit_; }
+  // The directories in which the revision has a chart, as absolute paths of the working tree.
+  const std::vector<std::string>& charts() const { return charts_; }
   // The absolute paths of the submodules that have changed or are gone, and whose commit in the
   // revision is not available. They are empty in the checkout.
   const std::vector<std::string>& missing_submodules() const { return missing_submodules_; }
@@ -41,14 +47,18 @@ class Checkout {
   // In these, `repository` is the working tree or one of its submodules.
   base::Result<void> Export(const std::string& repository, const std::string& commit);
   base::Result<void> CompleteLinksAndSubmodules(const std::string& repository);
-  base::Result<void> ShareUnversionedFiles(const std::string& repository) const;
+  base::Result<void> ShareUnversionedFiles(const std::string& repository,
+                                           const PathSet& withheld) const;
+  base::Result<void> RemoveSparseFiles(const std::string& repository) const;
 
   std::string revision_;
+  std::string commit_;
   std::string repository_;
   // The counterpart of an absolute path is this directory, followed by that path.
   std::string prefix_;
   std::vector<std::string> exported_;  // the repository and its submodules
   std::vector<std::string> missing_submodules_;
+  std::vector<std::string> charts_;
   TemporaryDirectory directory_;
 };
 

@@ -1,9 +1,12 @@
 #include "project/git/revisions.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
+#include <system_error>
 #include <vector>
 
+#include "base/output_file.h"
 #include "input/files.h"
 #include "json/json.h"
 #include "project/files/search.h"
@@ -25,10 +28,10 @@ base::Result<std::string> CommitOf(const std::string& revision, const std::strin
   if (commit.ok()) return commit->substr(0, commit->find('\n'));
   if (commit.error().code == base::ErrorCode::kNotFound) return commit.TakeError();
   // CI systems check out a commit, and have branches only as `origin/main`.
-  const std::string branches =
-      RunGit(repository,
-             {"for-each-ref", "--format=%(objectname) %(refname:lstrip=3)", "refs/remotes"})
-          .value_or("");
+  // If this fails too, Git refuses the repository, as it does one of another user.
+  PC_ASSIGN(const std::string branches,
+            RunGit(repository,
+                   {"for-each-ref", "--format=%(objectname) %(refname:lstrip=3)", "refs/remotes"}));
   std::set<std::string> commits;
   for (const std::string_view line : Split(branches, '\n')) {
     const std::size_t space = line.find(' ');
@@ -54,6 +57,29 @@ constexpr const char* kBranchVariables[] = {"GITHUB_BASE_REF",
                                             "BITBUCKET_PR_DESTINATION_BRANCH",
                                             "BUILDKITE_PULL_REQUEST_BASE_BRANCH",
                                             "CHANGE_TARGET"};
+
+constexpr std::string_view kGitlinkMode = "160000";
+
+// The absolute paths of the links through which `path` leads, also those in their targets.
+std::vector<std::string> LinksOnTheWay(const std::string& path) {
+  constexpr std::size_t kMostLinks = 40;  // the system gives up there too
+  std::vector<std::string> links;
+  std::error_code error;
+  std::vector<std::string> ways = {std::filesystem::absolute(path, error)};
+  if (ways.front() == AbsolutePath(path)) return links;
+  for (std::size_t next = 0; next < ways.size() && links.size() < kMostLinks; ++next) {
+    std::string directory = "/";
+    for (const std::filesystem::path& step : std::filesystem::path(ways[next]).relative_path()) {
+      const std::string entry = JoinPath(directory, step.native());
+      if (IsLink(entry) && std::ranges::count(links, entry) == 0) {
+        links.push_back(entry);
+        ways.push_back(directory / std::filesystem::read_symlink(entry, error));
+      }
+      directory = AbsolutePath(entry);
+    }
+  }
+  return links;
+}
 
 std::string ShortRevision(std::string_view name) {
   for (const std::string_view prefix : {"refs/heads/", "refs/tags/"}) {
@@ -99,37 +125,105 @@ base::Result<ChangedFiles> ChangedFiles::Since(const std::string& revision,
   // Histories without a common commit are compared as they are.
   for (const std::string& base : RevisionsFromGit(repository, {"merge-base", commit, "HEAD"}))
     commit = base;
+  return From(commit, repository);
+}
+
+base::Result<ChangedFiles> ChangedFiles::From(const std::string& commit,
+                                              const std::string& repository) {
   ChangedFiles out;
   out.repository_ = repository;
-  out.commit_ = commit;
-  const auto diff = [&](const char* filter) {
-    return PathsFromGit(
-        repository, {"diff", "--name-only", "--no-renames", "--no-ext-diff", filter, "-z", commit});
-  };
-  PC_ASSIGN(out.old_files_, diff("--diff-filter=MD"));
-  PC_ASSIGN(out.files_, diff("--diff-filter=AMDTU"));
-  PC_ASSIGN(PathSet created,
-            PathsFromGit(repository, {"ls-files", "--others", "--exclude-standard", "-z"}));
-  out.files_.merge(created);
+  PC_TRY(out.AddRepository(repository, commit));
   return out;
 }
 
-std::vector<ChangedFiles::OldFile> ChangedFiles::Before(
-    const std::vector<std::string>& paths) const {
+base::Result<std::map<std::string, std::string>> ChangedFiles::AddTracked(
+    const std::string& repository) {
+  PC_ASSIGN(const std::string index, RunGit(repository, {"ls-files", "-v", "--stage", "-z"}));
+  std::map<std::string, std::string> submodules;
+  // An entry is `TAG MODE OBJECT STAGE`, a tab, and the path.
+  for (const std::string_view entry : Split(index, '\0')) {
+    const std::size_t tab = entry.find('\t');
+    const std::vector<std::string_view> words = Split(entry.substr(0, tab), ' ');
+    if (words.size() < 3) continue;
+    std::string path = repository + "/" + std::string(entry.substr(tab + 1));
+    if (words[1] == kGitlinkMode) {
+      submodules.emplace(std::move(path), words[2]);
+    } else if (words[0] == "H") {  // with another tag, Git does not look at the file
+      tracked_.insert(std::move(path));
+    }
+  }
+  return submodules;
+}
+
+base::Result<void> ChangedFiles::AddRepository(const std::string& repository,
+                                               const std::string& commit) {
+  PC_ASSIGN(auto submodules, AddTracked(repository));
+  // `dirty` overrides a setting that hides a moved submodule. Its files are compared below.
+  PC_ASSIGN(const std::string changes,
+            RunGit(repository, {"diff", "--raw", "--no-abbrev", "--no-renames", "--no-ext-diff",
+                                "--ignore-submodules=dirty", "-z", commit, "--"}));
+  // A change is `:OLD-MODE NEW-MODE OLD-OBJECT NEW-OBJECT STATUS`, and then the path.
+  const std::vector<std::string_view> parts = Split(changes, '\0');
+  for (std::size_t i = 0; i + 1 < parts.size(); i += 2) {
+    const std::vector<std::string_view> words = Split(parts[i].substr(1), ' ');
+    const std::string path = repository + "/" + std::string(parts[i + 1]);
+    if (words.size() < 5)
+      return base::OutputError(repository, "cannot read the output of git diff");
+    if (const auto submodule = submodules.find(path); submodule != submodules.end()) {
+      if (words[0] == kGitlinkMode && Exists(path + "/.git")) {
+        submodule->second = words[2];
+        continue;
+      }
+      submodules.erase(submodule);
+    }
+    files_.insert(path);
+    if (words[4] == "D") deleted_.insert(path);
+    if (words[4] != "A")
+      old_files_[path] = {repository, std::string(words[0].starts_with("100") ? words[2] : "")};
+  }
+  PC_ASSIGN(PathSet created,
+            PathsFromGit(repository, {"ls-files", "--others", "--exclude-standard", "-z"}));
+  files_.merge(created);
+  for (const auto& [path, old_commit] : submodules) {
+    if (!Exists(path + "/.git") || AddRepository(path, old_commit).ok()) continue;
+    // Its Git cannot compare it, as when it lacks the old commit. So all of it has changed.
+    files_.insert(path);
+    old_files_[path] = {repository, {}};
+  }
+  return {};
+}
+
+std::vector<ChangedFiles::OldFile> ChangedFiles::Before() const {
   std::vector<OldFile> out;
-  for (const std::string& old : old_files_) {
-    const std::string name = old.substr(repository_.size() + 1);
-    const std::string file = AbsolutePath(old);
-    const auto holds = [&](const auto& path) { return HasAtOrBelow({file}, AbsolutePath(path)); };
-    if (std::ranges::none_of(paths, holds) || !input::HasManifestExtension(name)) continue;
-    auto text = RunGit(repository_, {"show", commit_ + ":" + name});
-    if (text.ok()) out.push_back({file, std::move(text).value()});
+  for (const auto& [path, entry] : old_files_) {
+    if (!entry.blob.empty() && !input::HasManifestExtension(path)) continue;
+    out.push_back({path, std::nullopt});
+    if (entry.blob.empty()) continue;
+    if (auto text = RunGit(entry.repository, {"cat-file", "blob", entry.blob}); text.ok())
+      out.back().text = std::move(text).value();
   }
   return out;
 }
 
 bool ChangedFiles::Contains(const std::string& path) const {
-  return HasAtOrBelow(files_, AbsolutePath(path));
+  const std::string absolute = AbsolutePath(path);
+  if (HasAtOrBelow(files_, absolute)) return true;
+  // Git names only the link, or the root of a submodule whose files it cannot compare.
+  const std::vector<std::string> links = LinksOnTheWay(path);
+  if (std::ranges::any_of(links, [&](const auto& link) { return files_.contains(link); }))
+    return true;
+  for (std::string_view above = absolute; above.size() > repository_.size();
+       above = above.substr(0, above.rfind('/'))) {
+    if (files_.contains(above) && Exists(std::string(above) + "/.git")) return true;
+  }
+  return false;
+}
+
+bool ChangedFiles::IsTracked(const std::string& path) const {
+  return tracked_.contains(AbsolutePath(path)) &&
+         std::ranges::all_of(LinksOnTheWay(path), [&](const std::string& link) {
+           return tracked_.contains(link) || !IsAtOrBelow(link, repository_);
+         });
 }
 
 WorkingTree::WorkingTree(const std::string& repository) {

@@ -5,6 +5,8 @@
 // `git` of the machine, and never changes the repository, its index or its working tree. Not
 // thread-safe.
 
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,31 +21,53 @@ base::Result<std::string> RepositoryWith(const std::string& folder);
 // Returns the ID of the commit that a branch, tag or other revision names.
 base::Result<std::string> CommitOf(const std::string& revision, const std::string& repository);
 
-// The files that differ from a revision: committed since, changed or deleted in the working tree,
-// or new and not ignored.
+// The files that differ from a revision, also in submodules: committed since, changed or deleted in
+// the working tree, or new and not ignored.
 class ChangedFiles {
  public:
   // Compares with where the current branch left `revision`, so that what others did there since
   // does not count. `folder` lies in the repository.
   static base::Result<ChangedFiles> Since(const std::string& revision, const std::string& folder);
+  // Compares with exactly this commit.
+  static base::Result<ChangedFiles> From(const std::string& commit, const std::string& repository);
 
-  // Whether the file has changed, or any file below the folder.
+  // Whether Git reports a change of the file, of a file below the folder, or of a link on the way.
   bool Contains(const std::string& path) const;
+  // Whether Git would notice a change of the file. It does not for one that it ignores, or that
+  // lies in another repository.
+  bool IsTracked(const std::string& path) const;
+  // The only proof that a manifest is unchanged.
+  bool IsUnchanged(const std::string& path) const { return IsTracked(path) && !Contains(path); }
 
   // A changed or deleted file as it was.
   struct OldFile {
     std::string path;  // absolute
-    std::string text;
+    // Nothing if it was a link or a submodule, or if Git does not give it.
+    std::optional<std::string> text;
   };
-  // Those with manifests that lie at or below one of the paths. What git does not give is left out.
-  std::vector<OldFile> Before(const std::vector<std::string>& paths) const;
-  PathSet& files() { return files_; }  // absolute
+  // Those that may have had manifests.
+  std::vector<OldFile> Before() const;
+  // These have absolute paths.
+  PathSet& files() { return files_; }
+  const PathSet& files() const { return files_; }
+  const PathSet& deleted() const { return deleted_; }
 
  private:
-  PathSet files_;
+  struct OldEntry {
+    std::string repository;
+    std::string blob;  // empty unless it was a regular file
+  };
+
+  // `repository` is the working tree or one of its submodules.
+  base::Result<void> AddRepository(const std::string& repository, const std::string& commit);
+  // Returns the submodules with their commits.
+  base::Result<std::map<std::string, std::string>> AddTracked(const std::string& repository);
+
   std::string repository_;
-  std::string commit_;
-  PathSet old_files_;  // those that were there before
+  PathSet files_;
+  PathSet deleted_;
+  PathSet tracked_;
+  std::map<std::string, OldEntry> old_files_;
 };
 
 // The revisions that a working tree stands for: what is checked out, and the branches that a change

@@ -59,12 +59,15 @@ bool NamesEnvironmentVariable(const std::string& env_file) {
 
 // Returns the cached output, or else calls `run` and stores its output. `key_of` returns an empty
 // string for output that cannot be cached.
-base::Result<std::string> ReadOrRun(Cache& cache, const std::function<std::string()>& key_of,
+base::Result<std::string> ReadOrRun(Cache& cache, SharedBuilds* shared,
+                                    const std::function<std::string()>& key_of,
                                     const std::function<base::Result<std::string>()>& run) {
   const std::string key = cache.PathOf({}).empty() ? "" : key_of();
   if (key.empty()) return run();
+  if (auto known = shared == nullptr ? std::nullopt : shared->Find(key)) return *std::move(known);
   if (auto entry = cache.Read(key)) {
     cache.Touch(key);
+    if (shared != nullptr) shared->Add(key, entry->text);
     return std::move(entry->text);
   }
   auto text = run();
@@ -99,6 +102,17 @@ base::Result<std::string> RunHelmUnlessRefused(const std::string& key, const std
 }
 
 }  // namespace
+
+std::optional<std::string> SharedBuilds::Find(const std::string& key) {
+  const std::scoped_lock lock(mutex_);
+  const auto known = texts_.find(key);
+  return known == texts_.end() ? std::nullopt : std::optional(known->second);
+}
+
+void SharedBuilds::Add(const std::string& key, const std::string& text) {
+  const std::scoped_lock lock(mutex_);
+  texts_.emplace(key, text);
+}
 
 std::optional<std::string> BuildCache::DigestOf(const std::string& file) {
   constexpr off_t kLargest = off_t{16} << 20;
@@ -198,7 +212,7 @@ base::Result<std::string> BuildCache::Build(const std::string& directory, const 
   const KustomizeBuild build(graph_, root, edits);
   for (const std::string& path : build.paths()) base::NoteRead(path);
   const auto key_of = [&] { return KeyOfBuild(build, root, edits, flags); };
-  auto text = ReadOrRun(builds_, key_of, [&] {
+  auto text = ReadOrRun(builds_, shared_.get(), key_of, [&] {
     return edits.empty() ? RenderKustomization(directory, flags)
                          : BuildWithEdits(graph_, root, edits, flags);
   });
@@ -215,7 +229,8 @@ base::Result<std::string> BuildCache::Template(const std::string& chart,
     if (!features.has_external_schema && !may_report_objects_) key = KeyOfChart(chart, options);
     return key;
   };
-  return ReadOrRun(charts_, key_of, [&] { return RunHelmUnlessRefused(key, chart, options); });
+  return ReadOrRun(charts_, shared_.get(), key_of,
+                   [&] { return RunHelmUnlessRefused(key, chart, options); });
 }
 
 base::Result<std::string> BuildCache::ApplyPostRenderer(std::string_view manifests,
@@ -227,7 +242,7 @@ base::Result<std::string> BuildCache::ApplyPostRenderer(std::string_view manifes
     AddToKey(key, manifests);
     return key;
   };
-  return ReadOrRun(charts_, key_of,
+  return ReadOrRun(charts_, shared_.get(), key_of,
                    [&] { return PostRender(graph_, manifests, edits, with_hooks); });
 }
 

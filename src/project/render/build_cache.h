@@ -10,6 +10,7 @@
 // those files can compute. Thread-safe.
 
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -26,6 +27,17 @@
 
 namespace portcullis::project {
 
+// Keeps entries of the cache in memory, so that the two sides of `diff` read and decrypt each once.
+class SharedBuilds {
+ public:
+  std::optional<std::string> Find(const std::string& key);
+  void Add(const std::string& key, const std::string& text);
+
+ private:
+  std::mutex mutex_;
+  std::map<std::string, std::string> texts_;
+};
+
 class BuildCache {
  public:
   BuildCache(Graph& graph, const SearchOptions& options)
@@ -34,7 +46,8 @@ class BuildCache {
         builds_("builds", options.cache, Cache::Storage::kEncrypted),
         charts_("rendered-charts", options.cache && !options.deploys_objects,
                 Cache::Storage::kEncrypted),
-        may_report_objects_(options.reports_objects) {}
+        may_report_objects_(options.reports_objects),
+        shared_(options.shared_builds) {}
 
   // Call it once it is known that no policy produces objects, and while no build is running.
   void AllowCachedCharts() { may_report_objects_ = false; }
@@ -70,6 +83,7 @@ class BuildCache {
   Cache builds_;
   Cache charts_;
   bool may_report_objects_;
+  std::shared_ptr<SharedBuilds> shared_;
   std::mutex mutex_;
   // Caches DigestOf, keyed by the file's path, inode, size and change time.
   std::map<std::string, std::string> digests_;

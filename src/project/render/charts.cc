@@ -92,13 +92,7 @@ std::vector<Value> MissingDependencies(const std::string& directory, Graph& grap
     if (const HelmChart* part = graph.ChartIn(entry))
       present.emplace(part->metadata.StringAt("name"));
     if (!entry.ends_with(".tgz")) continue;
-    // NAME-VERSION.tgz, where both may have dashes.
-    const std::string stem = fs::path(entry).stem().string();
-    present.insert(stem);
-    for (std::size_t dash = stem.find('-'); dash != std::string::npos;
-         dash = stem.find('-', dash + 1)) {
-      if (IsExactVersion(stem.substr(dash + 1))) present.insert(stem.substr(0, dash));
-    }
+    for (std::string& name : ChartNamesOfArchive(entry)) present.insert(std::move(name));
   }
   std::vector<Value> missing;
   const HelmChart* chart = graph.ChartIn(directory);
@@ -148,6 +142,16 @@ void NoteChartRead(const std::string& chart) {
 
 bool IsExactVersion(std::string_view version) {
   return go::ParseSemver(version.substr(version.starts_with('v') ? 1 : 0)).ok();
+}
+
+std::vector<std::string> ChartNamesOfArchive(const std::string& archive) {
+  const std::string stem = fs::path(archive).stem().string();
+  std::vector<std::string> names = {stem};
+  for (std::size_t dash = stem.find('-'); dash != std::string::npos;
+       dash = stem.find('-', dash + 1)) {
+    if (IsExactVersion(stem.substr(dash + 1))) names.push_back(stem.substr(0, dash));
+  }
+  return names;
 }
 
 ChartListing ListChart(const std::string& chart) {

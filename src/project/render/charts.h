@@ -37,6 +37,10 @@ base::Result<void> CopyChart(const std::string& chart, const std::string& copy);
 // Returns true for a semantic version such as `1.2.3`, and false for a range such as `1.x`.
 bool IsExactVersion(std::string_view version);
 
+// Returns the names that the chart in an archive may have. The file is called NAME-VERSION.tgz, and
+// both parts may have dashes.
+std::vector<std::string> ChartNamesOfArchive(const std::string& archive);
+
 // Names a chart in a Helm repository or an OCI registry.
 struct ChartReference {
   // An http, https or oci URL.

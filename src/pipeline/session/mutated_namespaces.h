@@ -1,0 +1,101 @@
+#ifndef PORTCULLIS_PIPELINE_SESSION_MUTATED_NAMESPACES_H_
+#define PORTCULLIS_PIPELINE_SESSION_MUTATED_NAMESPACES_H_
+
+// With --check-pods, policies see a Namespace among the manifests as a cluster would store it, with
+// its mutations (docs/workloads.md).
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/arena.h"
+#include "doc/value.h"
+#include "provider/providers.h"
+
+namespace portcullis::pipeline {
+
+// Fill it on one thread, and then share it const.
+class MutatedNamespaces {
+ public:
+  // Copies both manifests.
+  void Add(const doc::Value& written, const doc::Value& mutated);
+  // The mutated form of an object that a lookup has found; null if it has none.
+  const doc::Value* Of(const doc::Value& found) const;
+  bool empty() const { return forms_.empty(); }
+
+ private:
+  base::Arena arena_;
+  // By name, as they are stored without and with the mutations. Each environment may have its own.
+  std::multimap<std::string, std::pair<doc::Value, doc::Value>, std::less<>> forms_;
+};
+
+// Answers as the given providers do, but with the mutated Namespaces. It borrows both. One thread.
+class NamespaceOverlay final : private provider::Namespaces, private provider::KyvernoContext {
+ public:
+  NamespaceOverlay(const MutatedNamespaces& mutated, const provider::Providers& providers);
+  NamespaceOverlay(const NamespaceOverlay&) = delete;
+  NamespaceOverlay& operator=(const NamespaceOverlay&) = delete;
+  ~NamespaceOverlay() override = default;
+
+  const provider::Providers& providers() const { return own_; }
+  // Whether some answer has differed from that of the given providers.
+  bool was_used() const { return was_used_; }
+
+ private:
+  using Lookup = provider::Lookup;
+  using ResourceName = provider::ResourceName;
+
+  Lookup Mutated(Lookup answer) const;
+  // `answer` is an object or a list. Only the items with `labels` stay in a list of Namespaces.
+  Lookup Mutated(Lookup answer, const doc::Value& labels, base::Arena& arena) const;
+
+  Lookup Find(std::string_view name) const override {
+    return Mutated(given_.namespaces->Find(name));
+  }
+  Lookup GetResource(const ResourceName& resource, std::string_view ns, std::string_view name,
+                     base::Arena& arena) const override {
+    return Mutated(given_.kyverno->GetResource(resource, ns, name, arena));
+  }
+  Lookup ListResources(const ResourceName& resource, std::string_view ns, const doc::Value& labels,
+                       base::Arena& arena) const override;
+  Lookup ApiPath(std::string_view url_path, base::Arena& arena) const override {
+    return Mutated(given_.kyverno->ApiPath(url_path, arena), {}, arena);
+  }
+
+  Lookup PostResource(const ResourceName& resource, std::string_view ns, const doc::Value& payload,
+                      base::Arena& arena) const override {
+    return given_.kyverno->PostResource(resource, ns, payload, arena);
+  }
+  Lookup ResourceOfKind(std::string_view group, std::string_view version, std::string_view kind,
+                        base::Arena& arena) const override {
+    return given_.kyverno->ResourceOfKind(group, version, kind, arena);
+  }
+  std::optional<bool> Namespaced(std::string_view api_version,
+                                 std::string_view kind) const override {
+    return given_.kyverno->Namespaced(api_version, kind);
+  }
+  Lookup Http(const provider::HttpCall& call, base::Arena& arena) const override {
+    return given_.kyverno->Http(call, arena);
+  }
+  bool AllowsHttpInNamespacedPolicies() const override {
+    return given_.kyverno->AllowsHttpInNamespacedPolicies();
+  }
+  Lookup GlobalReference(std::string_view name, std::string_view projection,
+                         base::Arena& arena) const override {
+    return given_.kyverno->GlobalReference(name, projection, arena);
+  }
+  Lookup ImageData(std::string_view image, base::Arena& arena) const override {
+    return given_.kyverno->ImageData(image, arena);
+  }
+
+  const MutatedNamespaces& mutated_;
+  const provider::Providers& given_;
+  provider::Providers own_;
+  mutable bool was_used_ = false;
+};
+
+}  // namespace portcullis::pipeline
+
+#endif  // PORTCULLIS_PIPELINE_SESSION_MUTATED_NAMESPACES_H_

@@ -1,0 +1,48 @@
+#ifndef PORTCULLIS_PIPELINE_SESSION_NARROWING_H_
+#define PORTCULLIS_PIPELINE_SESSION_NARROWING_H_
+
+// Decides which manifests --changed-since may skip (docs/internals/shortcuts.md). A manifest is
+// skipped only if Git says that it is unchanged, and so is everything that decides about it. One
+// thread.
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "input/document_stream.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/inputs.h"
+#include "pipeline/inputs/options.h"
+#include "project/git/revisions.h"
+
+namespace portcullis::pipeline {
+
+class Narrowing {
+ public:
+  // Returns nothing if all manifests must be evaluated. `inputs` has been built, and is borrowed.
+  // Rewinds `resources`.
+  static std::optional<Narrowing> Of(const Options& options, Inputs& inputs,
+                                     input::DocumentStream& resources, DiagnosticSink& sink);
+
+  // `scope` has the Flux variables of this variant of the document, and may be null.
+  bool Skips(const input::Document& document, const project::VariableScope* scope);
+  // With the files that changed kustomizations and releases include.
+  const project::ChangedFiles& changed() const { return changed_; }
+
+ private:
+  Narrowing(project::RepositoryReader& reader, project::ChangedFiles changed)
+      : reader_(&reader), changed_(std::move(changed)) {}
+
+  bool IsUnchanged(std::string_view file);
+
+  project::RepositoryReader* reader_;
+  project::ChangedFiles changed_;
+  project::PathSet redeployed_;      // those that changed only through a release
+  bool may_lack_variables_ = false;  // a changed file had a ConfigMap or Secret
+  std::string asked_file_;  // the last one that IsUnchanged was asked about, and its answer
+  bool is_unchanged_ = false;
+};
+
+}  // namespace portcullis::pipeline
+
+#endif  // PORTCULLIS_PIPELINE_SESSION_NARROWING_H_

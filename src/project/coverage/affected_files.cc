@@ -1,0 +1,96 @@
+#include "project/coverage/affected_files.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/output_file.h"
+#include "project/gitops/release_sources.h"
+#include "project/gitops/release_values.h"
+#include "project/graph/build.h"
+
+namespace portcullis::project {
+namespace {
+
+bool DefinesBuild(const std::string& file) {
+  return IsKustomizationName(file) || FileNameOf(file) == "Chart.yaml";
+}
+
+std::set<std::string> PartsOfChangedBuilds(const ChangedFiles& changed, Graph& graph) {
+  std::set<std::string> parts;
+  for (const std::string& file : changed.files()) {
+    if (!DefinesBuild(file)) continue;
+    graph.CollectParts(base::FolderOf(file), parts);
+    // A patch that the kustomization no longer names is read as a manifest.
+    for (const std::string& other : VisibleFilesBelow(base::FolderOf(file))) {
+      if (!graph.IsListed(other) && graph.DescriptionOf(other).empty() && !DefinesBuild(other))
+        parts.insert(other);
+    }
+  }
+  const auto has_changed = [&](const auto& file) { return changed.Contains(file.path); };
+  for (const std::string& directory : graph.Kustomizations()) {
+    if (std::ranges::any_of(graph.KustomizationIn(directory)->files, has_changed))
+      graph.CollectParts(directory, parts);
+  }
+  return parts;
+}
+
+// Whether the release's file has changed, or a variable that a parent substitutes in it.
+bool HasReleaseChanged(const GitOpsIndex::Object& release, const ChangedFiles& changed,
+                       FluxVariables& variables) {
+  const auto has_changed = [&](const std::string& file) { return changed.Contains(file); };
+  base::Arena arena;
+  return has_changed(release.path) ||
+         std::ranges::any_of(variables.VariantsByScope(release.document, arena),
+                             [&](const Substituted& variant) {
+                               return std::ranges::any_of(variant.scope->files, has_changed);
+                             });
+}
+
+}  // namespace
+
+PathSet AddIncludedFiles(ChangedFiles& changed, std::span<const input::Document> old_releases,
+                         GitOpsIndex& index, FluxVariables& variables) {
+  const std::set<std::string> parts = PartsOfChangedBuilds(changed, index.graph());
+  changed.files().insert(parts.begin(), parts.end());
+  PathSet added;
+  const auto add_deployed = [&](const input::Document& release) {
+    std::set<std::string> deployed = {SourcePath(release.input)};
+    for (const ReleaseSource& source : SourcesOf(release, {}, {}, index))
+      index.graph().CollectParts(source.path, deployed);
+    for (const std::string& path : deployed) {
+      if (changed.files().insert(path).second) added.insert(path);
+    }
+  };
+  std::ranges::for_each(old_releases, add_deployed);
+  // A release may deploy further releases.
+  std::vector<GitOpsIndex::Object> waiting = index.Releases();
+  const auto follow = [&](const GitOpsIndex::Object& release) {
+    if (!HasReleaseChanged(release, changed, variables)) return false;
+    add_deployed(release.document);
+    return true;
+  };
+  for (bool has_found = true; has_found;) has_found = std::erase_if(waiting, follow) != 0;
+  return added;
+}
+
+bool HasChangedBuild(const ChangedFiles& changed, GitOpsIndex& index, FluxVariables& variables) {
+  const auto is_in_build = [](const std::string& file) {
+    return DefinesBuild(file) || LiesInChart(file);
+  };
+  if (std::ranges::any_of(changed.files(), is_in_build)) return true;
+  const auto has_changed = [&](const std::string& path) {
+    return !IsDirectory(path) && changed.Contains(path);
+  };
+  Graph& graph = index.graph();
+  for (const std::string& directory : graph.Kustomizations()) {
+    if (std::ranges::any_of(KustomizeBuild(graph, directory, {}).paths(), has_changed)) return true;
+  }
+  return std::ranges::any_of(std::vector(index.Releases()), [&](const GitOpsIndex::Object& one) {
+    return HasReleaseChanged(one, changed, variables) ||
+           std::ranges::any_of(ValuesOf(one.document, index, variables).files, has_changed);
+  });
+}
+
+}  // namespace portcullis::project

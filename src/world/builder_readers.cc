@@ -1,0 +1,29 @@
+// Who may read an object: an admission plug-in, a binding, or the lookups of a policy.
+
+#include <string_view>
+
+#include "world/builder.h"
+
+namespace portcullis::world {
+
+// The API server's own admission plug-ins look these objects up, whatever policies there are.
+bool Builder::IsReadByPlugins(std::string_view kind) const {
+  return kind == "PriorityClass" || kind == "RuntimeClass" || kind == "LimitRange" ||
+         kind == "StorageClass" || kind == "IngressClass" || kind == "ServiceAccount" ||
+         (kind == "ResourceQuota" && options_.keeps_quotas);
+}
+
+// Of a million ConfigMaps hardly one is a parameter. Of unknown kinds every object is kept: it
+// tells how the kind is scoped.
+bool Builder::IsKeptAsParam(const input::Document& document) const {
+  return reads_.IsParam(document.api_version, document.kind) &&
+         (reads_.IsParamName(document.name()) ||
+          types().FindKind(document.api_version, document.kind) == nullptr);
+}
+
+bool Builder::IsKeptForLookups(const input::Document& document) const {
+  return document.role != input::DocumentRole::kToolConfig &&
+         (reads_.looks_up_objects() || (document.kind == "Secret" && reads_.uses_secrets()));
+}
+
+}  // namespace portcullis::world
