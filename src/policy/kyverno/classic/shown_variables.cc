@@ -51,10 +51,10 @@ void ShowVariables(const Policy& policy, const Rule& rule, Context& context,
     });
     if (in_loop) continue;
     const doc::Value text = doc::MakeString(arena, hole.text);
-    const variables::Rendered value =
-        variables::Template::Compile(
-            text, {.path = std::string(hole.path), .is_embedded = hole.is_embedded}, arena)
-            .Render(context, arena);
+    // The value may point into the template, so the template must outlive it.
+    const variables::Template single = variables::Template::Compile(
+        text, {.path = std::string(hole.path), .is_embedded = hole.is_embedded}, arena);
+    const variables::Rendered value = single.Render(context, arena);
     observer.ObserveVariable(policy.info,
                              rule.path + "." + doc::RenderPath(rule.computed.SourcePath(place)),
                              hole.text, value.value, value.error);
