@@ -201,10 +201,14 @@ bool WildcardMatch(std::string_view pattern, std::string_view text) {
   std::size_t retry = 0;
   constexpr std::size_t kMeteredBytes = 16 << 10;
   std::size_t repeated = 0;  // bytes that are compared again
+  const auto counted = [&](bool matches) {
+    CountWork(1 + (p + t + repeated) / kBytesPerUnit);
+    return matches;
+  };
   while (t < text.size()) {
     if (p < pattern.size() && pattern[p] == '*') {
       star = ++p;
-      if (p == pattern.size()) return true;
+      if (p == pattern.size()) return counted(true);
       retry = t;
     } else if (p < pattern.size() && pattern[p] == '?') {
       ++p;
@@ -213,20 +217,20 @@ bool WildcardMatch(std::string_view pattern, std::string_view text) {
       ++p;
       ++t;
     } else if (star != kNone) {
-      repeated += t - retry;
+      repeated += t - retry + 1;
       if (repeated > kMeteredBytes) {
-        if (!MayWork(repeated)) return false;
+        if (!CountWork(repeated / kBytesPerUnit)) return false;
         repeated = 0;
       }
       p = star;
       retry += DecodeRune(text, retry).size;
       t = retry;
     } else {
-      return false;
+      return counted(false);
     }
   }
   while (p < pattern.size() && pattern[p] == '*') ++p;
-  return p == pattern.size();
+  return counted(p == pattern.size());
 }
 
 namespace {

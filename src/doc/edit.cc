@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <bit>
 
+#include "base/work_meter.h"
+
 namespace portcullis::doc {
 namespace {
 
@@ -95,6 +97,7 @@ MapBuilder::MapBuilder(const Value& map) {
 }
 
 void MapBuilder::Rehash() {
+  base::CountWork(entries_.size());
   const std::size_t slots = std::bit_ceil(std::max<std::size_t>(entries_.size() * 4, 64));
   index_.assign(slots, 0);
   for (std::uint32_t i = 0; i < entries_.size(); ++i) {
@@ -247,6 +250,7 @@ Value DeepCopy(base::Arena& arena, const Value& value) {
         break;
       case Tag::kList: {
         const std::span<const Value> items = from.as_list();
+        base::CountWork(items.size());
         Value* copy = arena.AllocateArray<Value>(items.size());
         for (std::size_t i = 0; i < items.size(); ++i) {
           copy[i] = Value();
@@ -257,6 +261,7 @@ Value DeepCopy(base::Arena& arena, const Value& value) {
       }
       case Tag::kMap: {
         const std::span<const MapEntry> entries = from.as_map();
+        base::CountWork(entries.size());
         const Value copy = MakeMapHashed(arena, entries, from.key_hashes());
         // The map was made just now and nobody else sees it yet.
         auto* rep = const_cast<MapRep*>(copy.map_rep());

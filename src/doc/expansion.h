@@ -15,7 +15,8 @@
 namespace portcullis::doc {
 
 inline constexpr std::string_view kTooLargeToExpand =
-    "a value is too large for the policy's memory budget";
+    "a value is too large for the policy's memory budget: it needs more than the policy has left, "
+    "or more than 64 MiB; let the policy select a smaller part of it";
 
 // The memory that each scalar, list and map needs beside its text.
 inline constexpr std::size_t kBytesToCopy = 48;

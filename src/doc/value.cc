@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/work_meter.h"
+
 namespace portcullis::doc {
 namespace {
 
@@ -248,6 +250,20 @@ int CompareNumbers(const Value& a, const Value& b) {
 }
 
 bool DataEqual(const Value& a, const Value& b) {
+  const auto work_for = [](const Value& value) -> std::size_t {
+    return 1 + (value.is_string() ? value.size() / base::kBytesPerUnit : 0);
+  };
+  if (!a.is_list() && !a.is_map()) {
+    base::CountWork(work_for(a));
+    return ScalarsEqual(a, b);
+  }
+  // Only a long comparison is interrupted. It then says that the values differ.
+  constexpr std::size_t kLongComparison = 4096;
+  std::size_t work = 0;
+  const auto counted = [&work](bool are_equal) {
+    base::CountWork(work);
+    return are_equal;
+  };
   // Kept from call to call: comparing is part of every request, which takes nothing from the heap.
   thread_local std::vector<std::pair<Value, Value>> open;
   constexpr std::size_t kKept = 4096;
@@ -256,26 +272,30 @@ bool DataEqual(const Value& a, const Value& b) {
   while (!open.empty()) {
     const auto [x, y] = open.back();
     open.pop_back();
+    if (work > kLongComparison && !base::CountWork(std::exchange(work, 0))) return false;
+    work += work_for(x);
     if (!x.is_list() && !x.is_map()) {
-      if (!ScalarsEqual(x, y)) return false;
+      if (!ScalarsEqual(x, y)) return counted(false);
       continue;
     }
-    if (x.tag() != y.tag() || x.size() != y.size()) return false;
+    if (x.tag() != y.tag() || x.size() != y.size()) return counted(false);
     if (x.is_list()) {
       const std::span<const Value> xs = x.as_list();
       const std::span<const Value> ys = y.as_list();
       if (xs.data() == ys.data()) continue;
+      work += xs.size();
       for (std::size_t i = 0; i < xs.size(); ++i) open.emplace_back(xs[i], ys[i]);
       continue;
     }
     if (x.map_rep() == y.map_rep()) continue;
     for (const MapEntry& entry : x.as_map()) {
       const Value* other = y.FindKey(entry.key);
-      if (other == nullptr) return false;
+      work += work_for(entry.key);
+      if (other == nullptr) return counted(false);
       open.emplace_back(entry.value, *other);
     }
   }
-  return true;
+  return counted(true);
 }
 
 std::size_t Weight(const Value& value, std::size_t limit, std::size_t per_value) {
@@ -296,6 +316,7 @@ std::size_t Weight(const Value& value, std::size_t limit, std::size_t per_value)
   while (!open.empty() && weight < limit) {
     const Value at = open.back();
     open.pop_back();
+    base::CountWork(at.size());
     if (at.is_list()) {
       for (const Value& item : at.as_list()) add(item);
       continue;

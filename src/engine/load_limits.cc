@@ -48,6 +48,9 @@ class CompileMeter final : private base::WorkMeter {
     return !has_refused();
   }
 
+  // The limits on the size of a `spec` already bound the many small steps of its checks.
+  bool AllowsMore(std::uint64_t /*units*/) override { return true; }
+
   bool AllowsCompiling(std::size_t bytes) override {
     memory_ += bytes;
     return !has_refused();
@@ -115,7 +118,8 @@ void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument
   }
   if ((out.loaded == nullptr || has_new_spec) && regexes.is_exceeded())
     reject(std::string("its regular expressions compile to more than ") + limit.in_words +
-           " instructions");
+           " instructions; a count such as {2,40} copies what it repeats, so use + and check the "
+           "length with size()");
 }
 
 }  // namespace portcullis::engine

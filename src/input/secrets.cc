@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
+#include "base/find_text.h"
 #include "base/text.h"
+#include "base/work_meter.h"
 #include "doc/path.h"
 #include "go/encoding.h"
 #include "json/json.h"
@@ -20,6 +23,11 @@ constexpr std::size_t kMinPart = 16;  // bytes of a longer value that give it aw
 constexpr std::size_t kMinLine = 8;   // shorter parts of a value are structure: `}`, `proxy`
 // Bytes and comparisons for one resource.
 constexpr std::size_t kMaxFollowed = std::size_t{256} << 20;
+// A unit of the work meter counts as this many of them, so following takes under a second.
+constexpr std::size_t kFollowedPerUnit = 4;
+// The work to mask one text. It takes more only if very many values begin as its words do.
+constexpr std::uint64_t kWorkOfText = 200'000;
+constexpr std::uint64_t kWorkOfByte = 32;
 constexpr int kMaxObjectDepth = 64;     // of objects that hold Secrets
 constexpr int kMaxAnnotationDepth = 4;  // of objects in annotations in objects ...
 
@@ -114,7 +122,8 @@ void SecretMask::AddDecoded(std::string_view value) {
     }
     return;
   }
-  for (std::size_t at = 0; value.find('\n') != std::string_view::npos && at < value.size();) {
+  if (value.find('\n') == std::string_view::npos) return;
+  for (std::size_t at = 0; at < value.size();) {
     const std::size_t end = std::min(value.find('\n', at), value.size());
     std::string_view line = value.substr(at, end - at);
     while (!line.empty() && (line.front() == ' ' || line.front() == '\t')) line.remove_prefix(1);
@@ -183,6 +192,7 @@ SecretMask::Match SecretMask::MatchAt(std::string_view text, std::size_t at) con
   for (const Texts::value_type* entry : found->second) {
     const auto& [known, shown] = *entry;
     const std::size_t same = SameStart(known, rest);
+    if (!base::CountWork(1 + same / base::kBytesPerUnit)) break;
     if (same <= best.length) continue;
     if (same == known.size()) {
       best = {same, shown.text};
@@ -210,10 +220,15 @@ void SecretMask::Mask(std::string* text) const {
     *text = whole->second.text;
     return;
   }
+  const base::WorkAllowance allowance(kWorkOfText + kWorkOfByte * text->size());
   std::string out;
   std::size_t done = 0;  // bytes of `text` that `out` accounts for
   for (std::size_t at = 0; at + kStart <= text->size();) {
     const Match match = MatchAt(*text, at);
+    if (!base::CountWork(1)) {
+      *text = kMasked;  // what has not been searched may hold a value
+      return;
+    }
     if (match.length == 0) {
       ++at;
       continue;
@@ -246,8 +261,11 @@ struct SecretMask::Given {
   void AddOpen(std::string text) { open.push_back(std::move(text)); }
   // To be called once, when all is there.
   void Index() {
+    constexpr std::uint64_t kWorkOfWord = 4;
     for (const std::string& text : open) {
-      ForEachWord(text, [&](std::string_view word) { open_words.insert(word); });
+      ForEachWord(text, [&](std::string_view word) {
+        if (base::CountWork(kWorkOfWord)) open_words.insert(word);
+      });
     }
     // The longest first, for one may stand in another.
     std::ranges::sort(hidden, [](const Hidden& a, const Hidden& b) {
@@ -259,14 +277,15 @@ struct SecretMask::Given {
       if (!item.text.empty()) by_start[KeyOf(item.text, kStart)].push_back(&item);
     }
   }
-  // The hidden text that stands at `at`, and in `compared` how many it could have been.
-  const Hidden* Find(std::string_view text, std::size_t at, std::size_t& compared) const {
+  // The hidden text that stands at `at`.
+  const Hidden* Find(std::string_view text, std::size_t at) const {
     for (std::size_t size = std::min(kStart, text.size() - at); size != 0; --size) {
       const auto bucket = by_start.find(KeyOf(text.substr(at), size));
       if (bucket == by_start.end()) continue;
-      compared += bucket->second.size();
       for (const Hidden* item : bucket->second) {
-        if (!text.substr(at).starts_with(item->text)) continue;
+        const std::size_t same = SameStart(item->text, text.substr(at));
+        if (!base::CountWork(1 + same / base::kBytesPerUnit)) return nullptr;
+        if (same != item->text.size()) continue;
         // One letter may be any.
         const std::size_t end = at + item->text.size();
         const bool is_word = (at == 0 || !IsWordByte(text[at - 1])) &&
@@ -287,7 +306,8 @@ struct SecretMask::Given {
     if (open_words.contains(word)) return true;
     constexpr std::size_t kMaxSearched = 64;  // texts: beyond that whole words only
     return open.size() <= kMaxSearched && std::ranges::any_of(open, [&](const std::string& text) {
-             return text.find(word) != std::string::npos;
+             return base::CountWork(1 + text.size() / base::kBytesPerUnit) &&
+                    base::FindText(text, word) != std::string::npos;
            });
   }
 };
@@ -299,7 +319,8 @@ namespace {
 template <typename Take, typename Number, typename Object>
 void ForEachText(const Value& value, Take&& take, Number&& number, Object&& object) {
   std::vector<Value> open = {value};
-  while (!open.empty()) {
+  constexpr std::uint64_t kWorkOfValue = 16;
+  while (!open.empty() && base::CountWork(kWorkOfValue)) {
     const Value next = open.back();
     open.pop_back();
     switch (next.tag()) {
@@ -346,6 +367,12 @@ void SecretMask::Follow(std::span<const Value> given, const Value& made) {
     texts_.lost = true;
     return;
   }
+  const base::WorkAllowance allowance((kMaxFollowed - texts_.followed) / kFollowedPerUnit);
+  // An interrupted search may have missed a value.
+  const absl::Cleanup account = [&] {
+    texts_.followed += allowance.used() * kFollowedPerUnit;
+    texts_.lost = allowance.has_refused();
+  };
   Given all;
   for (const Value& value : given) {
     ForEachText(
@@ -388,11 +415,8 @@ void SecretMask::FollowText(const Given& given, std::string_view text, bool is_e
     shown += rest;
   };
   for (std::size_t at = 0; at < text.size();) {
-    const Given::Hidden* const found = given.Find(text, at, texts_.followed);
-    if (texts_.followed > kMaxFollowed) {
-      texts_.lost = true;
-      return;
-    }
+    const Given::Hidden* const found = given.Find(text, at);
+    if (!base::CountWork(1)) return;
     if (found == nullptr) {
       ++at;
       continue;

@@ -8,6 +8,7 @@
 #include "base/find_text.h"
 #include "base/sort.h"
 #include "base/text.h"
+#include "base/work_meter.h"
 #include "doc/containers.h"
 #include "go/text.h"
 #include "jmespath/evaluator.h"
@@ -71,8 +72,9 @@ bool Contains(Call& call, Value& out) {
   } else {
     const std::span<const Value> items = whole.as_list();
     if (!call.Reserve(items.size())) return false;
-    found = std::any_of(items.begin(), items.end(),
-                        [&](const Value& item) { return doc::DataEqual(item, part); });
+    found = std::any_of(items.begin(), items.end(), [&](const Value& item) {
+      return doc::DataEqual(item, part) || !base::CountWork(1);
+    });
   }
   out = Value::Bool(found);
   return true;
@@ -136,6 +138,7 @@ bool Map(Call& call, Value& out) {
 
 // Texts by their bytes; numbers by value, with NaN before all others. Both are of one kind.
 bool IsLess(const Value& a, const Value& b) {
+  if (!base::CountWork(1 + (a.is_string() ? a.size() / base::kBytesPerUnit : 0))) return false;
   if (a.is_string()) return a.as_string() < b.as_string();
   const auto is_nan = [](const Value& v) {
     return v.tag() == doc::Tag::kDouble && std::isnan(v.as_double());

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/shorten.h"
+#include "base/work_meter.h"
 #include "doc/go_text.h"
 #include "go/text.h"
 
@@ -43,6 +44,16 @@ bool Satisfies(const Value& value, Type type) {
   return false;
 }
 
+// Most functions look at each byte or item of their arguments once.
+std::uint64_t WorkToRead(std::span<const Value> arguments) {
+  std::uint64_t work = 1;
+  for (const Value& argument : arguments) {
+    if (argument.is_string()) work += argument.size() / base::kBytesPerUnit;
+    if (argument.is_list() || argument.is_map()) work += argument.size();
+  }
+  return work;
+}
+
 }  // namespace
 
 bool IsFalse(const Value& value) {
@@ -63,6 +74,7 @@ bool IsFalse(const Value& value) {
 std::span<const doc::MapEntry> SortedMembers(const Value& map, base::Arena& arena) {
   const std::span<const doc::MapEntry> members = map.as_map();
   const auto before = [](const doc::MapEntry& a, const doc::MapEntry& b) {
+    base::CountWork(1);
     return a.key.as_string() < b.key.as_string();
   };
   if (std::is_sorted(members.begin(), members.end(), before)) return members;
@@ -240,6 +252,10 @@ std::string_view Evaluator::Fill(std::string_view text, std::int32_t hole) {
     text.remove_prefix(at + kHole.size());
     if (i < holes_.size() && holes_[i].is_string()) *out += holes_[i].as_string();
   }
+  // A projection fills the text for each item, so the next step must look at the memory.
+  constexpr std::size_t kLongText = 4096;
+  if (out->size() > kLongText) steps_ = std::max(steps_, kPollInterval);
+  base::CountWork(out->size() / base::kBytesPerUnit);
   return arena_.CopyString(*out);
 }
 
@@ -328,14 +344,8 @@ bool Evaluator::EvalCompare(const Code& code, const Value& current, Value& out) 
   }
   using enum syntax::TokenType;
   if (code.comparison == kEQ || code.comparison == kNE) {
-    bool same = false;
-    if (left.is_string() && right.is_string()) {
-      same = left.as_string() == right.as_string();
-    } else {
-      if (!Weigh(left) || !Weigh(right)) return false;
-      same = doc::DataEqual(left, right);
-    }
-    out = Value::Bool(same == (code.comparison == kEQ));
+    if (!Weigh(left) || !Weigh(right)) return false;
+    out = Value::Bool(doc::DataEqual(left, right) == (code.comparison == kEQ));
     return true;
   }
   out = Value::Null();
@@ -401,6 +411,7 @@ bool Evaluator::EvalFlatten(const Code& code, const Value& current, Value& out) 
   if (!EvalForgiving(*code.parts[0], current, list)) return false;
   out = Value::Null();
   if (!list.is_list()) return true;
+  base::CountWork(list.size());
   std::size_t count = 0;
   bool nested = false;
   for (const Value& item : list.as_list()) {
@@ -501,6 +512,7 @@ bool Evaluator::EvalCall(const Code& code, const Value& current, Value& out) {
     return Fail("unknown function: " + std::string(code.name));
   }
   const std::span<const Value> all(arguments, code.parts.size());
+  if (!base::CountWork(WorkToRead(all))) return End("operation interrupted");
   if (!CheckArguments(*code.function, all)) return false;
   // Whoever asks for an expression says so; for all others it is an object without members.
   for (std::size_t i = 0; i < all.size(); ++i) {

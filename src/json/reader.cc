@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <bit>
 #include <charconv>
 #include <cstdlib>
@@ -9,9 +10,11 @@
 #include "base/hash.h"
 #include "base/simd.h"
 #include "base/text.h"
+#include "base/work_meter.h"
 #include "doc/containers.h"
 #include "doc/path.h"
 #include "go/text.h"
+#include "json/bounded.h"
 #include "json/json.h"
 
 namespace portcullis::json {
@@ -79,6 +82,11 @@ class Reader {
         max_bytes_(arena.bytes_used() + doc::MaxValueBytes(text.size())) {}
 
   bool ParseValue(Value* out);
+
+  void LimitMemory(std::size_t bytes) {
+    max_bytes_ = std::min(max_bytes_, arena_.bytes_used() + bytes);
+  }
+  bool is_out_of_memory() const { return arena_.bytes_used() + s_.members.bytes() > max_bytes_; }
 
   // Skips blanks; true at the end of the text.
   bool AtEnd() {
@@ -189,7 +197,7 @@ bool Reader::ParseValue(Value* out) {
         return true;
       }
       const ReaderFrame frame = s_.frames.back();
-      if (arena_.bytes_used() + s_.members.bytes() > max_bytes_) {
+      if (is_out_of_memory()) {
         return Fail(std::string(doc::kTooManyValues), frame.start, base::ErrorCode::kResourceLimit);
       }
       Note(start);
@@ -558,6 +566,7 @@ base::Result<Value> Read(std::string_view text, base::Arena& arena, const ReadOp
     }
   }
   scratch.Clear();
+  base::CountWork(reader.offset() / 2);
   if (!read) return reader.TakeError();
   return value;
 }
@@ -566,6 +575,18 @@ base::Result<Value> Read(std::string_view text, base::Arena& arena, const ReadOp
 
 base::Result<Value> Parse(std::string_view text, base::Arena& arena, const ReadOptions& options) {
   return Read(text, arena, options, nullptr);
+}
+
+bool FitsInto(std::string_view text, std::size_t memory) {
+  constexpr std::size_t kMostPerByte = 32;  // nested maps with empty keys take half of that
+  if (std::min(doc::MaxValueBytes(text.size()), text.size() * kMostPerByte) <= memory) return true;
+  base::Arena arena;
+  Scratch scratch;
+  const ReadOptions options{.input_outlives = true};
+  Reader reader(text, arena, options, scratch);
+  reader.LimitMemory(memory);
+  Value value;
+  return reader.ParseValue(&value) || !reader.is_out_of_memory();
 }
 
 base::Result<Value> ParsePrefix(std::string_view text, base::Arena& arena, std::size_t* consumed,

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/shorten.h"
+#include "base/work_meter.h"
 #include "doc/value.h"
 #include "go/encoding.h"
 #include "go/text.h"
@@ -175,6 +176,7 @@ std::size_t MeasureText(const Value& value, std::size_t limit, const WriteOption
     // The weight is a lower bound of the size, and much quicker to find.
     if (size == 0 && doc::Weight(value, limit + 1, 1) > limit) size = limit;
     size += piece.size();
+    base::CountWork(piece.size() / base::kBytesPerUnit);
     return size <= limit;
   };
   Writer(&last_piece, options, count).Run(value);
@@ -199,6 +201,7 @@ std::optional<std::string_view> WriteWithin(const Value& value, std::size_t limi
   char* end = text;
   const auto keep = [&](std::string_view piece) {
     end = std::copy(piece.begin(), piece.end(), end);
+    base::CountWork(piece.size() / base::kBytesPerUnit);
     return true;
   };
   last->clear();

@@ -1,5 +1,6 @@
 #include "patch/json_patch.h"
 
+#include "base/work_meter.h"
 #include "go/text.h"
 #include "patch/merge_parts.h"
 
@@ -80,7 +81,8 @@ class Applier {
 
   // Each returns false and fills the error.
   bool Apply(const Operation& operation) {
-    if (limits_.interrupt != nullptr && limits_.interrupt->load(std::memory_order_relaxed)) {
+    if (!base::CountWork(1 + operation.path.value_or("").size()) ||
+        (limits_.interrupt != nullptr && limits_.interrupt->load(std::memory_order_relaxed))) {
       return Fail("operation interrupted");
     }
     const std::string_view op = operation.op.value_or("unknown");

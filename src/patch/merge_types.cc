@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "base/shorten.h"
+#include "base/work_meter.h"
 #include "doc/value.h"
 #include "go/text.h"
 #include "json/json.h"
@@ -210,6 +211,8 @@ bool KeyIndex::Add(ItemKey key) {
 }
 
 std::size_t KeyIndex::Find(const ItemKey& key) const {
+  constexpr std::uint64_t kWorkOfKey = 16;
+  base::CountWork(kWorkOfKey);
   const auto [begin, end] = first_.equal_range(key.Hash());
   for (auto it = begin; it != end; ++it) {
     if (keys_[it->second] == key) return it->second;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/shorten.h"
+#include "base/work_meter.h"
 #include "doc/edit.h"
 #include "doc/expansion.h"
 #include "json/json.h"
@@ -54,12 +55,15 @@ bool HasNullKey(const MergePlace& place, const Value& item) {
   return key != nullptr && key->is_null();
 }
 
+base::Error Interrupted() { return {base::ErrorCode::kResourceLimit, "operation interrupted"}; }
+
 class StrategicMerger {
  public:
   StrategicMerger(base::Arena& arena, Positions positions) : arena_(arena), positions_(positions) {}
 
   // Null in place of `value` or of the result: nothing is there.
   Merged Merge(const MergePlace& place, const Value& value, const Value& patch) {
+    if (!base::CountWork(1 + (value.is_list() ? value.size() : 0))) return Interrupted();
     if (patch.is_null()) return Value();
     // One patch can be merged into each item of a long list.
     if (!arena_.MayExpand(0))
@@ -130,11 +134,12 @@ class StrategicMerger {
   }
 
   // The items of the patch come first.
-  Value Unite(const Value& value, std::vector<Value>& items) {
+  Merged Unite(const Value& value, std::vector<Value>& items) {
     if (!value.is_list()) return doc::MakeList(arena_, items);
     std::unordered_map<std::uint32_t, std::vector<std::size_t>> known;
     for (std::size_t i = 0; i < items.size(); ++i) known[Hash(items[i])].push_back(i);
     for (const Value& item : value.as_list()) {
+      if (!base::CountWork(1)) return Interrupted();
       const auto alike = known.find(Hash(item));
       if (alike == known.end() ||
           std::none_of(alike->second.begin(), alike->second.end(),
@@ -151,9 +156,11 @@ class StrategicMerger {
 
   // An item of the patch changes the item with its keys, or is a new one.
   Merged MergeByKeys(const MergePlace& place, const Value& value, std::span<const Value> items) {
+    constexpr std::size_t kWorkOfSlot = 8;
     std::vector<Value> slots;
     std::unordered_multimap<std::uint32_t, std::size_t> by_key;
     const auto add = [&](const Value& item) {
+      base::CountWork(kWorkOfSlot);
       by_key.emplace(FirstKeyHash(place, item), slots.size());
       slots.push_back(item);
     };
@@ -216,6 +223,7 @@ class StrategicMerger {
     const auto [begin, end] = by_key.equal_range(FirstKeyHash(place, item));
     for (auto it = begin; it != end; ++it) {
       const Value& other = slots[it->second];
+      base::CountWork(1);
       if (!place.SameItem(item, other)) continue;
       const bool loose =
           std::any_of(place.keys.begin(), place.keys.end(), [&](std::string_view key) {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/work_meter.h"
 #include "doc/edit.h"
 #include "doc/value.h"
 #include "patch/merge_parts.h"
@@ -282,12 +283,14 @@ void Overlay::SetItem(Ref list, std::size_t index, Ref child) {
 
 void Overlay::Insert(Ref list, std::size_t index, Ref child) {
   OpenList& open = List(list);
+  base::CountWork((open.items.size() - index) / base::kBytesPerUnit);
   open.items.insert(open.items.begin() + static_cast<std::ptrdiff_t>(index), child);
   open.changed = true;
 }
 
 void Overlay::EraseItem(Ref list, std::size_t index) {
   OpenList& open = List(list);
+  base::CountWork((open.items.size() - index) / base::kBytesPerUnit);
   open.items.erase(open.items.begin() + static_cast<std::ptrdiff_t>(index));
   open.changed = true;
 }

@@ -2,6 +2,7 @@
 #include <array>
 #include <vector>
 
+#include "base/work_meter.h"
 #include "go/text.h"
 #include "go/time.h"
 #include "patch/merge_parts.h"
@@ -15,6 +16,11 @@ class Checker {
       : arena_(arena), options_(options) {}
 
   void Check(const TypeRef& type, const doc::Value& value, int depth) {
+    constexpr std::uint64_t kWorkOfValue = 16;
+    if (!base::CountWork(kWorkOfValue)) {
+      if (errors_.empty()) Add("operation interrupted");
+      return;
+    }
     if (depth > kMaxTypedDepth) return Add("exceeded max depth");
     const Atom atom = Deduce(Resolve(type), value);
     if (value.is_null() && options_.null_is_absent) return;

@@ -1,11 +1,14 @@
 #include "pattern/matcher.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "base/hash.h"
 #include "base/shorten.h"
+#include "base/temporary_memory.h"
+#include "base/work_meter.h"
 #include "doc/go_text.h"
 #include "doc/path.h"
 #include "patch/merge_parts.h"
@@ -84,6 +87,7 @@ class MatchRun {
 
   // Null: it fits.
   Fault* Match(const Node& node, const Value& found, const Way* way) {
+    if (!base::CountWork(1 + node.anchored.size() + node.plain.size())) return &quiet_failure_;
     switch (node.kind) {
       case Node::Kind::kMap:
         return MatchMap(node, found, way);
@@ -102,6 +106,8 @@ class MatchRun {
   }
 
   bool has_excused() const { return has_excused_; }
+  // From now on only the verdict counts.
+  void BeQuiet() { quiet_ = true; }
 
  private:
   enum class Presence : std::uint8_t { kUnseen, kAbsent, kPresent };
@@ -162,21 +168,26 @@ class MatchRun {
 
   // Items that the pattern is not about do not count, unless that is all of them.
   Fault* MatchItems(const Node& node, const Value& found, const Way* way) {
+    // The faults that fill this much memory are more than a message can show.
+    constexpr std::size_t kKeptBytes = std::size_t{1} << 20;
+    const std::size_t first_byte = arena_.bytes_used();
     Skips skips;
     bool applied = false;
     std::int64_t index = 0;
     for (const Value& item : found.as_list()) {
+      std::optional<base::Arena::Mark> mark;
+      if (arena_.bytes_used() - first_byte > kKeptBytes) mark = arena_.mark();
       const Way below = Below(way, {{}, index++});
       const bool was_in_exempt_item = is_in_exempt_item_;
       is_in_exempt_item_ = was_in_exempt_item || IsExempt(item);
       Fault* fault = Match(*node.items[0], item, &below);
       is_in_exempt_item_ = was_in_exempt_item;
-      if (fault == nullptr) {
-        applied = true;
-      } else if (fault->skips()) {
+      if (fault != nullptr && !fault->skips()) return fault;
+      applied = applied || fault == nullptr;
+      if (mark) {
+        base::FreeSince(*mark, arena_);
+      } else if (fault != nullptr) {
         skips.Add(fault);
-      } else {
-        return fault;
       }
     }
     if (applied || skips.empty()) return nullptr;
@@ -184,6 +195,8 @@ class MatchRun {
   }
 
   bool IsExempt(const Value& item) const {
+    if (exempt_.empty()) return false;
+    base::CountWork(exempt_.size());
     return std::ranges::any_of(exempt_,
                                [&](const Value& one) { return one.bits() == item.bits(); });
   }
@@ -302,6 +315,7 @@ class MatchRun {
     std::copy(node.plain.begin(), node.plain.end(), entries + node.anchored.size());
     for (Entry& entry : std::span(entries, count)) {
       if (!entry.wildcard) continue;
+      if (!base::CountWork(1)) return &quiet_failure_;
       for (const doc::MapEntry& member : found.as_map()) {
         const std::string_view key = member.key.as_string();
         if (!MatchWildcard(entry.key, key)) continue;
@@ -430,6 +444,13 @@ void TellDeciding(const Fault& fault, base::Arena& arena, Mismatch& out) {
 const Matcher* Matcher::Compile(const Value& pattern, base::Arena& arena) {
   const CompiledTree tree = CompileTree(pattern, arena);
   return arena.New<Matcher>(tree.root, tree.tracked);
+}
+
+bool Matcher::Fits(const Value& resource, base::Arena& arena) const {
+  const base::TemporaryMemory temporary(arena);
+  MatchRun run(arena, anchors_, {});
+  run.BeQuiet();
+  return run.Match(*root_, resource, nullptr) == nullptr;
 }
 
 Mismatch Matcher::Match(const Value& resource, base::Arena& arena,

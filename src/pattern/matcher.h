@@ -55,6 +55,8 @@ class Matcher {
   // decide whether the pattern applies.
   Mismatch Match(const doc::Value& resource, base::Arena& arena,
                  std::span<const doc::Value> exempt = {}) const;
+  // Whether the outcome of Match is kPass. It leaves nothing in the arena.
+  bool Fits(const doc::Value& resource, base::Arena& arena) const;
 
  private:
   const Node* root_;

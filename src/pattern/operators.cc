@@ -4,6 +4,8 @@
 #include <optional>
 
 #include "base/hash.h"
+#include "base/temporary_memory.h"
+#include "base/work_meter.h"
 #include "doc/expansion.h"
 #include "go/semver.h"
 #include "go/text.h"
@@ -176,7 +178,14 @@ std::string_view TextOf(const Value& value, base::Arena& arena) {
   if (arena.has_refused() ||
       !arena.MayExpand(kCopies * doc::Weight(value, base::Arena::kLargestExpansion)))
     return {};
-  return arena.CopyString(PrintValue(value));
+  const std::string text = PrintValue(value);
+  base::CountWork(text.size());
+  return arena.CopyString(text);
+}
+
+// Counts the work of reading `text` once. False: the evaluation is interrupted.
+bool MayRead(std::string_view text) {
+  return base::CountWork(1 + text.size() / base::kBytesPerUnit);
 }
 
 base::Result<Value> ParseMembers(const Value& text, base::Arena& arena) {
@@ -194,7 +203,8 @@ using Texts = std::span<const std::string_view>;
 std::span<std::string_view> TextsOf(const Value& list, base::Arena& arena) {
   auto* texts = arena.AllocateArray<std::string_view>(list.size());
   std::size_t n = 0;
-  for (const Value& item : list.as_list()) texts[n++] = TextOf(item, arena);
+  for (const Value& item : list.as_list())
+    texts[n++] = base::CountWork(1) ? TextOf(item, arena) : std::string_view();
   return {texts, n};
 }
 
@@ -217,6 +227,7 @@ struct Members {
   Term range;
 
   bool Has(const Value& key, std::string_view text) const {
+    if (!MayRead(text)) return false;
     if (kind == Kind::kRange) {
       Subject subject(key);
       return range.Fits(subject);
@@ -225,8 +236,10 @@ struct Members {
     // A key with wildcards is compared with each text, one without with the wild ones.
     const bool is_wild = HasWildcard(text);
     const Texts compared = is_wild ? texts : texts.first(wild);
-    return std::any_of(compared.begin(), compared.end(),
-                       [&](std::string_view other) { return Alike(text, other); }) ||
+    const auto ends_search = [&](std::string_view other) {
+      return Alike(text, other) || !base::CountWork(1);
+    };
+    return std::ranges::any_of(compared, ends_search) ||
            (!is_wild && std::binary_search(texts.begin() + static_cast<std::ptrdiff_t>(wild),
                                            texts.end(), text));
   }
@@ -239,9 +252,11 @@ Members ListMembers(const Value& list, bool exact, base::Arena& arena) {
   const std::span<std::string_view> texts = TextsOf(list, arena);
   const auto plain =
       exact ? texts.begin() : std::partition(texts.begin(), texts.end(), [](std::string_view text) {
-        return HasWildcard(text);
+        return MayRead(text) && HasWildcard(text);
       });
-  std::sort(plain, texts.end());
+  std::sort(plain, texts.end(), [](std::string_view a, std::string_view b) {
+    return MayRead(a.substr(0, b.size())) && a < b;
+  });
   out.texts = texts;
   out.wild = static_cast<std::size_t>(plain - texts.begin());
   return out;
@@ -356,7 +371,9 @@ std::optional<Operator> ParseOperator(std::string_view name) {
 }
 
 bool Compare(Operator op, const Value& key, const Value& value, base::Arena& arena) {
-  if (key.is_null()) return false;
+  if (key.is_null() || (key.is_string() && !MayRead(key.as_string())) ||
+      (value.is_string() && !MayRead(value.as_string())))
+    return false;
   switch (op) {
     case Operator::kEquals:
       return IsEqual(key, value);
@@ -367,9 +384,11 @@ bool Compare(Operator op, const Value& key, const Value& value, base::Arena& are
     case Operator::kAllIn:
     case Operator::kNotIn:
     case Operator::kAnyNotIn:
-    case Operator::kAllNotIn:
+    case Operator::kAllNotIn: {
       if (key.is_map()) return false;
+      const base::TemporaryMemory for_members(arena);
       return key.is_list() ? ListIn(op, key, value, arena) : ScalarIn(op, key, value, arena);
+    }
     case Operator::kGreaterThan:
     case Operator::kGreaterThanOrEquals:
     case Operator::kLessThan:

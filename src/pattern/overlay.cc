@@ -1,11 +1,14 @@
 #include "pattern/overlay.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <unordered_map>
 #include <vector>
 
+#include "base/work_meter.h"
 #include "doc/edit.h"
 #include "doc/expansion.h"
 #include "patch/merge_parts.h"
@@ -72,10 +75,7 @@ class Resolver {
   // `value` is what the resource has at this place; null if nothing.
   Verdict Resolve(const MergePlace& place, const Value& patch, const Value& value, Plain& out) {
     // One patch can be resolved for each item of a long list.
-    if (!arena_.MayExpand(0)) {
-      error_ = doc::kTooLargeToExpand;
-      return Verdict::kError;
-    }
+    if (!MayContinue(patch.is_map() ? kWorkOfKey * patch.size() : 1)) return Verdict::kError;
     if (!Inside(patch).any) {
       out = patch;
       return Verdict::kApplies;
@@ -87,6 +87,21 @@ class Resolver {
   const std::string& error() const { return error_; }
 
  private:
+  static constexpr std::size_t kWorkOfKey = 8;
+
+  struct Condition {
+    const Matcher* matcher = nullptr;
+    std::size_t bytes = 0;  // of the matcher
+  };
+
+  // False, with the error set, if there is no memory or no time for `work` more units.
+  bool MayContinue(std::size_t work) {
+    const bool has_memory = arena_.MayExpand(0);
+    if (has_memory && base::CountWork(work)) return true;
+    error_ = has_memory ? "operation interrupted" : doc::kTooLargeToExpand;
+    return false;
+  }
+
   AnchorsInside Inside(const Value& patch) const {
     if (!patch.is_map() && !patch.is_list()) return {};
     const auto known = anchors_.find(patch.bits());
@@ -131,13 +146,24 @@ class Resolver {
     if (pattern.is_bool()) {
       return MatchScalar(Value::String(pattern.as_bool() ? "true" : "false"), *value);
     }
-    return Matcher::Compile(pattern, arena_)->Match(*value, arena_).outcome == Outcome::kPass;
+    const bool has_size = pattern.is_string() || pattern.is_list() || pattern.is_map();
+    Condition& condition =
+        conditions_[{pattern.tag(), pattern.bits(), has_size ? pattern.size() : 0}];
+    if (condition.matcher == nullptr) {
+      const std::size_t first_byte = arena_.bytes_used();
+      condition.matcher = Matcher::Compile(pattern, arena_);
+      condition.bytes = arena_.bytes_used() - first_byte;
+    } else {
+      base::CountFreed(condition.bytes);  // its memory is used once more
+    }
+    return condition.matcher->Fits(*value, arena_);
   }
 
   // An item with anchors changes items of the resource, and never becomes a new one.
   Verdict ResolveList(const MergePlace& place, const Value& patch, const Value& value, Plain& out) {
     ItemEdits edits{place, value.is_list() ? value.as_list() : std::span<const Value>(), {}, {}};
     for (const Value& written : patch.as_list()) {
+      if (!MayContinue(1)) return Verdict::kError;
       if (!Inside(written).any) {
         edits.plain.push_back(written);
         continue;
@@ -173,6 +199,7 @@ class Resolver {
     bool passed = false;
     bool failed = false;
     bool found = false;
+    base::CountWork(edits.items.size());
     for (std::size_t i = 0; i < edits.items.size(); ++i) {
       if (named && !identity.SameItem(item, edits.items[i])) continue;
       found = true;
@@ -229,6 +256,7 @@ class Resolver {
     std::erase_if(items, [](const Value& item) { return item.is_null(); });
     std::vector<Value> all;
     for (const Value& item : edits.plain) {
+      if (!MayContinue(1)) return Verdict::kError;
       const bool is_there = std::any_of(items.begin(), items.end(), [&](const Value& other) {
         return doc::DataEqual(item, other);
       });
@@ -242,6 +270,8 @@ class Resolver {
   base::Arena& arena_;
   std::string error_;
   std::unordered_map<std::uint64_t, AnchorsInside> anchors_;  // by what the containers point at
+  // The compiled anchors, by the type, the address and the size of their patterns.
+  std::map<std::tuple<doc::Tag, std::uint64_t, std::uint32_t>, Condition> conditions_;
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/work_meter.h"
 #include "doc/edit.h"
 #include "patch/strategic_merge.h"
 #include "pattern/anchor.h"
@@ -65,6 +66,7 @@ bool OverlaySequence::Open(const Aim& aim) {
       place.keys.front() != kName) {
     return false;
   }
+  base::CountWork(at->size());
   items_.clear();
   by_name_.clear();
   for (const Value& item : at->as_list()) {

@@ -1,9 +1,11 @@
 #include "pattern/scalar.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 
 #include "base/text.h"
+#include "base/work_meter.h"
 #include "go/text.h"
 #include "go/time.h"
 #include "patch/merge_parts.h"
@@ -97,8 +99,9 @@ class TermReader {
   explicit TermReader(std::string_view text) : rest_(text) {}
 
   bool Next(Term& term) {
-    if (done_) return false;
+    if (done_ || !base::CountWork(0)) return false;
     const std::size_t end = rest_.find_first_of("|&");
+    if (!base::CountWork(std::min(end, rest_.size()))) return false;
     term = Term::Of(TrimBlanks(rest_.substr(0, end)));
     done_ = end == std::string_view::npos;
     term.closes = done_ || rest_[end] == '|';
@@ -151,6 +154,7 @@ bool FitsText(std::string_view wanted, const Value& found, Next&& next) {
   Subject subject(found);
   bool holds = true;  // all terms since the last `|`
   for (const Term* term = next(); term != nullptr; term = next()) {
+    if (!base::CountWork(1)) return false;
     holds = holds && term->Fits(subject);
     if (!term->closes) continue;
     if (holds) return true;
@@ -182,8 +186,9 @@ bool FitsScalar(const Value& wanted, const Value& found, Next&& next) {
 Measures Measures::Of(std::string_view text) {
   Measures out;
   // Every duration and quantity begins with a sign, a point or a digit, and has a digit.
-  const std::size_t first = text.find_first_not_of("+-.");
-  if (first > 2 || first == std::string_view::npos || !base::IsDigit(text[first])) return out;
+  const std::size_t first = text.substr(0, 3).find_first_not_of("+-.");
+  if (first == std::string_view::npos || !base::IsDigit(text[first])) return out;
+  base::CountWork(text.size());
   out.is_duration = go::ParseGoDuration(text, out.duration);
   out.is_quantity = schema::Quantity::Parse(text, out.quantity);
   return out;
@@ -306,12 +311,15 @@ ScalarPattern ScalarPattern::Compile(const Value& value, base::Arena& arena) {
   if (arena.bytes_used() + count * sizeof(Term) > kRoomForTerms) return out;
   Term* terms = arena.AllocateArray<Term>(count);
   TermReader reader(value.as_string());
-  for (std::size_t i = 0; reader.Next(term); ++i) new (terms + i) Term(term);
-  out.terms = {terms, count};
+  std::size_t read = 0;  // fewer than `count` if the evaluation is interrupted
+  while (read < count && reader.Next(term)) new (terms + read++) Term(term);
+  out.terms = {terms, read};
   return out;
 }
 
 bool ScalarPattern::Fits(const Value& found) const {
+  if (!base::CountWork(1 + (found.is_string() ? found.size() / base::kBytesPerUnit : 0)))
+    return false;
   if (terms.empty()) return MatchScalar(value, found);
   std::size_t at = 0;
   return FitsScalar(value, found, [&] { return at < terms.size() ? &terms[at++] : nullptr; });

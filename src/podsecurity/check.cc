@@ -1,7 +1,11 @@
 #include <algorithm>
 #include <array>
+#include <string>
+#include <unordered_map>
 
+#include "base/temporary_memory.h"
 #include "base/text.h"
+#include "base/work_meter.h"
 #include "doc/path.h"
 #include "go/text.h"
 #include "podsecurity/podsecurity.h"
@@ -78,23 +82,33 @@ class Examination {
         }
       }
     }
-    for (const Exclusion& exclusion : question_.exclusions) Exclude(exclusion);
+    for (const Exclusion& exclusion : question_.exclusions) {
+      if (!base::CountWork(1)) break;
+      // An exclusion only removes errors, so nothing that it allocates is needed afterwards.
+      const base::Arena::Mark mark = arena_.mark();
+      Exclude(exclusion);
+      base::FreeSince(mark, arena_);
+    }
     return Violations();
   }
 
  private:
+  static constexpr std::uint64_t kWorkOfError = 16;
+
   struct Found {
     const CheckRule* rule;
     std::string_view reason;
     std::string_view detail;
     std::span<FieldError> errors;
     std::span<const std::string_view> containers;
+    bool is_reduced = false;  // an exclusion has removed errors, so `containers` is outdated
     bool excluded = false;
   };
 
   // Above baseline, a user namespace does not allow an unmasked /proc. Kyverno's dialect says so
   // under the name of the baseline check, so that the field is reported once.
   void RunCheck(const CheckRule& rule, Probe& probe) const {
+    base::CountWork(subject_.holders.size());
     if (rule.examine == CheckProcMount && question_.level != Level::kBaseline)
       return CheckProcMountAlways(probe);
     rule.examine(probe);
@@ -169,9 +183,7 @@ class Examination {
       }
       Probe probe(part, question_.version, question_.dialect, arena_);
       RunCheck(*found.rule, probe);
-      for (const FieldError& error : probe.errors()) {
-        if (Covers(exclusion, error)) TakeOut(found, error, !exclusion.images.empty());
-      }
+      TakeOut(found, exclusion, probe.errors());
     }
   }
 
@@ -195,16 +207,17 @@ class Examination {
   }
 
   static bool MatchesAny(std::span<const std::string_view> patterns, std::string_view text) {
-    return std::any_of(patterns.begin(), patterns.end(), [&](std::string_view pattern) {
-      return base::WildcardMatch(pattern, text);
-    });
+    return base::CountWork(1) && std::ranges::any_of(patterns, [&](std::string_view pattern) {
+             return base::WildcardMatch(pattern, text);
+           });
   }
 
   static bool Covers(const Exclusion& exclusion, const FieldError& error) {
     // Fields are named for all items of a list, never for one.
     const bool has_number =
         std::any_of(exclusion.field.begin(), exclusion.field.end(), base::IsDigit);
-    if (has_number || (!exclusion.field.empty() && !SameField(exclusion.field, error.path))) {
+    if (has_number ||
+        (!exclusion.field.empty() && AnyItem(exclusion.field) != AnyItem(error.path))) {
       return false;
     }
     if (exclusion.values.empty()) return true;
@@ -218,41 +231,49 @@ class Examination {
     return text.empty() || MatchesAny(exclusion.values, text);
   }
 
-  // Whether two paths are the same but for numbers; a `*` stands for a number.
-  static bool SameField(std::string_view a, std::string_view b) {
-    const auto skip_number = [](std::string_view& text) {
-      if (text.starts_with('*')) {
-        text.remove_prefix(1);
-        return true;
+  // The path with a `*` in place of each number.
+  static std::string AnyItem(std::string_view path) {
+    std::string out;
+    for (std::size_t i = 0; i < path.size(); ++i) {
+      if (!base::IsDigit(path[i])) {
+        out += path[i];
+      } else if (i == 0 || !base::IsDigit(path[i - 1])) {
+        out += '*';
       }
-      const std::size_t end = text.find_first_not_of("0123456789");
-      const std::size_t digits = end == std::string_view::npos ? text.size() : end;
-      text.remove_prefix(digits);
-      return digits > 0;
-    };
-    while (!a.empty() && !b.empty()) {
-      const bool number = skip_number(a);
-      if (number != skip_number(b)) return false;
-      if (number) continue;
-      if (a.front() != b.front()) return false;
-      a.remove_prefix(1);
-      b.remove_prefix(1);
     }
-    return a.empty() && b.empty();
+    return out;
   }
 
-  // Takes out the first error like `covered`: one for one.
-  void TakeOut(Found& found, const FieldError& covered, bool of_container) {
-    FieldError* end = found.errors.data() + found.errors.size();
-    FieldError* error = std::find_if(found.errors.data(), end, [&](const FieldError& other) {
-      return SameField(other.path, covered.path) &&
-             (!of_container || other.container == covered.container);
-    });
-    if (error == end) return;
-    std::move(error + 1, end, error);
-    found.errors = found.errors.first(found.errors.size() - 1);
-    found.containers = ContainersOf(found.errors, arena_);
-    found.excluded = found.errors.empty();
+  // Equal for the errors that an exclusion cannot tell apart.
+  static std::string KeyOf(const FieldError& error, bool of_container) {
+    const std::string_view container = of_container ? error.container : std::string_view();
+    return std::to_string(container.size()).append(":").append(container) + AnyItem(error.path);
+  }
+
+  // For each error of `examined` that the exclusion covers, takes out the first one like it.
+  static void TakeOut(Found& found, const Exclusion& exclusion,
+                      std::span<const FieldError> examined) {
+    const bool of_container = !exclusion.images.empty();
+    std::unordered_map<std::string, std::size_t> covered;
+    for (const FieldError& error : examined) {
+      if (!base::CountWork(kWorkOfError)) return;
+      if (Covers(exclusion, error)) ++covered[KeyOf(error, of_container)];
+    }
+    if (covered.empty()) return;
+    std::size_t kept = 0;
+    for (const FieldError& error : found.errors) {
+      base::CountWork(kWorkOfError);
+      const auto like = covered.find(KeyOf(error, of_container));
+      if (like != covered.end() && like->second != 0) {
+        --like->second;
+      } else {
+        found.errors[kept++] = error;
+      }
+    }
+    if (kept == found.errors.size()) return;
+    found.errors = found.errors.first(kept);
+    found.is_reduced = true;
+    found.excluded = kept == 0;
   }
 
   std::span<const Violation> Violations() const {
@@ -260,8 +281,10 @@ class Examination {
     std::size_t count = 0;
     for (const Found& found : found_) {
       if (found.excluded) continue;
+      const std::span<const std::string_view> containers =
+          found.is_reduced ? ContainersOf(found.errors, arena_) : found.containers;
       violations[count++] = {found.rule->check, found.rule->control, found.reason,
-                             found.detail,      found.errors,        found.containers};
+                             found.detail,      found.errors,        containers};
     }
     return {violations, count};
   }

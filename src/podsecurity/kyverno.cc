@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/work_meter.h"
 #include "go/text.h"
 #include "podsecurity/probe.h"
 
@@ -133,6 +134,7 @@ std::string FailureText(std::string_view rule, std::string_view level, std::stri
     text += violation.reason;
     text += ", field error list: [";
     for (const FieldError& error : violation.errors) {
+      if (!base::CountWork(error.path.size())) break;
       if (&error != violation.errors.data()) text += ", ";
       text += ShownPath(kind, error.path);
       const std::string bad_value = ValueText(error.bad_value);
@@ -167,7 +169,7 @@ std::string ControlsJson(std::span<const Violation> violations,
     text += ",\"Name\":" + go::GoJsonString(violation.control) + ",\"Images\":";
     const std::vector<std::string_view> containers = NamedContainers(violation.detail);
     if (containers.empty()) text += "null";
-    for (std::size_t i = 0; i < containers.size(); ++i) {
+    for (std::size_t i = 0; i < containers.size() && base::CountWork(containers[i].size()); ++i) {
       text += (i == 0 ? "[" : ",") + go::GoJsonString(image_of(containers[i]));
     }
     text += containers.empty() ? "}" : "]}";

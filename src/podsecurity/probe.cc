@@ -4,6 +4,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "base/work_meter.h"
 #include "go/text.h"
 
 namespace portcullis::podsecurity {
@@ -97,6 +98,7 @@ void Probe::Add(const Holder& holder, std::string_view member, FieldError::Kind 
     path += "].";
   }
   path += member;
+  base::CountWork(path.size());
   errors_.push_back({arena_.CopyString(path), kind, bad_value, holder.name});
 }
 
@@ -136,12 +138,14 @@ std::string Probe::Values(std::size_t begin) const {
     if (!error.bad_value.is_list()) continue;
     for (const doc::Value& item : error.bad_value.as_list()) values.push_back(item.as_string());
   }
+  base::CountWork(values.size());
   std::sort(values.begin(), values.end());
   values.erase(std::unique(values.begin(), values.end()), values.end());
   return Quoted(values);
 }
 
 doc::Value SortedList(std::vector<std::string_view> texts, base::Arena& arena) {
+  base::CountWork(texts.size());
   std::sort(texts.begin(), texts.end());
   texts.erase(std::unique(texts.begin(), texts.end()), texts.end());
   auto* items = arena.AllocateArray<doc::Value>(texts.size());
@@ -157,6 +161,7 @@ std::string ValueText(const doc::Value& value) {
   if (!value.is_list()) return {};
   std::string text = "[";
   for (const doc::Value& item : value.as_list()) {
+    base::CountWork(1);
     if (text.size() > 1) text += ' ';
     text += ValueText(item);
   }

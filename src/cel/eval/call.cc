@@ -6,6 +6,7 @@
 #include <limits>
 #include <string>
 
+#include "base/work_meter.h"
 #include "cel/check/env.h"
 #include "cel/eval/evaluator.h"
 #include "cel/eval/value_ops.h"
@@ -184,6 +185,22 @@ Value Evaluator::Dispatch(const CallTarget& target, std::span<const Value> args)
   return context_.Error(NoSuchOverloadText(target.name, args));
 }
 
+namespace {
+
+// Counts the work of reading the arguments once, which the cost of a call often leaves out. Loops
+// already count the calls whose arguments are short.
+bool MayReadArguments(std::span<const Value> args) {
+  constexpr std::size_t kShort = 256;
+  std::size_t work = 0;
+  for (const Value& arg : args) {
+    if (arg.is_string()) work += arg.size() / base::kBytesPerUnit;
+    if (arg.is_list() || arg.is_map()) work += arg.size();
+  }
+  return work < kShort || base::CountWork(work);
+}
+
+}  // namespace
+
 Value Evaluator::EvalCall(const Node& node) {
   const CallTarget& target = plan_.calls[node.a];
   constexpr std::size_t kInline = 6;
@@ -203,6 +220,7 @@ Value Evaluator::EvalCall(const Node& node) {
   }
   if (stopped()) return stop_;
   const std::span<const Value> view(args, count);
+  if (!MayReadArguments(view)) return context_.Error("operation interrupted");
   Value result;
   const bool bound = node.op == Op::kCall;
   if (failed != nullptr && !(bound && (target.overloads[0]->spec->flags & kNonStrict) != 0)) {

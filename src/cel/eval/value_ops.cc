@@ -27,11 +27,13 @@ bool Weigh(const Value& value, std::size_t& left, std::size_t per_value = 1) {
       left -= value.size();
       return true;
     case Tag::kList:
+      base::CountWork(value.size());
       for (const Value& item : value.as_list()) {
         if (!Weigh(item, left, per_value)) return false;
       }
       return true;
     case Tag::kMap:
+      base::CountWork(value.size());
       for (const doc::MapEntry& entry : value.as_map()) {
         if (!Weigh(entry.key, left, per_value) || !Weigh(entry.value, left, per_value))
           return false;
@@ -159,6 +161,9 @@ Value EqualLists(CallContext& context, const Value& a, const Value& b, std::size
   return Value::Bool(true);
 }
 
+// A comparison asks the meter each time that it has seen this many values.
+constexpr std::size_t kMeteredValues = 1024;
+
 Value EqualMaps(CallContext& context, const Value& a, const Value& b, std::size_t& left) {
   if (a.size() != b.size()) return Value::Bool(false);
   for (const doc::MapEntry& entry : a.as_map()) {
@@ -172,7 +177,6 @@ Value EqualMaps(CallContext& context, const Value& a, const Value& b, std::size_
 }
 
 Value EqualWithin(CallContext& context, const Value& a, const Value& b, std::size_t& left) {
-  constexpr std::size_t kMeteredValues = 1024;
   if (left != 0 && --left % kMeteredValues == 0 && !base::MayWork(kMeteredValues)) left = 0;
   if (a.is_null() || b.is_null()) return Value::Bool(a.is_null() && b.is_null());
   switch (a.tag()) {
@@ -226,6 +230,7 @@ Value Equal(CallContext& context, const Value& a, const Value& b) {
   if (a.is_int() && b.is_int()) return Value::Bool(a.as_int() == b.as_int());
   std::size_t left = kMaxValueWeight;
   const Value same = EqualWithin(context, a, b, left);
+  base::CountWork((kMaxValueWeight - left) % kMeteredValues);
   return left == 0 ? context.Error(kValueTooLarge) : same;
 }
 
@@ -298,7 +303,10 @@ Value In(CallContext& context, const Value& element, const Value& container) {
   }
   if (!container.is_list()) return context.NoSuchOverload();
   Value failure;
+  // For a list whose type is not known, the cost of the expression does not grow with it.
+  const std::size_t work = 1 + (element.is_string() ? element.size() / base::kBytesPerUnit : 0);
   for (const Value& item : container.as_list()) {
+    if (!base::CountWork(work)) break;
     const Value same = Equal(context, element, item);
     if (same.is_error()) {
       if (!failure.is_error()) failure = same;

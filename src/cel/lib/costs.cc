@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/work_meter.h"
 #include "cel/eval/value_ops.h"
 #include "cel/lib/call_support.h"
 #include "cel/lib/libraries.h"
@@ -22,13 +23,13 @@ std::uint64_t Walk(const Value& value, int depth) {
       return value.size() / 10;
     case Tag::kList: {
       std::uint64_t sum = 0;
-      if (depth > kMaxDepth) return value.size();
+      if (depth > kMaxDepth || !base::CountWork(value.size())) return value.size();
       for (const Value& item : value.as_list()) sum += Walk(item, depth + 1);
       return sum;
     }
     case Tag::kMap: {
       std::uint64_t sum = 0;
-      if (depth > kMaxDepth) return value.size();
+      if (depth > kMaxDepth || !base::CountWork(value.size())) return value.size();
       for (const doc::MapEntry& entry : value.as_map()) {
         sum += Walk(entry.key, depth + 1) + Walk(entry.value, depth + 1);
       }

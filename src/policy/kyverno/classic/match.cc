@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/join.h"
+#include "base/work_meter.h"
 #include "doc/accessors.h"
 #include "pattern/operators.h"
 
@@ -58,7 +59,7 @@ Value Metadata(const Value& object, std::string_view name) {
 }
 
 bool HasPair(const Value& map, std::string_view key, std::string_view value) {
-  if (!map.is_map()) return false;
+  if (!map.is_map() || !base::CountWork(map.size())) return false;
   for (const doc::MapEntry& entry : map.as_map()) {
     if (entry.value.is_string() && MatchWildcard(key, entry.key.as_string()) &&
         MatchWildcard(value, entry.value.as_string())) {

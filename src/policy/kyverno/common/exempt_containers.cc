@@ -8,6 +8,7 @@
 
 #include "base/join.h"
 #include "base/text.h"
+#include "base/work_meter.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "pattern/anchor.h"
@@ -50,8 +51,10 @@ void VisitPodSpecsOf(const Value& object,
 }
 
 const ExceptionScope* FirstThatNames(const ExceptionScopes& exceptions, const Value& container) {
+  constexpr std::uint64_t kWorkOfSelector = 32;  // it parses the image
   for (const ExceptionScope* exception : exceptions) {
     for (const ContainerSelector& selector : exception->containers) {
+      if (!base::CountWork(kWorkOfSelector)) return nullptr;
       if (selector.Matches(container)) return exception;
     }
   }
@@ -62,8 +65,11 @@ const ExceptionScope* FirstThatNames(const ExceptionScopes& exceptions, const Va
 bool HasContainer(const Value& object, absl::FunctionRef<bool(const Value&)> test) {
   bool found = false;
   VisitPodSpecsOf(object, [&](const Value& spec, const doc::Path& /*path*/) {
-    for (const std::string_view list : kListsOfContainers)
-      found = found || std::ranges::any_of(doc::Items(spec, list), test);
+    for (const std::string_view list : kListsOfContainers) {
+      const std::span<const Value> containers = doc::Items(spec, list);
+      found =
+          found || (base::CountWork(containers.size()) && std::ranges::any_of(containers, test));
+    }
   });
   return found;
 }
@@ -354,8 +360,10 @@ std::string_view ContainerDecision::RenumberedMessage(std::string_view message,
   // A message does not say in a fixed way which of several templates it is about.
   if (left_out.empty() || left_out.front().spec != left_out.back().spec) return message;
   std::string text(message);
-  for (const ExemptContainer& container : left_out)
+  for (const ExemptContainer& container : left_out) {
+    if (!base::CountWork(text.size() / base::kBytesPerUnit)) break;
     text = WithItemBack(text, std::string(container.list), container.index);
+  }
   return arena.CopyString(text);
 }
 

@@ -31,10 +31,10 @@ class TenantBudget final : private base::WorkMeter {
     own.interrupt = request.interrupt;
     own.steps_left = steps_;
     if (own.Spend(kStepsOfAsking).empty()) {
-      base::WorkMeter* const outer = current;
+      outer_ = current;
       current = this;
       ask(own);
-      current = outer;
+      current = outer_;
     }
     steps_ = own.steps_left;
     is_spent_ = is_spent_ || own.IsOverBudget();
@@ -51,11 +51,20 @@ class TenantBudget final : private base::WorkMeter {
     if (!is_spent_) work_ -= units;
     return !is_spent_;
   }
+  // The meter of the request must see this work too, to move a slow request off its event loop.
+  bool AllowsMore(std::uint64_t units) override {
+    const bool outer_allows = outer_ == nullptr || outer_->Count(units);
+    is_spent_ = is_spent_ || !outer_allows || units > counted_work_;
+    if (!is_spent_) counted_work_ -= units;
+    return !is_spent_;
+  }
   bool has_refused() const override { return is_spent_; }
 
   base::Arena arena_;
   std::uint64_t steps_ = 20'000;
-  std::uint64_t work_ = 1'000'000;  // ten milliseconds at worst
+  std::uint64_t work_ = 1'000'000;          // ten milliseconds at worst
+  std::uint64_t counted_work_ = 4'000'000;  // of comparisons and other small steps
+  base::WorkMeter* outer_ = nullptr;
   bool is_spent_ = false;
 };
 

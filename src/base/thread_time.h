@@ -1,0 +1,22 @@
+#ifndef PORTCULLIS_BASE_THREAD_TIME_H_
+#define PORTCULLIS_BASE_THREAD_TIME_H_
+
+// The clock by which evaluations are metered. Thread-safe.
+
+#include <cstdint>
+#include <ctime>
+
+namespace portcullis::base {
+
+// The CPU time of this thread in nanoseconds. What other programs take is not an evaluation's cost.
+// Reading it is a system call.
+inline std::uint64_t ThreadCpuTime() {
+  timespec time{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+  return static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000 +
+         static_cast<std::uint64_t>(time.tv_nsec);
+}
+
+}  // namespace portcullis::base
+
+#endif  // PORTCULLIS_BASE_THREAD_TIME_H_
