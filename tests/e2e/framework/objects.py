@@ -59,8 +59,8 @@ def classic(name, check=None, namespace=None, match=None, spec=None, **rule):
 
 def quadratic(name, action="Audit", **options):
     """Passes, with memory that grows with the square of a ConfigMap's entries."""
-    count = "{{ length(items(request.object.data, 'k', 'v')[?v == '{{ element.v }}']) }}"
-    loop = {"list": "items(request.object.data || `{}`, 'k', 'v')"} | deny(count, "GreaterThan", 1)
+    count = "{{ length(map(&length(split('{{ join('', keys(element)) }}', '')), keys(element))) }}"
+    loop = {"list": "[request.object.data]"} | deny(count, "LessThan", 0)
     return classic(name, {"failureAction": action, "foreach": [loop]}, **options)
 
 

@@ -116,6 +116,7 @@ Value Context::GivenObject(const PolicyInfo& policy) {
 }
 
 void Context::Push(const Member& member) {
+  if (members_.size() == members_.capacity()) ++cached_;
   members_.push_back(member);
   visible_ = members_.size();
 }
@@ -173,6 +174,11 @@ void Context::ObjectChanged() {
   request_.ForgetRequestValue();
 }
 
+std::size_t Context::CountCached() const {
+  const auto waiting = std::ranges::count(members_, Member::State::kWaiting, &Member::state);
+  return cached_ + members_.size() - static_cast<std::size_t>(waiting);
+}
+
 // ---- members ------------------------------------------------------------------------------------
 
 Answer Context::Find(std::string_view name, base::Arena& /*arena*/) {
@@ -203,6 +209,7 @@ Answer Context::Load(std::size_t number) {
     const std::size_t visible = visible_;
     visible_ = number;
     const ContextEntry& entry = *members_[number].entry;
+    if (!entry.is_computed()) ++cached_;
     const provider::VariableValues* values = request_.providers.variables;
     const bool calls = values != nullptr && !values->ReplacesCalls() && entry.calls_api();
     std::optional<Value> given;
@@ -302,6 +309,7 @@ Answer Context::BuiltIn(std::string_view name) {
 }
 
 void Context::MakeImages() {
+  ++cached_;
   const match::AdmissionRequest& request = request_.request;
   FoundImages images(arena(), request_.providers.settings->image_registry());
   if (!images.Find(request.object.is_null() ? request.old_object : request.object, extractors_)) {
@@ -362,6 +370,7 @@ Value Context::MakeRequest() {
 
 const Requester& Context::requester() {
   if (requester_) return *requester_;
+  ++cached_;
   const match::AdmissionRequest& request = request_.request;
   Requester& user = requester_.emplace();
   user.known = HasUser(request);

@@ -93,6 +93,12 @@ class Context final : public variables::Scope {
   // To be called when someone else changed members of the request.
   void ObjectChanged();
 
+  // Changes whenever the context or a provider has put something into the arena that it will use
+  // again, apart from `request` and the variables of levels that have ended. See loop_memory.h.
+  std::size_t CountCached() const;
+  // `request` is made anew at its next use.
+  void ForgetRequest() { made_request_ = Made::kNo; }
+
   RequestContext& request() { return request_; }
   base::Arena& arena() { return request_.arena; }
   // The user of the request with the roles that RBAC objects bind to it.
@@ -153,6 +159,7 @@ class Context final : public variables::Scope {
   std::size_t visible_ = 0;
   std::size_t size_ = 0;  // of all entries that were loaded
   std::size_t unauthored_reads_ = 0;
+  std::size_t cached_ = 0;  // lookups, `images`, the requester, and moves of `members_`
   RuleName rule_;
   std::int64_t element_ = -1;
   std::uint32_t loops_ = 0;

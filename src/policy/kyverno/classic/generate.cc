@@ -254,7 +254,7 @@ class GenerateBody final : public RuleBody {
     const bool continues = run.request.reconciling != nullptr;
     std::string_view error;
     for (const Entry& entry : loops_) {
-      const LoopEnd end = entry.loop.Run(run, [&](const Element& element) {
+      const LoopEnd end = entry.loop.Run(run, /*result=*/nullptr, [&](const Element& element) {
         const std::string_view own =
             element.error.empty() ? Make(entry.spec, run, generator)
                                   : run.Join({"failed to evaluate preconditions: ", element.error});

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <span>
+#include <utility>
 
 #include "patch/merge_parts.h"
 #include "policy/kyverno/classic/validate.h"
@@ -55,7 +56,8 @@ Loop Loop::Compile(const Value& loop, const std::string& path, CompileContext& c
   return out;
 }
 
-LoopEnd Loop::Run(RuleRun& run, absl::FunctionRef<bool(const Element&)> visit) const {
+LoopEnd Loop::Run(RuleRun& run, LoopResult* result,
+                  absl::FunctionRef<bool(const Element&)> visit) const {
   if (!list_error_.empty()) return {list_error_, false, false};
   const jmespath::Answer answer = list_.Evaluate(run.context, run.context.host(), run.arena());
   const auto explain = [&](std::string_view what, std::string_view detail) {
@@ -75,7 +77,12 @@ LoopEnd Loop::Run(RuleRun& run, absl::FunctionRef<bool(const Element&)> visit) c
   // What is no list is one element.
   const std::span<const Value> elements =
       answer.value.is_list() ? answer.value.as_list() : std::span(&answer.value, 1);
+  LoopMemory memory(run);
+  LoopResult nothing;
+  bool was_visited = false;
   for (std::size_t step = 0; step < elements.size(); ++step) {
+    if (std::exchange(was_visited, false) && result == nullptr) memory.Keep();
+    memory.FreeAllBut(result != nullptr ? *result : nothing);
     if (const std::string_view stop = run.request.Spend(kElementSteps); !stop.empty()) {
       return {stop, false, true};
     }
@@ -103,6 +110,7 @@ LoopEnd Loop::Run(RuleRun& run, absl::FunctionRef<bool(const Element&)> visit) c
       element.error = holds.error;
     }
     if (!visit(element)) break;
+    was_visited = true;
   }
   return {};
 }

@@ -14,6 +14,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "doc/value.h"
+#include "policy/kyverno/classic/loop_memory.h"
 #include "policy/kyverno/classic/policy.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -42,8 +43,10 @@ class Loop {
   static Loop Compile(const doc::Value& loop, const std::string& path, CompileContext& compile);
 
   // Calls `visit` for each element whose preconditions hold, until it returns false. Variables of
-  // the element are there while it runs.
-  LoopEnd Run(RuleRun& run, absl::FunctionRef<bool(const Element&)> visit) const;
+  // the element are there while it runs. If it returns true, `result` must hold all that is still
+  // needed of what it has allocated. Without a `result`, all of that stays.
+  LoopEnd Run(RuleRun& run, LoopResult* result,
+              absl::FunctionRef<bool(const Element&)> visit) const;
 
   std::string_view list() const { return list_text_; }
   // From the last element to the first.

@@ -4,9 +4,9 @@
 
 #include "doc/expansion.h"
 #include "pattern/overlay.h"
-#include "pattern/overlay_sequence.h"
 #include "policy/common/object_size.h"
 #include "policy/kyverno/classic/loop.h"
+#include "policy/kyverno/classic/loop_changes.h"
 #include "policy/kyverno/classic/targets.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -50,8 +50,6 @@ class MergeChange final : public Change {
  private:
   Template patch_;
 };
-
-using Operations = base::ArenaVector<patch::Operation>;
 
 Changed ApplyOperations(RuleRun& run, const Value& object,
                         std::span<const patch::Operation> operations) {
@@ -141,9 +139,10 @@ class LoopChange final : public Change {
   static LoopEnd RunEntry(RuleRun& run, const Entry& entry, Changed& out) {
     const PatchText* text = entry.change == nullptr ? nullptr : entry.change->operations();
     const Template* merge = entry.change == nullptr ? nullptr : entry.change->merge();
-    Operations operations{base::ArenaAllocator<patch::Operation>(run.arena())};
-    pattern::OverlaySequence merges(out.object, run.arena(), PositionsIn(out.object, run));
-    const LoopEnd end = entry.loop.Run(run, [&](const Element& element) {
+    CollectedOperations collected;
+    LatestObject latest(run, out.object, PositionsIn(out.object, run));
+    LoopResult* const result = text != nullptr ? static_cast<LoopResult*>(&collected) : &latest;
+    const LoopEnd end = entry.loop.Run(run, result, [&](const Element& element) {
       if (!element.error.empty()) {
         out.error =
             run.Join({"failed to evaluate mutate.foreach[", Number(element.index, run.arena()),
@@ -151,24 +150,25 @@ class LoopChange final : public Change {
       } else if (text != nullptr) {
         const PatchText::Rendered patch = text->Render(run);
         out.error = patch.error;
-        operations.insert(operations.end(), patch.operations.begin(), patch.operations.end());
+        collected.Add(patch.operations);
         out.applied = true;
       } else if (merge != nullptr) {
         const Rendered patch = merge->RenderToApply(run.context, run.arena());
-        out.error = patch.ok() ? merges.Apply(patch.value)
+        out.error = patch.ok() ? latest.Merge(patch.value)
                                : run.Join({"variable substitution failed: ", patch.error});
         if (patch.ok() && !out.error.empty()) {
           out.error = run.Join({"failed to patch resource: ", out.error});
         }
         out.applied = true;
       } else if (entry.change != nullptr) {
-        Take(entry.change->Apply(run, out.object), out);
+        Take(entry.change->Apply(run, latest.object()), out);
+        if (out.error.empty()) latest.Replace(out.object);
       }
       return out.error.empty();
     });
-    if (!out.error.empty()) return end;
-    if (merge != nullptr) out.object = merges.object();
-    if (!operations.empty()) Take(ApplyOperations(run, out.object, operations), out);
+    out.object = latest.object();
+    if (out.error.empty() && !collected.operations().empty())
+      Take(ApplyOperations(run, out.object, collected.operations()), out);
     return end;
   }
 

@@ -1,9 +1,11 @@
 #include "policy/kyverno/classic/run.h"
 
 #include <algorithm>
+#include <limits>
 #include <optional>
 
 #include "base/shorten.h"
+#include "base/work_meter.h"
 #include "doc/edit.h"
 #include "doc/expansion.h"
 #include "doc/path.h"
@@ -98,6 +100,15 @@ void FailAsOversized(RuleResults& results) {
   for (RuleResult& result : results) result.is_oversized = true;
 }
 
+// Whether the budget has cut the rule short, in a policy that must finish (base::CountFreed).
+bool HadToFinish(const RuleResults& results, bool was_over_budget, const RequestContext& request) {
+  if (!request.IsOverBudget() ||
+      !base::MustFinish(request.arena.Room(std::numeric_limits<std::size_t>::max())))
+    return false;
+  return !was_over_budget ||
+         std::ranges::count(results, Outcome::kError, &RuleResult::outcome) != 0;
+}
+
 // Whether the rule was generated for Pod controllers, and skips this request.
 bool IsSkippedVariant(const Policy& policy, const Rule& rule, RequestContext& context) {
   using Effect = autogen::GeneratedRule::Effect;
@@ -175,6 +186,7 @@ void PolicyRun::EvaluateRules(RuleKind kind, RuleAnswers& out,
   subject.unknown_namespace = &unknown_namespace;
   for (const auto& rule : policy_.rules) {
     if (rule->kind != kind || !only(*rule)) continue;
+    if (!base::CountWork(1)) return;
     // The API server evaluates them for all kinds and operations of the rule, and then follows the
     // failurePolicy. The result must be the same in a webhook that has no conditions.
     if (!conditions_error_.empty() && rule->match.NamesRequest(subject)) {
@@ -199,12 +211,14 @@ void PolicyRun::EvaluateRules(RuleKind kind, RuleAnswers& out,
     RuleResults results{base::ArenaAllocator<RuleResult>(request_.arena)};
     const Value before = request_.request.object;
     request_.arena.set_refused(false);
+    const bool was_over_budget = request_.IsOverBudget();
     if (kind == RuleKind::kValidate && context_.deletes()) {
       ValidateDeletion(*rule, subject, results);
     } else {
       EvaluateRule(*rule, subject, results);
     }
-    if (request_.arena.has_refused()) FailAsOversized(results);
+    if (request_.arena.has_refused() || HadToFinish(results, was_over_budget, request_))
+      FailAsOversized(results);
     if (results.empty() && IsWondered()) {
       request_.silences->Note(policy_.info, Silence::kNoWork,
                               "rule " + rule->name + " matches but has no effect");

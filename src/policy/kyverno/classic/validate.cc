@@ -295,7 +295,8 @@ class LoopCheck final : public Check {
     for (const Entry& entry : entries_) {
       std::optional<RuleResult> decided;
       bool fits = true;
-      const LoopEnd end = entry.loop.Run(run, [&](const Element& element) {
+      LoopResult nothing;  // the first element that decides anything ends the loop
+      const LoopEnd end = entry.loop.Run(run, &nothing, [&](const Element& element) {
         // A precondition that cannot be evaluated concerns this element only.
         if (!element.error.empty()) return true;
         fits = element.value.is_map() || !entry.element_scope.value_or(false);
