@@ -1,6 +1,7 @@
 #include "variables/hole.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "base/shorten.h"
@@ -232,6 +233,17 @@ Filling Evaluation::Run(const Expression& expression, std::string_view text,
       {}, of_member ? answer.error : arena.Join({"JMESPath query failed: ", answer.error}), text};
 }
 
+// The text for a variable between quotes, or nothing if the arena refuses it. `earlier` is the size
+// of the expression's other quoted values.
+std::optional<std::string_view> QuotedText(const Value& value, std::size_t earlier,
+                                           base::Arena& arena) {
+  constexpr std::size_t kCopies = 3;  // that the evaluation makes to fill a literal
+  constexpr std::size_t kMost = base::Arena::kLargestExpansion;
+  const auto text = SplicedText(value, arena.Room(kMost) / kCopies, arena);
+  const std::size_t size = text ? text->size() : arena.Room(kMost) / kCopies + 1;
+  return arena.MayExpand(kCopies * (earlier + size)) ? text : std::nullopt;
+}
+
 void AppendWithoutBackticks(std::string_view json, std::string& out) {
   for (const char c : json) {
     if (c == '`') {
@@ -274,8 +286,12 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
   // These stand in braces, even if the expression around them does not.
   ScopeView in_braces(view.scope(), view.scope().deletes(), view.stored());
   auto* const may_be_code = arena.AllocateArray<bool>(count);
-  constexpr std::string_view kTooLong = "the expression is too long";
-  std::size_t size = 0;
+  constexpr std::string_view kTooLong =
+      "the expression is too long: its variables make it longer than 1 MiB; put a large variable "
+      "in single quotes, or name it without braces";
+  std::size_t size = 0;  // of the expression, which the quoted values are no part of
+  for (const Part& part : parts_) size += part.text.size();
+  std::size_t quoted_size = 0;
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t reads = view.scope().unauthored_reads();
     const bool is_whole = inner_[i].source() == source_;  // as in `jmesPath: "{{ x }}"`
@@ -287,16 +303,23 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
       return inner;
     }
     values[i] = inner.value;
-    const auto spliced = SplicedText(inner.value, kMaxTextSize - size, arena);
+    shown[2 * i] = parts_[i].text;
+    if (parts_[i].place == Place::kQuoted) {
+      const auto text = QuotedText(inner.value, quoted_size, arena);
+      if (!text) return {{}, doc::kTooLargeToExpand, source_};
+      quoted_size += text->size();
+      holes[i] = Value::String(*text);
+      shown[2 * i + 1] = quoted_size <= kMaxTextSize ? *text : "...";
+      continue;
+    }
+    const auto spliced =
+        SplicedText(inner.value, kMaxTextSize - std::min(size, kMaxTextSize), arena);
     if (!spliced) return {{}, kTooLong, source_};
     const std::string_view text = *spliced;
     size += text.size();
-    shown[2 * i] = parts_[i].text;
     shown[2 * i + 1] = text;
     holes[i] = Value::String(text);
     switch (parts_[i].place) {
-      case Place::kQuoted:
-        break;
       case Place::kWord:
         direct = direct && IsWordPart(text);
         break;
@@ -312,7 +335,7 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
   }
   shown[2 * count] = parts_[count].text;
   const std::string_view text = arena.JoinAll({shown, 2 * count + 1}, {});
-  if (text.size() > kMaxTextSize) return {{}, kTooLong, source_};
+  if (size > kMaxTextSize) return {{}, kTooLong, source_};
   const Evaluation evaluation{view, arena, document};
   if (direct) return evaluation.Run(expression_, text, {holes, count});
 

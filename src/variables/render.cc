@@ -102,7 +102,8 @@ class Renderer {
       const auto piece = SplicedText(value, kMaxTextSize - size, arena_);
       if (!piece) {
         return Fail(arena_.Join({"the string at path ", node.path,
-                                 " is longer than 1048576 bytes after variable substitution"}),
+                                 " is longer than 1048576 bytes after variable substitution; a "
+                                 "variable that is the whole string may be longer"}),
                     node);
       }
       pieces[i] = *piece;
