@@ -11,6 +11,7 @@
 #include "base/hash.h"
 #include "base/text.h"
 #include "base/work_meter.h"
+#include "go/regex_cache.h"
 
 namespace portcullis::go {
 namespace {
@@ -94,21 +95,31 @@ bool MayCompile(std::string_view pattern) {
 
 // RE2 needs up to 700 bytes of memory for each byte of a pattern, and a request can bring a
 // megabyte.
-base::Result<std::shared_ptr<const Regex>> CompileComputed(std::string_view pattern) {
+SmallRegex CompileComputed(std::string_view pattern) {
   constexpr std::size_t kLongest = std::size_t{64} << 10;
-  if (pattern.size() <= kLongest || AsPlainText(pattern)) return Regex::Compile(pattern);
-  return base::Error(base::ErrorCode::kResourceLimit,
-                     "error parsing regexp: expression too large: it has more than 64 KiB");
+  if (pattern.size() <= kLongest || AsPlainText(pattern))
+    return CompileWithSmallCache(pattern, kMostRegexMemory, {.least = 128 << 10, .most = 2 << 20});
+  return {base::Error(base::ErrorCode::kResourceLimit,
+                      "error parsing regexp: expression too large: it has more than 64 KiB")};
 }
 
 // RE2 keeps the syntax tree beside the program.
-std::size_t EstimatedBytes(std::string_view pattern,
-                           const base::Result<std::shared_ptr<const Regex>>& regex) {
+std::size_t EstimatedBytes(std::string_view pattern, const SmallRegex& compiled) {
   constexpr std::size_t kBytesPerCharacter = 64;
-  constexpr std::size_t kBytesPerInstruction = 16;
-  const int instructions = regex.ok() && *regex != nullptr ? (*regex)->instructions() : 0;
-  return pattern.size() * kBytesPerCharacter +
-         static_cast<std::size_t>(instructions) * kBytesPerInstruction;
+  return pattern.size() * kBytesPerCharacter + static_cast<std::size_t>(compiled.memory);
+}
+
+// A copy of `regex` with a large cache, if `text` is so long that compiling it pays. Otherwise
+// null.
+std::shared_ptr<const Regex> ForLongText(const Regex& regex, const RE2& compiled,
+                                         std::string_view text) {
+  constexpr std::size_t kLongText = std::size_t{64} << 10;
+  constexpr std::size_t kBytesPerInstruction = 32;
+  const std::size_t size = static_cast<std::size_t>(regex.instructions()) + regex.pattern().size();
+  if (text.size() < std::max(kLongText, size * kBytesPerInstruction) ||
+      compiled.options().max_mem() >= kMostRegexMemory || !base::CountWork(size))
+    return nullptr;
+  return Regex::Compile(regex.pattern(), kMostRegexMemory).value_or(nullptr);
 }
 
 }  // namespace
@@ -160,7 +171,7 @@ base::Result<std::shared_ptr<const Regex>> Regex::Compile(std::string_view patte
 }
 
 bool Regex::MayScan(std::size_t bytes) const {
-  return base::MayWork(bytes * static_cast<std::size_t>(instructions_));
+  return base::MaySearch(bytes, static_cast<std::uint64_t>(instructions_));
 }
 
 bool Regex::PartialMatch(std::string_view text) const {
@@ -176,12 +187,14 @@ bool Regex::PartialMatch(std::string_view text) const {
     case Literal::kNone:
       break;
   }
+  if (const auto copy = ForLongText(*this, engine_->re, text)) return copy->PartialMatch(text);
   return MayScan(text.size()) &&
          engine_->re.Match(Piece(text), 0, text.size(), RE2::UNANCHORED, nullptr, 0);
 }
 
 bool Regex::FullMatch(std::string_view text) const {
   if (literal_kind_ != Literal::kNone) return text == literal_;
+  if (const auto copy = ForLongText(*this, engine_->re, text)) return copy->FullMatch(text);
   return MayScan(text.size()) &&
          engine_->re.Match(Piece(text), 0, text.size(), RE2::ANCHOR_BOTH, nullptr, 0);
 }
@@ -225,18 +238,24 @@ bool Regex::MatchAt(std::string_view text, std::size_t start, std::vector<Group>
 }
 
 std::optional<std::string_view> Regex::Find(std::string_view text) const {
+  if (const auto copy = engine_ ? ForLongText(*this, engine_->re, text) : nullptr)
+    return copy->Find(text);
   std::vector<Group> groups(1);
   if (!MatchAt(text, 0, groups)) return std::nullopt;
   return groups[0];
 }
 
 bool Regex::FindSubmatch(std::string_view text, std::vector<Group>& groups) const {
+  if (const auto copy = engine_ ? ForLongText(*this, engine_->re, text) : nullptr)
+    return copy->FindSubmatch(text, groups);
   groups.assign(static_cast<std::size_t>(group_count_) + 1, std::nullopt);
   return MatchAt(text, 0, groups);
 }
 
 std::string_view Regex::ForEachMatch(std::string_view text, std::ptrdiff_t limit,
                                      Visit visit) const {
+  if (const auto copy = engine_ ? ForLongText(*this, engine_->re, text) : nullptr)
+    return copy->ForEachMatch(text, limit, visit);
   if (text.data() == nullptr) text = "";  // matches point into the text, so it needs an address
   std::vector<Group> groups(static_cast<std::size_t>(group_count_) + 1);
   std::size_t pos = 0;
@@ -261,6 +280,7 @@ const base::Result<std::shared_ptr<const Regex>>& Cached(std::string_view patter
   struct Entry {
     std::string pattern;
     std::uint64_t used = 0;
+    std::size_t bytes = 0;
     base::Result<std::shared_ptr<const Regex>> result = std::shared_ptr<const Regex>();
   };
   constexpr std::size_t kWays = 4;
@@ -282,11 +302,13 @@ const base::Result<std::shared_ptr<const Regex>>& Cached(std::string_view patter
     static const auto placeholder = Regex::Compile("^interrupted$");
     return placeholder;
   }
-  *oldest = {std::string(pattern), ++tick, CompileComputed(pattern)};
+  SmallRegex compiled = CompileComputed(pattern);
+  const std::size_t size = EstimatedBytes(pattern, compiled);
+  *oldest = {std::string(pattern), ++tick, size, std::move(compiled.regex)};
   // Requests must not fill the memory with large patterns. If they try, only the newest one stays.
   constexpr std::size_t kMaxBytes = std::size_t{16} << 20;
   std::size_t bytes = 0;
-  for (const Entry& entry : entries) bytes += EstimatedBytes(entry.pattern, entry.result);
+  for (const Entry& entry : entries) bytes += entry.bytes;
   for (Entry& entry : entries) {
     if (bytes > kMaxBytes && &entry != oldest) entry = Entry();
   }

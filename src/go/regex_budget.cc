@@ -1,9 +1,11 @@
 #include "go/regex_budget.h"
-#include "base/work_meter.h"
 
 #include <algorithm>
 #include <cstdint>
 #include <utility>
+
+#include "base/work_meter.h"
+#include "go/regex_cache.h"
 
 namespace portcullis::go {
 namespace {
@@ -30,6 +32,21 @@ RegexBudget::RegexBudget(int instructions)
 
 RegexBudget::~RegexBudget() { current_regex_budget = outer_; }
 
+// Each expression gets a fraction of what is left, so any number of them fit.
+RegexBudget::Compiled RegexBudget::CompileWithShareOfCache(std::string_view pattern,
+                                                           std::int64_t max_memory) {
+  SmallRegex compiled = CompileWithSmallCache(pattern, max_memory,
+                                              {.least = cache_left_ / 32, .most = cache_left_ / 4});
+  cache_left_ -= std::min(compiled.memory, cache_left_);
+  return std::move(compiled.regex);
+}
+
+RegexBudget::Compiled RegexBudget::CompileUncounted(std::string_view pattern) {
+  RegexBudget* budget = current_regex_budget;
+  return budget == nullptr ? Regex::Compile(pattern)
+                           : budget->CompileWithShareOfCache(pattern, kMostRegexMemory);
+}
+
 RegexBudget::Compiled RegexBudget::Compile(std::string_view pattern) {
   RegexBudget* budget = current_regex_budget;
   if (budget == nullptr) return Regex::Compile(pattern);
@@ -38,9 +55,9 @@ RegexBudget::Compiled RegexBudget::Compile(std::string_view pattern) {
   if (!budget->is_exceeded() && MayParseRegex(pattern)) {
     // An instruction takes about 12 bytes, so an expression that is far too large fails early.
     // The upper bound is that of any expression.
-    Compiled regex =
-        Regex::Compile(pattern, std::clamp<std::int64_t>(std::int64_t{16} * budget->left_,
-                                                         budget->least_memory_, 32 << 20));
+    Compiled regex = budget->CompileWithShareOfCache(
+        pattern,
+        std::clamp(std::int64_t{16} * budget->left_, budget->least_memory_, kMostRegexMemory));
     if (!regex.ok() && regex.error().code != base::ErrorCode::kResourceLimit) return regex;
     budget->left_ = regex.ok() ? budget->left_ - (*regex)->instructions() : -1;
     if (!budget->is_exceeded()) return budget->known_.emplace(pattern, *regex).first->second;

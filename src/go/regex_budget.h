@@ -3,7 +3,7 @@
 
 // Bounds the regular expressions of one document: `\pL{900}` alone takes a second to compile. It
 // counts instructions, not time, so that all replicas accept the same documents. A budget applies
-// to its thread for as long as it exists.
+// to its thread for as long as it exists. The expressions also share 8 MiB for their caches.
 
 #include <cstdint>
 #include <functional>
@@ -28,11 +28,17 @@ class RegexBudget {
   // Regex::Compile, charged to the thread's budget if it has one. A repeated pattern is free.
   static Compiled Compile(std::string_view pattern);
 
+  // The same for an expression whose instructions do not count, such as that of a glob.
+  static Compiled CompileUncounted(std::string_view pattern);
+
   bool is_exceeded() const { return left_ < 0; }
 
  private:
+  Compiled CompileWithShareOfCache(std::string_view pattern, std::int64_t max_memory);
+
   RegexBudget* const outer_;
-  const std::int64_t least_memory_;  // for one expression, which also matches with that memory
+  const std::int64_t least_memory_;  // to compile one expression
+  std::int64_t cache_left_ = 8 << 20;
   int left_;
   std::map<std::string, std::shared_ptr<const Regex>, std::less<>> known_;
 };

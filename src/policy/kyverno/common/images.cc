@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "go/regex_budget.h"
 #include "policy/kyverno/common/assumed_signatures.h"
 #include "policy/kyverno/common/image_access.h"
 #include "policy/kyverno/common/objects.h"
@@ -418,7 +419,7 @@ base::Result<std::shared_ptr<const go::Regex>> CompileImageGlob(std::string_view
   if (open != 0) {
     return base::Error(base::ErrorCode::kInvalid, "the glob has an unclosed list of alternatives");
   }
-  return go::Regex::Compile(out);
+  return go::RegexBudget::CompileUncounted(out);
 }
 
 }  // namespace portcullis::policy::kyverno
