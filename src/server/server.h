@@ -59,7 +59,7 @@ struct ServerOptions {
   std::string client_authority_file;
   std::string client_name;  // the common name of that certificate
   std::size_t threads = 0;  // 0: one for each processor that the process may use
-  std::size_t max_body = std::size_t{8} << 20;
+  std::size_t max_body = std::size_t{20} << 20;
   std::size_t max_connections = 10'000;
   std::chrono::milliseconds client_timeout{10'000};
   std::chrono::milliseconds max_wait{20};

@@ -76,7 +76,7 @@ class Help(Scenario):
             "--cert FILE",
             "--max-wait DURATION",
             "--max-body SIZE",
-            "(default: 8MiB)",
+            "(default: 20MiB)",
             "--native skip|evaluate",
             "--policies PATH...",
         ):

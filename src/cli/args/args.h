@@ -67,7 +67,7 @@ struct ServeArgs {
   std::string max_wait = "20ms";
   std::string shutdown_delay = "5s";
   std::size_t threads = 0;
-  std::size_t max_body = std::size_t{8} << 20;
+  std::size_t max_body = std::size_t{20} << 20;
   std::size_t max_connections = 10'000;
 };
 
