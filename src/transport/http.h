@@ -71,7 +71,9 @@ class HttpReader {
   bool in_body() const { return stage_ == Stage::kBody; }
   // Bytes that are kept until the rest of a request comes.
   std::size_t buffered() const { return saved_head_.size() + saved_body_.size(); }
-  // Frees the body of a request that will not be read to its end. Nothing may be fed afterwards.
+  // The Content-Length of the current request, or 0 if it has none.
+  std::uint64_t announced_size() const { return body_size_; }
+  // Frees the body. Unless that request was read to its end, nothing may be fed afterwards.
   void Discard() { std::string().swap(saved_body_); }
 
  private:
