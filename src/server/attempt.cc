@@ -119,10 +119,53 @@ void Attempt::Comment(const match::AdmissionRequest& request, const engine::Opti
   if (const auto* endpoint = in_.endpoint.kyverno();
       endpoint != nullptr && endpoint->is_detailed() && in_.state.permissions)
     webhooks::AddWarnings(EditWarnings(request.old_object, request.object), answer, in_.arena);
+  if (!in_.records()) NameLimits(answer);
   if (answer.allowed) return CheckTtl(request, answer);
   // The heavy tier has no memory to spare.
   if (in_.review.tier != Tier::kHeavy && !WillBeRepeated(request, answer))
     NameDeniedFields(request, options, answer);
+}
+
+// Tells the client of the limits that its object has met. A retry would meet them again, so they
+// are errors of their policies, and no HTTP errors.
+void Attempt::NameLimits(engine::Answer& answer) {
+  has_named_limits_ = true;
+  const auto enforces = [this](const policy::PolicyInfo& policy) {
+    const PolicyTraits* traits = in_.generation.routing->Find(policy);
+    return traits != nullptr && traits->enforces;
+  };
+  const auto name_of = [](const policy::PolicyInfo& policy) {
+    return std::string(policy.kind).append(" ").append(policy.name);
+  };
+  std::vector<std::string> warnings;
+  for (const PolicyMeter::Consumer& consumer : meter_.over_budget()) {
+    // A policy may get to its result before it notices the limit.
+    const auto is_its_error = [&](const policy::ResultRow& row) {
+      return row.policy == consumer.policy &&
+             (row.outcome == policy::Outcome::kError || row.ignored_error);
+    };
+    if (!enforces(*consumer.policy) || std::ranges::none_of(answer.rows, is_its_error)) continue;
+    warnings.push_back(
+        name_of(*consumer.policy) + " needs more than the " +
+        std::to_string(in_.state.budgets.policy_memory / Budgets::kMiB) +
+        " MiB that one policy may use: it had used " +
+        std::to_string(consumer.bytes / Budgets::kMiB) +
+        " MiB, and asked for more; raise the server's memory limit, or let the policy copy less");
+  }
+  for (const Review::Undecided& item : in_.review.undecided) {
+    if (!HasAnsweredFor(item) || !enforces(*item.policy)) continue;
+    std::string text = name_of(*item.policy) + " could not be evaluated: " + item.why;
+    const bool is_ignored = (item.policy->fails_open && !item.denies) || in_.state.ignores_failures;
+    if (!answer.allowed || is_ignored) {
+      warnings.push_back(std::move(text));
+      continue;
+    }
+    answer.allowed = false;
+    answer.status.code = 400;
+    answer.status.has_details = false;
+    answer.status.message = in_.arena.CopyString(text);
+  }
+  if (!warnings.empty()) webhooks::AddWarnings(warnings, answer, in_.arena);
 }
 
 bool Attempt::WillBeRepeated(const match::AdmissionRequest& request,

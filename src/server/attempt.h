@@ -50,6 +50,10 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   webhooks::Reply Run(std::string_view body);
 
   const PolicyMeter& meter() const { return meter_; }
+  // Whether the answer itself says why that policy is left out, with a denial or a warning.
+  bool HasAnsweredFor(const Review::Undecided& item) const {
+    return has_named_limits_ && (item.denies || item.reason == telemetry::Refusal::kTooLarge);
+  }
   bool needs_conversion() const { return routed_ && routed_->NeedsConversion(); }
   bool is_waiting() const { return session_ && session_->is_waiting(); }
   std::span<const lookup::Unanswered> unanswered() const {
@@ -68,6 +72,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
                         engine::Answer& answer);
   void CheckLabels(const match::AdmissionRequest& request, bool namespaced,
                    engine::Answer& answer) const;
+  void NameLimits(engine::Answer& answer);
   void CheckTtl(const match::AdmissionRequest& request, engine::Answer& answer);
   bool Includes(const policy::PolicyInfo& policy) override;
   void Start(const policy::PolicyInfo& policy) override;
@@ -85,6 +90,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   std::optional<RoutedPolicies> routed_;
   bool skips_tenants_ = false;  // namespaced policies must not mutate this object
   bool is_late_ = false;        // the remaining time belongs to enforcing policies
+  bool has_named_limits_ = false;
   const policy::PolicyInfo* timed_ = nullptr;
   // Each Start directly follows a Stop. If that has ended a policy, they share a reading of the
   // clock.

@@ -30,6 +30,8 @@ struct TierBudget {
 struct Budgets {
   static constexpr std::size_t kMiB = std::size_t{1} << 20;
   static constexpr std::size_t kDefaultLimit = 256 * kMiB;  // without a cgroup limit
+  // The parsed review of any update that etcd stores by default fits into this.
+  static constexpr std::size_t kStoredReview = 40 * kMiB;
 
   Budgets(std::size_t memory_limit, std::size_t threads, std::size_t max_body)
       : limit(memory_limit),
@@ -52,6 +54,8 @@ struct Budgets {
     return {std::numeric_limits<std::size_t>::max(), milliseconds(0), heavy_memory,
             std::numeric_limits<std::uint64_t>::max()};
   }
+  // For the values of one parsed review.
+  std::size_t review_memory() const { return std::max(heavy_memory, kStoredReview); }
   // Loops and workers. Each worker tier has one more thread, for namespaced and Audit policies.
   std::size_t threads() const { return 2 * loops + heavy_workers + 2; }
 

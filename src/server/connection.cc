@@ -39,6 +39,13 @@ void ClearAnswers(std::string& buffer) {
   if (capacity > kWorthTrimming) base::TrimHeap();
 }
 
+// What follows "the body is too large". `size` is 0 for a body in chunks.
+std::string BodyLimit(std::uint64_t size, std::size_t limit) {
+  return (size == 0 ? ": " : ": it has " + std::to_string(size) + " bytes, and ") +
+         "--max-body allows " + std::to_string(limit) +
+         " bytes; send a smaller object, or raise that limit\n";
+}
+
 }  // namespace
 
 void Room::TrustClients(std::shared_ptr<const transport::ClientTrust> trust, std::uint64_t now) {
@@ -196,9 +203,11 @@ void Connection::OnPlain(std::string_view text) {
         room_.counters
             .refusal(too_large ? telemetry::Refusal::kTooLarge : telemetry::Refusal::kMalformed)
             .Add();
+        std::string why = problem.text;
+        if (problem.status == 413) why += BodyLimit(http_.announced_size(), room_.limits.http.body);
         transport::AppendAnswer(answer, {.status = problem.status,
                                          .content_type = "text/plain; charset=utf-8",
-                                         .body = problem.text,
+                                         .body = why,
                                          .keep_alive = false});
         last_answer_ = true;
         break;
@@ -243,6 +252,7 @@ void Connection::Park(std::shared_ptr<Job> job) {
     return;
   }
   parked_ = std::make_unique<Parked>(Parked{std::move(job), std::string(http_.rest())});
+  http_.Discard();  // the job has a copy
   room_.waiting.push_back(this);
 }
 
@@ -273,7 +283,12 @@ void Connection::Resume() {
 void Connection::NoteUnfinished() {
   std::size_t size = last_answer_ ? 0 : http_.buffered();
   if (parked_ != nullptr) size += parked_->job->text.size() + parked_->rest.size();
-  if (unfinished_.Resize(size)) return;
+  // Large requests leave the last part of it to ordinary ones.
+  const base::ByteBudget& budget = unfinished_.budget();
+  const std::size_t reserve = budget.limit() / 16;
+  const bool takes_reserve = size > reserve / 16 && size > unfinished_.size() &&
+                             size - unfinished_.size() + reserve > budget.available();
+  if (!takes_reserve && unfinished_.Resize(size)) return;
   room_.counters.refusal(telemetry::Refusal::kMemory).Add();
   std::string answer;
   transport::AppendAnswer(answer, {.status = 503,

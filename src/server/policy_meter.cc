@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
-#include <ctime>
 #include <limits>
 #include <utility>
+
+#include "policy/common/search_limit.h"
 
 namespace portcullis::server {
 namespace {
@@ -19,13 +20,6 @@ constexpr std::string_view kInterrupted = "operation interrupted";
 
 }  // namespace
 
-std::uint64_t ThreadCpuTime() {
-  timespec time{};
-  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-  return static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000 +
-         static_cast<std::uint64_t>(time.tv_nsec);
-}
-
 std::chrono::nanoseconds PolicyMeter::UsedCpuTime() const {
   const std::uint64_t now = ThreadCpuTime();
   return std::chrono::nanoseconds(is_guest_ ? cpu_of_earlier_guests_ + now - guest_cpu_start_
@@ -37,20 +31,31 @@ void PolicyMeter::Start(const policy::PolicyInfo& policy, bool is_low_priority, 
   if (overrun_ != Overrun::kNone) return arena_.set_limit(1);
   policy_ = &policy;
   steps_ = 0;
+  counted_work_ = 0;
+  freed_bytes = 0;
   is_late_ = false;
   first_byte_ = arena_.bytes_used();
-  if (ceiling_ == 0) ceiling_ = first_byte_ + tier_.memory;
+  // A review that is larger than any stored object takes the rest from the memory of its policies.
+  if (ceiling_ == 0) ceiling_ = std::min(first_byte_, Budgets::kStoredReview) + tier_.memory;
   const bool is_capped = std::ranges::find(review_.capped, &policy) != review_.capped.end();
   const std::size_t own = first_byte_ + (is_capped ? kCappedMemory : budgets_.policy_memory);
   has_full_budget_ = own <= ceiling_;
   arena_.set_limit(std::min(own, ceiling_));
   if (review_.tier == Tier::kHeavy) {
     const Time now = std::chrono::steady_clock::now();
-    deadline_ = now + (deadline - now) / 2;
+    share_ = (deadline - now) / 2;
+    deadline_ = now + share_;
     is_guest_ = is_low_priority && !review_.is_low_priority;
     if (is_guest_) guest_cpu_start_ = ThreadCpuTime();
   }
   Spend(0);
+}
+
+void PolicyMeter::CheckCpuTime(Time now) {
+  const std::chrono::milliseconds cpu = TimeBudget().cpu;
+  if (cpu.count() == 0 || now - review_.begun <= cpu || now < next_cpu_check_) return;
+  next_cpu_check_ = now + std::chrono::milliseconds(1);  // the check is a system call
+  if (UsedCpuTime() > cpu) overrun_ = Overrun::kTime;
 }
 
 std::string_view PolicyMeter::Spend(std::uint32_t steps) {
@@ -60,31 +65,66 @@ std::string_view PolicyMeter::Spend(std::uint32_t steps) {
     unchecked_ = 0;
     const Time now = std::chrono::steady_clock::now();
     if (review_.tier == Tier::kHeavy) is_late_ = now >= deadline_ && steps_ > kGuaranteedSteps;
-    const std::chrono::milliseconds cpu = TimeBudget().cpu;
-    if (cpu.count() != 0 && now - review_.begun > cpu && now >= next_cpu_check_) {
-      next_cpu_check_ = now + std::chrono::milliseconds(1);  // the check is a system call
-      if (UsedCpuTime() > cpu) overrun_ = Overrun::kTime;
-    }
+    CheckCpuTime(now);
   }
   return is_late_ || overrun_ != Overrun::kNone ? kInterrupted : std::string_view();
 }
 
 bool PolicyMeter::Allows(std::uint64_t units) {
   if (overrun_ != Overrun::kNone) return false;
-  const bool fits =
-      units <= TimeBudget().max_work && (units <= base::kLongestTenantCall || policy_->ns.empty());
+  const bool fits = units <= TimeBudget().max_work;
   // The bound is usually far too high, so it only decides when to look at the clock.
   if (fits && Spend(static_cast<std::uint32_t>(std::min(units / 64, kStepsPerCheck))).empty() &&
       (units < kLongCall || review_.tier != Tier::kHeavy ||
        std::chrono::steady_clock::now() < deadline_)) {
     return true;
   }
-  if (!fits || review_.tier == Tier::kHeavy) {
-    costliest_ = policy_;
-    highest_cost_ = std::numeric_limits<std::uint64_t>::max();
-  }
-  overrun_ = review_.tier == Tier::kHeavy && !is_guest_ ? Overrun::kDeadline : Overrun::kTime;
+  if (!fits || review_.tier == Tier::kHeavy) Blame();
+  RefuseAsLate();
   return false;
+}
+
+bool PolicyMeter::AllowsMore(std::uint64_t units) {
+  if (overrun_ != Overrun::kNone) return false;
+  counted_work_ += units;
+  const Time now = std::chrono::steady_clock::now();
+  CheckCpuTime(now);
+  // A policy that ends at its next step keeps the violations that it has found, and one that is
+  // refused here does not. So this waits a little longer.
+  if (overrun_ == Overrun::kNone && review_.tier == Tier::kHeavy && counted_work_ > kLongCall &&
+      now >= deadline_ + share_ / 8) {
+    Blame();
+    RefuseAsLate();
+  }
+  return overrun_ == Overrun::kNone;
+}
+
+bool PolicyMeter::AllowsSearch(std::uint64_t bytes, std::uint64_t instructions) {
+  if (overrun_ != Overrun::kNone) return false;
+  why_ = policy::WhySearchIsTooLong(*policy_, bytes, instructions);
+  if (why_.empty()) return Allows(bytes * instructions);
+  Blame();
+  overrun_ = Overrun::kSearch;
+  return false;
+}
+
+void PolicyMeter::Blame() {
+  costliest_ = policy_;
+  highest_cost_ = std::numeric_limits<std::uint64_t>::max();
+}
+
+void PolicyMeter::RefuseAsLate() {
+  overrun_ = review_.tier == Tier::kHeavy && !is_guest_ ? Overrun::kDeadline : Overrun::kTime;
+  if (overrun_ != Overrun::kDeadline) return;
+  had_to_finish_ = freed_bytes > arena_.Room(std::numeric_limits<std::size_t>::max());
+  const auto in_words = [](std::chrono::nanoseconds time) {
+    const auto count = std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
+    return std::to_string(std::max<std::int64_t>(count, 0)) + " ms";
+  };
+  why_ = "it ran out of time: it was stopped after " +
+         in_words(std::chrono::steady_clock::now() - (deadline_ - share_)) +
+         ", and its share of the webhook's timeout is " + in_words(share_) +
+         "; let it compare shorter lists, or raise its webhookConfiguration.timeoutSeconds";
 }
 
 void PolicyMeter::Stop() {
@@ -93,8 +133,9 @@ void PolicyMeter::Stop() {
   if (policy == nullptr) return;
   const bool is_exhausted = arena_.exhausted();
   const std::size_t bytes = arena_.bytes_used() - first_byte_;
-  std::uint64_t cost = steps_ + bytes / 16;
-  if (is_exhausted && !has_full_budget_ && overrun_ != Overrun::kDeadline) {
+  std::uint64_t cost = steps_ + counted_work_ / 8 + bytes / 16;
+  if (is_exhausted && !has_full_budget_ && overrun_ != Overrun::kDeadline &&
+      overrun_ != Overrun::kSearch) {
     overrun_ = Overrun::kMemory;
     cost += arena_.Room(ceiling_) / 16;  // it asked for more than was left
   }
@@ -106,9 +147,11 @@ void PolicyMeter::Stop() {
     highest_cost_ = cost;
     costliest_ = policy;
   }
-  if (review_.tier == Tier::kHeavy && (bytes > kCappedMemory || overrun_ != Overrun::kNone)) {
-    consumers_.push_back({policy, is_exhausted && has_full_budget_, !is_exhausted && !is_late_});
-  }
+  if (review_.tier != Tier::kHeavy) return;
+  const Consumer consumer{policy, is_exhausted && has_full_budget_, !is_exhausted && !is_late_,
+                          bytes};
+  if (bytes > kCappedMemory || overrun_ != Overrun::kNone) consumers_.push_back(consumer);
+  if (consumer.is_over_budget) over_budget_.push_back(consumer);
 }
 
 }  // namespace portcullis::server

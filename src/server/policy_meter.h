@@ -10,16 +10,17 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/thread_time.h"
 #include "base/work_meter.h"
 #include "server/review.h"
 
 namespace portcullis::server {
 
-// CPU time of this thread in nanoseconds: what other programs take is not the request's cost.
-std::uint64_t ThreadCpuTime();
+using base::ThreadCpuTime;
 
 class PolicyMeter final : private base::WorkMeter {
  public:
@@ -28,12 +29,14 @@ class PolicyMeter final : private base::WorkMeter {
     kTime,      // of the tier, or of its guests
     kMemory,    // of the tier
     kDeadline,  // of the policy costliest(), inside a function call
+    kSearch,    // the policy costliest() would search a text that is too long for it
   };
   // A policy that took much memory in the heavy tier.
   struct Consumer {
     const policy::PolicyInfo* policy = nullptr;
     bool is_over_budget = false;  // its own
     bool is_complete = false;     // it was not interrupted
+    std::size_t bytes = 0;
   };
 
   // All are borrowed. `cpu_start` is when the tier began to work on the request.
@@ -57,10 +60,22 @@ class PolicyMeter final : private base::WorkMeter {
   Overrun overrun() const { return overrun_; }
   const policy::PolicyInfo* costliest() const { return costliest_; }
   const std::vector<Consumer>& consumers() const { return consumers_; }
+  // For kDeadline and kSearch: which limit the policy has met, and what to do about it.
+  const std::string& why() const { return why_; }
+  // For kDeadline: whether that denies the request even under Ignore (base::CountFreed).
+  bool had_to_finish() const { return had_to_finish_; }
+  // The policies that have ended because they needed more than their own memory.
+  const std::vector<Consumer>& over_budget() const { return over_budget_; }
   std::uint64_t guest_cpu() const { return cpu_of_earlier_guests_; }
 
  private:
   bool Allows(std::uint64_t units) override;
+  bool AllowsMore(std::uint64_t units) override;
+  bool AllowsSearch(std::uint64_t bytes, std::uint64_t instructions) override;
+  void CheckCpuTime(Time now);
+  // Blames the current policy, which has no time left on this thread.
+  void Blame();
+  void RefuseAsLate();
   bool has_refused() const override { return overrun_ != Overrun::kNone; }
   TierBudget TimeBudget() const { return is_guest_ ? budgets_.Of(Tier::kMedium) : tier_; }
   std::chrono::nanoseconds UsedCpuTime() const;  // of that budget
@@ -78,13 +93,18 @@ class PolicyMeter final : private base::WorkMeter {
   const policy::PolicyInfo* costliest_ = nullptr;
   std::uint64_t highest_cost_ = 0;
   std::vector<Consumer> consumers_;
+  std::vector<Consumer> over_budget_;
+  std::string why_;
+  bool had_to_finish_ = false;
 
   // Of the current policy.
   const policy::PolicyInfo* policy_ = nullptr;
   std::size_t first_byte_ = 0;
   bool has_full_budget_ = false;
   std::uint64_t steps_ = 0;
+  std::uint64_t counted_work_ = 0;
   Time deadline_;
+  std::chrono::nanoseconds share_{0};  // of the time, which ends at `deadline_`
   bool is_late_ = false;
   bool is_guest_ = false;
   std::uint64_t guest_cpu_start_ = 0;

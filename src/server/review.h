@@ -32,6 +32,7 @@ struct Review {
     const policy::PolicyInfo* policy = nullptr;
     std::string why;
     telemetry::Refusal reason = telemetry::Refusal::kLookUp;
+    bool denies = false;  // even under Ignore
   };
 
   Time begun;

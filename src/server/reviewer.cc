@@ -11,6 +11,7 @@
 
 #include "base/platform.h"
 #include "base/shorten.h"
+#include "json/bounded.h"
 #include "lookup/outages.h"
 #include "server/unconverted_triggers.h"
 
@@ -54,7 +55,9 @@ void FreeMemory(const Attempt::Inputs& in, const PolicyMeter& meter, const webho
   }
   if (review.capped.size() + review.passed.size() != before) return;
   review.undecided.push_back({meter.consumers().back().policy,
-                              "the matching policies together exceed the memory budget",
+                              "the matching policies together exceed the memory budget of " +
+                                  std::to_string(in.state.budgets.heavy_memory / Budgets::kMiB) +
+                                  " MiB for one request; raise the server's memory limit",
                               Refusal::kMemory});
 }
 
@@ -74,9 +77,11 @@ bool AddUndecided(std::span<const lookup::Unanswered> unanswered, const engine::
 // Returns whether there were any.
 bool AddUnconverted(std::span<const policy::PolicyInfo* const> policies, Review& review) {
   for (const policy::PolicyInfo* policy : policies) {
-    review.undecided.push_back({policy,
-                                "it names another version of the resource, and its webhook does "
-                                "not get the object converted"});
+    Review::Undecided& item = review.undecided.emplace_back();
+    item.policy = policy;
+    item.why =
+        "it names another version of the resource, and its webhook does not get the object "
+        "converted";
   }
   return !policies.empty();
 }
@@ -208,6 +213,16 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
                                   const transport::HttpRequest& request,
                                   transport::HttpAnswer& answer) {
   Review& review = inputs.review;
+  if (const std::size_t memory = state_.budgets.review_memory();
+      !json::FitsInto(request.body, memory)) {
+    answer =
+        NoVerdict(Refusal::kTooLarge,
+                  "the review has too many values: its " + std::to_string(request.body.size()) +
+                      " bytes need more than the " + std::to_string(memory / Budgets::kMiB) +
+                      " MiB that one request may use; send a smaller object, or raise the "
+                      "server's memory limit");
+    return Step::kAnswered;
+  }
   do {
     arena_.Reset();
     if (!secrets_.empty()) secrets_.Forget();
@@ -221,6 +236,10 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       if (steady_clock::now() >= review.deadline) break;
       return Step::kWaits;
     }
+    if (meter.overrun() == PolicyMeter::Overrun::kSearch) {
+      review.undecided.push_back({meter.costliest(), meter.why(), Refusal::kTooLarge});
+      continue;
+    }
     const bool needs_time = meter.overrun() == PolicyMeter::Overrun::kTime;
     if (needs_time || (is_overrun && review.tier != Tier::kHeavy)) {
       if (review.tier == Tier::kHeavy) review.has_evicted_guests = true;
@@ -232,7 +251,8 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       return Step::kOutgrown;
     }
     if (meter.overrun() == PolicyMeter::Overrun::kDeadline) {
-      review.undecided.push_back({meter.costliest(), "it ran out of time", Refusal::kOverload});
+      review.undecided.push_back(
+          {meter.costliest(), meter.why(), Refusal::kOverload, meter.had_to_finish()});
       continue;
     }
     if (AddUndecided(attempt.unanswered(), reply.answer, review) ||
@@ -283,7 +303,7 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
   };
   for (const Review::Undecided& item : inputs.review.undecided) {
     const std::string_view why = ReportUndecided(*item.policy, item.why, reply, traceparent);
-    if (enforces(*item.policy) &&
+    if (enforces(*item.policy) && !attempt.HasAnsweredFor(item) &&
         lookup::WithholdsVerdict(*item.policy, reply.answer,
                                  caller_fails_closed || state_.ignores_failures))
       return NoVerdict(item.reason, why);

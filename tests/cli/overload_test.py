@@ -98,7 +98,10 @@ class Served(Scenario):
 
 
 class Memory(Served):
-    TOGETHER = "the matching policies together exceed the memory budget"
+    TOGETHER = (
+        "the matching policies together exceed the memory budget of 6 MiB for one request; "
+        "raise the server's memory limit"
+    )
 
     def serve_mutations(self, **spec):
         """Any two of them fit into a request."""
