@@ -2,11 +2,16 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <optional>
+#include <span>
+#include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "background/cluster/objects.h"
+#include "background/evaluation_meter.h"
 #include "doc/wrong_tag.h"
 #include "lookup/cluster_providers.h"
 #include "match/match_resources.h"
@@ -15,25 +20,77 @@
 namespace portcullis::background {
 namespace {
 
-// Tells the session which policy is asking, and keeps namespaced policies in their namespace.
+// A policy that the meter has stopped.
+struct StoppedPolicy {
+  const policy::PolicyInfo* policy = nullptr;
+  std::string why;
+};
+
+// Tells the session and the meter which policy is running, leaves out those that were stopped, and
+// keeps namespaced policies in their namespace.
 class PolicyScope final : public policy::PolicyTimer {
  public:
-  PolicyScope(lookup::Session& session, const match::AdmissionRequest& request)
+  PolicyScope(lookup::Session& session, EvaluationMeter& meter,
+              std::span<const StoppedPolicy> stopped, const match::AdmissionRequest& request)
       : session_(session),
+        meter_(meter),
+        stopped_(stopped),
         ns_(request.resource.group.empty() && request.resource.resource == "namespaces"
                 ? ""
                 : request.ns) {}
 
   bool Includes(const policy::PolicyInfo& policy) override {
-    return policy.ns.empty() || policy.ns == ns_;
+    return (policy.ns.empty() || policy.ns == ns_) && meter_.stopped() == nullptr &&
+           std::ranges::count(stopped_, &policy, &StoppedPolicy::policy) == 0;
   }
-  void Start(const policy::PolicyInfo& policy) override { session_.SetPolicy(&policy); }
-  void Stop() override { session_.SetPolicy(nullptr); }
+  void Start(const policy::PolicyInfo& policy) override {
+    session_.SetPolicy(&policy);
+    meter_.Start(policy);
+  }
+  std::string_view Spend(std::uint32_t steps) override { return meter_.Spend(steps); }
+  void Stop() override {
+    meter_.Stop();
+    session_.SetPolicy(nullptr);
+  }
 
  private:
   lookup::Session& session_;
+  EvaluationMeter& meter_;
+  const std::span<const StoppedPolicy> stopped_;
   const std::string_view ns_;
 };
+
+// Lists targets without the meter, because the API client must never be interrupted.
+class UnmeteredTargets final : public policy::TargetSource {
+ public:
+  explicit UnmeteredTargets(policy::TargetSource* source) : source_(source) {}
+
+  provider::Lookup List(const provider::ResourceName& resource, std::string_view ns,
+                        const doc::Value& labels) override {
+    if (base::WasWorkRefused()) return provider::Lookup::Failed("operation interrupted");
+    base::WorkMeter* const meter = std::exchange(base::WorkMeter::current, nullptr);
+    provider::Lookup out = source_->List(resource, ns, labels);
+    base::WorkMeter::current = meter;
+    return out;
+  }
+
+ private:
+  policy::TargetSource* const source_;
+};
+
+// Adds an error for each policy that is left out of a report.
+void AddErrors(std::span<const StoppedPolicy> stopped, engine::Answer& answer, base::Arena& arena) {
+  if (stopped.empty()) return;
+  auto* const rows = arena.AllocateArray<policy::ResultRow>(answer.rows.size() + stopped.size());
+  policy::ResultRow* end = std::uninitialized_copy(answer.rows.begin(), answer.rows.end(), rows);
+  for (const StoppedPolicy& one : stopped) {
+    policy::ResultRow& row = *std::construct_at(end++);
+    row.policy = one.policy;
+    row.outcome = policy::Outcome::kError;
+    row.message = arena.Join({"the policy could not be evaluated: ", one.why});
+  }
+  answer.rows = {rows, end};
+}
 
 class NamespaceVersions final : public provider::Namespaces {
  public:
@@ -122,6 +179,15 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
   // Observers must not see the attempts that only start lookups, so they get a last one.
   auto* observer = std::exchange(options.observer, nullptr);
   auto* silences = std::exchange(options.silences, nullptr);
+  // Only a report can do without one of its policies.
+  const bool is_report = use_ == Use::kReport && options.purpose == policy::Purpose::kReport &&
+                         options.reconciling == nullptr;
+  std::vector<StoppedPolicy> stopped;
+  policy::Reconciling reconciling;
+  if (options.reconciling != nullptr)
+    reconciling = *std::exchange(options.reconciling, &reconciling);
+  UnmeteredTargets targets(reconciling.targets);
+  if (reconciling.targets != nullptr) reconciling.targets = &targets;
   do {
     scratch_.Reset();
     secrets_.Forget();
@@ -137,12 +203,23 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
     if (providers.namespaces != nullptr)
       providers.namespaces = &namespaces.emplace(*providers.namespaces, namespace_version_);
     const world::SecretWatch watch(providers, &secrets_);
-    PolicyScope scope(session, request);
+    EvaluationMeter meter(kTimeOfPolicy, client_.interrupted());
+    PolicyScope scope(session, meter, stopped, request);
     options.providers = &watch.providers();
     options.limits.timer = &scope;
     const std::uint64_t wrong_tag_reads = doc::WrongTagReads();
-    const engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
+    engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
+    meter.Stop();
     if (session.is_waiting() || client_.interrupted()) continue;
+    if (const policy::PolicyInfo* policy = meter.stopped()) {
+      if (!is_report)
+        return base::Error(base::ErrorCode::kResourceLimit,
+                           std::string(policy->kind).append(" ").append(policy->name) +
+                               " could not be evaluated: " + meter.why());
+      stopped.push_back({policy, meter.why()});
+      continue;
+    }
+    AddErrors(stopped, answer, scratch_);
     if (base::Result<void> checked = CheckLookups(session); !checked.ok()) {
       memo_since_ = 0;
       return checked.TakeError();
