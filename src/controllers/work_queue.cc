@@ -23,44 +23,101 @@ void WorkQueue::Add(const std::string& key, std::uint64_t delay) {
 
 void WorkQueue::Hurry(const std::string& key, std::uint64_t delay) {
   Add(key, delay);
-  const Item& item = items_.at(key);
-  if (item.is_running || item.due->first <= uv_now(loop_) + delay) return;
-  due_.erase(item.due);
+  Item& item = items_.at(key);
+  if (item.is_running) return;
+  if (!item.tenant.empty()) {
+    // It may have other work by now.
+    Unschedule(item);
+    due_.emplace(item.place, &items_.find(key)->first);
+    return Resume();
+  }
+  if (item.place.first <= uv_now(loop_) + delay) return;
+  Unschedule(item);
   Schedule(key, delay);
 }
 
 void WorkQueue::Prefer(const std::string& key) {
   Hurry(key);
   const auto item = items_.find(key);
-  if (item->second.is_running || item->second.due->first == 0) return;
-  due_.erase(item->second.due);
-  item->second.due = due_.emplace(0, &item->first);
+  if (item->second.is_running || item->second.place.first == 0) return;
+  Unschedule(item->second);
+  ScheduleAt(key, 0);
 }
 
 bool WorkQueue::Remove(const std::string& key) {
   const auto item = items_.find(key);
   if (item == items_.end()) return true;
   if (item->second.is_running) return false;
-  due_.erase(item->second.due);
+  Unschedule(item->second);
   items_.erase(item);
   return true;
 }
 
+bool WorkQueue::ClaimForTenant(const std::string& key, const std::string& tenant) {
+  if (!HasJobFor(tenant)) return false;
+  busy_tenants_.insert(tenant);
+  items_.at(key).tenant = tenant;
+  return true;
+}
+
+void WorkQueue::WaitForTenant(const std::string& key, const std::string& tenant) {
+  --running_;
+  const auto found = items_.find(key);
+  Item& item = found->second;
+  item.is_running = item.is_dirty = false;
+  item.tenant = tenant;
+  waiting_[tenant].emplace(item.place, &found->first);
+}
+
+bool WorkQueue::HasJobFor(const std::string& tenant) const {
+  return busy_tenants_.size() + 1 < concurrency_ && !busy_tenants_.contains(tenant);
+}
+
+void WorkQueue::Unschedule(Item& item) {
+  if (item.tenant.empty()) {
+    due_.erase(item.place);
+    return;
+  }
+  const auto waiting = waiting_.find(std::exchange(item.tenant, {}));
+  waiting->second.erase(item.place);
+  if (waiting->second.empty()) waiting_.erase(waiting);
+}
+
+const WorkQueue::Due* WorkQueue::Next() const {
+  const Due* next = due_.empty() ? nullptr : &due_;
+  for (const auto& [tenant, keys] : waiting_) {
+    if (busy_tenants_.size() + 1 >= concurrency_) break;
+    if ((next == nullptr || keys.begin()->first < next->begin()->first) && HasJobFor(tenant))
+      next = &keys;
+  }
+  return next;
+}
+
 void WorkQueue::Schedule(const std::string& key, std::uint64_t delay) {
-  const auto item = items_.find(key);
-  item->second.due = due_.emplace(uv_now(loop_) + delay, &item->first);
+  ScheduleAt(key, uv_now(loop_) + delay);
   timer_.StartWithin(delay);
+}
+
+void WorkQueue::ScheduleAt(const std::string& key, std::uint64_t time) {
+  const auto item = items_.find(key);
+  item->second.place = {time, ++serial_};
+  due_.emplace(item->second.place, &item->first);
 }
 
 void WorkQueue::Run() {
   // The loop also accepts connections, so a long queue is worked off in slices.
   constexpr int kKeysPerTurn = 8;
-  for (int started = 0; !due_.empty() && running_ < concurrency_ && may_run_(); ++started) {
+  for (int started = 0; running_ < concurrency_; ++started) {
+    const Due* next = Next();
+    if (next == nullptr || !may_run_()) return;
     const std::uint64_t now = uv_now(loop_);
-    if (due_.begin()->first > now) return timer_.Start(due_.begin()->first - now);
+    const std::uint64_t since = next->begin()->first.first;
+    if (since > now) return timer_.Start(since - now);
     if (started == kKeysPerTurn) return timer_.Start(1);
-    const std::string key = *due_.extract(due_.begin()).mapped();
-    items_[key].is_running = true;
+    const std::string key = *next->begin()->second;
+    Item& item = items_.at(key);
+    Unschedule(item);
+    item.is_running = true;
     ++running_;
     reconcile_(key, [this, key](Result result) { Finish(key, result); });
   }
@@ -69,6 +126,7 @@ void WorkQueue::Run() {
 void WorkQueue::Finish(const std::string& key, Result result) {
   --running_;
   const Item item = items_.extract(key).mapped();
+  busy_tenants_.erase(item.tenant);
   if (result.retry) {
     items_[key].failures = item.failures + 1;
     Schedule(key, std::max(net::Backoff(item.failures), result.not_before));

@@ -3,13 +3,15 @@
 
 // A queue of keys to reconcile. A key is queued once however often it is added, is never reconciled
 // twice at a time, and is reconciled again if it is added meanwhile. Failures back off per key.
-// Thread of the loop only.
+// The work of tenants never occupies all jobs (ClaimForTenant). Thread of the loop only.
 
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "net/event_loop.h"
 
@@ -37,20 +39,34 @@ class WorkQueue {
   void Prefer(const std::string& key);
   // Forgets the key, unless it is being reconciled. Returns whether the queue is without it now.
   bool Remove(const std::string& key);
+  // For `reconcile`, before it works on a tenant's rules. Each tenant gets one job at a time, and
+  // one job is left for all other work. The claim ends with `done`.
+  bool ClaimForTenant(const std::string& key, const std::string& tenant);
+  // For `reconcile`, in place of `done`, after a claim has failed. The key keeps its place in the
+  // queue, and is reconciled when the tenant can have a job, or when it is hurried.
+  void WaitForTenant(const std::string& key, const std::string& tenant);
   // `may_run` may have changed.
   void Resume() { timer_.StartWithin(0); }
   std::size_t size() const { return items_.size(); }
 
  private:
-  using Due = std::multimap<std::uint64_t, const std::string*>;  // keys of `items_`
+  // When a key is due, and a serial number that keeps the order of the keys with that time.
+  using Place = std::pair<std::uint64_t, std::uint64_t>;
+  using Due = std::map<Place, const std::string*>;  // keys of `items_`
   struct Item {
     bool is_running = false;
     bool is_dirty = false;  // added while it was running
     unsigned failures = 0;
-    Due::iterator due;  // unless it is running
+    Place place;         // in `due_` or `waiting_`; while it is running, the one that it had
+    std::string tenant;  // whose job it has claimed, or waits for
   };
 
   void Schedule(const std::string& key, std::uint64_t delay);
+  void ScheduleAt(const std::string& key, std::uint64_t time);
+  void Unschedule(Item& item);
+  bool HasJobFor(const std::string& tenant) const;
+  // The list whose first key is the next to start, or null.
+  const Due* Next() const;
   void Run();
   void Finish(const std::string& key, Result result);
 
@@ -60,8 +76,11 @@ class WorkQueue {
   const Reconcile reconcile_;
   net::Timer timer_;
   std::size_t running_ = 0;
+  std::uint64_t serial_ = 0;
   std::map<std::string, Item> items_;
   Due due_;
+  std::map<std::string, Due> waiting_;  // for a job, by tenant; none is empty
+  std::set<std::string> busy_tenants_;
 };
 
 }  // namespace portcullis::controllers

@@ -80,6 +80,43 @@ TEST(WorkQueue, PreferredKeysGoFirstInTheirOwnOrder) {
   EXPECT_EQ(uv_loop_close(&loop), 0);
 }
 
+// The first letter of a key is its tenant, and `-` stands for none.
+TEST(WorkQueue, TenantsGetOneJobEachAndNeverTheLast) {
+  uv_loop_t loop;
+  uv_loop_init(&loop);
+  {
+    std::string order;
+    std::map<std::string, WorkQueue::Done> running;
+    WorkQueue queue(
+        &loop, 3, [] { return true; },
+        [&](const std::string& key, const WorkQueue::Done& done) {
+          const std::string tenant = key.substr(0, 1);
+          if (tenant != "-" && !queue.ClaimForTenant(key, tenant))
+            return queue.WaitForTenant(key, tenant);
+          order += key + " ";
+          running[key] = done;
+        });
+    const auto finish = [&](const std::string& key) {
+      running.extract(key).mapped()({});
+      uv_run(&loop, UV_RUN_DEFAULT);
+    };
+    for (const char* key : {"a1", "a2", "b1", "c1", "a3", "c2", "-1"}) queue.Add(key);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    ASSERT_EQ(order, "a1 b1 -1 ");
+    EXPECT_EQ(queue.size(), 7U);
+    finish("-1");
+    queue.Hurry("a2");
+    EXPECT_TRUE(queue.Remove("c1"));
+    finish("b1");
+    ASSERT_EQ(order, "a1 b1 -1 c2 ");
+    for (const char* key : {"a1", "a2", "a3", "c2"}) finish(key);
+    EXPECT_EQ(order, "a1 b1 -1 c2 a2 a3 ");
+    EXPECT_EQ(queue.size(), 0U);
+  }
+  uv_run(&loop, UV_RUN_DEFAULT);
+  EXPECT_EQ(uv_loop_close(&loop), 0);
+}
+
 }  // namespace
 
 }  // namespace portcullis::controllers

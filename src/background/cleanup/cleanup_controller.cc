@@ -124,6 +124,9 @@ void CleanupController::Reconcile(const std::string& key,
   const auto& policies = env_.view->catalog->policies();
   const auto found = std::ranges::find(policies, key, &PolicyEntry::Describe);
   if (found == policies.end()) return done({});
+  if (const std::string& tenant = found->info->ns;
+      !tenant.empty() && !queue_.ClaimForTenant(key, tenant))
+    return queue_.WaitForTenant(key, tenant);
   const Schedule& schedule = schedules_.at(key);
   Writer writer = jobs_.LeaderWriter(Controller::kCleanup);
   writer.may_write = [leads = writer.may_write, token = std::weak_ptr(schedule.token)] {

@@ -212,8 +212,9 @@ void TriggerQueue::OnRuleChanged(const std::string& id) {
 
 void TriggerQueue::Retry(const std::string& uid, const controllers::WorkQueue::Done& done) {
   const auto found = work_.find(uid);
-  if (found == work_.end() || !Revive(found->second, [](const Item&) { return true; }))
-    return done({});
+  if (found == work_.end() || found->second.failed.empty()) return done({});
+  if (!TakeTurnToRetry(uid, found->second)) return;
+  Revive(found->second, [](const Item&) { return true; });
   found->second.retried = done;
   Schedule(uid, found->second);
 }
@@ -242,6 +243,8 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
   // The trigger that would take its downstreams over may be among those that failed.
   if (work.trigger.resource == nullptr && now < last_failure_ + 2 * kLostTriggerDelay)
     return done({true});
+  const Turn turn = TakeTurn(uid, work);
+  if (turn == Turn::kNone) return;
   bool is_unserved = false;
   if (work.trigger.resource != nullptr) {
     const ResourcePtr served = env_.client.resources()->Served(*work.trigger.resource);
@@ -257,6 +260,10 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     return std::tuple(item.rule->rule, item.request.empty(), item.order);
   });
   for (Item& item : items) {
+    if (turn == Turn::kClusterRules && !TenantOf(item).empty()) {
+      work.waiting.push_back(std::move(item));
+      continue;
+    }
     const ActiveRule& active = *item.rule;
     const bool went_with_its_kind = is_unserved && item.request.empty() &&
                                     parts_.states.Of({active.id, uid}).objects.empty() &&
@@ -567,6 +574,7 @@ void TriggerQueue::Release(Item& item) {
 void TriggerQueue::Tidy() {
   writes_.clear();
   errors_.clear();
+  std::erase_if(passed_over_, [this](const std::string& uid) { return !work_.contains(uid); });
   // Their generated objects may have gone after them, or a recorded update may have come late.
   for (auto next = work_.begin(); env_.paused && next != work_.end();)
     ForgetDeleted(std::string((next++)->first));

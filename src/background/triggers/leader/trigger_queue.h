@@ -4,7 +4,8 @@
 // The work queue of generate and mutate-existing rules. Its key is the UID of a *trigger*, which is
 // an object that a rule matches, such as a Namespace. One job in the thread pool runs the rules
 // that wait for a trigger, but each rule is retried separately. Work that still fails after a few
-// quick attempts is set aside, and is retried for only two triggers at a time.
+// quick attempts is set aside, and is retried for only two triggers at a time. The namespaced rules
+// of one namespace get one job at a time, and never the last one.
 //
 // Unfinished work that the next leader could not find by itself is *kept* in the journal (the
 // Secrets in which the controllers store their state). Use the class only on the thread of the
@@ -229,6 +230,17 @@ class TriggerQueue {
     bool is_deleted = false;
   };
   struct Run;
+  // Which of a trigger's waiting rules may run now.
+  enum class Turn : std::uint8_t { kAllRules, kClusterRules, kNone };
+
+  // The namespace of the item's policy. It is empty for a cluster-wide rule, and for a removed one.
+  static std::string TenantOf(const Item& item);
+  // Claims a job for the trigger's namespaced rules, if it has any. After kNone, or false, the
+  // trigger waits for such a job, and the caller must not call `done`.
+  Turn TakeTurn(const std::string& uid, const Work& work);
+  bool TakeTurnToRetry(const std::string& uid, const Work& work);
+  // Whether the item's rule still waits for a trigger in `passed_over_`.
+  bool WasPassedOver(const Item& item) const;
 
   static void Merge(std::vector<Item>& items, Item item);
   // Moves the failed items that `which` selects to `work.waiting`. Returns whether there were any.
@@ -269,6 +281,9 @@ class TriggerQueue {
   std::map<std::string, unsigned> writes_;
   // How many runs have failed since Tidy, by the ID of the rule.
   std::map<std::string, unsigned> errors_;
+  // The UIDs of the triggers for which only the cluster-wide rules have run. Their namespaced rules
+  // have lost their place in the queue.
+  std::set<std::string> passed_over_;
   std::uint64_t last_failure_ = 0;
   std::int64_t last_order_ = 0;
   std::size_t unkept_bytes_ = 0;

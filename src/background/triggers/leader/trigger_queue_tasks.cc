@@ -76,7 +76,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.migration.saw_rule_edit = active.saw_edit;
   task.migration.last_state = item.last_state;
   // A retry comes after the work that is queued now.
-  task.other_triggers_evaluated = item.failures.outages != 0 || queue_.size() == 1;
+  task.other_triggers_evaluated =
+      (item.failures.outages != 0 || queue_.size() == 1) && !WasPassedOver(item);
   if (known != nullptr) {
     task.watched_version = known->created.version;
     task.causes |= StandingCauses(*known, *active.rule, active.since);

@@ -50,9 +50,10 @@ std::optional<std::uint64_t> Failures::Add(base::ErrorCode error, bool is_crowde
   if (is_transient) {
     if (++outages < (is_crowded ? kRoutineOutages : kQuickOutages)) return std::nullopt;
   } else {
-    // Permissions, namespaces and sources often arrive a moment after the trigger.
+    // Permissions, namespaces and sources often arrive a moment after the trigger. But a rule that
+    // has run out of time would only do that again.
     if (++attempts < kQuickAttempts && !quick_retries_exhausted && !is_crowded &&
-        error != base::ErrorCode::kDuplicate)
+        error != base::ErrorCode::kDuplicate && error != base::ErrorCode::kResourceLimit)
       return std::nullopt;
     outages = 0;
   }

@@ -73,6 +73,7 @@ TEST(Decisions, AFailedTriggerWaitsAsLongAsItHasFailed) {
 
 TEST(Decisions, FailuresDoNotCrowdOutOtherWork) {
   EXPECT_EQ(Failures().Add(ErrorCode::kDuplicate, false, 0), 10'000U);
+  EXPECT_EQ(Failures().Add(ErrorCode::kResourceLimit, false, 0), 10'000U);
   EXPECT_EQ(Failures().Add(ErrorCode::kForbidden, /*is_crowded=*/true, 0), 10'000U);
   Failures outage;
   std::optional<std::uint64_t> delay;
