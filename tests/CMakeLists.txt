@@ -70,6 +70,13 @@ pc_join(chain_simulator chain/main.cc chain/housekeeping_check.cc chain/simulate
 target_link_libraries(chain_simulator PRIVATE pc_server pc_warnings pc_test_warnings)
 add_test(NAME chain COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/chain/run $<TARGET_FILE:chain_simulator>)
 
+# The worst cases of growth/meeting_lists.py, under a meter that refuses after a fixed count.
+add_executable(metered_review growth/metered_review.cc)
+target_link_libraries(metered_review PRIVATE pc_world pc_json pc_warnings)
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  add_test(NAME metered COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/growth/metered.py $<TARGET_FILE:metered_review>)
+endif()
+
 # It needs a linker that can redirect symbols, and glibc's coroutines.
 if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
   add_subdirectory(simulation)

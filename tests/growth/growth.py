@@ -6,6 +6,7 @@ import base64
 import contextlib
 import dataclasses
 import http.client
+import itertools
 import json
 import os
 import pathlib
@@ -17,7 +18,10 @@ import tempfile
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
 import growing_policies
 import growing_requests
+import lasting_memory
+import meeting_lists
 import serving
+import stretched_objects
 import stretched_policies
 from growth_objects import cel, review
 
@@ -32,7 +36,7 @@ HARMLESS = cel("ValidatingPolicy", validations=[{"expression": "true"}])
 
 @dataclasses.dataclass
 class Result:
-    kind: str  # "request", "command", "accepted policy", "refused policy" or "stored policy"
+    kind: str  # "request", "command", "accepted policy", "refused policy", "stored policy" or "series"
     name: str
     mebibytes: int = 0
     seconds: float = 0  # of CPU time
@@ -48,6 +52,10 @@ def usage_of(pid):
     return peak >> 10, sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
 
 
+def resident_mebibytes(pid):
+    return int(pathlib.Path(f"/proc/{pid}/status").read_text().split("VmRSS:")[1].split()[0]) >> 10
+
+
 def reset_peak(pid):
     pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")
 
@@ -57,12 +65,12 @@ class Replica(serving.Server):
 
     patience = 60
 
-    def __init__(self, binary, folder, *documents, options=()):
-        self.folder, self.port = folder, serving.free_port()
+    def __init__(self, binary, folder, *documents, options=(), timeout=30, memory="512MiB"):
+        self.folder, self.port, self.timeout = folder, serving.free_port(), timeout
         (folder / "policies.json").write_text("\n".join(map(json.dumps, documents)))
         self.log_file.unlink(missing_ok=True)
         self.command = [*CAPPED, binary, "serve", "--policies", str(folder / "policies.json"), *options]
-        self.command += ["--listen", f"127.0.0.1:{self.port}", "--threads=2", "--memory-limit=512MiB"]
+        self.command += ["--listen", f"127.0.0.1:{self.port}", "--threads=2", f"--memory-limit={memory}"]
         self.command += ["--registry=false", "--allow-http=127.0.0.1"]
         self.start()
 
@@ -73,7 +81,7 @@ class Replica(serving.Server):
         """The response. If there is no verdict, it has only the server's `reason`."""
         with self.connection() as connection:
             body = json.dumps(review(obj, old))
-            connection.request("POST", path + "?timeout=30s", body, {"Content-Type": "application/json"})
+            connection.request("POST", f"{path}?timeout={self.timeout}s", body, {"Content-Type": "application/json"})
             answer = connection.getresponse()
             return json.load(answer)["response"] if answer.status == 200 else {"reason": answer.read().decode()}
 
@@ -82,11 +90,11 @@ class Replica(serving.Server):
         before = self.usage()
         try:
             response = self.ask(obj, path)
+            result.allowed = response.get("allowed")
         except (OSError, http.client.HTTPException):
-            result.problem = "the server has ended or hangs"
-            return None
-        result.mebibytes, result.seconds = (now - then for now, then in zip(self.usage(), before, strict=True))
-        result.allowed = response.get("allowed")
+            result.problem, response = "the server has ended or hangs", None
+        with contextlib.suppress(OSError, IndexError):  # a process that has ended shows no usage
+            result.mebibytes, result.seconds = (now - then for now, then in zip(self.usage(), before, strict=True))
         return response
 
 
@@ -113,6 +121,44 @@ def run_request(binary, folder, case):
     if result.mebibytes > REQUEST_MIB:
         result.problem = "it takes too much memory"
     return result
+
+
+def judge_request(replica, name, obj):
+    """For a request whose verdict is not known."""
+    result = Result("request", name)
+    if response := replica.measure(result, obj, "/admit"):
+        result.problem = wrong_answer("answered", response)
+    if result.mebibytes > REQUEST_MIB:
+        result.problem = "it takes too much memory"
+    return result
+
+
+def run_meeting(binary, folder, case, timeout=1):
+    with Replica(binary, folder, *case.documents, options=meeting_lists.SERVER_OPTIONS, timeout=timeout) as replica:
+        replica.patience = 8 * timeout
+        result = judge_request(replica, case.name, case.object)
+        if not result.problem and "\nportcullis_policies 1\n" not in replica.get("/metrics")[1]:
+            result.problem = "the policy is invalid: " + replica.log()[-400:]
+    return result
+
+
+def run_series(binary, folder, name, policy, objects):
+    result = Result("series", name)
+    with Replica(binary, folder, policy) as replica:
+        before = resident_mebibytes(replica.process.pid)
+        if not all(replica.ask(obj).get("allowed") for obj in objects):
+            result.problem = "a harmless object is not admitted"
+        result.mebibytes, result.seconds = resident_mebibytes(replica.process.pid) - before, replica.usage()[1]
+    if result.mebibytes > POLICY_MIB:
+        result.problem = "too much memory stays allocated"
+    return result
+
+
+def run_library(binary, folder, library, number):
+    """All policies of the library judge the stretched object with this number."""
+    name, obj = next(itertools.islice(stretched_objects.all_objects(), number - 1, None))
+    with Replica(binary, folder, *library, timeout=10) as replica:
+        return judge_request(replica, name, obj)
 
 
 def run_command(binary, folder, case):
@@ -173,6 +219,18 @@ def run(binary, seed, stored=False, originals=EXAMPLES):
         return run_policy(binary, folder, description, policy)
 
 
+def run_case(binary, seed, options):
+    if options.cases == "growing":
+        return run(binary, seed, options.stored, options.originals)
+    with tempfile.TemporaryDirectory() as name:
+        folder, rng = pathlib.Path(name), random.Random(seed)
+        if options.cases == "meeting":
+            return run_meeting(binary, folder, meeting_lists.draw(rng))
+        if options.cases == "lasting":
+            return run_series(binary, folder, *lasting_memory.draw(rng))
+        return run_library(binary, folder, stretched_objects.library_in(options.originals), seed)
+
+
 def add_arguments(parser):
     parser.add_argument("seeds", nargs="+", help="numbers, or ranges such as 1-2000")
     parser.add_argument("--originals", type=pathlib.Path, default=EXAMPLES, help="a folder of policies to stretch")
@@ -200,12 +258,13 @@ def main():
     add_arguments(parser)
     parser.add_argument("--earlier", help="another executable: whatever it denies must still be denied")
     parser.add_argument("--stored", action="store_true", help="only load the policies, without the webhook's check")
+    parser.add_argument("--cases", choices=["growing", "meeting", "lasting", "library"], default="growing")
     options = parser.parse_args()
 
     def result_of(seed):
-        result = run(os.path.abspath(os.environ["PORTCULLIS"]), seed, options.stored, options.originals)
+        result = run_case(os.path.abspath(os.environ["PORTCULLIS"]), seed, options)
         is_compared = options.earlier and result.kind == "request" and result.allowed
-        if is_compared and run(options.earlier, seed).allowed is False:
+        if is_compared and run_case(options.earlier, seed, options).allowed is False:
             result.problem = "the earlier executable denies it"
         return result
 

@@ -38,7 +38,7 @@ def cel(kind, namespace=None, failure_policy="Fail", **fields):
 
 
 def plural(obj):
-    return (obj["kind"].lower() + "s").replace("policys", "policies")
+    return (obj["kind"].lower() + "s").replace("policys", "policies").replace("sss", "sses")
 
 
 def review(obj, old=None):
