@@ -9,6 +9,7 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "doc/literals.h"
+#include "json/json.h"
 #include "lookup/look_ups.h"
 #include "yaml/yaml.h"
 
@@ -190,7 +191,6 @@ bool IsMetByValues(const Requirement& requirement, const Value& values) {
 }
 
 std::string FlowText(const Value& value) {
-  if (value.is_bool()) return value.as_bool() ? "true" : "false";
   if (value.is_list()) return "[" + base::Join(value.as_list(), ", ", FlowText) + "]";
   if (value.is_map()) {
     const auto member = [](const doc::MapEntry& entry) {
@@ -198,6 +198,7 @@ std::string FlowText(const Value& value) {
     };
     return "{" + base::Join(value.as_map(), ", ", member) + "}";
   }
+  if (!value.is_string()) return json::ToString(value);
   constexpr char32_t kLastAscii = '~';
   const std::string_view text = value.as_string();
   if (yaml::ChooseStyle(text, false, kLastAscii) == yaml::StringStyle::kPlain &&
