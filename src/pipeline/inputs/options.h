@@ -132,6 +132,7 @@ struct Options {
   bool strict = false;
   bool allow_empty = false;
   bool check_pods = false;             // the rejected Pod of a workload is a result of the workload
+  bool gaps = false;                   // `test` reports what the policies omit
   bool verbose = false;                // lists what is counted otherwise
   bool quiet = false;                  // findings and errors only
   bool show_secrets = false;           // values of Secrets are not masked
