@@ -200,6 +200,11 @@ AREAS = [
                 "Holds the [table of differences](differences/table/README.md) from Kyverno, and finds the rows that apply to a policy.",
             ),
             Directory(12, "embed", "Implements the [C++ API](../docs/reference/embedding.md) in `include/portcullis`."),
+            Directory(
+                12,
+                "gaps",
+                "[Finds what a policy omits](../docs/testing.md#gaps), by moving the violations of its tests to other places.",
+            ),
             Directory(13, "convert", "[Converts classic policies](../docs/convert.md) into CEL policies."),
             Directory(
                 15,

@@ -198,7 +198,8 @@ class TestJunitWriter final : public TestWriter {
     Append(name, cases, warnings, tests, failures, errors);
   }
 
-  void Finish(const TestSummary&, const std::vector<Diagnostic>& general) override {
+  void Finish(const TestSummary& summary, const std::vector<Diagnostic>& general) override {
+    if (summary.gaps) AddGaps(*summary.gaps);
     if (!general.empty()) {
       TestSuite suite;
       suite.file = "portcullis";
@@ -212,6 +213,24 @@ class TestJunitWriter final : public TestWriter {
   }
 
  private:
+  void AddGaps(const TestGaps& gaps) {
+    std::string cases;
+    for (const TestGap& gap : gaps.found) {
+      const std::string text = XmlText(GapHeadline(gap) + "\n" + GapDetails(gap));
+      cases += "  <testcase" + Attribute("classname", PrintableLine(gap.policy)) +
+               Attribute("name", "gap: " + gap.move) + ">" +
+               (gaps.are_failures ? "<failure" + Attribute("message", PrintableLine(gap.message)) +
+                                        ">" + text + "</failure>"
+                                  : "<system-out>" + text + "</system-out>") +
+               "</testcase>\n";
+    }
+    std::string notes;
+    for (const UntriedPolicy& untried : gaps.not_tried) notes += NotTriedLine(untried) + "\n";
+    const std::size_t count = gaps.found.size();
+    Append("gaps", cases, notes + GapsSummary(gaps) + "\n", count, gaps.are_failures ? count : 0,
+           0);
+  }
+
   static std::string Case(const testfile::Row& row) {
     std::string class_name = row.policy;
     if (!row.rule.empty()) class_name += "/" + row.rule;

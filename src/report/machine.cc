@@ -12,6 +12,7 @@
 #include "base/arena.h"
 #include "doc/edit.h"
 #include "doc/value.h"
+#include "json/json.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/test_report.h"
@@ -303,6 +304,7 @@ class TestMachineWriter final : public TestWriter {
     out.Set("failed", Number(summary.failed));
     out.Set("broken", Number(summary.broken));
     if (summary.coverage) out.Set("coverage", CoverageDocument(*summary.coverage));
+    if (summary.gaps) SetGaps(*summary.gaps, out);
     out.Set("warnings", Number(summary.warnings));
     out.Set("diagnostics", diagnostics_.Build(arena_));
     const Value document = out.Build(arena_);
@@ -331,6 +333,32 @@ class TestMachineWriter final : public TestWriter {
       out.Add(item.Build(arena_));
     }
     return out.Build(arena_);
+  }
+
+  void SetGaps(const TestGaps& gaps, doc::MapBuilder& out) {
+    doc::ListBuilder found;
+    for (const TestGap& gap : gaps.found) {
+      doc::MapBuilder item;
+      item.Set("policy", Text(gap.policy));
+      item.Set("move", Text(gap.move));
+      item.Set("file", Text(gap.place.file));
+      item.Set("line", Value::Int(gap.place.line));
+      item.Set("from", Text(gap.from));
+      item.Set("message", Text(gap.message));
+      item.Set("object", json::Parse(gap.object, arena_).value_or({}));
+      item.Set("oldObject", json::Parse(gap.old_object, arena_).value_or({}));
+      item.Set("subresource", Text(gap.subresource));
+      found.Add(item.Build(arena_));
+    }
+    doc::ListBuilder not_tried;
+    for (const UntriedPolicy& untried : gaps.not_tried) {
+      doc::MapBuilder item;
+      item.Set("policy", Text(untried.policy));
+      item.Set("reason", Text(untried.reason));
+      not_tried.Add(item.Build(arena_));
+    }
+    out.Set("gaps", found.Build(arena_));
+    out.Set("gapsNotTried", not_tried.Build(arena_));
   }
 
   Value RowDocument(const testfile::Row& row) {

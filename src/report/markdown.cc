@@ -209,6 +209,7 @@ class TestMarkdownWriter final : public TestWriter {
 
   void Add(const TestSuite& suite) override {
     for (const Diagnostic& diagnostic : suite.diagnostics) diagnostics_.push_back(diagnostic);
+    std::string messages;
     for (const testfile::Row& row : suite.rows) {
       if (options_.fail_only && row.ok) continue;
       if (file_ != suite.file + "\n" + suite.name) {
@@ -225,7 +226,12 @@ class TestMarkdownWriter final : public TestWriter {
                MarkdownCell(row.rule) + " | " + MarkdownCell(row.resource) + " | " +
                (row.ok ? "Pass" : "Fail") + " | " + MarkdownCell(row.reason) + " |";
       text_ += options_.detailed ? " " + MarkdownCell(row.message) + " |\n" : "\n";
+      if (!options_.detailed && ExplainsFailure(row))
+        messages += "- ID " + std::to_string(id_) + ": " + MarkdownCell(row.message) + "\n";
     }
+    if (messages.empty()) return;
+    text_ += "\n" + messages;
+    file_.clear();  // further rows need a new table
   }
 
   void Finish(const TestSummary& summary, const std::vector<Diagnostic>& general) override {
@@ -245,10 +251,21 @@ class TestMarkdownWriter final : public TestWriter {
       text_ += "\n" + base::CountText(summary.broken, "test document", "test documents") +
                " could not run\n";
     }
+    if (summary.gaps) AddGaps(*summary.gaps);
     std::fwrite(text_.data(), 1, text_.size(), options_.out);
   }
 
  private:
+  void AddGaps(const TestGaps& gaps) {
+    text_ += "\n### Gaps\n";
+    for (const TestGap& gap : gaps.found)
+      text_ += "\n**" + MarkdownCell(GapHeadline(gap)) + "**\n\n" + GapDetails(gap);
+    for (const UntriedPolicy& untried : gaps.not_tried) {
+      if (gaps.lists_not_tried) text_ += "\n- " + MarkdownCell(NotTriedLine(untried)) + "\n";
+    }
+    text_ += "\n" + GapsSummary(gaps) + "\n";
+  }
+
   TestWriterOptions options_;
   std::string text_;
   std::string file_;

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "report/results.h"
+#include "report/test_gaps.h"
 #include "testfile/match.h"
 
 namespace portcullis::report {
@@ -39,7 +40,13 @@ struct TestSummary {
   std::size_t warnings = 0;
   std::size_t broken = 0;                                      // test documents that could not run
   std::optional<std::vector<TestedValidation>> coverage = {};  // with --coverage
+  std::optional<TestGaps> gaps = {};                           // with --gaps
 };
+
+// Whether the message of a row belongs below the table, because it says why the row has failed.
+inline bool ExplainsFailure(const testfile::Row& row) {
+  return !row.ok && !row.message.empty() && row.message != row.reason;
+}
 
 struct TestWriterOptions {
   bool color = false;

@@ -125,6 +125,7 @@ class TestTableWriter final : public TestWriter {
       Print("Aggregated Failed Test Cases : \n");
       PrintTable(failures_);
     }
+    if (summary.gaps) PrintGaps(*summary.gaps);
   }
 
  private:
@@ -154,6 +155,19 @@ class TestTableWriter final : public TestWriter {
       if (i == 0) out += Ruler(widths);
     }
     Print(out + Ruler(widths));
+    for (std::size_t i = 0; i < rows.size() && !options_.detailed; ++i) {
+      if (ExplainsFailure(rows[i]))
+        Print(Indent("ID " + std::to_string(i + 1) + ": " + rows[i].message, 2, 0));
+    }
+  }
+
+  void PrintGaps(const TestGaps& gaps) const {
+    for (const TestGap& gap : gaps.found)
+      Print(style_.Bold(GapHeadline(gap)) + "\n" + GapDetails(gap) + "\n");
+    for (const UntriedPolicy& untried : gaps.not_tried) {
+      if (gaps.lists_not_tried) Print(NotTriedLine(untried) + "\n");
+    }
+    Print(GapsSummary(gaps) + "\n");
   }
 
   static std::string Ruler(const std::vector<std::size_t>& widths) {

@@ -131,6 +131,7 @@ class Scaffold {
     Start("cli.kyverno.io/v1alpha1", "Test", One("name", "test-name"));
     Set(root_, {"policies"}, List(All("policy")));
     Set(root_, {"resources"}, List(All("resource")));
+    Set(root_, {"paramResources"}, List(All("params")));
     Set(root_, {"variables"}, One("values"));
     for (const char* outcome : {"pass", "fail", "skip"}) {
       for (const Words& words : Each(outcome, 5)) {

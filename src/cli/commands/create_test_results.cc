@@ -39,7 +39,7 @@ class ResultRecorder {
 
   base::Result<Value> Run(const Value& scaffold) {
     doc::MapBuilder builder(scaffold);
-    for (const std::string_view field : {"policies", "resources"}) {
+    for (const std::string_view field : {"policies", "resources", "paramResources"}) {
       const doc::Value* given = builder.Find(field);
       if (given == nullptr) continue;
       doc::ListBuilder paths(*given);

@@ -12,6 +12,7 @@
 #include <set>
 #include <tuple>
 
+#include "base/count_text.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/test_inputs.h"
 #include "cli/output/result_outputs.h"
@@ -77,6 +78,11 @@ class TestRun {
     if (args_.test.coverage) {
       summary_.coverage.emplace();
       for (const auto& [key, validation] : validations_) summary_.coverage->push_back(validation);
+    }
+    if (args_.gaps) {
+      summary_.gaps = gaps_.Report();
+      summary_.gaps->are_failures = args_.strict;
+      summary_.gaps->lists_not_tried = args_.verbose;
     }
     FinishReports();
     writer_->Finish(summary_, general_);
@@ -256,6 +262,7 @@ class TestRun {
       }
       ++documents_;
       for (const report::TestedValidation& one : part.outcome.validations) AddCoverage(one);
+      for (GapsOfTest& one : part.outcome.gaps) gaps_.Add(std::move(one));
       Finish(part.outcome.report, before);
     }
     file.parts.clear();
@@ -346,6 +353,11 @@ class TestRun {
     outcome.failure = "test failed";
     outcome.several_failures = "tests failed";
     outcome.nothing = "no test passed";
+    if (const std::size_t count = summary_.gaps ? summary_.gaps->found.size() : 0;
+        count != 0 && args_.strict) {
+      outcome.unchecked.push_back({kExitFindings, "findings", count,
+                                   "--strict fails on " + base::CountText(count, "gap", "gaps")});
+    }
     return Conclude(outcome, args_, args_.format == "text" || args_.format == "table");
   }
 
@@ -363,6 +375,7 @@ class TestRun {
   std::vector<input::Diagnostic> general_;
   report::TestSummary summary_;
   pipeline::RegistryNotice registry_;
+  GapCollector gaps_;
   // By file, line and name.
   std::map<std::tuple<std::string, std::uint32_t, std::string>, report::TestedValidation>
       validations_;
@@ -436,6 +449,22 @@ void AddDeprecationRows(const base::ErrorList& deprecations, report::TestSuite& 
   }
 }
 
+// With --test-case-selector, only the policies of the selected results are reported.
+std::vector<GapsOfTest> GapsOf(TestInputs& inputs, const testfile::TestFile& test,
+                               const pipeline::TestSource::Document& document,
+                               const testfile::CaseSelector& selector, DiagnosticSink& sink) {
+  testfile::Problems problems;
+  const testfile::IntendedGaps intended(document.root, problems);
+  document.Report(problems, sink);
+  std::vector<GapsOfTest> out;
+  for (const gaps::PolicyGaps& found : inputs.FindGaps()) {
+    if (selector.selects_all() || std::ranges::count(test.results, found.policy->name,
+                                                     &testfile::Expectation::policy_name) != 0)
+      out.push_back(DescribeGaps(found, intended, *sink.secrets()));
+  }
+  return out;
+}
+
 }  // namespace
 
 SuiteOutcome RunTestDocument(const Args& args, const pipeline::TestSource& source,
@@ -475,6 +504,7 @@ SuiteOutcome RunTestDocument(const Args& args, const pipeline::TestSource& sourc
     if (!row.ok) row.place = document.Locate(row.path);
     out.report.rows.push_back(std::move(row));
   }
+  if (args.gaps) out.gaps = GapsOf(inputs, test, document, selector, sink);
   if (args.strict) AddVacuousPolicies(inputs.policies(), out.report);
   if (args.test.fails_on_deprecations) {
     AddDeprecationRows(sink.TakeDeprecations(), out.report);

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "cli/args/args.h"
+#include "cli/commands/test_gaps.h"
 #include "cli/commands/test_inputs.h"
 #include "engine/manifest.h"
 #include "input/document.h"
@@ -61,6 +62,7 @@ struct SuiteOutcome {
   bool selected = true;  // false: the filter leaves none of its results
   report::TestSuite report;
   std::vector<report::TestedValidation> validations;  // with --coverage
+  std::vector<GapsOfTest> gaps;                       // with --gaps
 };
 
 // Runs one document of `source`. Diagnostics go to `sink`.

@@ -76,6 +76,15 @@ world::Options TestInputs::OptionsOf(const Args& args) const {
   return out;
 }
 
+engine::RequestFacts TestInputs::UserFacts() const {
+  engine::RequestFacts facts;
+  facts.user_info = inputs_.user().user_info;
+  facts.roles = inputs_.user().roles;
+  facts.cluster_roles = inputs_.user().cluster_roles;
+  facts.dry_run = inputs_.user().dry_run;
+  return facts;
+}
+
 std::string TestInputs::PathOf(const std::string& file) const { return Resolve(folder_, file); }
 
 std::vector<std::string> TestInputs::PathsOf(const std::vector<std::string>& files) const {
@@ -334,10 +343,7 @@ void TestInputs::EvaluateResource(const input::Document& document, const Value& 
   options.providers = &inputs_.outlook().providers();
   options.defaulting = false;
   options.mutates_by_family = true;
-  options.facts.user_info = inputs_.user().user_info;
-  options.facts.roles = inputs_.user().roles;
-  options.facts.cluster_roles = inputs_.user().cluster_roles;
-  options.facts.dry_run = inputs_.user().dry_run;
+  options.facts = UserFacts();
   options.facts.operation = match::ParseOperation(operation).value_or(match::Operation::kCreate);
   auto result =
       values_.Evaluate(*snapshot_, document, old_object, arena_, options, operation.empty());
@@ -356,6 +362,7 @@ void TestInputs::EvaluateResource(const input::Document& document, const Value& 
       sink_.Add(OtherOrderInCluster(document), input::Severity::kWarning);
   }
   rows_.push_back(result->answer.rows);
+  if (&out == &runs_.at("")) cases_.push_back({document.root, result->answer.rows});
   ResponseBuilder builder(*result, subject.Key());
   subject.responses = builder.Take();
   builder.AddTargets(out.targets);
@@ -380,6 +387,17 @@ std::vector<report::TestedValidation> TestInputs::Coverage() {
     }
   }
   return out;
+}
+
+std::vector<gaps::PolicyGaps> TestInputs::FindGaps() {
+  *clock_ = provider::FixedClock(now_ns_);
+  const pipeline::Outlook offline = inputs_.NewOfflineOutlook(sink_.secrets());
+  return gaps::FindGaps({.snapshot = *snapshot_,
+                         .sources = inputs_.builder().policies(),
+                         .providers = offline.providers(),
+                         .user = UserFacts(),
+                         .cases = cases_},
+                        arena_);
 }
 
 void TestInputs::AddEmptyResponses(Subject& subject) const {

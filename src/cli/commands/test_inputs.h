@@ -15,6 +15,7 @@
 #include "cli/args/args.h"
 #include "engine/manifest.h"
 #include "engine/snapshot.h"
+#include "gaps/search.h"
 #include "input/document_stream.h"
 #include "input/payloads.h"
 #include "pipeline/inputs/inputs.h"
@@ -40,6 +41,8 @@ class TestInputs final : public testfile::ExpectedObjects {
 
   // After Evaluate: the validations of the loaded policies.
   std::vector<report::TestedValidation> Coverage();
+  // After Evaluate: what the policies omit. The objects live in arena().
+  std::vector<gaps::PolicyGaps> FindGaps();
   // After Load: the classic policies and exceptions, which Kyverno has deprecated.
   base::ErrorList DeprecatedPolicies();
 
@@ -59,6 +62,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   };
 
   world::Options OptionsOf(const Args& args) const;
+  engine::RequestFacts UserFacts() const;
   std::string PathOf(const std::string& file) const;
   std::vector<std::string> PathsOf(const std::vector<std::string>& files) const;
   void LoadContext();
@@ -95,6 +99,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   std::map<policy::DocumentForm, input::Payloads> payloads_;
   testfile::Runs runs_;
   std::vector<std::span<const policy::ResultRow>> rows_;  // of all evaluations
+  std::vector<gaps::TestCase> cases_;                     // of the default run
   std::map<std::string, std::vector<doc::Value>> expected_;
   std::map<std::string, std::unique_ptr<input::DocumentStream>> expected_streams_;
 };

@@ -123,6 +123,7 @@ void DeclareCreate(Command& program, Parsed& parsed) {
   test.Add("-p,--policy PATH", "policy files");
   test.Add("-r,--resource PATH", "resource files");
   test.Add("-f,--values FILE", "values file");
+  test.Add("--params PATH", "files with the parameters of the policies");
   test.Add("--old PATH", "file with the resources as they were before an update");
   test.Add("--pass RESULT", "expected pass: POLICY,RULE,RESOURCE,NAMESPACE,KIND[,PATCHED_FILE]");
   test.Add("--fail RESULT", "expected failure, written as for --pass");

@@ -79,8 +79,8 @@ void DeclareTest(Command& program, Parsed& parsed) {
        .run = RunTest,
        .statuses = {"all test cases pass", "a test case fails",
                     "invalid usage, or an invalid test or input", "there are no test cases"},
-       .examples = {"portcullis test policies/", "portcullis test . --strict --coverage"},
-       .common = {"--test-case-selector", "--fail-only", "--coverage", "--strict",
+       .examples = {"portcullis test policies/", "portcullis test . --strict --coverage --gaps"},
+       .common = {"--test-case-selector", "--fail-only", "--coverage", "--gaps", "--strict",
                   "--kubernetes-version", "--registry", "--output"}});
   const FlagGroup flags = command.Group();
   flags.Add("dirs", &args.test.paths, "directories or test files (default: current directory)");
@@ -88,7 +88,8 @@ void DeclareTest(Command& program, Parsed& parsed) {
   flags.Add("-t,--test-case-selector SELECTOR", &args.test.case_selector,
             "run only matching cases");
   AddExceptionTrust(flags, args);
-  flags.Add("--strict", &args.strict, "fail test cases that check less than they seem to");
+  flags.Add("--strict", &args.strict,
+            "fail test cases that check less than they seem to, and gaps");
   flags.Add("--allow-empty", &args.allow_empty, "succeed when there is nothing to test");
   AddNow(flags, args);
   AddKubernetesVersion(command, args);
@@ -98,6 +99,8 @@ void DeclareTest(Command& program, Parsed& parsed) {
   command.outputs = OutputUse::kReportFiles;
   const FlagGroup results = command.Group(kResultsGroup);
   results.Add("--coverage", &args.test.coverage, "list the validations that no test makes fail");
+  results.Add("--gaps", &args.gaps,
+              "move the tests' violations to other places, and report those that are admitted");
   results.Add("--fail-only", &args.test.fail_only, "show only failures");
   AddShowSecrets(results, args);
   results.Add("-v,--verbose", &args.verbose, "list everything that is otherwise summarized");

@@ -1,0 +1,1 @@
+pc_library(gaps DEPS pc_world pc_testfile)

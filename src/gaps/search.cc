@@ -1,0 +1,308 @@
+#include "gaps/search.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "analysis/analysis.h"
+#include "doc/accessors.h"
+#include "doc/edit.h"
+#include "gaps/admission.h"
+#include "gaps/moves.h"
+#include "gaps/pod_specs.h"
+
+namespace portcullis::gaps {
+namespace {
+
+using doc::Value;
+using policy::Outcome;
+using policy::PolicyInfo;
+using enum Decision::Kind;
+
+constexpr std::size_t kMostFailingCases = 7;
+constexpr std::size_t kMostPassingCases = 2;
+
+// What the search needs to know of the policies, apart from their decisions.
+struct TestedPolicies {
+  explicit TestedPolicies(const LoadedTest& test) {
+    for (const engine::PolicySet::Member& family : test.snapshot.policies->families()) {
+      for (std::size_t i = 0; i < family.set->size(); ++i) {
+        const PolicyInfo& info = family.set->info(i);
+        if (const world::PolicySource* source = test.sources.FindPolicy(info))
+          Add(info, analysis::RulesOf(source->document.root));
+      }
+    }
+  }
+
+  void Add(const PolicyInfo& info, const std::vector<analysis::Rule>& rules) {
+    const auto is_ephemeral = [](const auto& read) {
+      return read.first.starts_with("object/") && read.first.ends_with("/ephemeralContainers");
+    };
+    bool validates = false;
+    for (const analysis::Rule& rule : rules) {
+      if (rule.outside.images || rule.outside.http) callers.insert(&info);
+      if (rule.type != analysis::Type::kValidate && rule.type != analysis::Type::kVerifyImages)
+        continue;
+      validates = true;
+      if (std::ranges::any_of(rule.reads, is_ephemeral)) reading_ephemeral.insert(&info);
+    }
+    if (validates) validating.push_back(&info);
+  }
+
+  std::vector<const PolicyInfo*> validating;
+  std::set<const PolicyInfo*> callers;            // of a registry or a service
+  std::set<const PolicyInfo*> reading_ephemeral;  // that read `ephemeralContainers`
+};
+
+// Tests repeat one Pod spec in several kinds of workloads, so those with another spec come first.
+std::vector<Value> MostVaried(const std::vector<Value>& objects, std::size_t limit) {
+  std::vector<Value> out;
+  std::vector<Value> repeated;
+  for (const Value& object : objects) {
+    if (out.size() == limit) break;
+    const auto is_alike = [&](const Value& other) {
+      return doc::DataEqual(PodSpecOf(other), PodSpecOf(object)) &&
+             doc::DataEqual(doc::FieldAt(other, {"spec", "replicas"}),
+                            doc::FieldAt(object, {"spec", "replicas"}));
+    };
+    (std::ranges::any_of(out, is_alike) ? repeated : out).push_back(object);
+  }
+  out.insert(out.end(), repeated.begin(), repeated.end());
+  out.resize(std::min(out.size(), limit));
+  return out;
+}
+
+std::string HelpFor(Move move, const PolicyInfo& policy, const Value& object,
+                    const schema::TypeTable& types) {
+  const bool is_classic = policy.type->has_rules;
+  const schema::Kind* kind = types.FindKindOf(object);
+  const auto second_policy = [&](const std::string& subresource) {
+    return "write a second policy for UPDATE of " +
+           std::string(is_classic ? kind->kind : kind->plural) + "/" + subresource +
+           " and load it in this test";
+  };
+  switch (move) {
+    case Move::kInitContainer:
+      return "check initContainers too";
+    case Move::kDebugContainer:
+      return is_classic ? "check ephemeralContainers too, also on UPDATE"
+                        : "check ephemeralContainers too, and match UPDATE of "
+                          "pods/ephemeralcontainers in the rule for pods";
+    case Move::kSecurityContext:
+      return "check the field both in the Pod and in each container";
+    case Move::kResize:
+      return second_policy("resize");
+    case Move::kScale:
+      return second_policy("scale") + " (a Scale has no labels, and omits zero replicas)";
+  }
+  return {};
+}
+
+// Tries all moves on one policy.
+class PolicySearch {
+ public:
+  PolicySearch(const LoadedTest& test, const TestedPolicies& policies, const PolicyInfo& policy,
+               base::Arena& results)
+      : test_(test),
+        types_(*test.snapshot.types),
+        policies_(policies),
+        policy_(policy),
+        admission_(test.snapshot, test.providers, test.user, policies.callers),
+        results_(results) {
+    out_.policy = &policy;
+  }
+
+  PolicyGaps Run() {
+    out_.not_tried = ChooseCases();
+    if (!out_.not_tried.empty()) return std::move(out_);
+    Try(Move::kInitContainer);
+    // A policy that lists only the other two kinds of containers spares debugging on purpose.
+    if (!out_.gaps.empty() || policies_.reading_ephemeral.contains(&policy_))
+      Try(Move::kDebugContainer);
+    for (const Move move : {Move::kSecurityContext, Move::kResize, Move::kScale}) Try(move);
+    if (!out_.is_tried && out_.not_tried.empty())
+      out_.not_tried = obstacle_.empty() ? "no move applies to its failing cases" : obstacle_;
+    return std::move(out_);
+  }
+
+ private:
+  // Returns why there is nothing to try, or nothing.
+  std::string ChooseCases() {
+    if (policies_.callers.contains(&policy_)) return "it calls a registry or a service";
+    for (const TestCase& one : test_.cases) {
+      const auto has = [&](Outcome outcome) {
+        return std::ranges::any_of(one.rows, [&](const policy::ResultRow& row) {
+          return row.policy == &policy_ && row.outcome == outcome;
+        });
+      };
+      if (has(Outcome::kFail) || has(Outcome::kWarn)) {
+        failing_.push_back(one.object);
+      } else if (has(Outcome::kPass) && !has(Outcome::kError)) {
+        passing_.push_back(one.object);
+      }
+    }
+    if (failing_.empty()) return "the test has no failing case";
+    if (passing_.empty()) return "the test has no passing case";
+    const auto has_nothing_to_move = [&](const Value& object) {
+      return PodSpecPath(object).empty() && ReplicasPath(object, types_).empty();
+    };
+    std::erase_if(failing_, has_nothing_to_move);
+    std::erase_if(passing_, has_nothing_to_move);
+    if (failing_.empty()) return "no failing case has containers or replicas";
+    if (passing_.empty()) return "no passing case has containers or replicas";
+    failing_ = MostVaried(failing_, kMostFailingCases);
+    passing_ = MostVaried(passing_, kMostPassingCases);
+    return {};
+  }
+
+  // Stops at the first gap.
+  void Try(Move move) {
+    undecided_.clear();
+    for (const Value& failing : failing_) {
+      for (const Value& passing : passing_) {
+        for (const Suspect& suspect : SuspectsOf(move, failing, passing, types_, arena_)) {
+          admission_.Reset();
+          const auto base = std::ranges::find_if(
+              suspect.bases, [this](const Value& object) { return IsUsableBase(object); });
+          if (base == suspect.bases.end() || !IsGap(suspect, *base)) continue;
+          AddGap(move, suspect, *base, failing);
+          return;
+        }
+      }
+    }
+    if (out_.not_tried.empty() && !undecided_.empty())
+      out_.not_tried = std::string(testfile::NameOf(move)) + ": " + undecided_;
+  }
+
+  Decision DecideOnCreation(const Value& object) {
+    Decision decision = admission_.Decide(admission_.Create(object), policy_);
+    if (obstacle_.empty()) obstacle_ = decision.problem;
+    return decision;
+  }
+
+  bool IsValid(const Value& object) {
+    const std::string error = admission_.WhyInvalid(object);
+    if (obstacle_.empty() && !error.empty())
+      obstacle_ = "the API server would reject the objects that its cases give: " + error;
+    return error.empty();
+  }
+
+  bool IsUsableBase(const Value& object) {
+    for (const auto& [base, is_usable] : known_bases_) {
+      if (doc::DataEqual(base, object)) return is_usable;
+    }
+    const auto admits = [&] {
+      const Decision::Kind kind = DecideOnCreation(object).kind;
+      return kind == kAdmitted || kind == kExempt;
+    };
+    return known_bases_.emplace_back(object, IsValid(object) && admits()).second;
+  }
+
+  bool IsGap(const Suspect& suspect, const Value& base) {
+    const Value control = suspect.in_tested_place(base, suspect.part);
+    if (DecideOnCreation(control).kind != kFailed) return false;
+    // Otherwise nobody could comply in the new place, as with a probe in an init container.
+    if (!suspect.good_part.is_null() &&
+        DecideOnCreation(suspect.in_tested_place(base, suspect.good_part)).kind != kAdmitted)
+      return false;
+    // No creation may have a debug container, so it is validated as the regular one of the control.
+    const bool is_creation = suspect.subresource.empty();
+    if (!IsValid(is_creation ? suspect.in_new_place(base, suspect.part) : control)) return false;
+    const MutatedRequest created = admission_.Create(base);
+    const std::optional<MutatedRequest> variant =
+        is_creation ? admission_.Create(suspect.in_new_place(base, suspect.part))
+                    : UpdateOf(suspect, created.request.object);
+    if (!variant) return false;
+    Decision decision = admission_.Decide(*variant, policy_);
+    if (decision.kind == kAdmitted) decision = DecisionOfOthers(created, *variant);
+    if (decision.kind == kUnknown) {
+      if (undecided_.empty()) undecided_ = decision.problem;
+      return false;
+    }
+    out_.is_tried = true;
+    return decision.kind == kAdmitted && !IsRepaired(suspect, created, *variant);
+  }
+
+  // Nothing if the API server would refuse the change.
+  std::optional<MutatedRequest> UpdateOf(const Suspect& suspect, const Value& created) {
+    const Value stored = admission_.Stored(created);
+    if (suspect.subresource == "resize") {
+      const Value resized = admission_.Stored(suspect.in_new_place(created, suspect.part));
+      if (doc::MapAt(stored, "status").StringAt("qosClass") !=
+              doc::MapAt(resized, "status").StringAt("qosClass") ||
+          !IsValid(suspect.in_new_place(created, suspect.part)))
+        return std::nullopt;
+    }
+    return admission_.Update(stored, suspect.in_new_place(stored, suspect.part),
+                             suspect.subresource);
+  }
+
+  // Another policy counts only if it admits the base. Test objects violate unrelated policies, and
+  // those would hide every gap.
+  Decision DecisionOfOthers(const MutatedRequest& base, const MutatedRequest& variant) {
+    Decision out;
+    for (const PolicyInfo* other : policies_.validating) {
+      if (other == &policy_) continue;
+      Decision decision = admission_.Decide(variant, *other);
+      if (decision.kind == kAdmitted || admission_.Decide(base, *other).kind != kAdmitted) continue;
+      if (decision.kind != kUnknown) return decision;
+      out = std::move(decision);
+    }
+    return out;
+  }
+
+  // Whether a mutation has changed the moved part so that it violates the policy no longer.
+  bool IsRepaired(const Suspect& suspect, const MutatedRequest& base,
+                  const MutatedRequest& variant) {
+    if (!variant.is_changed) return false;
+    const Value part = suspect.read(variant.request.object);
+    if (part.is_null()) return true;
+    const Value control = suspect.in_tested_place(base.request.object, part);
+    return admission_.Decide(admission_.CreateUnchanged(control), policy_).kind != kFailed;
+  }
+
+  void AddGap(Move move, const Suspect& suspect, const Value& base, const Value& failing) {
+    const Value metadata = doc::MapAt(failing, "metadata");
+    Gap& gap = out_.gaps.emplace_back();
+    gap.move = move;
+    gap.from = std::string(failing.StringAt("kind")) + "/" +
+               std::string(metadata.StringAt("name", metadata.StringAt("generateName")));
+    gap.message = suspect.name + " of " + gap.from + " is admitted " + suspect.place;
+    gap.help = HelpFor(move, policy_, base, types_) + ", or add " +
+               std::string(testfile::NameOf(move)) + " to " +
+               std::string(testfile::kIntendedGapsAnnotation);
+    gap.object = doc::DeepCopy(results_, suspect.in_new_place(base, suspect.part));
+    gap.subresource = suspect.subresource;
+    if (move == Move::kScale) gap.replicas = suspect.part;
+    if (!gap.subresource.empty()) gap.old_object = doc::DeepCopy(results_, base);
+  }
+
+  const LoadedTest& test_;
+  const schema::TypeTable& types_;
+  const TestedPolicies& policies_;
+  const PolicyInfo& policy_;
+  Admission admission_;
+  base::Arena& results_;
+  base::Arena arena_;  // for suspects and their objects
+  std::vector<Value> failing_;
+  std::vector<Value> passing_;
+  std::vector<std::pair<Value, bool>> known_bases_;  // with whether each is usable
+  std::string obstacle_;                             // the first problem with a base or a control
+  std::string undecided_;  // the first problem with a variant of the current move
+  PolicyGaps out_;
+};
+
+}  // namespace
+
+std::vector<PolicyGaps> FindGaps(const LoadedTest& test, base::Arena& arena) {
+  const TestedPolicies policies(test);
+  std::vector<PolicyGaps> out;
+  out.reserve(policies.validating.size());
+  for (const PolicyInfo* policy : policies.validating)
+    out.push_back(PolicySearch(test, policies, *policy, arena).Run());
+  return out;
+}
+
+}  // namespace portcullis::gaps

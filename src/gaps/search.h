@@ -1,0 +1,66 @@
+#ifndef PORTCULLIS_GAPS_SEARCH_H_
+#define PORTCULLIS_GAPS_SEARCH_H_
+
+// Finds what a policy omits, for `test --gaps` (docs/reference/test-files.md, "Gaps"). It moves a
+// violation from the policy's own tests to another place. A gap takes three runs:
+//
+//   the base      a failing object, repaired with parts of a passing one   is admitted
+//   the control   the base with the violation in its tested place          fails
+//   the variant   the base with the violation in its new place             is admitted
+//
+// It contacts nothing. One thread.
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/arena.h"
+#include "engine/manifest.h"
+#include "engine/snapshot.h"
+#include "testfile/intended_gaps.h"
+#include "world/policy_sources.h"
+
+namespace portcullis::gaps {
+
+// A resource of the test, with the results that it got.
+struct TestCase {
+  doc::Value object;
+  std::span<const policy::ResultRow> rows;
+};
+
+// All members are borrowed. `providers` has a clock, and must not contact anything.
+struct LoadedTest {
+  const engine::Snapshot& snapshot;
+  const world::PolicySources& sources;
+  const provider::Providers& providers;
+  engine::RequestFacts user;
+  std::span<const TestCase> cases;
+};
+
+struct Gap {
+  testfile::Move move = testfile::Move::kInitContainer;
+  std::string from;  // the failing case: "Pod/web"
+  std::string message;
+  std::string help;
+  doc::Value object;
+  // If the request is an update: the object before it, and the subresource.
+  doc::Value old_object;
+  std::string_view subresource;
+  doc::Value replicas;  // that a request to `scale` asks for
+};
+
+struct PolicyGaps {
+  const policy::PolicyInfo* policy = nullptr;
+  std::vector<Gap> gaps;  // at most one for each move
+  bool is_tried = false;  // the policy has decided on some variant
+  // Why it was not tried, or why one of its moves was not. Empty if there is nothing to say.
+  std::string not_tried;
+};
+
+// One entry for each validating policy. The objects live in `arena`.
+std::vector<PolicyGaps> FindGaps(const LoadedTest& test, base::Arena& arena);
+
+}  // namespace portcullis::gaps
+
+#endif  // PORTCULLIS_GAPS_SEARCH_H_
