@@ -12,7 +12,7 @@ spec:
         resources: [deployments, statefulsets]
   validations:
     - expression: >-
-        object.spec.template.spec.containers.all(c,
+        (object.spec.template.spec.containers + object.spec.template.spec.?initContainers.orValue([])).all(c,
           has(c.resources) && has(c.resources.limits) && 'memory' in c.resources.limits)
       message: every container needs a memory limit
 ---

@@ -24,7 +24,8 @@ spec:
     resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [pods]}]
   validations:
     - expression: >-
-        object.spec.containers.all(c, 'cpu' in c.?resources.requests.orValue({}) && 'memory' in c.?resources.requests.orValue({})
+        (object.spec.containers + object.spec.?initContainers.orValue([]))
+        .all(c, 'cpu' in c.?resources.requests.orValue({}) && 'memory' in c.?resources.requests.orValue({})
         && 'memory' in c.?resources.limits.orValue({}))
       message: containers need requests for CPU and memory, and a memory limit
 ---
@@ -37,7 +38,9 @@ spec:
   matchConstraints:
     resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [pods]}]
   validations:
-    - expression: object.spec.containers.all(c, c.?securityContext.readOnlyRootFilesystem.orValue(false))
+    - expression: >-
+        (object.spec.containers + object.spec.?initContainers.orValue([]))
+        .all(c, c.?securityContext.readOnlyRootFilesystem.orValue(false))
       message: containers need a read-only root file system
 ---
 apiVersion: policies.kyverno.io/v1

@@ -1,6 +1,7 @@
 apiVersion: cli.kyverno.io/v1alpha1
 kind: Test
-metadata: {name: pod-basics}
+# The rule `memory` limits only regular containers, and only as they are created.
+metadata: {name: pod-basics, annotations: {portcullis/intended-gaps: "init-container, resize"}}
 policies: [policy.yaml]
 resources: [resources.yaml]
 results:

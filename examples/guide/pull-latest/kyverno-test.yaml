@@ -1,6 +1,7 @@
 apiVersion: cli.kyverno.io/v1alpha1
 kind: Test
-metadata: {name: pull-latest}
+# The policy is about the containers that keep running.
+metadata: {name: pull-latest, annotations: {portcullis/intended-gaps: "init-container, debug-container"}}
 policies: [policy.yaml]
 resources: [resources.yaml]
 results:

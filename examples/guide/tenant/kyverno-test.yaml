@@ -1,6 +1,7 @@
 apiVersion: cli.kyverno.io/v1alpha1
 kind: Test
-metadata: {name: tenant}
+# The warning is for new Deployments. Their owners may scale them down later.
+metadata: {name: tenant, annotations: {portcullis/intended-gaps: "two-replicas/scale"}}
 policies: [two-replicas.yaml, short-history.yaml, disruption-budget.yaml, finished-pods.yaml, debug-pods.yaml, ingress-class.yaml]
 resources: [resources.yaml]
 results:
