@@ -36,8 +36,11 @@ inline std::string_view ProvenAuditAction(const PolicySet& set, const policy::Po
   std::string_view action;
   for (const policy::ResultRow& row : rows) {
     if (row.policy != &info) continue;
-    if (policy::Refuses(row.action)) return {};
-    action = row.action;
+    // The result of a mutate rule has no action, and cannot deny in the validating phase.
+    if (!info.type->has_rules || !row.action.empty()) {
+      if (policy::Refuses(row.action)) return {};
+      action = row.action;
+    }
     for (const std::string_view prefix : {"", "autogen-", "autogen-cronjob-"}) {
       if (row.rule.starts_with(prefix)) std::erase(unheard, row.rule.substr(prefix.size()));
     }

@@ -25,8 +25,10 @@ std::string HelpForExpression(const cel::Env& env, std::string_view source);
 
 // Of an expression that failed while it was evaluated. `error` is what was said, `path` and `value`
 // the member of the object behind it with its JSON text, as results have them; both may be empty.
+// `has_null_params`: the policy declares a parameter, but no binding has given it one.
 std::string HelpForEvaluation(std::string_view error, std::string_view source,
-                              std::string_view path, std::string_view value);
+                              std::string_view path, std::string_view value,
+                              bool has_null_params = false);
 
 // One error in the text of an API server: `ERROR: <input>:2:26: undefined field 'limits'`.
 struct ExpressionError {

@@ -9,6 +9,7 @@
 #include "guide/cel_trees.h"
 #include "guide/error_help.h"
 #include "guide/signatures.h"
+#include "guide/untyped_items.h"
 
 namespace portcullis::guide {
 namespace {
@@ -57,7 +58,40 @@ std::string HelpForNullObject(const cel::Ast& ast, std::string_view key) {
   return "`oldObject` is null on CREATE: write `request.operation != 'UPDATE' || ...`";
 }
 
-std::string HelpForKey(const cel::Ast& ast, std::string_view key) {
+// The variable at the start of a chain of selections and indexes, or nothing.
+std::string_view RootVariableOf(const cel::Ast& ast, cel::ExprId id) {
+  const cel::Expr& node = ast.node(id);
+  if (node.kind == cel::ExprKind::kIdent) return node.name;
+  if (node.kind == cel::ExprKind::kSelect) return RootVariableOf(ast, node.target);
+  const bool is_index = node.kind == cel::ExprKind::kCall && node.name == "_[_]";
+  return is_index ? RootVariableOf(ast, ast.children(node)[0].expr) : std::string_view();
+}
+
+// Reading a parameter as optional would hide that the policy never gets it.
+std::string HelpForParams(const cel::Ast& ast, std::string_view key, bool has_null_params) {
+  bool is_of_params = false;
+  bool is_of_other = false;  // a variable of the policy may stand for `params`, so it is no other
+  for (cel::ExprId id = 1; id < ast.size(); ++id) {
+    const cel::Expr& node = ast.node(id);
+    const bool is_index = node.kind == cel::ExprKind::kCall && node.name == "_[_]";
+    if (is_index ? TextOfNode(ast, ast.children(node)[1].expr) != key
+                 : node.kind != cel::ExprKind::kSelect || node.name != key)
+      continue;
+    const std::string_view root = RootVariableOf(ast, id);
+    is_of_params = is_of_params || root == "params";
+    is_of_other = is_of_other || (root != "params" && root != "variables");
+  }
+  if (has_null_params && (is_of_params || !is_of_other)) {
+    return "`params` is null: give the policy a binding with `paramRef: {name: NAME, namespace: "
+           "NAMESPACE, parameterNotFoundAction: Deny}`, and pass that object with --params";
+  }
+  if (!is_of_params || is_of_other) return {};
+  return "the parameter has no `" + std::string(key) +
+         "`: add it to the object that `paramRef` selects, or correct `paramRef`";
+}
+
+std::string HelpForKey(const cel::Ast& ast, std::string_view key, bool has_null_params) {
+  if (std::string help = HelpForParams(ast, key, has_null_params); !help.empty()) return help;
   if (key == "metadata" || key == "spec") {
     if (std::string help = HelpForNullObject(ast, key); !help.empty()) return help;
   }
@@ -119,7 +153,7 @@ std::string HelpForTypes(const cel::Ast& ast, std::string_view path, std::string
 }  // namespace
 
 std::string HelpForEvaluation(std::string_view error, std::string_view source,
-                              std::string_view path, std::string_view value) {
+                              std::string_view path, std::string_view value, bool has_null_params) {
   constexpr std::string_view kNoKey = "no such key: ";
   const std::size_t key_at = error.rfind(kNoKey);
   const bool is_overload = error.find("no such overload") != std::string_view::npos;
@@ -129,7 +163,13 @@ std::string HelpForEvaluation(std::string_view error, std::string_view source,
     if (is_overload) return HelpForTypes(ast, path, value);
     std::string_view key = error.substr(key_at + kNoKey.size());
     key = key.substr(0, key.find_first_of(" \n,)]\"'"));
-    return HelpForKey(ast, key);
+    return HelpForKey(ast, key, has_null_params);
+  }
+  if (error.find("may not have non-map elements") != std::string_view::npos ||
+      error.find("]: expected map, got &{map[") != std::string_view::npos) {
+    const std::vector<Mistake> mistakes = UntypedListItems(source, nullptr);
+    if (!mistakes.empty()) return mistakes.front().hint;
+    return "give each item of a list its type, as in `Object.spec.volumes{name: 'scratch'}`";
   }
   if (error.find("may not mutate atomic") != std::string_view::npos) {
     return "an apply configuration cannot change it: use patchType JSONPatch; `portcullis check` "

@@ -7,12 +7,9 @@
 namespace portcullis::guide {
 namespace {
 
-// The names with a hyphen that follow a dot outside of quotes, as views into `source`.
-std::vector<std::string_view> HyphenatedKeys(std::string_view source) {
-  const auto is_of_key = [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '_' || c == '-';
-  };
-  std::vector<std::string_view> keys;
+// All that follows each dot outside of quotes, as views into `source`.
+std::vector<std::string_view> TextsAfterDots(std::string_view source) {
+  std::vector<std::string_view> out;
   char quote = '\0';
   for (std::size_t i = 0; i < source.size(); ++i) {
     const char c = source[i];
@@ -22,13 +19,42 @@ std::vector<std::string_view> HyphenatedKeys(std::string_view source) {
     } else if (c == '\'' || c == '"' || c == '`') {
       quote = c;
     } else if (c == '.') {
-      std::string_view rest = source.substr(i + 1);
-      if (rest.starts_with('?')) rest.remove_prefix(1);
-      const std::string_view key(rest.begin(), std::ranges::find_if_not(rest, is_of_key));
-      if (key.find('-') != std::string_view::npos && !key.ends_with('-')) keys.push_back(key);
+      out.push_back(source.substr(i + 1));
     }
   }
+  return out;
+}
+
+// The letters, digits and `others` at the start of a text.
+std::string_view LeadingKey(std::string_view text, std::string_view others) {
+  const auto is_of_key = [&](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.find(c) != others.npos;
+  };
+  return {text.begin(), std::ranges::find_if_not(text, is_of_key)};
+}
+
+// The names with a hyphen that follow a dot outside of quotes, as views into `source`.
+std::vector<std::string_view> HyphenatedKeys(std::string_view source) {
+  std::vector<std::string_view> keys;
+  for (std::string_view rest : TextsAfterDots(source)) {
+    if (rest.starts_with('?')) rest.remove_prefix(1);
+    const std::string_view key = LeadingKey(rest, "_-");
+    if (key.find('-') != std::string_view::npos && !key.ends_with('-')) keys.push_back(key);
+  }
   return keys;
+}
+
+// The values of these maps are strings, so all that follows their name is one key.
+std::string_view DottedKeyOfFlatMap(std::string_view source) {
+  for (const std::string_view rest : TextsAfterDots(source)) {
+    for (const std::string_view map :
+         {"labels.", "annotations.", "matchLabels.", "nodeSelector.", "limits.", "requests."}) {
+      if (!rest.starts_with(map)) continue;
+      const std::string_view key = LeadingKey(rest.substr(map.size()), "_-./");
+      if (key.find_first_of("./") != std::string_view::npos && !key.ends_with('.')) return key;
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -46,7 +72,14 @@ std::string HelpForHyphenInCel(std::string_view source, std::size_t position) {
   return {};
 }
 
-std::string HelpForHyphenInJmespath(std::string_view source) {
+std::string HelpForUnquotedKey(std::string_view source) {
+  if (const std::string_view key = DottedKeyOfFlatMap(source); !key.empty())
+    return "a key with a dot or a slash needs double quotes: write `.\"" + std::string(key) + "\"`";
+  const auto has_slash = [](std::string_view rest) {
+    return LeadingKey(rest, "_-/").find('/') != std::string_view::npos;
+  };
+  if (std::ranges::any_of(TextsAfterDots(source), has_slash))
+    return "a key with a slash needs double quotes around all of it, as in `.\"example.com/team\"`";
   const std::vector<std::string_view> keys = HyphenatedKeys(source);
   if (keys.empty()) return {};
   return "a key with a hyphen needs double quotes: write `.\"" + std::string(keys.front()) + "\"`";

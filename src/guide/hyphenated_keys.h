@@ -13,7 +13,8 @@ namespace portcullis::guide {
 
 // `position` is that of the compiler's error, which must lie in the key.
 std::string HelpForHyphenInCel(std::string_view source, std::size_t position);
-std::string HelpForHyphenInJmespath(std::string_view source);
+// Also for a key with dots or a slash, such as `labels.app.kubernetes.io/name`.
+std::string HelpForUnquotedKey(std::string_view source);
 
 }  // namespace portcullis::guide
 

@@ -107,7 +107,7 @@ class BrokenExpressionFinder {
   void AddQueryProblem(const std::string& path, std::string_view query,
                        const std::string& problem) {
     if (!problem.empty())
-      Add(path, "invalid JMESPath expression: " + problem, guide::HelpForHyphenInJmespath(query));
+      Add(path, "invalid JMESPath expression: " + problem, guide::HelpForUnquotedKey(query));
   }
 
   void CheckVariables(const Value& spec) {

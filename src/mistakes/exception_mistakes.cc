@@ -13,6 +13,7 @@
 #include "cel/syntax/parser.h"
 #include "doc/accessors.h"
 #include "mistakes/matched_objects.h"
+#include "mistakes/undefined_names.h"
 #include "mistakes/unknown_members.h"
 #include "policy/common/field_errors.h"
 
@@ -218,7 +219,10 @@ base::ErrorList FindExceptionMistakes(const input::Document& exception,
     for (const autogen::ComputedRule& rule : computed.rules)
       object = Members::Either(object, ObjectOfRule(rule.rule, types));
   }
-  return FindUnknownMembersOfConditions(exception, object, types);
+  base::ErrorList out = FindUnknownMembersOfConditions(exception, object, types);
+  for (base::Error& warning : FindUndefinedNamesOfConditions(exception, named))
+    out.push_back(std::move(warning));
+  return out;
 }
 
 }  // namespace portcullis::mistakes

@@ -15,6 +15,7 @@
 #include "go/text.h"
 #include "guide/cel_mistakes.h"
 #include "guide/cel_trees.h"
+#include "guide/untyped_items.h"
 #include "json/json.h"
 #include "match/match_resources.h"
 #include "mistakes/cron_weekday.h"
@@ -23,6 +24,7 @@
 #include "mistakes/matched_objects.h"
 #include "mistakes/null_objects.h"
 #include "mistakes/replaced_values.h"
+#include "mistakes/undefined_names.h"
 #include "model/field_names.h"
 #include "pattern/anchor.h"
 #include "policy/common/kinds.h"
@@ -122,6 +124,8 @@ class MistakeFinder {
 
   void ClassicPolicy() {
     const autogen::ComputedRules computed = autogen::ClassicRules(document_.root, arena_);
+    for (const std::string& warning : computed.warnings) Add({}, warning, {});
+    for (base::Error& warning : FindUndefinedNames(document_)) found_.push_back(std::move(warning));
     for (const autogen::ComputedRule& rule : computed.rules) {
       if (rule.generated) continue;
       const std::vector<PolicyText> texts =
@@ -246,8 +250,10 @@ class MistakeFinder {
       if (!text.is_cel()) continue;
       Add(text, guide::QuantitiesAsText(text.text, variables));
       Add(text, guide::UnescapedPatchPaths(text.text, variables));
-      if (text.IsBelow("applyConfiguration") && !part.merges_atomics)
-        Add(text, guide::AtomicFields(text.text, variables));
+      if (text.IsBelow("applyConfiguration")) {
+        if (!part.merges_atomics) Add(text, guide::AtomicFields(text.text, variables));
+        Add(text, guide::UntypedListItems(text.text, &part.object, part.merges_atomics));
+      }
       if (text.name() == "messageExpression") MessageExpression(text);
       if (part.has_native_conditions && IsCondition(text)) NamespaceInCondition(text);
     }

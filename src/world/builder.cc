@@ -415,14 +415,6 @@ void Builder::ReportRepeated(const Document& document, const base::SourceSpan& s
 
 // What the set as a whole lacks. A note with a path is about a name that leads nowhere.
 void Builder::ReportNotes(const engine::PolicySet& set) {
-  std::vector<std::string> names;
-  for (const PolicySource& source : sources_.all()) {
-    const DocumentRole role = source.document.role;
-    if (role == DocumentRole::kNativePolicy || role == DocumentRole::kKyvernoCelPolicy ||
-        role == DocumentRole::kKyvernoPolicy) {
-      names.emplace_back(source.document.name());
-    }
-  }
   for (base::Error note : set.notes()) {
     PolicySource* source = sources_.Find(note.span);
     if (source != nullptr) source->has_notes = true;
@@ -432,10 +424,7 @@ void Builder::ReportNotes(const engine::PolicySet& set) {
       continue;
     }
     const Document& document = source->document;
-    const Value* name = doc::Lookup(document.root, path.value());
-    if (name != nullptr && name->is_string() && note.hint.empty()) {
-      note.hint = HintForMissingPolicy(document, name->as_string(), names);
-    }
+    if (note.hint.empty()) note.hint = HintForMissingPolicy(document, path.value(), sources_);
     // An exception without a policy exempts nothing; a binding without one enforces nothing.
     const bool harmless = document.role == DocumentRole::kException;
     ReportAt(document, harmless ? Severity::kWarning : Severity::kError, std::move(note));

@@ -1,5 +1,7 @@
 #include "world/kyverno_context.h"
 
+#include <algorithm>
+
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "engine/manifest.h"
@@ -117,26 +119,44 @@ std::string DocumentKyvernoContext::OtherVersion(const Target& target) const {
   const auto& [wanted_group, wanted_version, wanted_kind] = target.key;
   for (const auto& [key, objects] : data_->objects_) {
     const auto& [group, version, kind] = key;
-    if (group == wanted_group && kind == wanted_kind && version != wanted_version) return version;
+    if (group == wanted_group && kind == wanted_kind && version != wanted_version &&
+        !objects.empty())
+      return version;
   }
   return {};
 }
 
+bool DocumentKyvernoContext::IsUndescribed(const Target& target) const {
+  return data_->options_.strict && target.objects == nullptr &&
+         std::ranges::all_of(data_->objects_, [](const auto& kind) { return kind.second.empty(); });
+}
+
+Lookup DocumentKyvernoContext::UnknownList(const ResourceName& resource) const {
+  const schema::Kind* kind = Find(resource).kind;
+  Lookup out = Lookup::Unknown();
+  out.error =
+      "no cluster and no context data are given; if there are no such objects, add `{apiVersion: " +
+      ApiVersion(resource.group, resource.version) +
+      ", kind: " + std::string(kind == nullptr ? "KIND" : kind->kind) +
+      "List, items: []}` to spec.resources of a Context file";
+  return out;
+}
+
 Lookup DocumentKyvernoContext::GetResource(const ResourceName& resource, std::string_view ns,
                                            std::string_view name, base::Arena& arena) const {
-  if (data_->options_.strict && data_->objects_.empty()) return Lookup::Unknown();
+  const Target target = Find(resource);
+  if (IsUndescribed(target)) return Lookup::Unknown();
   if (!resource.subresource.empty() && resource.subresource != "status") {
     return Lookup::Failed(std::string(resource.resource)
                               .append("/")
                               .append(resource.subresource)
                               .append(" is not available offline"));
   }
-  const Target target = Find(resource);
   if (const HeldChain* objects = FindIn(target, ns, name)) {
     return Lookup::Found(Served(target, Chosen(*objects), resource.as_written, arena));
   }
   const std::string other = OtherVersion(target);
-  if (target.objects == nullptr && !other.empty()) {
+  if ((target.objects == nullptr || target.objects->empty()) && !other.empty()) {
     return Lookup::Failed(std::string(resource.resource)
                               .append(" are given as ")
                               .append(ApiVersion(resource.group, other))
@@ -157,9 +177,9 @@ Lookup DocumentKyvernoContext::GetResource(const ResourceName& resource, std::st
 
 Lookup DocumentKyvernoContext::ListResources(const ResourceName& resource, std::string_view ns,
                                              const Value& labels, base::Arena& arena) const {
-  if (data_->options_.strict && data_->objects_.empty()) return Lookup::Unknown();
   const Target target = Find(resource);
-  if (target.objects == nullptr) {
+  if (IsUndescribed(target)) return UnknownList(resource);
+  if (target.objects == nullptr || target.objects->empty()) {
     const std::string other = OtherVersion(target);
     if (!other.empty()) {
       return Lookup::Failed(std::string(resource.resource)
@@ -168,7 +188,7 @@ Lookup DocumentKyvernoContext::ListResources(const ResourceName& resource, std::
                                 .append(", not as ")
                                 .append(ApiVersion(resource.group, resource.version)));
     }
-    if (target.kind == nullptr) {
+    if (target.kind == nullptr && target.objects == nullptr) {
       return Lookup::Failed(std::string(resource.resource).append(" resource not found"));
     }
     return Lookup::Found(ListOf({}, arena));

@@ -131,7 +131,14 @@ class DocumentKyvernoContext : public provider::KyvernoContext {
   doc::Value Served(const Target& target, const HeldObject& held, bool as_written,
                     base::Arena& arena) const;
   std::string OtherVersion(const Target& target) const;
+  // With `strict`: no object is given at all, and no list says that this kind has none.
+  bool IsUndescribed(const Target& target) const;
+  // The answer to a list of a resource of which nothing is known. It names the remedy.
+  provider::Lookup UnknownList(const provider::ResourceName& resource) const;
 
+  // A typed list without items, such as a PodList, says that there is no object of that kind.
+  // Returns false for anything else.
+  bool AddEmptyList(const doc::Value& list);
   base::ErrorList AddObjects(const doc::Value* list, const std::string& path);
   void AddMock(const doc::Value& item, const std::string& path, base::ErrorList* errors);
   void AddEntry(const doc::Value& item, const std::string& path, base::ErrorList* errors);

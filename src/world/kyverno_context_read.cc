@@ -103,6 +103,20 @@ void DocumentKyvernoContext::AddResource(const Value& object, const base::Source
             object, span);
 }
 
+bool DocumentKyvernoContext::AddEmptyList(const Value& list) {
+  constexpr std::string_view kSuffix = "List";
+  std::string_view kind = list.StringAt("kind");
+  const Value* items = PresentMember(list, "items");
+  if (!kind.ends_with(kSuffix) || kind == kSuffix ||
+      (items != nullptr && (!items->is_list() || items->size() != 0)))
+    return false;
+  kind.remove_suffix(kSuffix.size());
+  const schema::GroupVersion version = schema::ParseApiVersion(list.StringAt("apiVersion"));
+  objects_.try_emplace(
+      {std::string(version.group), std::string(version.version), std::string(kind)});
+  return true;
+}
+
 ErrorList DocumentKyvernoContext::AddObjects(const Value* list, const std::string& path) {
   ErrorList errors;
   if (list == nullptr || list->is_null()) return errors;
@@ -125,6 +139,7 @@ ErrorList DocumentKyvernoContext::AddObjects(const Value* list, const std::strin
                           Item(path, i) + "." + std::string(member));
     }
     const Value* name = doc::LookupKeys(object, {"metadata", "name"});
+    if (complete && name == nullptr && AddEmptyList(object)) continue;
     if (name == nullptr || !name->is_string() || name->as_string().empty()) {
       complete = false;
       errors.emplace_back(ErrorCode::kRequired, "Required value: needed for lookups",

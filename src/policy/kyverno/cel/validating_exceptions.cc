@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "policy/kyverno/common/other_images.h"
 #include "policy/kyverno/common/report.h"
 
 namespace portcullis::policy::kyverno {
@@ -52,6 +53,7 @@ Evaluation EvaluateWithoutContainers(
         return result.matched ? RuleOutcome{result.outcome, result.message} : RuleOutcome();
       });
   Evaluation out = std::move(results[decision.evaluation]);
+  if (out.outcome == Outcome::kFail) ExplainOtherImages(exceptions, context, out.withheld);
   if (!grants) return out;
   base::Arena& arena = context.arena;
   const TextList keys = decision.Exceptions(arena);

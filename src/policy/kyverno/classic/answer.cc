@@ -74,7 +74,9 @@ void AddRow(const Policy& policy, const RuleAnswer& answer, Action action, base:
   row.message = kyverno::MessageOf(result.properties, row.outcome,
                                    result.unfilled.empty() ? result.message : result.unfilled);
   row.message_error = result.message_error;
-  row.action = ActionName(action);
+  // The failure action does not decide what happens when a mutation fails.
+  if (answer.rule->kind != RuleKind::kMutate && answer.rule->kind != RuleKind::kMutateExisting)
+    row.action = ActionName(action);
   row.policy_path = PathInPolicy(*answer.rule, result.rule_path, arena);
   row.path = result.path;
   row.coarse_path = result.coarse_path;

@@ -135,7 +135,7 @@ ApiCall::Response ApiCall::Get(std::string_view path, Context& context) const {
   const Lookup found = world == nullptr ? Lookup::Unknown() : world->ApiPath(path, arena);
   if (found.found()) return {found.object, {}, true};
   if (found.state == Lookup::State::kUnknown) context.NobodyKnows();
-  const std::string_view cause = found.state == Lookup::State::kError
+  const std::string_view cause = found.state == Lookup::State::kError || !found.error.empty()
                                      ? std::string_view(found.error)
                                  : found.state == Lookup::State::kNotFound ? "not found"
                                                                            : kNoAnswer;

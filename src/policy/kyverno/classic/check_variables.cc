@@ -38,16 +38,6 @@ std::string_view ExpressionOf(const Hole& hole) {
   return text.starts_with('-') ? go::TrimSpace(text.substr(1)) : text;
 }
 
-// `element`, `elementIndex`, and both with the number of a loop.
-bool IsOfElement(std::string_view name) {
-  for (const std::string_view word : {"elementIndex", "element"}) {
-    if (!name.starts_with(word)) continue;
-    const std::string_view number = name.substr(word.size());
-    return std::all_of(number.begin(), number.end(), base::IsDigit);
-  }
-  return false;
-}
-
 // ---- what a rule defines ------------------------------------------------------------------------
 
 // Calls `visit` with each context entry of a rule, its loops and its targets.
@@ -123,7 +113,7 @@ class RuleVariables {
     for (const bool chooses : {true, false}) {
       for (const Hole& hole : whole.holes()) {
         const std::size_t target = ChosenBy(hole.path);
-        if ((target != kNoTarget) != chooses || IsFree(hole.path)) continue;
+        if ((target != kNoTarget) != chooses || ReadsAttestation(hole.path)) continue;
         const std::string problem = ProblemOf(hole, has_targets_ && !chooses);
         if (problem.empty()) continue;
         path = FieldPath(rule_, hole.path);
@@ -151,13 +141,6 @@ class RuleVariables {
            std::ranges::any_of(patch->as_list(), [](const Value& operation) {
              return operation.StringAt("path").find(kVariableWord) != std::string_view::npos;
            });
-  }
-
-  // Conditions about what an attestation says: its members can have any name.
-  static bool IsFree(std::string_view path) {
-    return path.starts_with("/verifyImages/") &&
-           (path.find("/conditions/") != std::string_view::npos ||
-            path.find("/validate/deny") != std::string_view::npos);
   }
 
   // The number of the first target that is chosen by what stands at `path`.
@@ -334,6 +317,25 @@ void CheckSenders(const CheckedPolicy& policy, base::Arena& arena, FieldErrors& 
 }
 
 }  // namespace
+
+bool IsOfElement(std::string_view name) {
+  for (const std::string_view word : {"elementIndex", "element"}) {
+    if (!name.starts_with(word)) continue;
+    const std::string_view number = name.substr(word.size());
+    return std::all_of(number.begin(), number.end(), base::IsDigit);
+  }
+  return false;
+}
+
+bool ReadsAttestation(std::string_view path) {
+  return path.starts_with("/verifyImages/") &&
+         (path.find("/conditions/") != std::string_view::npos ||
+          path.find("/validate/deny") != std::string_view::npos);
+}
+
+std::vector<std::string_view> NamesDefinedBy(const model::Rule& rule) {
+  return DefinedNames(rule).names;
+}
 
 std::string FieldPath(const Value& rule, std::string_view path) {
   std::vector<std::string> tokens;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "autogen/pod_metadata.h"
+#include "base/join.h"
 #include "base/text.h"
 #include "jmespath/shared_expressions.h"
 #include "pattern/operators.h"
@@ -348,6 +349,26 @@ class ClassicLoader final : public FamilyLoader {
     return found == policies_.end() ? "" : "did you mean \"" + (*found)->Key() + "\"?";
   }
 
+  // A generated rule exempts other objects than the author's rule, so it offers only names with the
+  // prefix of the written one.
+  static std::string HintForRuleName(std::string_view written,
+                                     std::vector<std::string_view> names) {
+    const auto prefix_of = [](std::string_view name) -> std::string_view {
+      for (const std::string_view prefix : {"autogen-cronjob-", "autogen-"}) {
+        if (name.starts_with(prefix)) return prefix;
+      }
+      return {};
+    };
+    std::erase_if(names,
+                  [&](std::string_view name) { return prefix_of(name) != prefix_of(written); });
+    if (names.empty()) return {};
+    const std::string_view near =
+        names.size() == 1 ? names.front() : base::ClosestName(written, names);
+    constexpr std::size_t kMostListed = 8;
+    return near.empty() ? "it has the rules " + base::JoinSome(names, kMostListed)
+                        : "did you mean \"" + std::string(near) + "\"?";
+  }
+
   // Names of rules that the policy does not have.
   static void CheckRules(const Exception& exception, std::size_t ref, const Policy& policy,
                          base::ErrorList& notes) {
@@ -379,8 +400,7 @@ class ClassicLoader final : public FamilyLoader {
                        "PolicyException " + exception.Key() + ": policy " + policy.Key() +
                            " has no rule \"" + wanted[i] + "\"",
                        Index(Index("spec.exceptions", ref) + ".ruleNames", i));
-      const std::string_view near = base::ClosestName(wanted[i], names);
-      if (!near.empty()) note.hint = "did you mean \"" + std::string(near) + "\"?";
+      note.hint = HintForRuleName(wanted[i], names);
       note.span = exception.span;
       notes.push_back(std::move(note));
     }

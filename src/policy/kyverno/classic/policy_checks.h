@@ -83,6 +83,13 @@ FoundKind FindKind(const KindPattern& pattern, const schema::TypeTable& types);
 
 // The field path below `part` of a text that a template names: "/validate/foreach/0/list".
 std::string FieldPath(const doc::Value& part, std::string_view path);
+// Whether a variable is `element` or `elementIndex`, with or without the number of a loop.
+bool IsOfElement(std::string_view name);
+// Whether the variable at this Hole::path is in a condition about what an attestation says. Its
+// members can have any name.
+bool ReadsAttestation(std::string_view path);
+// The names of the context entries and the attestations anywhere in a rule.
+std::vector<std::string_view> NamesDefinedBy(const model::Rule& rule);
 
 // Where a rule uses a variable that tells who sends the request; empty: none does.
 std::string UserVariablePath(const doc::Value& policy, base::Arena& arena);

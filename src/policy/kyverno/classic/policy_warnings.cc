@@ -95,7 +95,10 @@ void WarnOfRule(const CheckedRule& rule, std::vector<std::string>& warnings) {
   const Value match = BlockOf(rule.rule(), "match");
   std::vector<std::string_view> kinds = AllKinds(match);
   const auto is_pod = [](std::string_view kind) { return KindPattern::Parse(kind).kind == "Pod"; };
-  if (!kinds.empty() && std::all_of(kinds.begin(), kinds.end(), is_pod) &&
+  // A cluster answers as Kyverno does. In files, `check` names each kind that autogen does not
+  // know.
+  if (rule.policy.kinds.complete() && !kinds.empty() &&
+      std::all_of(kinds.begin(), kinds.end(), is_pod) &&
       LeavesOutControllers(rule.policy.document)) {
     warnings.emplace_back(
         "Policies that match Pods apply to all Pods including those created and managed by "

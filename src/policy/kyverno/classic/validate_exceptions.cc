@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "policy/kyverno/common/other_images.h"
 #include "policy/kyverno/common/report.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -49,6 +50,7 @@ class RepeatedValidation {
     if (result && !result->exceptions.empty() && HasWeighedExceptions(policy_)) Weigh(*result);
     if (decision.is_exempt()) result = RuleResult::Of(Outcome::kSkip, {});
     if (!result) return false;
+    if (result->outcome == Outcome::kFail) ExplainOtherImages(scopes, context_, withheld_);
     Describe(decision, *result);
     out.push_back({&rule_, *result});
     return decision.outcome == Outcome::kPass || decision.outcome == Outcome::kFail;

@@ -1,0 +1,125 @@
+#include "mistakes/undefined_names.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "doc/accessors.h"
+#include "guide/variable_help.h"
+#include "jmespath/jmespath.h"
+#include "model/field_names.h"
+#include "model/policy.h"
+#include "policy/common/field_errors.h"
+#include "policy/kyverno/classic/policy_checks.h"
+#include "variables/template.h"
+#include "world/policy_sources.h"
+
+namespace portcullis::mistakes {
+namespace {
+
+using doc::Value;
+namespace classic = policy::kyverno::classic;
+
+// Checks one rule, or one other part that has its own variables.
+class UndefinedNameFinder {
+ public:
+  UndefinedNameFinder(const input::Document& document, base::ErrorList& out)
+      : document_(document), out_(out) {}
+
+  void Define(const Value& rule) {
+    // An entry named `a.b` defines a member of `a`.
+    for (const std::string_view name : classic::NamesDefinedBy(model::DecodeRule(rule)))
+      defined_.emplace_back(name.substr(0, name.find('.')));
+  }
+
+  void Check(const Value& part, const std::string& path) {
+    base::Arena arena;
+    const variables::Template whole = variables::Template::Compile(part, {}, arena);
+    for (const variables::Hole& hole : whole.holes()) {
+      if (hole.expression != nullptr && !classic::ReadsAttestation(hole.path))
+        CheckExpression(*hole.expression, policy::Child(path, classic::FieldPath(part, hole.path)));
+    }
+    CheckWithoutBraces(part, path);
+  }
+
+ private:
+  // The list of a loop, and the `jmesPath` of a variable that has no `value` to apply it to.
+  void CheckWithoutBraces(const Value& scope, const std::string& path) {
+    CheckText(scope.StringAt("list"), policy::Child(path, "list"));
+    const std::span<const Value> entries = doc::Items(scope, "context");
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+      const Value variable = doc::MapAt(entries[i], "variable");
+      if (!doc::FieldAt(variable, "value").is_null()) continue;
+      CheckText(variable.StringAt("jmesPath"),
+                policy::Index(policy::Child(path, "context"), i) + ".variable.jmesPath");
+    }
+    for (const char* body : {"validate", "mutate", "generate"}) {
+      if (const Value part = doc::FieldAt(scope, body); part.is_map())
+        CheckWithoutBraces(part, policy::Child(path, body));
+    }
+    for (const std::string_view list : {std::string_view(model::field::kForeach), {"targets"}}) {
+      const std::span<const Value> items = doc::Items(scope, list);
+      for (std::size_t i = 0; i < items.size(); ++i)
+        CheckWithoutBraces(items[i], policy::Index(policy::Child(path, list), i));
+    }
+  }
+
+  void CheckText(std::string_view text, const std::string& path) {
+    // What fills a variable inside the text decides which names it has.
+    if (text.empty() || text.find("{{") != std::string_view::npos) return;
+    if (const auto parsed = jmespath::Expression::Parse(text); parsed.ok())
+      CheckExpression(*parsed, path);
+  }
+
+  void CheckExpression(const jmespath::Expression& expression, const std::string& path) {
+    for (const std::string& name : expression.root_members()) {
+      // A name without a value is what the author of `x == null` means.
+      if (name == "null" || classic::IsOfElement(name) || std::ranges::count(defined_, name) != 0)
+        continue;
+      base::Error& warning =
+          out_.emplace_back(base::ErrorCode::kUnknownField,
+                            "nothing defines the name \"" + name + "\", so it has no value", path);
+      warning.hint = guide::HelpForUndefinedName(expression.text(), name, defined_);
+      warning.span = world::LocateError(document_, warning);
+    }
+  }
+
+  const input::Document& document_;
+  base::ErrorList& out_;
+  std::vector<std::string> defined_ = {
+      "request", "images", "image", "target", "serviceAccountName", "serviceAccountNamespace"};
+};
+
+}  // namespace
+
+base::ErrorList FindUndefinedNames(const input::Document& policy) {
+  base::ErrorList out;
+  const auto check = [&](const Value& part, const std::string& path) {
+    UndefinedNameFinder finder(policy, out);
+    finder.Define(part);
+    finder.Check(part, path);
+  };
+  const Value spec = doc::MapAt(policy.root, "spec");
+  const std::span<const Value> rules = doc::Items(spec, "rules");
+  for (std::size_t i = 0; i < rules.size(); ++i) check(rules[i], policy::Index("spec.rules", i));
+  // A cleanup policy has its `context` and its conditions in `spec` itself.
+  if (rules.empty()) check(spec, "spec");
+  return out;
+}
+
+base::ErrorList FindUndefinedNamesOfConditions(const input::Document& exception,
+                                               std::span<const Value> policies) {
+  base::ErrorList out;
+  UndefinedNameFinder finder(exception, out);
+  for (const Value& policy : policies) {
+    const Value spec = doc::MapAt(policy, "spec");
+    for (const Value& rule : doc::Items(spec, "rules")) finder.Define(rule);
+  }
+  finder.Check(doc::MapAt(exception.root, "spec"), "spec");
+  return out;
+}
+
+}  // namespace portcullis::mistakes
