@@ -120,7 +120,14 @@ base::ErrorList TypeTable::AddCrd(const doc::Value& crd) {
   shared.verbs = kVerbCreate | kVerbDelete | kVerbDeleteCollection | kVerbGet | kVerbList |
                  kVerbPatch | kVerbUpdate | kVerbWatch;
   Require(shared.group, "spec.group", errors);
-  Require(spec->StringAt("scope"), "spec.scope", errors);
+  const std::string_view scope = spec->StringAt("scope");
+  Require(scope, "spec.scope", errors);
+  if (!scope.empty() && scope != "Namespaced" && scope != "Cluster") {
+    errors.emplace_back(base::ErrorCode::kUnsupported,
+                        "Unsupported value: \"" + std::string(scope) +
+                            "\": supported values: \"Cluster\", \"Namespaced\"",
+                        "spec.scope");
+  }
   Require(shared.plural, "spec.names.plural", errors);
   Require(shared.kind, "spec.names.kind", errors);
 
