@@ -105,7 +105,8 @@ struct Summary {
   std::size_t warn = 0;
   std::size_t error = 0;
   std::size_t skip = 0;
-  std::size_t ignored = 0;  // of those under `skip`: findings that do not count
+  std::size_t ignored = 0;   // of those under `skip`: findings that do not count
+  std::size_t exempted = 0;  // of those under `skip` and `pass`: a PolicyException is the reason
   std::size_t resources = 0;
   std::size_t policies = 0;
   std::size_t patched = 0;
@@ -117,6 +118,10 @@ struct Summary {
   std::optional<Ending> ending = {};  // of `apply`, `validate` and `scan`
 
   void Count(policy::Outcome outcome);
+  // The end of the summary line: ", exempted: 2", or nothing.
+  std::string ExemptedText() const {
+    return exempted == 0 ? "" : ", exempted: " + std::to_string(exempted);
+  }
 };
 
 struct WriterOptions {

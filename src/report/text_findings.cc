@@ -448,7 +448,7 @@ class TextWriter final : public FileWriter {
             part(summary.error, "error", true) + ", skip: " + std::to_string(summary.skip) +
             IgnoredText(summary);
     if (summary.patched != 0) line += ", mutated: " + std::to_string(summary.patched);
-    return line + StatusText(summary);
+    return line + StatusText(summary) + summary.ExemptedText();
   }
 
   WriterOptions options_;

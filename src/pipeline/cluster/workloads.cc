@@ -85,7 +85,7 @@ class FromTemplate {
     constexpr std::size_t kLongestPrefix = 58;
     if (name_.empty())
       name_ = arena.Join(
-          {kube::MetadataField(owner, "generateName").substr(0, kLongestPrefix), "abcde"});
+          {kube::MetadataField(owner, "generateName").substr(0, kLongestPrefix), kDrawnSuffix});
     if (uid_.empty()) uid_ = kOwnerUid;
   }
 

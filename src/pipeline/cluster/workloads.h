@@ -30,6 +30,9 @@ inline constexpr WorkloadKind kWorkloadKinds[] = {
     {"v1", "ReplicationController", "replication-controller"},
 };
 
+// Stands for the end of a generated name. Kubernetes draws no vowels, and policies rely on that.
+inline constexpr std::string_view kDrawnSuffix = "bcdfg";
+
 bool IsWorkload(const doc::Value& object);
 
 struct Replacement {

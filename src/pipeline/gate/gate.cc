@@ -355,6 +355,8 @@ const report::Summary& Gate::Judge() {
   outcome.error_examples = sink_.error_examples();
   outcome.failures = summary_.fail + summary_.error;
   outcome.nothing_evaluated = evaluated_nothing_;
+  if (advises_checking_pods_)
+    outcome.remedy_for_nothing = "--check-pods checks the Pods of these workloads";
   outcome.empty_environments = empty_environments_;
   outcome.warnings = sink_.warnings();
   outcome.warning_examples = sink_.WarningExamples();

@@ -59,6 +59,8 @@ class Gate {
   void CountObject(bool is_checked, bool is_workload = false);
   // A line for people, after the warnings.
   void Say(std::string line);
+  // Nothing was checked, but the Pods of the workloads could be.
+  void AdviseCheckingPods() { advises_checking_pods_ = true; }
   // Ends the environment. `objects`: how many of the unchecked entries of its record are objects.
   void End(const std::string& environment, const project::InputRecord& record, std::size_t objects,
            bool evaluated_nothing);
@@ -110,6 +112,7 @@ class Gate {
   std::size_t excused_inputs_ = 0;  // those of this environment that the baseline records
   bool can_record_ = false;         // a baseline could take a cause
   bool evaluated_nothing_ = false;
+  bool advises_checking_pods_ = false;
   std::vector<std::string> empty_environments_;
   std::vector<std::string> said_;
   base::Arena arena_;

@@ -28,6 +28,7 @@
 #include "pipeline/cluster/workloads.h"
 #include "pipeline/gate/finding_filter.h"
 #include "pipeline/gate/gate.h"
+#include "pipeline/gate/pod_policies.h"
 #include "pipeline/gate/policy_selection.h"
 #include "pipeline/gate/result_maker.h"
 #include "pipeline/inputs/exception_expiry.h"
@@ -227,6 +228,7 @@ class ApplyRun {
         document, evaluated, options_.apply.allow_ignores || !options_.apply.baseline.empty());
     report::ResourceResults out;
     uses_.NoteKind(document.kind);
+    has_workloads_ = has_workloads_ || IsWorkload(document.root);
     const auto gap = validation_.AddGap(document, result, !session_.variables().unknown.empty());
     gate_.CountObject(
         !session_.is_unchecked() && !(gap && options_.apply.validate >= ValidateMode::kStrict),
@@ -390,6 +392,7 @@ class ApplyRun {
   void AddResult(const input::Document& document, const policy::ResultRow& row, Outcome outcome,
                  std::string ignored, report::ResourceResults& out) {
     const bool is_finding = report::IsFinding(outcome);
+    if (!report::IsFinding(row.outcome) && !row.exceptions.empty()) ++summary_.exempted;
     if (outcome == Outcome::kWarn && session_.is_privileged()) sink_.Warning(PrivilegedWarning());
     if (is_finding || writer_->Wants(outcome) ||
         (!ignored.empty() && options_.apply.show_ignored)) {
@@ -500,18 +503,16 @@ class ApplyRun {
                         options_.changed_since});
       return;
     }
-    if (LacksPolicies()) {
-      sink_.Advice({base::ErrorCode::kNotFound,
-                    "no policy was evaluated (--allow-empty makes this exit 0)"});
-    }
-    if (session_.resources() == 0) {
-      sink_.Advice({base::ErrorCode::kNotFound,
-                    "no resource was evaluated (--allow-empty makes this exit 0)"});
-    }
+    // The last line of the run gives the remedy, or points to the errors.
+    if (sink_.errors() != 0) return;
+    if (LacksPolicies()) sink_.Advice({base::ErrorCode::kNotFound, "no policy was evaluated"});
+    if (session_.resources() == 0)
+      sink_.Advice({base::ErrorCode::kNotFound, "no resource was evaluated"});
     if (has_policies && session_.resources() != 0 && !CheckedAny()) {
-      base::Error nothing(base::ErrorCode::kNotFound,
-                          "no policy applies to any of the resources: nothing was checked "
-                          "(--allow-empty makes this exit 0)");
+      if (has_workloads_ && options_.evaluation.warns_of_pods && !options_.check_pods &&
+          HasPolicyForPods(session_.set()))
+        gate_.AdviseCheckingPods();
+      base::Error nothing(base::ErrorCode::kNotFound, "no policy applies to any of the resources");
       if (!reason.empty()) nothing.hint = "most common reason: " + std::move(reason);
       if (session_.record().Has(project::Gap::kRemoteChart))
         nothing.hint = "the workloads may be in remote charts: use --render --fetch-charts";
@@ -544,6 +545,7 @@ class ApplyRun {
   Explainer why_;
   std::size_t left_out_ = 0;       // findings that nobody asked for
   std::set<std::string> unfixed_;  // sources of rendered objects that --fix would change
+  bool has_workloads_ = false;
   RegistryNotice registry_;
   PolicyUses uses_;
   ValidationNotes validation_{options_.apply.validate, sink_, session_.record()};

@@ -20,8 +20,8 @@ std::vector<report::Cause> CausesOf(const RunOutcome& outcome, const Options& op
   if (outcome.nothing_evaluated && !options.allow_empty && outcome.input_errors == 0) {
     const std::string where = base::Join(outcome.empty_environments);
     causes.push_back({kExitNothing, "nothing-checked", 1,
-                      outcome.nothing + (where.empty() ? "" : " in " + where) +
-                          " (--allow-empty accepts that)"});
+                      outcome.nothing + (where.empty() ? "" : " in " + where) + " (" +
+                          outcome.remedy_for_nothing + ")"});
   }
   if (const std::size_t count = outcome.warnings; count != 0 && options.strict) {
     causes.push_back({kExitNothing, "warnings", count,

@@ -30,6 +30,7 @@ struct RunOutcome {
   const char* failure = "finding";  // one of them, and several
   const char* several_failures = "findings";
   std::string nothing = "nothing was checked";
+  std::string remedy_for_nothing = "--allow-empty accepts that";
   std::vector<std::string> error_examples = {};
   std::vector<std::string> warning_examples = {};
   std::vector<std::string> empty_environments = {};  // in which nothing was evaluated

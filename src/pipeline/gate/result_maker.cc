@@ -1,10 +1,10 @@
 #include "pipeline/gate/result_maker.h"
 
 #include "doc/path.h"
-#include "guide/error_help.h"
 #include "guide/members.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/common/report.h"
+#include "world/error_hints.h"
 
 namespace portcullis::pipeline {
 
@@ -35,7 +35,7 @@ report::Result ResultMaker::Make(const input::Document& document, const policy::
     // What no object of the kind can have is no advice to its author.
     if (out.source.missing != 0) out.help = HelpForMember(document, row.path, types);
     if (out.help.empty() && outcome == policy::Outcome::kError) {
-      out.help = guide::HelpForEvaluation(row.message, row.expression, row.path, row.value);
+      out.help = world::HintForError(row, types.FindKindOf(document.root), policies);
     }
     // The message of an ImageValidatingPolicy does not say why its attestors refused an image.
     for (const auto& [name, text] : row.properties) {
