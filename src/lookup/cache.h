@@ -6,6 +6,7 @@
 // RbacIndex.
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,12 +31,13 @@ struct CachedObject {
 struct CachedKind {
   std::string group;
   std::string version;
-  std::string resource;       // "deployments"
-  std::string kind;           // "Deployment"
-  std::string ns;             // the only namespace that is watched; empty: all
-  bool is_synced = false;     // `objects` has been listed
-  bool is_too_large = false;  // for the cache: every read goes to the API server
-  std::string problem;        // why the last list or watch failed
+  std::string resource;               // "deployments"
+  std::string kind;                   // "Deployment"
+  std::string ns;                     // the only namespace that is watched; empty: all
+  bool is_synced = false;             // `objects` has been listed
+  bool is_too_large = false;          // for the cache: every read goes to the API server
+  std::optional<bool> is_namespaced;  // from discovery, for a kind that the snapshot may not know
+  std::string problem;                // why the last list or watch failed
   std::vector<std::shared_ptr<const CachedObject>> objects;  // by namespace and name
   // The four RBAC kinds share this. Their `objects` are only the ClusterRoles of role_look_ups.h.
   std::shared_ptr<const RbacIndex> rbac;

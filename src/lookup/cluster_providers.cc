@@ -43,7 +43,7 @@ const CachedKind* ClusterProviders::ParamKind(std::string_view api_version, std:
   for (const auto& known : cache_.params) {
     if (known->kind != kind || known->group != name.group || known->version != name.version)
       continue;
-    if (!known->is_synced && !known->is_too_large && Namespaced(api_version, kind))
+    if (!known->is_synced && !known->is_too_large && AreInFiles(api_version, kind))
       return nullptr;  // files stand in
     // That a cluster-wide policy has such parameters does not open them to tenants.
     const world::ApiName read{{known->group, known->version, known->resource, {}}, ns, {}};
@@ -51,6 +51,18 @@ const CachedKind* ClusterProviders::ParamKind(std::string_view api_version, std:
                                                                                     : nullptr;
   }
   return nullptr;
+}
+
+std::optional<bool> ClusterProviders::Namespaced(std::string_view api_version,
+                                                 std::string_view kind) const {
+  if (AreInFiles(api_version, kind)) return files_.params->Namespaced(api_version, kind);
+  const schema::GroupVersion name = schema::ParseApiVersion(api_version);
+  for (const auto& known : cache_.params) {
+    if (known->is_namespaced.has_value() && known->kind == kind && known->group == name.group &&
+        known->version == name.version)
+      return known->is_namespaced;
+  }
+  return std::nullopt;
 }
 
 // Without a name the caller asks whether List can be trusted.
@@ -61,7 +73,7 @@ Lookup ClusterProviders::Find(std::string_view api_version, std::string_view kin
   };
   const CachedKind* known = ParamKind(api_version, kind, ns);
   if (known == nullptr)
-    return Namespaced(api_version, kind) ? files_.params->Find(api_version, kind, ns, name)
+    return AreInFiles(api_version, kind) ? files_.params->Find(api_version, kind, ns, name)
                                          : failed(kNotAllowed);
   const base::Result<std::string> target = ResourceTarget(
       {{known->group, known->version, known->resource, {}}, ns, name}, session_.tenant());

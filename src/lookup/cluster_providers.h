@@ -43,8 +43,10 @@ class ClusterProviders final : private provider::Namespaces,
   std::vector<doc::Value> ListUncached(std::string_view api_version, std::string_view kind,
                                        std::string_view ns) const override;
   std::optional<bool> Namespaced(std::string_view api_version,
-                                 std::string_view kind) const override {
-    return files_.params->Namespaced(api_version, kind);
+                                 std::string_view kind) const override;
+  // Whether parameters of this kind are among the files.
+  bool AreInFiles(std::string_view api_version, std::string_view kind) const {
+    return files_.params->Namespaced(api_version, kind).has_value();
   }
 
   provider::AuthorizationDecision Authorize(
