@@ -14,6 +14,9 @@ namespace {
 constexpr std::string_view kWildcardRisk =
     "A wildcard can cover Secrets, RBAC objects and resources that are installed later. Name the "
     "resources instead, if you can.";
+constexpr std::string_view kNativeSecretsRisk =
+    "This lets Portcullis read all Secrets in the cluster. The API server enforces the policy "
+    "without it, and only the reports need it.";
 constexpr std::string_view kTenantRisk =
     "The policy is namespaced, but this grant holds for the policies of every namespace.";
 constexpr std::string_view kNamesakeRisk =
@@ -140,6 +143,10 @@ void RequirementList::AddRule(const ControllerName& controller, Permission permi
       .is_essential = &controller != &kTtlController && &controller != &kReportsController};
   rule.risk = rule.has_wildcard() ? kWildcardRisk : TenantRisk();
   if (ambiguous_.contains(rule.permission.resource)) rule.risk = kNamesakeRisk;
+  if (const KindResource& resource = rule.permission.resource;
+      kind_ != nullptr && kind_->family == policy::Family::kNative && resource.group.empty() &&
+      resource.resource == "secrets")
+    rule.risk = kNativeSecretsRisk;
   out_.all.push_back(std::move(rule));
 }
 

@@ -119,6 +119,18 @@ class RuleRequirements {
     out_.AddOutside(rule_.outside, /*uses_registry=*/true);
   }
 
+  void AddNativeReports() {
+    const Value labels = doc::MapAt(rule_.document, {"metadata", "labels"});
+    if (rule_.type != analysis::Type::kValidate ||
+        labels.StringAt("reports.kyverno.io/enabled") != "true")
+      return;
+    AddWatches(kReportsController, Constrained("matchConstraints"));
+    if (const Value kind = doc::MapAt(spec_, "paramKind"); kind.size() != 0) {
+      for (const Permission& one : out_.OfKind(KindOfTarget(kind)))
+        out_.AddRule(kReportsController, one, {"get", "list"});
+    }
+  }
+
  private:
   std::vector<Permission> Matched(const Value& match) {
     std::vector<Permission> out;
@@ -295,7 +307,11 @@ PolicyRequirements RequirementsOf(const Value& document, const schema::TypeTable
   RequirementList out(document, types);
   std::size_t number = 0;
   for (const analysis::Rule& rule : analysis::RulesOf(document)) {
-    if (rule.family == policy::Family::kNative) continue;  // the API server evaluates it
+    if (rule.family == policy::Family::kNative) {
+      // The API server evaluates it, so only its reports need anything.
+      if (with_reports) RuleRequirements(rule, out).AddNativeReports();
+      continue;
+    }
     if (kind != nullptr && kind->has_rules) {
       RuleRequirements(rule, out).AddClassicRule(policy::Index("spec.rules", number++),
                                                  with_reports);

@@ -309,9 +309,10 @@ base::Result<ValuesFile::Written> ValuesFile::Write() {
   for (const ChartGrant& grant : grants_.All()) {
     if (grant.requirement.risk.empty() || IsMetByValues(grant.requirement, *values)) continue;
     append(WithheldGrant(grant, arena_));
-    out.warnings.push_back(base::Join(grant.policies) + ": " + NameOfGrant(grant) + " in " +
-                           doc::RenderPath(grant.Path()) +
-                           " is only a comment, which states its risk");
+    out.warnings.push_back(base::Join(grant.policies) + ": " + NameOfGrant(grant) +
+                           " was not added to " + doc::RenderPath(grant.Path()) +
+                           ". It is only a comment in the values: read its risk there, and add it "
+                           "if you accept that");
   }
   for (const auto& [entry, policies] : entry_readers_) {
     if (!entries_.contains(entry))
