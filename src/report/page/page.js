@@ -25,6 +25,9 @@ function make(tag, name, ...content) {
   return node;
 }
 
+// A text whose parts between backticks are shown as code.
+const withCode = (text) => text.split(/`([^`]+)`/).map((part, i) => (i % 2 ? make('code', '', part) : part));
+
 // ---- the findings, each with the values that filters compare --------------------------------------
 
 const findings = read('findings').map((row, order) => {
@@ -144,7 +147,7 @@ function card({row, severity, policy, about}) {
   }
   // The heading of a policy has its description already.
   const told = state.group === 'policy' && plain(about.description).includes(plain(row.help));
-  if (row.help && !told) node.append(make('p', 'help', make('b', '', 'Help '), row.help));
+  if (row.help && !told) node.append(make('p', 'help', make('b', '', 'Help '), ...withCode(row.help)));
   return node;
 }
 
@@ -234,7 +237,7 @@ function showHead() {
   if (bad.length) parts.push(`${count(bad.length, 'finding', 'findings')} in ${count(files, 'file', 'files')}`);
   const verdict = parts.join(', ') || (failed ? 'The run failed' : unchecked ? 'No findings in what was checked' : 'No findings');
   document.body.classList.toggle('failed', failed);
-  at('status').textContent = `Exit status ${run.ending.exitStatus}. ${run.about.coverage}.`;
+  at('status').textContent = `${run.about.coverage}. The exit status is ${run.ending.exitStatus}.`;
   showCauses();
   at('verdict').textContent = verdict;
   document.title = `${verdict} · Portcullis`;
