@@ -10,9 +10,12 @@ spec:
         apiVersions: [v1]
         operations: [CREATE, UPDATE]
         resources: [deployments, statefulsets]
+  variables:
+    - name: containers
+      expression: object.spec.template.spec.containers + object.spec.template.spec.?initContainers.orValue([])
   validations:
     - expression: >-
-        (object.spec.template.spec.containers + object.spec.template.spec.?initContainers.orValue([])).all(c,
+        variables.containers.all(c,
           has(c.resources) && has(c.resources.limits) && 'memory' in c.resources.limits)
       message: every container needs a memory limit
 ---
