@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/arena.h"
+#include "doc/path.h"
 #include "doc/value.h"
 #include "schema/schema.h"
 #include "testfile/intended_gaps.h"
