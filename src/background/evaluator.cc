@@ -12,6 +12,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/evaluation_meter.h"
+#include "background/unread_parameters.h"
 #include "doc/wrong_tag.h"
 #include "lookup/cluster_providers.h"
 #include "match/match_resources.h"
@@ -151,6 +152,7 @@ Evaluator::Evaluator(ClusterClient& client, const PolicyView& view, Use use)
     live->version = resource->version;
     live->resource = resource->plural;
     live->kind = kind;
+    live->is_namespaced = resource->namespaced;
     cache_.params.push_back(std::move(live));
   }
 }
@@ -227,7 +229,8 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
     // Such an answer produces nothing, which must not be taken as a reason to delete.
     if (use_ == Use::kWrite && doc::WrongTagReads() != wrong_tag_reads)
       return base::Error(base::ErrorCode::kInvalid, std::string(answer.status.message));
-    if (observer == nullptr && silences == nullptr) return answer;
+    if (observer == nullptr && silences == nullptr)
+      return WithErrorsForUnreadParameters(answer, session.unanswered(), scratch_);
     options.observer = std::exchange(observer, nullptr);
     options.silences = std::exchange(silences, nullptr);
   } while (client_.WaitFor(memo_));

@@ -173,7 +173,8 @@ std::string SummaryText(const Summary& summary) {
                                  : ", " + base::CountText(summary.policies, "policy", "policies")) +
          ": pass: " + std::to_string(summary.pass) + ", fail: " + std::to_string(summary.fail) +
          ", warn: " + std::to_string(summary.warn) + ", error: " + std::to_string(summary.error) +
-         ", skip: " + std::to_string(summary.skip) + IgnoredText(summary) + StatusText(summary);
+         ", skip: " + std::to_string(summary.skip) + IgnoredText(summary) + StatusText(summary) +
+         summary.ExemptedText();
 }
 
 namespace fs = std::filesystem;

@@ -202,10 +202,14 @@ std::string ExcludeResource(std::string_view resource) {
          std::string(resource) + "'";
 }
 
-std::string ExcludeHousekeeping(const Hook& hook, const HousekeepingEntry& entry) {
+std::string ExcludeHousekeeping(const HousekeepingEntry& entry) {
   if (entry.example.ns.empty()) return ExcludeResource(entry.example.resource.resource);
-  return "leave out DELETE of pods and UPDATE of pods/status, or add the match condition !(" +
-         HousekeepingAmong(hook.core.constraints.rules).condition + ")";
+  // It is wider than the conditions of the table, so that a person can read it.
+  return "leave out DELETE of pods and UPDATE of pods/status (docs/reference/housekeeping.md), or "
+         "add the match condition !(request.resource.resource == 'pods' && (request.operation == "
+         "'DELETE' || has(request.subResource) && request.subResource == 'status') && "
+         "request.userInfo.username.matches('^system:(node:.+|kube-scheduler|serviceaccount:"
+         "kube-system:(pod-garbage-collector|node-controller))$'))";
 }
 
 std::vector<Probe> ProbesFor(std::span<const Value> daemon_sets, base::Arena& arena) {
@@ -280,7 +284,7 @@ std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& typ
   for (const HousekeepingEntry& entry : HousekeepingTable()) {
     if (!entry.blocked.empty() &&
         MatchProbe(hook, entry.example, types, arena).state == HookMatch::State::kAsked)
-      add({std::string(entry.blocked), ExcludeHousekeeping(hook, entry), entry.example.ns.empty()});
+      add({std::string(entry.blocked), ExcludeHousekeeping(entry), entry.example.ns.empty()});
   }
   return out;
 }

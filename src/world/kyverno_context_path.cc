@@ -87,7 +87,7 @@ Lookup DocumentKyvernoContext::ApiPath(std::string_view url_path, base::Arena& a
   }
   if (name.name.empty()) {
     // None among the inputs says nothing about a cluster, and a rule that counts must not pass.
-    if (!HasAll(name.resource)) return Lookup::Unknown();
+    if (!HasAll(name.resource)) return UnknownList(name.resource);
     return ListResources(name.resource, name.ns, labels, arena);
   }
   Lookup answer = GetResource(name.resource, name.ns, name.name, arena);

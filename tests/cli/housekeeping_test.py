@@ -84,6 +84,7 @@ class Housekeeping(Scenario):
         made[0]["webhooks"] = [hook]
         self.write("hooks.yaml", *made)
         findings = json.loads(self.cli("webhooks check hooks.yaml -o json", 0, "no drain ends"))["diagnostics"]
+        self.assertLess(len(findings[0]["hint"]), 450)
         hook["matchConditions"] = [
             {"name": "tidy", "expression": re.search(r"match condition (.*)", findings[0]["hint"])[1]}
         ]

@@ -167,6 +167,7 @@ class Exceptions(Remedies):
 
     def exempts_only_web(self):
         self.assertTrue(self.cli(self.COMMAND, 0).endswith("skip: 1, exempted: 1\n"))
+        self.cli(self.COMMAND + " -o table", 0, "skip: 1, exempted: 1\n")
         self.cli("apply p.yaml -r other.yaml -e e.yaml", 1, absent="exempted:")
 
     def test_the_other_api_group(self):
@@ -231,6 +232,11 @@ class Runs(Remedies):
         self.write("p.yaml", denies("object.kind", "Pod"))
         self.write("good.yaml", pod())
         self.cli("apply p.yaml -r good.yaml", 2, absent="--allow-empty")
+
+    def test_a_generated_name_has_the_letters_of_kubernetes(self):
+        self.write("p.yaml", *native("p", "object.metadata.name.matches('-[bcdfghjklmnpqrstvwxz2456789]{5}$')"))
+        self.write("good.yaml", deployment())
+        self.cli("apply p.yaml -r good.yaml --check-pods", 0)
 
     def test_a_misspelled_scope_of_a_crd(self):
         version = {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}
@@ -298,6 +304,10 @@ class EmptyLists(Remedies):
     def result(self, *resources):
         self.write("c.yaml", obj("cli.kyverno.io/v1alpha1", "Context", "c", spec={"resources": resources}))
         return self.verdicts("apply p.yaml -r web.yaml --context-file c.yaml")[0][2]
+
+    def test_the_error_names_the_list_to_add(self):
+        typed = self.advice("apply p.yaml -r web.yaml", 1, r"add `\{apiVersion: autoscaling/v2, kind: (\w+), items: ")
+        self.assertEqual(self.result({"apiVersion": "autoscaling/v2", "kind": typed, "items": []}), "fail")
 
     def test_only_a_typed_list_of_that_kind_is_empty(self):
         def empty(version, kind):

@@ -353,6 +353,7 @@ void FollowRollout(const engine::Snapshot& snapshot, const Value& workload,
     if (!request.ok()) return;
     server = apiserver::OfflineFacts(*request, now, arena);
     server.manager = "kube-controller-manager";
+    server.generated_suffix = kDrawnSuffix;
     const std::optional<Creation> creation =
         CreationRun(snapshot, *request, owner, own, arena).Run();
     if (!creation) return;

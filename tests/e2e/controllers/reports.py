@@ -11,8 +11,17 @@ from controllers.cases import (
     common,
     exempt_objects,
     many_kinds,
+    native_parameters,
     reports_and_events,
     waiting_work,
 )
 
-common.run_tests(reports_and_events, cleanup_and_ttl, exempt_objects, waiting_work, many_kinds, annotated_policies)
+common.run_tests(
+    reports_and_events,
+    cleanup_and_ttl,
+    exempt_objects,
+    waiting_work,
+    many_kinds,
+    annotated_policies,
+    native_parameters,
+)
