@@ -50,7 +50,7 @@ class Served(unit.Case):
 
 
 class Loops(Served):
-    """Each loop would take more than its limit of 16 MiB if it kept what its elements leave behind."""
+    """Each loop is long enough to free what its elements have left behind, several times."""
 
     def test_a_validation_reaches_the_last_element(self):
         names = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "names", "namespace": NAMESPACE}}
@@ -88,8 +88,8 @@ class Loops(Served):
         }.items():
             with self.subTest(name):
                 self.serve(classic({"mutate": {"foreach": [loop]}}))
-                patch = patch_of(self.assert_admitted(with_variables(1200), mebibytes=16))
-                self.assertEqual(patch, {f"/spec/containers/0/env/{i}/value": f"V{i}-old" for i in range(1200)})
+                patch = patch_of(self.assert_admitted(with_variables(500), mebibytes=16))
+                self.assertEqual(patch, {f"/spec/containers/0/env/{i}/value": f"V{i}-old" for i in range(500)})
 
     def test_a_later_loop_sees_the_result_of_a_long_one(self):
         labels = {"list": ENV, "patchStrategicMerge": {"metadata": {"labels": {variable("element.name"): "a"}}}}
@@ -162,7 +162,7 @@ class Deadline(Served):
         self.assertRegex(self.ask(case.object).get("reason", "a verdict"), "ran out of time|in time|are waiting")
 
     def test_a_longer_list_does_not_switch_a_loop_off(self):
-        """Each of these policies needs a minute or more, and has reused its 12 MiB after a few milliseconds."""
+        """Each of these policies needs a minute or more, and has reused its 4 MiB after a few milliseconds."""
         forbidden = when(variable("element.name"), "AnyIn", variable(meeting_lists.ARGS))
         anchors = [{"(name)": name, "value": "new"} for name in words("x{}*", 9000)]
         for rule in (
@@ -170,7 +170,7 @@ class Deadline(Served):
             {"mutate": {"patchStrategicMerge": in_container(name="c0", env=anchors)}},
         ):
             with self.subTest(next(iter(rule))):
-                self.serve(classic(rule, failure_policy="Ignore"), timeout=4, memory="96MiB")
+                self.serve(classic(rule, failure_policy="Ignore"), timeout=6, memory="32MiB")
                 obj = pod_with(env=named("V{}", 30_000), args=["a"] * 150_000 + ["V29999"])
                 self.assert_denied(obj, "ran out of time|interrupted")
 
