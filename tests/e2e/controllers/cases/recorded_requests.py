@@ -250,7 +250,8 @@ def test_excluded_users_are_not_mistaken_for_rejected_ones(site, ns):
 
 
 def test_a_generate_rule_sees_the_stored_version(site, ns):
-    replica, trigger = start(site), account("a", ns)
+    site.replica(ALL, "--controllers-role=webhook")
+    trigger = account("a", ns)
     site.put(trigger)
     site.enact(
         generates(
@@ -262,14 +263,11 @@ def test_a_generate_rule_sees_the_stored_version(site, ns):
             synchronize=False,
         )
     )
-    replica.proxy.fail(
-        f"/{ns}/serviceaccounts/a", 500
-    )  # so that the leader looks at the first update only after the second
     versions = []
     for value in "12":
         site.patch(trigger, account("a", ns, edit=value))
         versions.append(site.get(trigger)["metadata"]["resourceVersion"])
-    replica.proxy.heal()
+    work_off_requests(site)  # the leader looks at the first update only after the second
     becomes("each update has its own", lambda: [data_of(site, f"run-{version}", ns) for version in versions], [V1, V1])
 
 
