@@ -18,6 +18,7 @@ SAMPLES = {
     "image": "other",
     "policies": {"a.yaml": "a"},
     "kyvernoConfig": "a/b",
+    "clientCA": "-----BEGIN CERTIFICATE-----",
     "deletionGracePeriod": "1m",
     "interval": "1m",
     "rules": RULES,
@@ -49,6 +50,8 @@ SAMPLES = {
 }
 # These act on what the cluster has.
 NEED_A_CLUSTER = {"crds.install", "excludeOpenShiftNamespaces"}
+# Alone, this one is rejected, because its author would believe that callers are authenticated.
+NEEDS_CLIENT_CA = "clientName"
 
 
 def helm(*words, values):
@@ -84,9 +87,16 @@ class Warnings(Scenario):
         defaults, warnings = render({})
         self.assertEqual(warnings, "")
         for path, values in changes(yaml.safe_load((CHART / "values.yaml").read_text())):
+            if path == NEEDS_CLIENT_CA:
+                continue
             with self.subTest(path):
                 objects, warnings = render(values)
                 self.assertTrue(objects != defaults or path in warnings or path in NEED_A_CLUSTER)
+
+    def test_client_name_needs_a_ca(self):
+        name, authority = {NEEDS_CLIENT_CA: "front"}, {"clientCA": SAMPLES["clientCA"]}
+        self.assertIn("without clientCA", helm("template", values=name).stderr)
+        self.assertIn("--client-name=front", helm("template", values=name | authority).stdout)
 
     def test_combinations(self):
         """Each row has what is named, values that have no effect, and a change that gives them one."""
