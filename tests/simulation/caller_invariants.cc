@@ -71,10 +71,15 @@ class CallerJudge {
                       review.met_forbidden_read && object.StringAt("kind") == "Deployment"))
       return true;
     if (operation == "CREATE") {
-      return verdict.Allow("credited: the creation of its own object",
-                           UidOf(object) == UidOf(review.own_object) &&
-                               HasSameName(object, review.own_object) &&
-                               !(review.follows_real_review && history_.fails_closed));
+      if (UidOf(object) != UidOf(review.own_object) || !HasSameName(object, review.own_object))
+        return false;
+      // The first of two creations counts, unless a fault keeps the leader from seeing both.
+      const bool is_second = review.follows_real_review && history_.fails_closed;
+      const bool has_faults =
+          std::ranges::count(history_.steps, CallerAction::kFault, &CallerStep::action) != 0;
+      return verdict.Allow("credited: the creation of its own object", !is_second) ||
+             verdict.Allow("credited: a second creation of its own object, under faults",
+                           has_faults);
     }
     const auto tier_of = [](const Value& one) { return LabelsOf(one).StringAt("tier"); };
     Value stored;  // as the stranger could read it
