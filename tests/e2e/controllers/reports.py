@@ -17,11 +17,5 @@ from controllers.cases import (
 )
 
 common.run_tests(
-    reports_and_events,
-    cleanup_and_ttl,
-    exempt_objects,
-    waiting_work,
-    many_kinds,
-    annotated_policies,
-    native_parameters,
+    reports_and_events, cleanup_and_ttl, exempt_objects, waiting_work, many_kinds, annotated_policies, native_parameters
 )

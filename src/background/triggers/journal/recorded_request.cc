@@ -127,10 +127,10 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
                               {"request", recorded}}));
   // Not every review of a Namespace repeats its name as the namespace.
   const std::string_view ns = IsAboutNamespace(request) ? request.name : request.ns;
-  const std::string object = webhooks::ShortDigest(
-      arena.Join(
-          {request.resource.group, "/", request.resource.resource, "/", ns, "/", request.name}),
-      16);
+  const std::string object =
+      webhooks::ShortDigest(arena.Join({request.resource.group, "/", request.resource.resource, "/",
+                                        ns, "/", request.name}),
+                            16);
   const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   return {ShardOf(kRequestShards, object, !rules.front()->policy->info->ns.empty()),
