@@ -4,8 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "background/cluster/objects.h"
-#include "controllers/permissions.h"
+#include "background/cluster/permissions.h"
 #include "lookup/look_ups.h"
 
 namespace portcullis::background {
@@ -20,16 +19,6 @@ std::vector<match::Rule> WithoutWildcards(std::vector<match::Rule> rules) {
   for (match::Rule& rule : rules)
     std::erase_if(rule.resources, [](const auto& pattern) { return pattern.resource == "*"; });
   return rules;
-}
-
-base::Result<bool> MayGet(ClusterClient& client, const ApiResource& resource) {
-  const controllers::PermissionReview review(
-      {.resource = {resource.group, resource.version, resource.plural}, .verbs = {}}, "get", {});
-  base::Arena arena;
-  const kube::ApiAnswer answer =
-      client.Call({.target = review.target, .method = "POST", .body = review.body}, arena);
-  if (!answer.ok()) return ErrorOf("check a permission", answer);
-  return BoolAt(answer.object, {"status", "allowed"});
 }
 
 }  // namespace
@@ -61,8 +50,8 @@ void TriggerReads::Update() {
 
 void TriggerReads::Check(const std::string& name, const controllers::WorkQueue::Done& done) {
   if (!needs_.contains(name)) return done({});
-  jobs_.Run([resource = needs_.at(name).resource](
-                Environment& env) { return MayGet(env.client, *resource); },
+  const ObjectRef all{needs_.at(name).resource, {}, {}};
+  jobs_.Run([all](Environment& env) { return IsAllowed(env.client, /*user=*/{}, "get", all); },
             [this, name, done](const base::Result<bool>& is_allowed) {
               if (!needs_.contains(name)) return done({});
               if (!is_allowed.ok()) return done({.retry = true});
