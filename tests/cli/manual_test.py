@@ -1,10 +1,15 @@
-"""The policies in examples/guide pass their tests, and the manual lists every annotation of the source."""
+"""The policies in examples/guide pass their tests, the manual lists every annotation of the source, and the
+README's picture shows the measured figures."""
 
 import re
+import sys
+from xml.etree import ElementTree
 
 import yaml
 from registries import Front, Key, running_registry
 from scenario import ROOT, Scenario, pod
+
+import unit
 
 GUIDE = ROOT / "examples/guide"
 # These need a registry, so they have no kyverno-test.yaml.
@@ -82,3 +87,60 @@ class Annotations(Scenario):
         names.update(re.findall(r"portcullis/(\w+):", self.cli("apply -r pod.yaml,broken.yaml --policy-report", 2)))
         first_cells = re.findall(r"^\|[^|]*", (ROOT / "docs/reference/annotations.md").read_text(), re.M)
         self.assertEqual(set(re.findall(r"portcullis/([\w-]+)", "".join(first_cells))), names - NOT_ANNOTATIONS)
+
+
+class BenchmarkPicture(unit.Case):
+    TOOL, PAGE, PICTURE = "tools/gen_benchmark_picture.py", "docs/benchmarks.md", "docs/benchmarks.svg"
+
+    def setUp(self):
+        super().setUp()
+        for name in (self.TOOL, self.PAGE, self.PICTURE, "README.md"):
+            self.write(name, (ROOT / name).read_text())
+
+    def tool(self, *flags, status=0):
+        return self.call(sys.executable, self.TOOL, *flags, status=status)
+
+    def bars(self):
+        """For each label, such as `3.7 to 4.3×`, the rectangles that stand between it and the name of its engine."""
+        found, rectangles = {}, []
+        for shape in ElementTree.parse(self.directory / self.PICTURE).getroot():
+            if shape.tag.endswith("rect") and shape.get("class") != "background":
+                rectangles.append(shape)
+            elif rectangles:
+                found[shape.text], rectangles = rectangles, []
+        self.assertEqual(len(found), 8)
+        return found
+
+    def test_it_is_up_to_date(self):
+        self.tool("--check")
+
+    def test_the_check_fails_if_a_figure_or_the_version_changes(self):
+        page = (ROOT / self.PAGE).read_text()
+        changes = [(f"| {label.rstrip('×')}", f"| 1{label.rstrip('×')}") for label in self.bars()]
+        for old, new in [*changes, ("Kyverno 1.", "Kyverno 2.")]:
+            self.write(self.PAGE, page.replace(old, new))
+            output = self.tool("--check", status=1)
+            self.assertIn(f"{self.PICTURE} does not match", output, old)
+            self.assertIn("README.md does not match", output, old)
+        self.tool()
+        self.tool("--check")
+
+    def test_a_missing_row_or_another_unit_is_an_error(self):
+        page = (ROOT / self.PAGE).read_text()
+        for old, new, error in (("| ClusterPolicy |", "| Policy |", "expected one"), (" s,", " ms,", "not a figure")):
+            self.write(self.PAGE, page.replace(old, new))
+            self.assertIn(error, self.tool(status=1))
+
+    def test_bars_start_at_zero_and_have_one_linear_scale_for_each_unit(self):
+        starts, lengths = set(), {}
+        for label, rectangles in self.bars().items():
+            values = re.findall(r"[\d.]+", label)
+            for value, rectangle in zip(values, rectangles, strict=True):
+                starts.add(rectangle.get("x"))
+                unit_name = label.rpartition(values[-1])[2]
+                lengths.setdefault(unit_name, []).append((float(value), float(rectangle.get("width"))))
+        self.assertEqual(len(starts), 1)
+        for pairs in lengths.values():
+            largest, longest = max(pairs)
+            for value, length in pairs:
+                self.assertAlmostEqual(length, longest * value / largest, delta=0.1)
