@@ -3,7 +3,7 @@ site_name: Portcullis
 site_dir: build/site
 strict: true
 hooks: [tools/site/hooks.py]
-extra_css: [tools/site/tables.css]
+extra_css: [tools/site/site.css]
 validation:
   links: {not_found: warn, anchors: warn, absolute_links: warn, unrecognized_links: warn}
   nav: {omitted_files: ignore}
@@ -12,6 +12,7 @@ theme:
   font: false # the site loads nothing from other hosts
   features: [content.code.copy, navigation.footer, search.highlight]
   palette:
+    - {media: "(prefers-color-scheme)"} # without this, the theme keeps the colours of the first visit
     - {media: "(prefers-color-scheme: light)", scheme: default}
     - {media: "(prefers-color-scheme: dark)", scheme: slate}
 plugins:

@@ -14,6 +14,8 @@ from playwright.sync_api import sync_playwright
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 import unit
 
+BROKEN = "all => all.filter(one => one.getClientRects().length > 1).map(one => one.textContent)"
+
 
 class QuietFiles(http.server.SimpleHTTPRequestHandler):
     def log_message(self, *_):
@@ -62,8 +64,28 @@ class Browser(unit.Case):
             self.page.goto(f"{self.site}docs/reference/{name}/")
             names = self.page.locator("td:first-child code")
             self.assertGreater(names.count(), 20)
-            broken = "all => all.filter(one => one.getClientRects().length > 1).map(one => one.textContent)"
-            self.assertEqual(names.evaluate_all(broken), [], name)
+            self.assertEqual(names.evaluate_all(BROKEN), [], name)
+
+    def test_no_flag_is_broken_across_lines(self):
+        self.page.goto(f"{self.site}docs/ci/")
+        flags = self.page.locator("p code", has_text=re.compile(r"^--[a-z-]+$"))
+        self.assertGreater(flags.count(), 5)
+        for width in range(320, 720, 40):
+            self.page.set_viewport_size({"width": width, "height": 800})
+            self.assertEqual(flags.evaluate_all(BROKEN), [], width)
+
+    def test_the_colours_follow_the_system_on_every_visit(self):
+        for system, scheme in (("dark", "slate"), ("light", "default"), ("dark", "slate")):
+            self.page.emulate_media(color_scheme=system)
+            self.page.goto(self.site)
+            self.page.wait_for_function("localStorage.length > 0")  # the theme has stored its choice
+            self.assertEqual(self.page.locator("body").get_attribute("data-md-color-scheme"), scheme)
+
+    def test_the_pictures_load_and_have_alt_text(self):
+        for url in ("", "docs/inputs/"):
+            self.page.goto(self.site + url)
+            pictures = self.page.locator("article img")
+            self.assertEqual(pictures.evaluate_all("all => all.map(one => one.naturalWidth > 0 && !!one.alt)"), [True])
 
     def test_every_diagram_is_drawn(self):
         # The theme draws into closed shadow roots, which a test could not read.

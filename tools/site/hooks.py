@@ -17,6 +17,8 @@ from mkdocs.utils import get_relative_url
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LINK_PATH = re.compile(r"(?<=\]\()[\w./-]+(?=[#)])")
 LIST_MARKER = re.compile(r" *(?:[-*]|\d+\.) ")
+INLINE_CODE = re.compile(r"<code>[^<]*</code>(?!</pre>)")
+FLAG = re.compile(r"(?<=[> ])--?[a-z][a-z\d-]*")
 MERMAID = "assets/mermaid/dist/mermaid.min.js"
 # Long lists and program listings match most queries, so the search ranks them below the pages that explain.
 LISTS = {
@@ -126,12 +128,18 @@ def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
 
 
 def table_cell(cell: re.Match[str]) -> str:
-    """Marks the names that tables.css keeps on one line. In a table, GitHub also unescapes a `|` in code."""
+    """Marks the names that site.css keeps on one line. In a table, GitHub also unescapes a `|` in code."""
     return re.sub(r"<code>(?=[^\s<]{1,45}</code>)", '<code class="name">', cell[0]).replace("\\|", "|")
+
+
+def inline_code(code: re.Match[str]) -> str:
+    """Marks the flags, which a browser would otherwise break after any of their hyphens."""
+    return FLAG.sub(r'<span class="flag">\g<0></span>', code[0])
 
 
 def on_page_content(html: str, page: Page, **_: object) -> str:
     html = re.sub(r"<td.*?</td>", table_cell, html)
+    html = INLINE_CODE.sub(inline_code, html)
     if '<pre class="mermaid">' in html:  # without this, the theme downloads the library
         html += f'<script src="{get_relative_url(MERMAID, page.url)}"></script>'
     return html
