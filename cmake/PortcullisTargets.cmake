@@ -67,7 +67,7 @@ function(pc_precompiled_header kind)
     set(includes $<TARGET_PROPERTY:pch_${kind},INCLUDE_DIRECTORIES>)
     add_custom_command(OUTPUT ${header}.gch.sum DEPFILE ${header}.sum.d COMMAND_EXPAND_LISTS VERBATIM
       COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -w -E -P -dD "$<$<BOOL:${includes}>:-I$<JOIN:${includes},;-I>>"
-              -MD -MF ${header}.sum.d -MT ${header}.gch.sum -o ${header}.gch.sum ${header})
+              -MD -MF ${header}.sum.d -MQ ${header}.gch.sum -o ${header}.gch.sum ${header})
     target_sources(pch_${kind} PRIVATE ${header}.gch.sum)
   endif()
 endfunction()

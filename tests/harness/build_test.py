@@ -49,6 +49,16 @@ class Build(unit.Case):
         texts = [(self.directory / f"build/{name}.cc").read_text() for name in units]
         self.assertEqual(texts, ['#include "a.cc"\n#include "b.cc"\n', '#include "c.cc"\n'])
 
+    def test_the_key_of_a_precompiled_header_is_made_once_in_a_path_with_a_space(self):
+        self.write(
+            "my work/CMakeLists.txt",
+            "cmake_minimum_required(VERSION 3.25)\nproject(a CXX)\nset(PORTCULLIS_PCH ON)\n"
+            f'set(CMAKE_MODULE_PATH "{ROOT}/cmake")\ninclude(PortcullisTargets)\n',
+        )
+        self.call("cmake", "-GNinja", "-Smy work", "-Bmy work/build", "-DCMAKE_CXX_COMPILER=g++")
+        command = "ninja", "-Cmy work/build", "CMakeFiles/pch_std.dir/cmake_pch.hxx.gch.sum"
+        self.assertEqual(["Generating" in self.call(*command) for _ in range(2)], [True, False])
+
     def test_jobs(self):
         eight_cores = os.environ | {"OMP_NUM_THREADS": "8"}
         for gibibytes, container, jobs in ((64, "max", 8), (4, "max", 2), (64, 4 << 30, 2), (1, "max", 1)):
