@@ -16,6 +16,8 @@ def test_invalid_policies(site):
     site.replica()
     site.enact(validating("good", "true"))
     site.expect("an invalid policy is rejected", validating("typo", "oldObjet.a"), "oldObjet")
+    edit = site.patch(validating("good"), {"spec": {"validations": [{"expression": "oldObjet.a"}]}})
+    check("so is an edit that breaks a valid one", not edit.allowed and "oldObjet" in edit.message, edit)
     site.expect(
         "so is an invalid exception",
         thing(
