@@ -139,3 +139,17 @@ class SecretPatches(Scenario):
         self.write_patch("inline", {"name": "settings"}, operations("one", "dev"), SETTINGS)
         self.write("known.yaml", STORED.replace("d2698d198f02", "1ccf33f030c4"))
         self.cli(APPLY, 0, OUTDATED, absent="no longer occur")
+
+    def test_the_digests_of_release_0_6_need_no_update(self):
+        for name, digest in ("database", "11b903dcf7f5"), ("settings", "b5f9f7d96bf2"):
+            others = [SETTINGS] if name == "settings" else []
+            self.write_patch("inline", {"name": name}, operations("one", "dev"), *others)
+            self.write("known.yaml", STORED.replace("d2698d198f02", digest))
+            self.cli(APPLY, 0, absent="--update-baseline")
+
+    def test_nor_does_its_digest_of_a_patch_in_a_template(self):
+        self.write("app/pod.yaml", pod())
+        self.chart("app/chart", TEMPLATE.replace("TARGET", "{name: database}"))
+        entry = {"path": "app/chart/templates/all.yaml", "class": "templates", "code": "template", "command": "apply"}
+        self.write("known.yaml", {"version": 4, "findings": [], "unchecked": [entry | {"digest": "eccd6eafe98b"}]})
+        self.cli(APPLY, 0, absent="--update-baseline")

@@ -33,6 +33,8 @@ COMMANDS = {
     "values": "apply --config with-values.yaml -o json",
     "rendering": "apply --config portcullis-9917581.yaml -o json",
     "environments": "apply --config portcullis-44ec7724.yaml -o json",
+    "pods": "apply --config pods-0fccfecf/portcullis.yaml -o json",
+    "baseline-pods": "apply --config pods-0fccfecf/portcullis.yaml --strict --baseline pods-0fccfecf/baseline.yaml -o json",
     "inputs": f"apply {INPUTS} -v -o json",
     "cel": "cel eval 1+1 -o json",
     "jp": "jp query --input user.yaml userInfo.username -o json",
@@ -235,6 +237,13 @@ def test_released_interfaces_hold():
     for kind in sorted({line.split()[0] for line in EXPECTED}):
         lost = [line for line in EXPECTED if line.split()[0] == kind and line not in found]
         check(f"{len(lost)} lines no longer hold", not lost, "\n" + "\n".join(lost))
+
+
+def test_each_commit_has_its_version():
+    rows = re.findall(r"^\| \d+\.\d+\.\d+ \| (.*) \|$", (DATA / "README.md").read_text(), re.M)
+    named = {commit for path in DATA.iterdir() for commit in re.findall(r"-([0-9a-f]{7,8})\b", path.name)}
+    missing = named - set(", ".join(rows).split(", "))
+    check("the README gives each commit its version", named and not missing, missing)
 
 
 if __name__ == "__main__":

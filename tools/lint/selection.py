@@ -5,7 +5,7 @@ import subprocess
 import sys
 
 BASELINE = "02745bea575c842778da9142fd40ff2db52954bf"
-LAST_RELEASE = "a714e34bbb73c3d218afa50dc16bea9a4346115d"
+LAST_RELEASE = "0fccfecf39f63bcd4142fbe51653333e8be360fd"
 DATA = ("tests/data/", "fuzz/regressions/")
 GENERATED = {"src/schema/k8s_table.cc", "src/schema/version_table.cc"}
 

@@ -23,6 +23,7 @@ ROTATING = {
     "test_released_plan-51595222",
     "test_released_plan-8c449c8c",
     "test_released_plan-dab00a1f",
+    "test_released_plan-0fccfecf",
     # Reports
     "test_results_of_admission_go_with_their_scope",
     "test_reports_are_written_once",
