@@ -5,8 +5,11 @@
 function(pc_run_or_fail)
   execute_process(COMMAND ${ARGN} RESULT_VARIABLE status OUTPUT_VARIABLE output ERROR_VARIABLE output)
   if(NOT status EQUAL 0)
-    message(FATAL_ERROR "${output}\nCannot build the static libcurl, which needs apt and dpkg-dev. "
-                        "Configure with -DPORTCULLIS_STATIC=OFF to use the system's libraries.")
+    file(TOUCH ${PROJECT_BINARY_DIR}/curl-failed)  # ./dev may then go on without it
+    file(REMOVE_RECURSE ${PROJECT_BINARY_DIR}/curl)  # package/make takes this as the sign of a static build
+    message(FATAL_ERROR "${output}\nCannot build the static libcurl, which needs dpkg-dev and a source package from apt. "
+                        "Without it there is no static executable, and so no package or image. "
+                        "To use the system's libraries, run ./dev build, or configure with -DPORTCULLIS_STATIC=OFF.")
   endif()
   set(output "${output}" PARENT_SCOPE)
 endfunction()
