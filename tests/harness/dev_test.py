@@ -133,6 +133,11 @@ class Packages(Machine):
         for command in "./dev", "./dev build", "./dev test":
             self.run_command(command, "only on Linux", "docs/install.md", status=1, SYSTEM="Darwin")
 
+    def test_a_selected_test_gets_the_programs_that_it_needs(self):
+        self.run_command("./dev test src/a", SELECTED="cli/a_test", absent="helm")
+        self.run_command("./dev test src/a", "helm", SELECTED="extra/a_test", MISSING="chromium", absent="chromium")
+        self.run_command("./dev test src/a", "with apt: chromium", SELECTED="extra/html_test", MISSING="chromium")
+
 
 class StaticExecutable(Machine):
     def setUp(self):
