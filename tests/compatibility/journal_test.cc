@@ -165,7 +165,8 @@ class RecentJournal : public ReleasedJournal, public testing::WithParamInterface
   void SetUp() override { recording_ = Recording(GetParam()); }
 };
 INSTANTIATE_TEST_SUITE_P(Releases, RecentJournal,
-                         testing::Values("51595222", "8c449c8c", "dab00a1f", "a714e34b"));
+                         testing::Values("51595222", "8c449c8c", "dab00a1f", "a714e34b",
+                                         "0fccfecf"));
 
 TEST_P(RecentJournal, CheckpointLosesNoField) {
   const std::string stored = Entries(std::vector{kCheckpointShard}).at("checkpoint");

@@ -345,7 +345,8 @@ void CheckUpgradeFrom(const std::string& release) {
 }
 
 void AnUpgradeChangesNoObjectAndEndsNoHold() {
-  for (const char* release : {"44ec7724", "51595222", "8c449c8c", "dab00a1f", "a714e34b"})
+  for (const char* release :
+       {"44ec7724", "51595222", "8c449c8c", "dab00a1f", "a714e34b", "0fccfecf"})
     CheckUpgradeFrom(release);
 }
 
