@@ -58,7 +58,7 @@ AREAS = [
             Directory(
                 5,
                 "model",
-                "Decodes classic policies into plain structs, and alone decides [what an empty field means](../docs/classic.md#empty-fields).",
+                "Decodes classic policies and all exceptions into plain structs, and alone decides [what an empty field means](../docs/classic.md#empty-fields).",
             ),
             Directory(
                 5,

@@ -18,9 +18,6 @@
 
 namespace portcullis::autogen {
 
-// An exception for containers writes this before the names of its policies. No policy can have such
-// a name, so an engine that does not know these exceptions applies them to nothing.
-inline constexpr std::string_view kContainersPrefix = "containers:";
 // Of a policy: "true", or the longest duration of a tenant's exception.
 inline constexpr std::string_view kSelfServiceAnnotation = "portcullis/self-service-exceptions";
 

@@ -9,6 +9,7 @@
 #include "cel/check/schema_types.h"
 #include "doc/accessors.h"
 #include "doc/path.h"
+#include "model/exception.h"
 
 namespace portcullis::autogen {
 
@@ -42,17 +43,6 @@ std::string ListLiteral(std::span<const doc::Value> items) {
   return list + "]";
 }
 
-// Whether the exception has the name of the policy behind `prefix`.
-bool RefersTo(const doc::Value& exception, const doc::Value& policy, std::string_view prefix) {
-  const doc::Value* spec = doc::Member(exception, "spec");
-  const doc::Value* metadata = doc::Member(policy, "metadata");
-  if (spec == nullptr || metadata == nullptr) return false;
-  const std::string name = std::string(prefix).append(metadata->StringAt("name"));
-  return std::ranges::any_of(doc::Items(*spec, "policyRefs"), [&](const doc::Value& ref) {
-    return ref.StringAt("kind") == policy.StringAt("kind") && ref.StringAt("name") == name;
-  });
-}
-
 bool IgnoresFailures(const doc::Value& policy) {
   return doc::FieldAt(policy, "spec").StringAt("failurePolicy") == "Ignore";
 }
@@ -82,12 +72,12 @@ Conjunction ConditionsOf(const doc::Value& spec) {
 }
 
 // What a native policy cannot do for an exception; empty if there is nothing.
-std::string WhyNotNative(const doc::Value& exception, const doc::Value& policy) {
+std::string WhyNotNative(const doc::Value& exception) {
   const doc::Value spec = doc::FieldAt(exception, "spec");
-  if (RefersTo(exception, policy, kContainersPrefix))
+  const model::Exception decoded = model::DecodeException(exception);
+  if (decoded.containers)
     return " is for single containers, which a native policy cannot leave out";
-  if (spec.Find("expiresAt") != nullptr ||
-      doc::LookupKeys(exception, {"metadata", "labels", "cleanup.kyverno.io/ttl"}) != nullptr)
+  if (decoded.ends())
     return " expires, and a native policy cannot; it has expiresAt or a time to live";
   if (const std::string field = UntranslatedExceptionField(exception); !field.empty())
     return " has " + field + ", which a native policy cannot express";
@@ -128,7 +118,7 @@ void AddList(std::string& sum, std::span<const doc::Value> items, const std::str
 }  // namespace
 
 bool IsExceptionOf(const doc::Value& exception, const doc::Value& policy) {
-  return RefersTo(exception, policy, "") || RefersTo(exception, policy, kContainersPrefix);
+  return model::DecodeException(exception).Names(model::PolicyId::Of(policy));
 }
 
 FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::Value> exceptions,
@@ -140,7 +130,7 @@ FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::V
     const doc::Value* own = exception.Find("metadata");
     const std::string own_name(own == nullptr ? "" : own->StringAt("name"));
     const std::string title = "the exception \"" + own_name + "\"";
-    std::string why = WhyNotNative(exception, policy);
+    std::string why = WhyNotNative(exception);
     if (why.empty() && fidelity == Fidelity::kExact) why = WhyNotExact(*spec, policy);
     if (!why.empty()) {
       folded.refusals.push_back(title + why);

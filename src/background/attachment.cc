@@ -110,7 +110,6 @@ Attachment Attachment::Of(const Value& document, policy::ExceptionUse use) {
   const policy::kyverno::ExceptionScope scope = policy::kyverno::LoadScope(document, use, ignored);
   out.key = scope.key;
   if (!scope.expiry_counts_from_now) out.expiry = scope.expiry;
-  if (const std::int64_t expiry = SecondsOf(spec.StringAt("expiresAt"))) out.expiry = expiry;
   out.namespaces = LimitOfBoth(LimitToNames({scope.tenant}), LimitToNames(scope.namespaces));
   if (out.namespaces) return out;
   out.namespaces = LimitOfMatch(MapAt(spec, "match"));

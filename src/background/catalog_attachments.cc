@@ -2,6 +2,7 @@
 
 #include "background/catalog.h"
 #include "background/cluster/objects.h"
+#include "model/exception.h"
 
 namespace portcullis::background {
 
@@ -19,8 +20,11 @@ void Catalog::AddAttachments(const world::PolicySources& sources) {
     exceptions_.emplace(attachment.key, &attachment);
     exception_uids_[attachment.key] = MetadataField(document.root, "uid");
     if (source.use.is_tenants) continue;
-    for (const doc::Value& excepted : doc::Items(MapAt(document.root, "spec"), "exceptions"))
-      by_policy_name[excepted.StringAt("policyName")] += attachment.spec_digest;
+    // By the written name, because an exception for containers never stops a rule that writes.
+    for (const model::PolicyReference& reference :
+         model::DecodeException(document.root).references) {
+      if (reference.is_classic) by_policy_name[reference.written] += attachment.spec_digest;
+    }
   }
   for (TriggerRule& rule : rules_) {
     const auto found = by_policy_name.find(rule.policy->Name());

@@ -383,10 +383,9 @@ class PolicyConverter {
   }
 
   void NoteBuiltIn(const input::Document& exception, const Value& converted) {
-    const auto references = doc::Items(MapAt(converted, "spec"), "policyRefs");
+    const auto references = model::DecodeException(converted).references;
     for (Draft& draft : drafts_) {
-      const auto is_named = [&](const Value& one) { return one.StringAt("name") == draft.name; };
-      if (std::ranges::any_of(references, is_named))
+      if (std::ranges::count(references, draft.name, &model::PolicyReference::name) != 0)
         draft.notes.push_back(
             "The exception " +
             differences::SubjectOf(exception.root).substr(exception.kind.size() + 1) +
@@ -559,16 +558,14 @@ bool NewPolicy::validates() const {
   return known != nullptr && known->validates();
 }
 
-std::string NameInException(const input::Document& exception, const input::Document& policy) {
+bool Names(const model::PolicyReference& reference, const input::Document& policy) {
   const std::string ns = NamespaceOf(policy);
-  return PrefixOfNames(exception.root) + (ns.empty() ? "" : ns + "/") + std::string(policy.name());
+  return reference.Names({policy.kind, ns, policy.name()});
 }
 
 bool RefersTo(const input::Document& exception, const input::Document& policy) {
-  const std::string key = NameInException(exception, policy);
-  return std::ranges::any_of(
-      doc::Items(MapAt(exception.root, "spec"), "exceptions"),
-      [&](const Value& entry) { return entry.StringAt("policyName") == key; });
+  const std::string ns = NamespaceOf(policy);
+  return model::DecodeException(exception.root).Names({policy.kind, ns, policy.name()});
 }
 
 Conversion Convert(const input::Document& policy, std::span<const input::Document> exceptions,

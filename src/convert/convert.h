@@ -19,6 +19,7 @@
 
 #include "base/error.h"
 #include "input/document.h"
+#include "model/exception.h"
 
 namespace portcullis::convert {
 
@@ -90,9 +91,8 @@ struct Conversion {
 
 bool IsClassicPolicy(const input::Document& document);
 bool IsClassicException(const input::Document& document);
-// The `policyName` by which the classic exception would name the policy.
-std::string NameInException(const input::Document& exception, const input::Document& policy);
-// Whether the classic exception names the policy.
+// Whether a classic exception, or one of its references, names the policy.
+bool Names(const model::PolicyReference& reference, const input::Document& policy);
 bool RefersTo(const input::Document& exception, const input::Document& policy);
 
 Conversion Convert(const input::Document& policy, std::span<const input::Document> exceptions,

@@ -14,6 +14,7 @@
 #include "go/text.h"
 #include "jmespath/syntax.h"
 #include "json/json.h"
+#include "model/exception.h"
 #include "model/field_names.h"
 #include "model/policy.h"
 #include "pattern/anchor.h"
@@ -448,21 +449,16 @@ class FactWriter {
   Texts Exempted(const Scoped& exception, bool by_rule) const {
     Texts out;
     if (exception.rule.type != Type::kException) return out;
+    const model::Exception decoded = model::DecodeException(exception.rule.document);
     for (const Scoped& other : all_) {
-      const auto refers = [&](const Value& reference) {
-        return reference.StringAt("kind") == other.rule.document.StringAt("kind") &&
-               reference.StringAt("name") == other.metadata("name");
+      const std::string rule(other.rule.name);
+      const auto refers = [&](const model::PolicyReference& reference) {
+        const Texts names(reference.rules.begin(), reference.rules.end());
+        return reference.Names(model::PolicyId::Of(other.rule.document)) &&
+               (!reference.is_classic ||
+                Overlap(names, {rule, "autogen-" + rule, "autogen-cronjob-" + rule}));
       };
-      const auto lists = [&](const Value& entry) {
-        const std::string name(entry.StringAt("policyName"));
-        const std::string rule(other.rule.name);
-        Texts names;
-        AddStrings(entry, "ruleNames", names);
-        return (other.subject == "ClusterPolicy " + name || other.subject == "Policy " + name) &&
-               Overlap(names, {rule, "autogen-" + rule, "autogen-cronjob-" + rule});
-      };
-      if (std::ranges::any_of(doc::Items(exception.rule.spec, "policyRefs"), refers) ||
-          std::ranges::any_of(doc::Items(exception.rule.spec, "exceptions"), lists))
+      if (std::ranges::any_of(decoded.references, refers))
         out.insert(other.subject + (by_rule ? "/" + std::string(other.rule.name) : ""));
     }
     return out;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/join.h"
+#include "model/exception.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -42,8 +43,8 @@ std::string WorkOfPolicy(const background::PolicyEntry& policy,
 
 std::string WorkOfException(const Value& exception) {
   return "exempt the objects that it matches from " +
-         base::Join(doc::Items(MapAt(exception, "spec"), "exceptions"), ", ",
-                    [](const Value& entry) { return entry.StringAt("policyName"); });
+         base::Join(model::DecodeException(exception).references, ", ",
+                    [](const model::PolicyReference& reference) { return reference.written; });
 }
 
 // Empty if the result has no effect.

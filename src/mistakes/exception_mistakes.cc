@@ -15,6 +15,7 @@
 #include "mistakes/matched_objects.h"
 #include "mistakes/undefined_names.h"
 #include "mistakes/unknown_members.h"
+#include "model/exception.h"
 #include "policy/common/field_errors.h"
 
 namespace portcullis::mistakes {
@@ -23,25 +24,14 @@ namespace {
 using doc::Value;
 using guide::Members;
 
-// `reference` is an item of `policyRefs`, or of `exceptions` in a classic exception.
-bool RefersToPolicy(const Value& reference, bool is_classic, const input::Document& policy) {
-  std::string_view name = reference.StringAt(is_classic ? "policyName" : "name");
-  if (name.starts_with(autogen::kContainersPrefix))
-    name.remove_prefix(autogen::kContainersPrefix.size());
-  if (!is_classic) return policy.kind == reference.StringAt("kind") && policy.name() == name;
-  if (policy.kind == "ClusterPolicy") return policy.name() == name;
-  return policy.kind == "Policy" &&
-         name == std::string(policy.namespace_name()) + "/" + std::string(policy.name());
-}
-
 // Empty if one of them is missing, because that one may match any kind.
-std::vector<Value> PoliciesOfException(const Value& spec, bool is_classic,
+std::vector<Value> PoliciesOfException(const Value& exception,
                                        const world::PolicySources& policies) {
   std::vector<Value> out;
-  for (const Value& reference : doc::Items(spec, is_classic ? "exceptions" : "policyRefs")) {
+  for (const model::PolicyReference& reference : model::DecodeException(exception).references) {
     const std::size_t before = out.size();
     for (const world::PolicySource& source : policies.all()) {
-      if (source.loaded && RefersToPolicy(reference, is_classic, source.document))
+      if (source.loaded && reference.Names(model::PolicyId::Of(source.document.root)))
         out.push_back(source.document.root);
     }
     if (out.size() == before) return {};
@@ -208,8 +198,7 @@ base::ErrorList FindExceptionMistakes(const input::Document& exception,
                                       const world::PolicySources& policies,
                                       const schema::TypeTable& types) {
   const bool is_classic = schema::ParseApiVersion(exception.api_version).group == "kyverno.io";
-  std::vector<Value> named =
-      PoliciesOfException(doc::MapAt(exception.root, "spec"), is_classic, policies);
+  std::vector<Value> named = PoliciesOfException(exception.root, policies);
   if (named.empty()) return {};
   if (!is_classic) return CelExceptionCheck(exception, std::move(named), types).Run();
   base::Arena arena;

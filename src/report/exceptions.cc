@@ -19,6 +19,7 @@
 #include "functions/crypto.h"
 #include "go/text.h"
 #include "go/unix_time.h"
+#include "model/exception.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/ttl.h"
@@ -129,9 +130,8 @@ class ExceptionWriter final : public FileWriter {
       }
       if (for_containers_) {
         Members annotations;
-        annotations.Add(policy::kyverno::kContainersAnnotation, std::string_view(container));
-        annotations.Add(policy::kyverno::kNamespacesAnnotation,
-                        std::string_view(results.resource.ns));
+        annotations.Add(model::kContainersAnnotation, std::string_view(container));
+        annotations.Add(model::kNamespacesAnnotation, std::string_view(results.resource.ns));
         metadata.Add("annotations", annotations.Build(arena_));
       }
       Members exception;
@@ -168,7 +168,7 @@ class ExceptionWriter final : public FileWriter {
   }
 
  private:
-  std::string_view prefix() const { return for_containers_ ? autogen::kContainersPrefix : ""; }
+  std::string_view prefix() const { return for_containers_ ? model::kContainersPrefix : ""; }
   Value Map(std::string_view key, const Value& value) {
     Members map;
     map.Add(key, value);

@@ -11,9 +11,8 @@
 #include "autogen/native.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "model/exception.h"
 #include "model/template_entries.h"
-#include "policy/kyverno/common/exception_scope.h"
-#include "policy/kyverno/common/ttl.h"
 #include "search/generator.h"
 #include "search/targets.h"
 #include "search/trial.h"
@@ -34,11 +33,10 @@ std::string_view UntriedExemption(const Value& document) {
                ? "the exceptions that tenants may write for"
                : "";
   }
-  if (policy::kyverno::NamesContainers(document)) return "the containers of";
+  const model::Exception exception = model::DecodeException(document);
+  if (exception.containers) return "the containers of";
   if (!doc::Items(spec, "podSecurity").empty()) return "the Pod Security controls of";
-  return !spec.StringAt("expiresAt").empty() || policy::kyverno::ReadTimeToLive(document, 0)
-             ? "the end of"
-             : "";
+  return exception.ends() ? "the end of" : "";
 }
 
 void AddUntriedExemptions(const Side& side, const Side& other, std::set<std::string>& gaps) {

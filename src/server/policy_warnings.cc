@@ -9,6 +9,7 @@
 #include "mistakes/debug_containers.h"
 #include "mistakes/replaced_values.h"
 #include "mistakes/subresource_selectors.h"
+#include "model/exception.h"
 #include "webhooks/reach.h"
 #include "world/policy_notes.h"
 
@@ -39,29 +40,11 @@ void AddClaimableGrants(const doc::Value& policy, const schema::TypeTable& types
   }
 }
 
-// Whether an exception of either API group names the policy.
-bool NamesPolicy(const doc::Value& exception, const policy::kyverno::ExceptionScope& scope,
-                 const policy::PolicyInfo& policy) {
-  const doc::Value spec = doc::MapAt(exception, "spec");
-  const auto name_in = [&](const doc::Value& entry, std::string_view field) {
-    policy::FieldErrors told_by_loader;
-    return ReferredName(scope, entry.StringAt(field), {}, told_by_loader);
-  };
-  if (policy.type->family == policy::Family::kKyvernoClassic) {
-    const std::string key = policy.ns.empty() ? policy.name : policy.ns + "/" + policy.name;
-    return std::ranges::any_of(doc::Items(spec, "exceptions"), [&](const doc::Value& entry) {
-      return name_in(entry, "policyName") == key;
-    });
-  }
-  return std::ranges::any_of(doc::Items(spec, "policyRefs"), [&](const doc::Value& entry) {
-    return name_in(entry, "name") == policy.name && entry.StringAt("kind") == policy.kind;
-  });
-}
-
 // For each policy whose terms a tenant's exception breaks, why it has no effect there.
 std::vector<std::string> BrokenTerms(const doc::Value& exception, policy::ExceptionUse use,
                                      const Generation& generation) {
   policy::FieldErrors told_by_loader;
+  const model::Exception decoded = model::DecodeException(exception);
   const auto scope = policy::kyverno::LoadScope(exception, use, told_by_loader);
   const std::int64_t now = generation.snapshot->providers.clock->NowNanoseconds();
   base::Arena arena;
@@ -71,7 +54,7 @@ std::vector<std::string> BrokenTerms(const doc::Value& exception, policy::Except
       const policy::PolicyInfo& policy = member.set->info(i);
       const PolicyTraits* traits = generation.routing->Find(policy);
       if (traits == nullptr || (!policy.ns.empty() && policy.ns != scope.tenant) ||
-          !NamesPolicy(exception, scope, policy))
+          !decoded.Names({policy.kind, policy.ns, policy.name}))
         continue;
       std::string_view why = WhyNotAttached(scope, /*validates=*/true, traits->self_service);
       if (why.empty()) why = traits->self_service.WhyNot(scope, now, arena);

@@ -61,6 +61,21 @@ class Authoring(Scenario):
         self.cli("create policy ../a", 2, "lower-case")
         self.cli("create policy b --example none", 2, "require-label")
 
+    def test_only_the_same_object_is_replaced(self) -> None:
+        command = "create exception {} --namespace {} --policy pinned --any name={}"
+        billing, search = (self.cli(command.format(name, "trusted", name), 0) for name in ("billing", "search"))
+        for text, name, namespace, status in (
+            (billing, "billing", "trusted", 0),
+            ("---\n" + billing + "---\n", "billing", "trusted", 0),
+            (billing, "mail", "trusted", 2),
+            (billing, "billing", "other", 2),
+            (billing + "---\n" + search, "billing", "trusted", 2),
+            (billing + "---\n{broken", "billing", "trusted", 2),
+        ):
+            self.write("e.yaml", text)
+            self.cli(command.format(name, namespace, "ledger") + " -o e.yaml", status)
+            self.assertEqual(self.read("e.yaml") == text, status == 2)
+
     def test_recorded_results(self) -> None:
         generate = classic(
             "copy",

@@ -6,9 +6,9 @@
 #include "background/cluster/objects.h"
 #include "background/cluster/permissions.h"
 #include "base/text.h"
+#include "model/exception.h"
 #include "policy/kyverno/classic/cleanup.h"
 #include "policy/kyverno/classic/existing.h"
-#include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/ttl.h"
 
 namespace portcullis::background {
@@ -103,7 +103,9 @@ base::Result<void> Deleter::Authorize(const ObjectRef& ref, const controllers::P
 base::Result<void> Deleter::Expire(const ResourcePtr& resource, const Value& object) {
   const std::optional<std::int64_t> expiry = ExpiryOf(object);
   if (!expiry || *expiry > NowSeconds()) return {};
-  if (resource->kind == "PolicyException" && policy::kyverno::NamesContainers(object)) return {};
+  // An exception for containers outlives its expiry: it guards the images of the Pods that it
+  // admitted.
+  if (resource->kind == "PolicyException" && model::DecodeException(object).containers) return {};
   // The API server rejects an unknown value, so a misspelt Orphan deletes no dependents.
   const std::string_view propagation = FieldAt(object, {"metadata", "annotations"})
                                            .StringAt("cleanup.kyverno.io/propagation-policy");

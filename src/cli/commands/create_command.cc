@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "autogen/native.h"
@@ -18,7 +19,9 @@
 #include "doc/edit.h"
 #include "go/text.h"
 #include "go/unix_time.h"
+#include "input/document_stream.h"
 #include "json/json.h"
+#include "model/exception.h"
 #include "pipeline/inputs/inputs.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/exceptions.h"
@@ -234,15 +237,14 @@ class Scaffold {
 
   bool IsForContainers() const { return !args_.options.at("container").empty(); }
   std::string Referred(const std::string& policy) const {
-    return std::string(IsForContainers() ? autogen::kContainersPrefix : "") + policy;
+    return std::string(IsForContainers() ? model::kContainersPrefix : "") + policy;
   }
 
   void Containers() {
     if (IsForContainers() == All("in-namespace").empty())
       error_ = "--container and --in-namespace need each other";
-    for (const auto& [option, annotation] :
-         {std::pair("container", policy::kyverno::kContainersAnnotation),
-          {"in-namespace", policy::kyverno::kNamespacesAnnotation}}) {
+    for (const auto& [option, annotation] : {std::pair("container", model::kContainersAnnotation),
+                                             {"in-namespace", model::kNamespacesAnnotation}}) {
       Set(root_, {"metadata", "annotations", std::string(annotation)}, base::Join(All(option)));
     }
     policy::FieldErrors errors;
@@ -366,14 +368,25 @@ class Scaffold {
   std::string error_;
 };
 
-// Only a document of the same kind is replaced. Recorded results never replace reviewed ones.
+// A file is replaced only if it holds nothing but the same object. Recorded results never replace
+// reviewed ones.
 base::Result<void> CheckReplaceable(const std::string& path, const Value& document, bool records) {
   if (std::error_code error; !std::filesystem::is_regular_file(path, error)) return {};
   PC_ASSIGN(const std::string text, pipeline::ReadText(path));
-  base::Arena arena;
-  const Value old = yaml::Parse(text, arena).value_or({});
-  const bool is_same_kind = old.is_map() && old.StringAt("kind") == document.StringAt("kind");
-  if (go::IsBlank(text) || (is_same_kind && (!records || doc::Items(old, "results").empty())))
+  if (go::IsBlank(text)) return {};
+  input::DocumentStream stream({input::TextInput(path, text)},
+                               {.keep_limit = input::kKeepAll, .shape = input::Shape::kValues});
+  std::vector<Value> old;
+  for (input::Document one; stream.Next(&one);) {
+    if (!one.root.is_null()) old.push_back(one.root);
+  }
+  const auto id_of = [](const Value& object) {
+    const Value metadata = doc::MapAt(object, "metadata");
+    return std::tuple(object.StringAt("kind"), metadata.StringAt("namespace"),
+                      metadata.StringAt("name"));
+  };
+  if (stream.diagnostics().empty() && old.size() == 1 && id_of(old[0]) == id_of(document) &&
+      (!records || doc::Items(old[0], "results").empty()))
     return {};
   return base::OutputError(path, "the file exists already");
 }

@@ -16,6 +16,7 @@
 #include "doc/accessors.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "model/exception.h"
 #include "policy/kyverno/cel/load.h"
 #include "policy/kyverno/common/literals.h"
 #include "webhooks/housekeeping.h"
@@ -123,7 +124,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
     AddMatch();
     AddExclusions(doc::MapAt(rule_, "exclude"), "exclude");
     for (const Value& document : attached) {
-      if (document.StringAt("kind") == "PolicyException") AddException(SpecOf(document));
+      if (document.StringAt("kind") == "PolicyException") AddException(document);
     }
     NativeForm out;
     out.problem = problem_;
@@ -277,25 +278,22 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
     }
   }
 
-  void AddException(const Value& exception) {
-    const std::string for_containers = std::string(autogen::kContainersPrefix).append(name_);
-    for (const Value& entry : doc::Items(exception, "exceptions")) {
-      if (entry.StringAt("policyName") == for_containers)
-        Refuse("a PolicyException for containers");
-    }
-    const auto is_our_rule = [this](const Value& pattern) {
-      return pattern.is_string() &&
-             base::WildcardMatch(pattern.as_string(), rule_.StringAt("name"));
+  void AddException(const Value& document) {
+    const model::Exception exception = model::DecodeException(document);
+    const model::PolicyId policy{"ClusterPolicy", {}, name_};
+    if (exception.containers && exception.Names(policy)) Refuse("a PolicyException for containers");
+    const auto is_our_rule = [this](const std::string& pattern) {
+      return base::WildcardMatch(pattern, rule_.StringAt("name"));
     };
-    const auto is_ours = [&](const Value& entry) {
-      return entry.StringAt("policyName") == name_ &&
-             std::ranges::any_of(doc::Items(entry, "ruleNames"), is_our_rule);
+    const auto is_ours = [&](const model::PolicyReference& reference) {
+      return reference.Names(policy) && std::ranges::any_of(reference.rules, is_our_rule);
     };
-    if (std::ranges::none_of(doc::Items(exception, "exceptions"), is_ours)) return;
-    RefuseAllBut(exception, {"exceptions", "match", "background"}, "a PolicyException");
-    for (const Value& entry : doc::Items(exception, "exceptions"))
-      RefuseAllBut(entry, {"policyName", "ruleNames"}, "a PolicyException");
-    AddExclusions(doc::MapAt(exception, "match"), "a PolicyException");
+    if (exception.containers || std::ranges::none_of(exception.references, is_ours)) return;
+    const Value spec = SpecOf(document);
+    RefuseAllBut(spec, {"exceptions", "match", "background"}, "a PolicyException");
+    for (const model::PolicyReference& reference : exception.references)
+      RefuseAllBut(reference.item, {"policyName", "ruleNames"}, "a PolicyException");
+    AddExclusions(doc::MapAt(spec, "match"), "a PolicyException");
   }
 
   Value Operations(const Value& resources) const {

@@ -22,12 +22,10 @@ void NoteUncertainExceptions(const Inputs& inputs, const input::Document& policy
       remaining.push_back(review + "Built into " + KeyOfClassic(policy) +
                           ", it applies wherever that policy is deployed. If it is meant for one "
                           "cluster or a test, convert without it.");
-    const doc::Value spec = doc::MapAt(exception.root, "spec");
-    for (const doc::Value& entry : doc::Items(spec, "exceptions")) {
-      const std::string name(entry.StringAt("policyName"));
-      const auto is_meant = [&](const input::Document& other) {
-        return NameInException(exception, other) == name;
-      };
+    for (const model::PolicyReference& reference :
+         model::DecodeException(exception.root).references) {
+      const std::string name(reference.written);
+      const auto is_meant = [&](const input::Document& other) { return Names(reference, other); };
       if (name.find(policy.name()) != name.npos &&
           std::ranges::none_of(inputs.policies(), is_meant))
         remaining.push_back(review + "If " + name + " is the deployed name of " +

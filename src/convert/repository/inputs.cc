@@ -6,6 +6,7 @@
 
 #include "convert/convert.h"
 #include "doc/accessors.h"
+#include "model/exception.h"
 #include "policy/common/kinds.h"
 #include "project/files/file_kind.h"
 #include "project/graph/kustomization.h"
@@ -318,13 +319,9 @@ std::vector<ExistingPolicy> Inputs::ReplacedBy(std::string text) {
 
 std::vector<input::Document> Inputs::ExceptionsFor(std::string_view kind,
                                                    std::string_view name) const {
-  const auto is_it = [&](const doc::Value& reference) {
-    return reference.StringAt("kind") == kind && reference.StringAt("name") == name;
-  };
   std::vector<input::Document> out;
   for (const auto& [key, existing] : existing_) {
-    const doc::Value* spec = doc::Member(existing.document.root, "spec");
-    if (spec != nullptr && std::ranges::any_of(doc::Items(*spec, "policyRefs"), is_it))
+    if (model::DecodeException(existing.document.root).Names({kind, {}, name}))
       out.push_back(existing.document);
   }
   return out;

@@ -75,17 +75,18 @@ std::string HowToCopyOutput(const Inputs& inputs, const std::string& directory) 
 std::vector<doc::Value> NeededEntries(const input::Document& exception, const Inputs& inputs,
                                       std::span<const Conversion> conversions) {
   // Several files may have a policy of one name, such as one for each cluster.
-  std::map<std::string, bool, std::less<>> stays;
-  for (std::size_t i = 0; i < conversions.size(); ++i) {
-    const input::Document& policy = inputs.policies()[i];
-    if (!RefersTo(exception, policy)) continue;
-    stays[NameInException(exception, policy)] |=
-        !conversions[i].is_converted() || !inputs.PatchesOf(policy).empty();
-  }
   std::vector<doc::Value> out;
-  for (const doc::Value& entry : doc::Items(doc::MapAt(exception.root, "spec"), "exceptions")) {
-    const auto found = stays.find(entry.StringAt("policyName"));
-    if (found == stays.end() || found->second) out.push_back(entry);
+  for (const model::PolicyReference& reference :
+       model::DecodeException(exception.root).references) {
+    bool is_named = false;
+    bool stays = false;
+    for (std::size_t i = 0; i < conversions.size(); ++i) {
+      const input::Document& policy = inputs.policies()[i];
+      if (!Names(reference, policy)) continue;
+      is_named = true;
+      stays |= !conversions[i].is_converted() || !inputs.PatchesOf(policy).empty();
+    }
+    if (!is_named || stays) out.push_back(reference.item);
   }
   return out;
 }

@@ -13,6 +13,7 @@
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
 #include "doc/accessors.h"
+#include "model/exception.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/exempt_containers.h"
 #include "policy/kyverno/common/ttl.h"
@@ -22,13 +23,13 @@ namespace {
 
 using doc::Value;
 
-std::vector<std::string> RuleNamesFor(const Value& spec, const std::string& prefix,
-                                      const Source& source) {
-  const std::string key = prefix + (source.ns.empty() ? "" : source.ns + "/") + source.name;
+std::vector<std::string> RuleNamesFor(const model::Exception& exception, const Source& source) {
+  const model::PolicyId policy{source.ns.empty() ? "ClusterPolicy" : "Policy", source.ns,
+                               source.name};
   std::vector<std::string> out;
-  for (const Value& entry : doc::Items(spec, "exceptions")) {
-    if (entry.StringAt("policyName") != key) continue;
-    for (const std::string& name : doc::StringsAt(entry, "ruleNames")) out.push_back(name);
+  for (const model::PolicyReference& reference : exception.references) {
+    if (reference.Names(policy))
+      out.insert(out.end(), reference.rules.begin(), reference.rules.end());
   }
   return out;
 }
@@ -133,17 +134,14 @@ Value WithSameEnd(const Value& converted, const Value& exception, Job& job) {
 
 }  // namespace
 
-std::string PrefixOfNames(const Value& exception) {
-  return std::string(policy::kyverno::NamesContainers(exception) ? autogen::kContainersPrefix : "");
-}
-
 std::vector<Value> ConvertException(const Value& exception, const Source& source,
                                     const Drafts& drafts, Job& job) {
   base::Arena& arena = job.arena();
   const Value spec = MapAt(exception, "spec");
-  const std::string prefix = PrefixOfNames(exception);
-  const bool for_containers = !prefix.empty();
-  const std::vector<std::string> names = RuleNamesFor(spec, prefix, source);
+  const model::Exception decoded = model::DecodeException(exception);
+  const bool for_containers = decoded.containers.has_value();
+  const std::string prefix(for_containers ? model::kContainersPrefix : "");
+  const std::vector<std::string> names = RuleNamesFor(decoded, source);
   if (!doc::Items(spec, "podSecurity").empty()) {
     const Job::Place place(job, "spec.podSecurity", false);
     job.Decline("exceptions for single Pod Security controls are not converted");
@@ -179,10 +177,10 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
   if (!groups.empty() && !BoolAt(spec, "background", true) &&
       BoolAt(source.spec, "background", true))
     job.Differs(difference::kExceptionsInScans);
-  const auto entries = doc::Items(spec, "exceptions");
-  const bool is_alone = groups.size() == 1 && std::ranges::all_of(entries, [&](const Value& entry) {
-                          return entry.StringAt("policyName") == entries[0].StringAt("policyName");
-                        });
+  const bool is_alone =
+      groups.size() == 1 && std::ranges::all_of(decoded.references, [&](const auto& reference) {
+        return reference.name == decoded.references.front().name;
+      });
   std::vector<Value> out;
   for (const Group& group : groups) {
     std::string name(MapAt(exception, "metadata").StringAt("name"));

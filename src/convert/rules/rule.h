@@ -116,8 +116,6 @@ std::vector<std::string> HandOverSteps(const Drafts& drafts, std::span<const doc
 // them, as it does every hour for a GeneratingPolicy.
 std::vector<std::string> RulesUnsafeInKyverno(const Drafts& drafts, const Source& source);
 
-// What stands before the names of an exception's policies: nothing, unless it is for containers.
-std::string PrefixOfNames(const doc::Value& exception);
 // The PolicyExceptions that give `exception`'s exemptions from these policies.
 std::vector<doc::Value> ConvertException(const doc::Value& exception, const Source& source,
                                          const Drafts& drafts, Job& job);

@@ -2,28 +2,28 @@
 
 #include <string>
 
-#include "doc/accessors.h"
 #include "doc/path.h"
 #include "go/unix_time.h"
-#include "policy/kyverno/common/exception_scope.h"
+#include "model/exception.h"
 #include "policy/kyverno/common/ttl.h"
 
 namespace portcullis::pipeline {
 
 std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::int64_t now_ns) {
-  using doc::MapAt;
   constexpr std::int64_t kDay = std::int64_t{24} * 60 * 60;
   constexpr std::int64_t kSoon = 14 * kDay;
   if (exception.role != input::DocumentRole::kException) return std::nullopt;
   const std::int64_t now = now_ns / go::kUnixSecond;
   doc::Path path = {"spec", "expiresAt"};
-  std::string time(MapAt(exception.root, "spec").StringAt("expiresAt"));
+  const model::Exception decoded = model::DecodeException(exception.root);
+  std::string time(decoded.expires_at);
+  std::optional<go::Instant> expiry = decoded.expiry;
   const std::optional<std::int64_t> end = policy::kyverno::KnownEndOfLife(exception.root);
   if (time.empty() && end && *end <= now + kSoon) {
     path = {"metadata", "labels", std::string(policy::kyverno::kTtlLabel)};
     time = go::FormatTimeAfter(std::max<std::int64_t>(*end, 0) * go::kUnixSecond, 0);
+    expiry = go::ParseRfc3339(time, go::TimeRules::kStrict);
   }
-  const auto expiry = go::ParseRfc3339(time, go::TimeRules::kStrict);
   if (!expiry || expiry->seconds - now > kSoon) return std::nullopt;
   const std::int64_t left = expiry->seconds - now;
   const std::string days = left < kDay       ? "less than a day"
@@ -39,7 +39,7 @@ std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::
       : path.front().key == "spec"
           ? "it exempts nothing: remove or extend it"
           : "it no longer exempts from validation or image verification: remove or extend it";
-  if (left <= 0 && policy::kyverno::NamesContainers(exception.root))
+  if (left <= 0 && decoded.containers)
     warning.hint =
         "it exempts nothing, but guards the images of the Pods that it admitted: replace those "
         "before you remove it";

@@ -163,18 +163,17 @@ void ConfineToRequest(Expression& expression) {
   }
 }
 
-void LoadRefs(const Value& spec, PolicyException& out, FieldErrors& errors) {
-  const auto refs = doc::Items(spec, "policyRefs");
-  if (refs.empty()) {
-    errors.InvalidJson("spec.policyRefs", "[]", "must specify at least one policy ref");
-  }
-  for (std::size_t i = 0; i < refs.size(); ++i) {
-    const std::string path = Index("spec.policyRefs", i);
-    PolicyRef ref{ReferredName(out.scope, refs[i].StringAt("name"), Child(path, "name"), errors),
-                  std::string(refs[i].StringAt("kind"))};
+void LoadRefs(const model::Exception& exception, PolicyException& out, FieldErrors& errors) {
+  for (const model::PolicyReference& written : exception.references) {
+    if (written.is_classic) continue;
+    const std::string path = Index("spec.policyRefs", out.refs.size());
+    PolicyRef ref{ReferredName(written, Child(path, "name"), errors), std::string(written.kind)};
     if (ref.name.empty()) errors.Invalid(Child(path, "name"), "", "must specify policy name");
     if (ref.kind.empty()) errors.Invalid(Child(path, "kind"), "", "must specify policy kind");
     out.refs.push_back(std::move(ref));
+  }
+  if (out.refs.empty()) {
+    errors.InvalidJson("spec.policyRefs", "[]", "must specify at least one policy ref");
   }
 }
 
@@ -224,10 +223,10 @@ Form LoadForm(const Value& spec, const ExceptionScope& scope, FieldErrors& error
   return out;
 }
 
-void LoadExpiry(const Value& spec, PolicyException& out, FieldErrors& errors) {
-  const std::string_view text = spec.StringAt("expiresAt");
+void LoadExpiry(const model::Exception& exception, PolicyException& out, FieldErrors& errors) {
+  const std::string_view text = exception.expires_at;
   if (text.empty()) return;
-  const auto instant = go::ParseRfc3339(text, go::TimeRules::kStrict);
+  const auto& instant = exception.expiry;
   // Further from 1970 than nanoseconds in 64 bits reach.
   constexpr std::int64_t kFar = 9'000'000'000;
   if (!instant) {
@@ -315,7 +314,8 @@ PolicyException LoadException(const Value& object, FieldErrors& errors,
   }
   const Value* member = object.Find("spec");
   const Value spec = member != nullptr && member->is_map() ? *member : Value::EmptyMap();
-  LoadRefs(spec, out, errors);
+  const model::Exception decoded = model::DecodeException(object);
+  LoadRefs(decoded, out, errors);
   out.form = LoadForm(spec, out.scope, errors, warnings);
   out.author = autogen::AuthorOfException(object);
   out.could_read_pod_metadata =
@@ -323,7 +323,7 @@ PolicyException LoadException(const Value& object, FieldErrors& errors,
   autogen::WarnOfUnusablePodMetadata(object, warnings);
   out.images = doc::StringsAt(spec, "images");
   out.allowed_values = doc::StringsAt(spec, "allowedValues");
-  LoadExpiry(spec, out, errors);
+  LoadExpiry(decoded, out, errors);
   if (const Value* properties = spec.Find("properties");
       properties != nullptr && properties->is_map()) {
     for (const doc::MapEntry& entry : properties->as_map()) {

@@ -49,10 +49,10 @@ std::shared_ptr<Exception> LoadException(const Value& object, base::Arena& arena
   }
   const Value* spec = doc::Member(object, "spec");
   if (spec == nullptr) return out;
-  for (const Value& ref : doc::Items(*spec, "exceptions")) {
+  for (const model::PolicyReference& ref : model::DecodeException(object).references) {
+    if (!ref.is_classic) continue;
     const std::string path = Index("spec.exceptions", out->refs.size()) + ".policyName";
-    out->refs.push_back({ReferredName(out->scope, ref.StringAt("policyName"), path, errors),
-                         doc::StringsAt(ref, "ruleNames")});
+    out->refs.push_back({ReferredName(ref, path, errors), ref.rules});
   }
   if (const Value* match = doc::Member(*spec, "match")) out->match = Block::Compile(*match);
   if (const Value* conditions = doc::Member(*spec, "conditions")) {

@@ -17,6 +17,9 @@
 namespace portcullis::policy::kyverno {
 namespace {
 
+using model::kContainersAnnotation;
+using model::kNamespacesAnnotation;
+
 std::string AnnotationPath(std::string_view name) {
   return doc::RenderPath(doc::Path{"metadata", "annotations", std::string(name)});
 }
@@ -55,11 +58,9 @@ std::optional<ContainerSelector> ParseSelector(std::string_view text) {
   return out;
 }
 
-void LoadContainers(const doc::Value& annotations, ExceptionScope& out, FieldErrors& errors) {
-  if (annotations.Find(kContainersAnnotation) == nullptr &&
-      annotations.Find(kNamespacesAnnotation) == nullptr)
-    return;
-  const auto containers = go::CommaSeparated(annotations.StringAt(kContainersAnnotation));
+void LoadContainers(const model::Exception& exception, ExceptionScope& out, FieldErrors& errors) {
+  if (!exception.containers && !exception.namespaces) return;
+  const auto containers = go::CommaSeparated(exception.containers.value_or(""));
   if (containers.empty())
     errors.Required(AnnotationPath(kContainersAnnotation), "list the exempt images");
   for (const std::string_view text : containers) {
@@ -71,7 +72,7 @@ void LoadContainers(const doc::Value& annotations, ExceptionScope& out, FieldErr
                    "must be [NAME=]REGISTRY/REPOSITORY[:TAG][@DIGEST], with wildcards only in the "
                    "tag; anyone can choose a container's name");
   }
-  const auto namespaces = go::CommaSeparated(annotations.StringAt(kNamespacesAnnotation));
+  const auto namespaces = go::CommaSeparated(exception.namespaces.value_or(""));
   if (namespaces.empty())
     errors.Required(AnnotationPath(kNamespacesAnnotation), "list the containers' namespaces");
   for (const std::string_view name : namespaces) {
@@ -81,14 +82,12 @@ void LoadContainers(const doc::Value& annotations, ExceptionScope& out, FieldErr
   }
 }
 
-void LoadLifetime(const doc::Value& exception, ExceptionScope& out) {
-  const auto seconds = [&](std::string_view part, std::string_view name) {
-    const auto time =
-        go::ParseRfc3339(MapAt(exception, part).StringAt(name), go::TimeRules::kStrict);
-    return time ? std::optional(time->seconds) : std::nullopt;
-  };
-  out.created = seconds("metadata", "creationTimestamp");
-  out.expiry = seconds("spec", "expiresAt");
+void LoadLifetime(const doc::Value& exception, const model::Exception& decoded,
+                  ExceptionScope& out) {
+  const std::string_view created = MapAt(exception, "metadata").StringAt("creationTimestamp");
+  if (const auto time = go::ParseRfc3339(created, go::TimeRules::kStrict))
+    out.created = time->seconds;
+  if (decoded.expiry) out.expiry = decoded.expiry->seconds;
   const std::optional<TimeToLive> ttl = ReadTimeToLive(exception, 0);
   if (out.expiry || !ttl || !ttl->error.empty()) return;
   out.expiry = ttl->end;
@@ -125,10 +124,6 @@ bool ExceptionScope::Covers(const match::AdmissionRequest& request) const {
          (namespaces.empty() || std::ranges::count(namespaces, request.ns) != 0);
 }
 
-bool NamesContainers(const doc::Value& exception) {
-  return MapAt(MapAt(exception, "metadata"), "annotations").Find(kContainersAnnotation) != nullptr;
-}
-
 ExceptionScope LoadScope(const doc::Value& exception, ExceptionUse use, FieldErrors& errors) {
   ExceptionScope out;
   const doc::Value metadata = MapAt(exception, "metadata");
@@ -136,12 +131,13 @@ ExceptionScope LoadScope(const doc::Value& exception, ExceptionUse use, FieldErr
   out.key = (ns.empty() ? "" : ns + "/") + std::string(metadata.StringAt("name"));
   out.is_weighed = use.is_weighed;
   if (use.is_tenants) out.tenant = ns.empty() ? "default" : ns;
-  LoadContainers(MapAt(metadata, "annotations"), out, errors);
+  const model::Exception decoded = model::DecodeException(exception);
+  LoadContainers(decoded, out, errors);
   if (!out.tenant.empty() && !out.namespaces.empty() &&
       std::ranges::count(out.namespaces, out.tenant) == 0)
     errors.Invalid(AnnotationPath(kNamespacesAnnotation), out.namespaces.front(),
                    "a self-service exception applies only to its own namespace");
-  LoadLifetime(exception, out);
+  LoadLifetime(exception, decoded, out);
   for (const std::string_view list : {"images", "allowedValues", "podSecurity"}) {
     if (!out.containers.empty() && !doc::Items(MapAt(exception, "spec"), list).empty())
       errors.Forbidden(Child("spec", list), "an exception for containers exempts them wholly");
@@ -149,18 +145,18 @@ ExceptionScope LoadScope(const doc::Value& exception, ExceptionUse use, FieldErr
   return out;
 }
 
-std::string ReferredName(const ExceptionScope& scope, std::string_view written, std::string path,
+std::string ReferredName(const model::PolicyReference& reference, std::string path,
                          FieldErrors& errors) {
-  const bool has_prefix = written.starts_with(autogen::kContainersPrefix);
-  if (has_prefix && !scope.containers.empty())
-    return std::string(written.substr(autogen::kContainersPrefix.size()));
-  if (has_prefix && errors.empty()) {
+  const std::string_view written = reference.written;
+  if (!reference.name.empty() || written.empty() || written == model::kContainersPrefix)
+    return std::string(reference.name);
+  if (!written.starts_with(model::kContainersPrefix)) {
+    errors.Invalid(std::move(path), written,
+                   "must be \"" + std::string(model::kContainersPrefix) + std::string(written) +
+                       "\" in an exception for containers, or Kyverno would exempt whole Pods");
+  } else if (errors.empty()) {
     errors.Invalid(std::move(path), written,
                    "needs the annotation " + std::string(kContainersAnnotation));
-  } else if (!scope.containers.empty()) {
-    errors.Invalid(std::move(path), written,
-                   "must be \"" + std::string(autogen::kContainersPrefix) + std::string(written) +
-                       "\" in an exception for containers, or Kyverno would exempt whole Pods");
   }
   return std::string(written);
 }

@@ -14,14 +14,11 @@
 #include "base/arena.h"
 #include "doc/value.h"
 #include "match/request.h"
+#include "model/exception.h"
 #include "policy/common/family.h"
 #include "policy/common/field_errors.h"
 
 namespace portcullis::policy::kyverno {
-
-// Of an exception: "[NAME=]IMAGE, ..." and "NAMESPACE, ...".
-inline constexpr std::string_view kContainersAnnotation = "portcullis/containers";
-inline constexpr std::string_view kNamespacesAnnotation = "portcullis/namespaces";
 
 struct ContainerSelector {
   std::string name;        // empty: any
@@ -53,15 +50,12 @@ struct ExceptionScope {
   bool Covers(const match::AdmissionRequest& request) const;
 };
 
-// Such an exception outlives its expiry, because it guards the images of the Pods that it admitted.
-bool NamesContainers(const doc::Value& exception);
-
 // Reads the metadata of an exception.
 ExceptionScope LoadScope(const doc::Value& exception, ExceptionUse use, FieldErrors& errors);
 
-// The name of a policy as the exception refers to it at `path`. An exception for containers must
-// write autogen::kContainersPrefix before it, so that other engines find no such policy.
-std::string ReferredName(const ExceptionScope& scope, std::string_view written, std::string path,
+// The name of the policy to which the exception refers at `path`. It is an error if
+// model::kContainersPrefix is missing or does not belong there.
+std::string ReferredName(const model::PolicyReference& reference, std::string path,
                          FieldErrors& errors);
 
 // What a policy allows the exceptions of tenants.

@@ -17,10 +17,11 @@
 
 #include "doc/value.h"
 #include "go/unix_time.h"
+#include "model/exception.h"
 
 namespace portcullis::policy::kyverno {
 
-inline constexpr std::string_view kTtlLabel = "cleanup.kyverno.io/ttl";
+using model::kTtlLabel;
 
 struct TimeToLive {
   std::int64_t end = 0;  // seconds since 1970
