@@ -2,13 +2,13 @@
 
 #include <gtest/gtest.h>
 
-#include <map>
+#include <algorithm>
 #include <sstream>
 
 #include "base/arena.h"
 #include "cel/check/environments.h"
 #include "cel/eval/program.h"
-#include "cli/args/revision_flags.h"
+#include "cli/args/settings.h"
 #include "cli/declarations/declarations.h"
 #include "json/json.h"
 #include "pipeline/changes/mutated_output.h"
@@ -36,39 +36,29 @@ TEST(ChangesTest, ListsWhatWasAddedChangedAndRemoved) {
   EXPECT_EQ(all, "a 1>2\nb[1] 2>3\nb[2] >4\nc.d true>\n[\"e.f\"] >null\n");
 }
 
-TEST(ProjectConfigTest, EveryKeyHasItsOption) {
+// Settings are read from any command that has the flag, so one declaration must be enough.
+TEST(DeclarationsTest, EveryKeyIsAFlagOfApplyAndEveryFileOfDiffHasAnOrigin) {
   Parsed parsed;
   Command program(About{});
-  DeclareApply(program, parsed);
-  const Command& apply = program.commands.front();
-  for (const project::ConfigKey& key : project::ConfigKeys()) {
-    const std::string option(key.option.empty() ? "policies" : key.option);
-    EXPECT_NE(apply.Find(option.substr(0, option.find('='))), nullptr) << key.name;
+  DeclareProgram(program, parsed);
+  const Settings settings(program);
+  const auto command = [&](std::string_view name) -> const Command& {
+    return *std::ranges::find(program.commands, name, &Command::name);
+  };
+  for (const project::ConfigKey& key : settings.keys()) {
+    const Flag* flag = command("apply").Find(key.flag);
+    ASSERT_NE(flag, nullptr) << key.name;
+    EXPECT_EQ(flag->origin != Origin::kThisRun, settings.IsFromRevision(key)) << key.name;
+    if (flag->origin == Origin::kThisRun) continue;
+    const Flag* in_diff = command("diff").Find(key.flag);
+    ASSERT_NE(in_diff, nullptr) << key.name;
+    EXPECT_EQ(in_diff->origin, flag->origin) << key.name;
   }
-}
-
-TEST(DeclarationsTest, EveryFlagOfDiffSaysWhetherItComesFromTheRevision) {
-  Parsed parsed;
-  Command program(About{});
-  DeclareDiff(program, parsed);
-  const Command& diff = program.commands.front();
-  std::map<const Flag*, int> declared;
-  for (const std::string_view name : FlagsFromThisRun()) ++declared[diff.Find(name)];
-  for (const RevisionFlag& one : FlagsFromRevision(parsed.args)) {
-    SCOPED_TRACE(std::string(one.name));
-    const Flag* flag = diff.Find(one.name);
-    ASSERT_NE(flag, nullptr);
-    ++declared[flag];
-    if (!flag->value.starts_with("PATH") && !flag->value.starts_with("FILE")) continue;
-    if (flag->is_list()) {
-      EXPECT_EQ(one.paths, std::get<std::vector<std::string>*>(flag->target));
-    } else {
-      EXPECT_EQ(one.path, std::get<std::string*>(flag->target));
-    }
+  for (const Flag& flag : command("diff").flags) {
+    const bool names_files = flag.value.starts_with("PATH") || flag.value.starts_with("FILE");
+    EXPECT_TRUE(flag.origin == Origin::kThisRun || !names_files || flag.input != nullptr)
+        << "declare it with AddInput: " << flag.help;
   }
-  EXPECT_FALSE(declared.contains(nullptr));
-  for (const Flag& flag : diff.flags)
-    EXPECT_EQ(declared[&flag], 1) << "list this flag once in revision_flags.cc: " << flag.help;
 }
 
 void ExpectWhole(const Command& command) {

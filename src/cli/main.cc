@@ -67,7 +67,7 @@ void EndOnSignalsAsProcessOne() {
 
 // Replaces git URLs with the paths of their clones.
 base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
-  if (!args.clones) return {};
+  if (args.run == nullptr || !args.clones) return {};
   if (args.apply.fix && !args.apply.dry_run &&
       std::ranges::any_of(args.resources, project::IsGitUrl))
     return base::Error(base::ErrorCode::kInvalid,

@@ -95,15 +95,14 @@ class FileSchemas : SchemaNodes {
         .Node(doc::Field{"", doc::FieldType::kObject, fields}, name);
   }
 
-  // With the keys `names`; none: all.
-  Value Config(std::span<const std::string_view> names = {}) const {
+  Value Config(std::span<const project::ConfigKey> keys, bool is_environment = false) const {
     doc::MapBuilder properties;
-    for (const project::ConfigKey& key : project::ConfigKeys()) {
-      if (!names.empty() && std::ranges::count(names, key.name) == 0) continue;
-      const Value node = key.members.empty()
+    for (const project::ConfigKey& key : keys) {
+      if (is_environment && !key.is_per_environment) continue;
+      const Value node = key.type != project::ConfigType::kEnvironments
                              ? Node(project::FieldOf(key), "")
                              : Object({{"type", List({Text("object"), Text("null")})},
-                                       {"additionalProperties", Config(key.members)}});
+                                       {"additionalProperties", Config(keys, true)}});
       properties.Set(key.name, doc::WithEntry(arena(), node, "description", Text(key.description)));
     }
     return Object({{"type", List({Text("object"), Text("null")})},
@@ -183,7 +182,9 @@ std::vector<std::string> SchemaNames() {
   return out;
 }
 
-base::Result<Value> JsonSchema(std::string_view name, base::Arena& arena) {
+base::Result<Value> JsonSchema(std::string_view name,
+                               std::span<const project::ConfigKey> config_keys,
+                               base::Arena& arena) {
   const std::vector<std::string> names = SchemaNames();
   const auto known = std::ranges::find_if(
       names, [name](const std::string& other) { return IsSameName(name, other); });
@@ -197,7 +198,7 @@ base::Result<Value> JsonSchema(std::string_view name, base::Arena& arena) {
   }
   const std::string& sort = *known;
   FileSchemas schemas(arena);
-  if (sort == "config") return schemas.Document(sort, schemas.Config());
+  if (sort == "config") return schemas.Document(sort, schemas.Config(config_keys));
   if (sort == "test") return schemas.Document(sort, schemas.Table(TestFields(), "Test"));
   if (sort == "values") return schemas.Document(sort, schemas.Table(ValuesFields(), "Values"));
   if (sort == "user-info") return schemas.Document(sort, schemas.Table(UserFields(), "UserInfo"));

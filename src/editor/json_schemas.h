@@ -6,6 +6,7 @@
 //
 // Pure functions, thread-safe.
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "base/arena.h"
 #include "base/error.h"
 #include "doc/value.h"
+#include "project/config/config.h"
 
 namespace portcullis::editor {
 
@@ -20,7 +22,9 @@ namespace portcullis::editor {
 std::vector<std::string> SchemaNames();
 
 // The letter case of `name` does not matter. The schema lives in `arena`.
-base::Result<doc::Value> JsonSchema(std::string_view name, base::Arena& arena);
+base::Result<doc::Value> JsonSchema(std::string_view name,
+                                    std::span<const project::ConfigKey> config_keys,
+                                    base::Arena& arena);
 
 }  // namespace portcullis::editor
 

@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "cli/args/settings.h"
+
 namespace portcullis::cli {
 namespace {
 
@@ -16,7 +18,11 @@ std::string_view Variable(const char* name) {
 }  // namespace
 
 std::vector<std::vector<std::string>*> ClonablePathsOf(Args& args) {
-  return {&args.policies, &args.resources, &args.exceptions, &args.crds, &args.test.paths};
+  std::vector<std::vector<std::string>*> lists = {&args.test.paths};
+  for (const Settings::Input& input : args.settings->inputs()) {
+    if (input.is_clonable) lists.push_back(std::get<std::vector<std::string>*>(input.member(args)));
+  }
+  return lists;
 }
 
 bool UseColor(const Args& args, int descriptor) {

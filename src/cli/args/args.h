@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <map>
+#include <memory>
 #include "controllers/selection.h"
 #include "pipeline/inputs/console.h"
 #include "pipeline/inputs/options.h"
@@ -100,6 +101,7 @@ struct CreateArgs {
 };
 
 struct Args;
+class Settings;
 
 struct DiffArgs {
   std::vector<std::string> old_resources;  // empty: the same as now
@@ -110,6 +112,8 @@ struct DiffArgs {
   std::string counterexamples;
   std::size_t seed = 1;
   std::size_t max_objects = 0;  // 0: the default of the search
+  // The values of the flags whose effect the search cannot show. Those of files are not among them.
+  std::vector<std::string> beyond_search;
   // Parses the same command line again, with the checkout's portcullis.yaml. Paths in the result
   // still name files of the working tree. Returns nullopt after printing an error.
   std::function<std::optional<Args>(const project::Checkout&)> parse_at_revision;
@@ -122,6 +126,7 @@ struct TestArgs {
   bool fail_only = false;
   bool require_tests = false;
   bool coverage = false;
+  bool gaps = false;
   bool fails_on_deprecations = false;
 };
 
@@ -177,10 +182,11 @@ struct ResultArgs {
 
 // The options of the pipeline, then what is about output, then the options of each command.
 struct Args : pipeline::Options {
-  int (*run)(const Args&) = nullptr;  // null: help or an error was printed
-  int status = 0;                     // then
-  bool clones = true;                 // git URLs among the paths
-  project::GitOptions git;            // for those
+  int (*run)(const Args&) = nullptr;         // null: help or an error was printed
+  int status = 0;                            // then
+  std::shared_ptr<const Settings> settings;  // what the declarations say of all flags
+  bool clones = true;                        // git URLs among the paths
+  project::GitOptions git;                   // for those
   std::vector<Args> environments;     // of portcullis.yaml that are to be checked, each whole
   bool ignores_environments = false;  // there are some, but the command line names the manifests
   std::vector<std::string> warnings;  // about flags that do not have the effect that they suggest

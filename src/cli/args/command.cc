@@ -19,18 +19,6 @@ std::vector<std::string> SpecParts(std::string_view text, char separator) {
   return parts;
 }
 
-// Empty for zero and the like.
-std::string DefaultOf(const Flag& flag) {
-  constexpr std::size_t kMebibyte = std::size_t{1} << 20U;
-  if (const auto* text = std::get_if<std::string*>(&flag.target)) return **text;
-  if (const auto* on = std::get_if<bool*>(&flag.target)) return **on ? "true" : "";
-  if (const auto* number = std::get_if<int*>(&flag.target))
-    return **number == 0 ? "" : std::to_string(**number);
-  const auto* size = std::get_if<std::size_t*>(&flag.target);
-  if (size == nullptr || **size == 0) return {};
-  return flag.value == "SIZE" ? std::to_string(**size / kMebibyte) + "MiB" : std::to_string(**size);
-}
-
 }  // namespace
 
 Flag::Flag(std::string_view title, std::string_view spec, Target to, std::string text)
@@ -43,9 +31,20 @@ Flag::Flag(std::string_view title, std::string_view spec, Target to, std::string
   }
   if (blank != std::string_view::npos) value = spec.substr(blank + 1);
   if (value.find('|') != std::string::npos) choices = SpecParts(value, '|');
-  if (const std::string usual = DefaultOf(*this);
+  if (const std::string usual = ValueText();
       !usual.empty() && help.find("(default") == std::string::npos)
     help += " (default: " + usual + ")";
+}
+
+std::string Flag::ValueText() const {
+  constexpr std::size_t kMebibyte = std::size_t{1} << 20U;
+  if (const auto* text = std::get_if<std::string*>(&target)) return **text;
+  if (const auto* on = std::get_if<bool*>(&target)) return **on ? "true" : "";
+  if (const auto* number = std::get_if<int*>(&target))
+    return **number == 0 ? "" : std::to_string(**number);
+  const auto* size = std::get_if<std::size_t*>(&target);
+  if (size == nullptr || **size == 0) return {};
+  return value == "SIZE" ? std::to_string(**size / kMebibyte) + "MiB" : std::to_string(**size);
 }
 
 Flag& Flag::OneOf(std::vector<std::string> words) {
@@ -56,6 +55,14 @@ Flag& Flag::OneOf(std::vector<std::string> words) {
 
 Flag& FlagGroup::Add(std::string_view spec, Flag::Target target, std::string help) const {
   return flags_.emplace_back(title_, spec, std::move(target), std::move(help));
+}
+
+Flag& FlagGroup::AddInput(std::string_view spec, Args& args, pipeline::InputMember member,
+                          std::string help) const {
+  const auto as_target = [](auto* paths) { return Flag::Target(paths); };
+  Flag& flag = Add(spec, std::visit(as_target, member(args)), std::move(help));
+  flag.input = member;
+  return flag;
 }
 
 Command::Command(About about, std::string typed) : About(std::move(about)), path(std::move(typed)) {

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "cli/args/args.h"
+#include "project/config/config.h"
 
 namespace portcullis::cli {
 
@@ -43,6 +44,18 @@ inline constexpr std::string_view kOptionsGroup = "Options";
 inline constexpr std::string_view kKyvernoGroup = "For Kyverno's CLI";
 inline constexpr std::string_view kHiddenGroup;
 
+// Where the old side of `diff --since` gets a flag's value, and the files that it names.
+enum class Origin : std::uint8_t {
+  // Both sides have today's. A revision must not choose credentials, programs, downloads or
+  // outputs.
+  kThisRun,
+  // The flag changes decisions. Unless the command line has it, it comes from the revision's
+  // portcullis.yaml. `--search` cannot show its effect, and says so if it has changed.
+  kRevision,
+  // The same, but it changes the policies or what they look up, so `--search` shows its effect.
+  kRevisionInSearch,
+};
+
 struct Flag {
   // A bool or a function without a parameter makes a switch. A list makes a flag repeatable.
   using Target = std::variant<bool*, std::function<void()>, std::string*, std::vector<std::string>*,
@@ -66,6 +79,18 @@ struct Flag {
   // For more words than fit into `spec`. The help lists them.
   Flag& OneOf(std::vector<std::string> words);
 
+  // The next four make the flag a setting (settings.h). Say them in one declaration of the flag:
+  // they hold for the flag of that name in every command.
+  Flag& Key(std::string_view name, project::ConfigType type, std::string_view description) {
+    return With(key, project::ConfigKey{name, type, description});
+  }
+  Flag& PerEnvironment() { return With(is_per_environment, true); }  // of its key
+  Flag& From(Origin where) { return With(origin, where); }
+  Flag& Clonable() { return With(is_clonable, true); }  // an input that may be a git URL
+
+  // The target's present value; empty for a function or a list, and for zero and the like.
+  std::string ValueText() const;
+
   bool is_switch() const { return target.index() < 2; }
   bool is_list() const { return std::holds_alternative<std::vector<std::string>*>(target); }
 
@@ -80,6 +105,11 @@ struct Flag {
   std::vector<std::string_view> excludes;
   std::optional<std::pair<int, int>> range;
   Problem check;
+  std::optional<project::ConfigKey> key;  // in portcullis.yaml
+  pipeline::InputMember input = nullptr;  // set if it names files that a run reads
+  Origin origin = Origin::kThisRun;
+  bool is_per_environment = false;
+  bool is_clonable = false;
   char joiner = '\0';
   bool is_required = false;
   bool takes_last = false;
@@ -97,6 +127,9 @@ class FlagGroup {
  public:
   FlagGroup(std::list<Flag>& flags, std::string_view title) : flags_(flags), title_(title) {}
   Flag& Add(std::string_view spec, Flag::Target target, std::string help) const;
+  // A flag that names files for the run to read. No output may replace them.
+  Flag& AddInput(std::string_view spec, Args& args, pipeline::InputMember member,
+                 std::string help) const;
 
  private:
   std::list<Flag>& flags_;

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <iterator>
+#include <memory>
 #include <set>
 #include <type_traits>
 
@@ -145,6 +146,12 @@ CLI::Option* AddToParser(CLI::App& app, const Flag& flag) {
   return option->transform(WithoutMarks);
 }
 
+// The same whether a default value is given or left out.
+std::string ValueOf(const Flag& flag, const CLI::Option& option) {
+  std::string text = flag.ValueText();
+  return text.empty() ? base::Join(option.results(), "\n") : text;
+}
+
 std::string Suggestion(const std::string& word, const std::vector<std::string>& known) {
   const std::string_view near = base::ClosestName(word, known);
   return near.empty() ? "" : ": did you mean " + std::string(near) + "?";
@@ -202,6 +209,7 @@ class Reading {
     words.insert(words.begin(), added.begin(), added.end());
     return ReadFlags(words);
   }
+  const Command& program() const { return program_; }
   const Command& command() const { return *command_; }
 
   Parsed parsed;
@@ -282,7 +290,11 @@ class Reading {
       problem = error.what();
       return End::kRefused;
     }
-    for (const auto& [flag, option] : options) flag->is_given = option->count() != 0;
+    for (const auto& [flag, option] : options) {
+      flag->is_given = option->count() != 0;
+      if (flag->origin == Origin::kRevision && flag->input == nullptr)
+        parsed.args.diff.beyond_search.push_back(ValueOf(*flag, *option));
+    }
     parsed.args.after_resources = ArgumentsAfterResources(app);
     parsed.args.run = command_->run;
     if (command_->finish) command_->finish();
@@ -351,12 +363,19 @@ Args ParseWords(const std::vector<std::string>& words, bool verbose, Declare dec
   }
   // The configuration describes a repository, not a cluster.
   const bool reads_config = command.config != ConfigUse::kNothing && !command.IsGiven("--cluster");
+  const auto settings = std::make_shared<const Settings>(given.program());
   const ProjectWords project =
-      reads_config ? ReadProjectWords(command, given.parsed, revision) : ProjectWords();
+      reads_config ? ReadProjectWords(command, given.parsed, *settings, revision) : ProjectWords();
   const auto complete = [&](const ProjectWords& added, Args& out) {
     Parsed whole = given.parsed;
     if (!added.words.empty() && !ParseWithProject(words, added, declare, whole)) return false;
-    if (added.kubernetes != 0) whole.args.kubernetes = added.kubernetes;
+    if (added.kubernetes != 0) {
+      whole.args.kubernetes = added.kubernetes;
+      whole.args.diff.beyond_search.push_back(schema::KubernetesName(added.kubernetes));
+    }
+    whole.args.settings = settings;
+    for (const Settings::Input& input : settings->inputs())
+      whole.args.inputs.push_back(input.member);
     whole.args.after_resources = given.parsed.args.after_resources;  // not after an added -r
     whole.args.config_file = added.file;
     if (added.has_excludes) whole.args.search.exclude_folder = added.folder;

@@ -11,7 +11,7 @@
 #include "base/error.h"
 #include "cli/args/args.h"
 #include "cli/args/command.h"
-#include "project/config/config.h"
+#include "cli/args/settings.h"
 
 namespace portcullis::cli {
 
@@ -44,11 +44,9 @@ struct ProjectWords {
   std::vector<ProjectWords> environments;  // that are to be checked, each whole
   bool ignores_environments = false;
 };
-// Returns the flag that a key of portcullis.yaml stands for, such as `--defaulting`.
-std::string FlagNameOf(const project::Setting& setting);
 // If `revision` is not null, the keys that change decisions come from its configuration.
 ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
-                              const project::Checkout* revision);
+                              const Settings& settings, const project::Checkout* revision);
 
 // Turns the words behind -o into formats, files and a place for mutated objects. Returns what is
 // wrong with them, or nothing.

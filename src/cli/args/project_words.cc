@@ -11,7 +11,6 @@
 
 #include "base/join.h"
 #include "cli/args/parser.h"
-#include "cli/args/revision_flags.h"
 #include "project/config/config.h"
 #include "project/git/checkout.h"
 #include "report/output.h"
@@ -52,8 +51,8 @@ void AddWords(const Command& command, const Parsed& parsed, const std::vector<Se
     return command.Find(name) == nullptr || command.IsGiven(name);
   };
   for (const Setting& setting : settings) {
-    const std::string option(setting.key->option);
-    const std::string name = FlagNameOf(setting);
+    const std::string& option = setting.key->option;
+    const std::string& name = setting.key->flag;
     // Both give values, and only one of them can.
     const bool is_values = name == "--set" || name == "--values-file";
     const bool has_form = parsed.table || is_given("--table") || is_given("--policy-report");
@@ -107,7 +106,7 @@ std::vector<Setting> WithAllRoots(const project::Config& config) {
 
 // Returns the configuration that the revision has, which may be empty, and sets `file` to its path.
 project::Config ReadConfigAt(const project::Checkout& revision, const Parsed& parsed,
-                             std::string& file) {
+                             const Settings& settings, std::string& file) {
   const std::string path =
       parsed.config.empty() ? project::FindConfig(revision.PathOf(".").value()) : parsed.config;
   const auto located = revision.PathOf(path);
@@ -118,7 +117,7 @@ project::Config ReadConfigAt(const project::Checkout& revision, const Parsed& pa
     file.clear();
     return config;
   }
-  config = project::ReadConfig(path, {.path = file});
+  config = project::ReadConfig(settings.keys(), path, {.path = file});
   for (input::Diagnostic& problem : config.problems) problem.error.span.file = revision.Shown(file);
   for (Setting& setting : config.settings) setting.place.file = revision.Shown(file);
   return config;
@@ -126,11 +125,9 @@ project::Config ReadConfigAt(const project::Checkout& revision, const Parsed& pa
 
 // Returns `old` with those settings of `current` that a revision may not choose.
 project::Config WithSettingsOfThisRun(project::Config old, const project::Config& current,
-                                      const Command& command) {
-  const auto is_of_this_run = [&command](const Setting& setting) {
-    return std::ranges::any_of(FlagsFromThisRun(), [&](std::string_view name) {
-      return command.Find(name) == command.Find(FlagNameOf(setting));
-    });
+                                      const Settings& settings) {
+  const auto is_of_this_run = [&settings](const Setting& setting) {
+    return !settings.IsFromRevision(*setting.key);
   };
   std::erase_if(old.settings, is_of_this_run);
   std::ranges::copy_if(current.settings, std::back_inserter(old.settings), is_of_this_run);
@@ -139,18 +136,15 @@ project::Config WithSettingsOfThisRun(project::Config old, const project::Config
 
 }  // namespace
 
-std::string FlagNameOf(const Setting& setting) {
-  const std::string_view option = setting.key->option;
-  return std::string(option.empty() ? "policies" : option.substr(0, option.find('=')));
-}
-
 ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
-                              const project::Checkout* revision) {
+                              const Settings& settings, const project::Checkout* revision) {
   ProjectWords out;
   if (!parsed.no_config) out.file = parsed.config.empty() ? project::FindConfig() : parsed.config;
-  project::Config config = out.file.empty() ? project::Config() : project::ReadConfig(out.file);
+  project::Config config =
+      out.file.empty() ? project::Config() : project::ReadConfig(settings.keys(), out.file);
   if (revision != nullptr && !parsed.no_config)
-    config = WithSettingsOfThisRun(ReadConfigAt(*revision, parsed, out.file), config, command);
+    config = WithSettingsOfThisRun(ReadConfigAt(*revision, parsed, settings, out.file), config,
+                                   settings);
   out.folder = config.folder;
   const bool only_target = command.config == ConfigUse::kVersion;
   if (only_target && parsed.args.kubernetes != 0) return out;
@@ -183,12 +177,12 @@ ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed,
   out.ignores_environments =
       !config.environments.empty() && parsed.environments.empty() && !args.resources.empty();
   if (out.ignores_environments) return out;
-  for (const auto& [name, settings] : config.environments) {
+  for (const auto& [name, own] : config.environments) {
     if (!parsed.environments.empty() && std::ranges::count(parsed.environments, name) == 0)
       continue;
     ProjectWords& environment = out.environments.emplace_back(start);
     environment.environment = name;
-    AddWords(command, parsed, WithSettings(config.settings, settings), environment);
+    AddWords(command, parsed, WithSettings(config.settings, own), environment);
   }
   return out;
 }

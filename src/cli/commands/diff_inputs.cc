@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/output_file.h"
-#include "cli/args/revision_flags.h"
+#include "cli/args/settings.h"
 #include "go/time.h"
 #include "input/oci_inputs.h"
 #include "pipeline/inputs/valid_crds.h"
@@ -142,7 +142,7 @@ bool DiffInputs::ReadEnvironments(const Args& args) {
     return RefuseDiff(added.error());
   const std::optional<Args> old = args.diff.parse_at_revision(*since_);
   if (!old) return false;
-  settings_ = CompareSettings(old->config_file, args.config_file, *since_);
+  settings_ = CompareSettings(*args.settings, old->config_file, args.config_file, *since_);
   before_ = old->environments.empty() ? std::vector{*old} : old->environments;
   after_ = args.environments.empty() ? std::vector{args} : args.environments;
   for (std::vector<Args>* sides : {&before_, &after_}) {
@@ -215,13 +215,18 @@ base::Result<void> DiffInputs::SelectFiles(Args& side, bool is_old) const {
   // Policies that are missing on this side are not replaced by the Pod Security Standards.
   if (!side.policies.empty()) side.evaluation.assumes_pss = false;
   if (is_old) side.search = old_search;
-  for (const RevisionFlag& flag : FlagsFromRevision(side)) {
-    if (flag.path != nullptr) PC_TRY(select(*flag.path));
-    if (flag.paths == nullptr) continue;
-    for (std::string& path : std::exchange(*flag.paths, {})) {
+  for (const Settings::Input& input : side.settings->inputs()) {
+    if (input.origin == Origin::kThisRun) continue;
+    const pipeline::PathMember member = input.member(side);
+    if (const auto* path = std::get_if<std::string*>(&member)) {
+      PC_TRY(select(**path));
+      continue;
+    }
+    std::vector<std::string>& paths = *std::get<std::vector<std::string>*>(member);
+    for (std::string& path : std::exchange(paths, {})) {
       const bool is_blank = path.empty();  // which is reported when it is read
       PC_TRY(select(path));
-      if (is_blank || !path.empty()) flag.paths->push_back(std::move(path));
+      if (is_blank || !path.empty()) paths.push_back(std::move(path));
     }
   }
   return {};

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <cstdio>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "base/count_text.h"
 #include "base/read_files.h"
 #include "base/shorten.h"
+#include "cli/args/settings.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_side.h"
 #include "json/json.h"
@@ -147,11 +147,14 @@ class SearchReport {
 
 // The search sends the same requests to both sides, and asks only the policies. So it cannot show
 // the effect of a change to these settings.
-auto SettingsBeyondSearch(const Args& side) {
-  return std::tuple(side.operation, side.kubernetes, side.default_namespace, side.defaulting,
-                    project::FileText(side.userinfo), side.set_values,
-                    project::FileText(side.values_file), side.apply.validate,
-                    side.apply.server_side, side.check_pods);
+std::vector<std::string> SettingsBeyondSearch(Args side) {
+  std::vector<std::string> values = side.diff.beyond_search;
+  for (const Settings::Input& input : side.settings->inputs()) {
+    if (input.origin != Origin::kRevision) continue;
+    for (const std::string& path : pipeline::PathsIn(input.member(side)))
+      values.push_back(project::FileText(path));
+  }
+  return values;
 }
 
 search::Result SearchEnvironment(DiffSide& before, DiffSide& after, base::Arena& arena) {

@@ -1,12 +1,9 @@
 #include "cli/commands/diff_settings.h"
 
-#include <algorithm>
 #include <map>
 #include <set>
 #include <string_view>
 
-#include "cli/args/parser.h"
-#include "cli/args/revision_flags.h"
 #include "project/config/config.h"
 #include "project/system/paths.h"
 
@@ -26,25 +23,21 @@ void AddFileContents(std::string path, std::set<std::string>& contents) {
 }
 
 // `revision` is null for the new side.
-SettingContents ReadUncomparedSettings(const std::string& file, const project::Checkout* revision) {
+SettingContents ReadUncomparedSettings(const Settings& settings, const std::string& file,
+                                       const project::Checkout* revision) {
   if (file.empty()) return {};
   // The paths of both sides are spelt as in the working tree.
   std::string place = project::JoinPath(project::AbsolutePath("."), file);
   if (revision != nullptr && project::IsAtOrBelow(place, revision->root()))
     place.replace(0, revision->root().size(), revision->repository());
-  const project::Config config = project::ReadConfig(place, {.path = file});
-  Args unused;
-  const std::vector<RevisionFlag> compared = FlagsFromRevision(unused);
+  const project::Config config = project::ReadConfig(settings.keys(), place, {.path = file});
   SettingContents out;
   for (const project::Setting& setting : config.settings) {
     using project::ConfigType;
     const ConfigType type = setting.key->type;
-    const std::string flag = FlagNameOf(setting);
-    if (type == ConfigType::kOutputs ||
-        std::ranges::count(compared, std::string_view(flag), &RevisionFlag::name) != 0)
-      continue;
+    if (type == ConfigType::kOutputs || settings.IsFromRevision(*setting.key)) continue;
     std::set<std::string>& contents = out[setting.key->name];
-    contents.insert(flag);  // a switch has no values
+    contents.insert(setting.key->flag);  // a switch has no values
     for (const std::string& value : setting.values) {
       contents.insert(value);
       if (type == ConfigType::kPath || type == ConfigType::kPaths)
@@ -57,20 +50,20 @@ SettingContents ReadUncomparedSettings(const std::string& file, const project::C
 
 }  // namespace
 
-UncomparedSettings CompareSettings(const std::string& old_file, const std::string& new_file,
-                                   const project::Checkout& revision) {
-  SettingContents before = ReadUncomparedSettings(old_file, &revision);
-  SettingContents after = ReadUncomparedSettings(new_file, nullptr);
+UncomparedSettings CompareSettings(const Settings& settings, const std::string& old_file,
+                                   const std::string& new_file, const project::Checkout& revision) {
+  SettingContents before = ReadUncomparedSettings(settings, old_file, &revision);
+  SettingContents after = ReadUncomparedSettings(settings, new_file, nullptr);
   UncomparedSettings out;
   out.has_excuses = after.contains("baseline") || after.contains("allowIgnores");
   const project::Config config =
-      new_file.empty() ? project::Config() : project::ReadConfig(new_file);
+      new_file.empty() ? project::Config() : project::ReadConfig(settings.keys(), new_file);
   for (const project::Setting& setting : config.settings) {
     if (setting.key->name == "strict") out.strict = true;
     if (setting.key->name == "baseline") out.baseline = setting.values.front();
     if (setting.key->name == "accept") out.accept = setting.values;
   }
-  for (const project::ConfigKey& key : project::ConfigKeys()) {
+  for (const project::ConfigKey& key : settings.keys()) {
     if (before[key.name] != after[key.name]) out.changed.emplace_back(key.name);
   }
   return out;

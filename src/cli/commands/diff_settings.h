@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/args/settings.h"
 #include "project/git/checkout.h"
 
 namespace portcullis::cli {
@@ -24,8 +25,8 @@ struct UncomparedSettings {
 };
 
 // The files are the configurations of the two sides. An empty path means that a side has none.
-UncomparedSettings CompareSettings(const std::string& old_file, const std::string& new_file,
-                                   const project::Checkout& revision);
+UncomparedSettings CompareSettings(const Settings& settings, const std::string& old_file,
+                                   const std::string& new_file, const project::Checkout& revision);
 
 }  // namespace portcullis::cli
 

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <string>
 
+#include "cli/args/settings.h"
 #include "cli/commands/commands.h"
 #include "editor/json_schemas.h"
 #include "report/output.h"
@@ -15,7 +16,7 @@ int RunSchema(const Args& args) {
     return kExitClean;
   }
   base::Arena arena;
-  const auto schema = editor::JsonSchema(args.schema_name, arena);
+  const auto schema = editor::JsonSchema(args.schema_name, args.settings->keys(), arena);
   if (!schema.ok()) {
     report::PrintLine("error: " + schema.error().message + ": " + schema.error().hint, stderr);
     return kExitInput;

@@ -79,7 +79,7 @@ class TestRun {
       summary_.coverage.emplace();
       for (const auto& [key, validation] : validations_) summary_.coverage->push_back(validation);
     }
-    if (args_.gaps) {
+    if (args_.test.gaps) {
       summary_.gaps = gaps_.Report();
       summary_.gaps->are_failures = args_.strict;
       summary_.gaps->lists_not_tried = args_.verbose;
@@ -504,7 +504,7 @@ SuiteOutcome RunTestDocument(const Args& args, const pipeline::TestSource& sourc
     if (!row.ok) row.place = document.Locate(row.path);
     out.report.rows.push_back(std::move(row));
   }
-  if (args.gaps) out.gaps = GapsOf(inputs, test, document, selector, sink);
+  if (args.test.gaps) out.gaps = GapsOf(inputs, test, document, selector, sink);
   if (args.strict) AddVacuousPolicies(inputs.policies(), out.report);
   if (args.test.fails_on_deprecations) {
     AddDeprecationRows(sink.TakeDeprecations(), out.report);

@@ -41,8 +41,10 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
   results
       .Add("--severity LEVEL", &args.severity,
            "minimum policy severity to report (policies default to medium)")
-      .OneOf({"critical", "high", "medium", "low", "info"});
-  results.Add("--only POLICY...", &args.only, "report only these policies (wildcards allowed)");
+      .OneOf({"critical", "high", "medium", "low", "info"})
+      .Key("severity", ConfigType::kText, "Minimum policy severity to report.");
+  results.Add("--only POLICY...", &args.only, "report only these policies (wildcards allowed)")
+      .Key("only", ConfigType::kTexts, "Report only these policies.");
   results.Add("--show-passes", &args.results.show_passes, "list passing results too");
   results.Add("--why POLICY...", &apply.why,
               "explain these policies' verdicts, or why they did not match, on standard error");
@@ -67,17 +69,25 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
   kyverno.Add("--output-format yaml|json|table", &parsed.report_format,
               "format of that report; table is the same as --table");
   kyverno.Add("--detailed-results", &args.detailed_results, "include messages in the table");
-  kyverno.Add("--warn-exit-code N", &apply.warn_exit_code,
-              "exit status when there are warnings but no failures");
+  kyverno
+      .Add("--warn-exit-code N", &apply.warn_exit_code,
+           "exit status when there are warnings but no failures")
+      .Key("warnExitCode", ConfigType::kNumber,
+           "Exit status when there are warnings but no failures.");
   kyverno.Add("--warn-no-pass", &apply.warn_no_pass,
               "also use --warn-exit-code when nothing passed");
 
   const FlagGroup failure = command.Group(kFailureGroup);
-  failure.Add("--strict", &args.strict,
-              "exit 3 on unchecked input and on warnings, such as a policy that matched nothing. "
-              "Skipped files that are no manifests do not count");
-  failure.Add("--allow-empty", &args.allow_empty, "succeed when there is nothing to evaluate");
-  failure.Add("--audit-warn", &apply.audit_warn, "report Audit and Warn violations as warnings");
+  failure
+      .Add("--strict", &args.strict,
+           "exit 3 on unchecked input and on warnings, such as a policy that matched nothing. "
+           "Skipped files that are no manifests do not count")
+      .Key("strict", ConfigType::kOn, "Exit 3 on warnings (default false).");
+  failure.Add("--allow-empty", &args.allow_empty, "succeed when there is nothing to evaluate")
+      .Key("allowEmpty", ConfigType::kOn, "Succeed when nothing was checked (default false).");
+  failure.Add("--audit-warn", &apply.audit_warn, "report Audit and Warn violations as warnings")
+      .Key("auditWarn", ConfigType::kOn,
+           "Report Warn and Audit violations as warnings (default false).");
   failure.Add(
       "--warnings-as-errors",
       [&apply] {
@@ -109,13 +119,20 @@ void AddObjectOutputs(const FlagGroup& flags, Args& args) {
       .Excludes({"--output-file"});
 }
 
-void AddBaseline(Command& command, pipeline::ApplyOptions& apply) {
+void AddBaseline(Command& command, Args& args) {
+  pipeline::ApplyOptions& apply = args.apply;
   const FlagGroup flags = command.Group(kProjectGroup);
-  flags.Add("--baseline FILE", &apply.baseline,
-            "file of known findings, unchecked inputs and warnings");
+  flags
+      .AddInput("--baseline FILE", args,
+                MemberOf<&Options::apply, &pipeline::ApplyOptions::baseline>,
+                "file of known findings, unchecked inputs and warnings")
+      .Key("baseline", ConfigType::kPath, "File of known findings to suppress.");
   flags.Add("--update-baseline", &apply.update_baseline, "write the current ones to the baseline");
-  flags.Add("--allow-ignores", &apply.allow_ignores,
-            "honour ignore comments and annotations in manifests");
+  flags
+      .Add("--allow-ignores", &apply.allow_ignores,
+           "honour ignore comments and annotations in manifests")
+      .Key("allowIgnores", ConfigType::kOn,
+           "Honour ignore comments and annotations in manifests (default false).");
   flags.Add("--show-ignored", &apply.show_ignored, "list suppressed findings");
 }
 
@@ -124,12 +141,15 @@ void AddRepository(Command& command, Parsed& parsed, ConfigUse use) {
   Args& args = parsed.args;
   AddConfig(command, parsed, use);
   const FlagGroup flags = command.Group(kProjectGroup);
-  flags.Add("--environment NAME...", &parsed.environments,
-            "check only these environments of portcullis.yaml");
-  AddBaseline(command, args.apply);
-  flags.Add("--schemas LOCATION", &args.apply.schemas,
-            "JSON Schemas for kinds without a CRD: a directory, a URL, a kubeconform template, "
-            "crds-catalog or flux-schema (repeatable)");
+  flags
+      .Add("--environment NAME...", &parsed.environments,
+           "check only these environments of portcullis.yaml")
+      .Key("environments", ConfigType::kEnvironments,
+           "Roots that are checked separately, each with its own settings.");
+  AddBaseline(command, args);
+  AddSchemas(flags, args,
+             "JSON Schemas for kinds without a CRD: a directory, a URL, a kubeconform template, "
+             "crds-catalog or flux-schema (repeatable)");
   flags.Add("--from-cluster", &args.apply.from_cluster,
             "take the Kubernetes version and the CRDs from the current cluster");
   flags.Add("--changed-since REVISION", &args.changed_since,
@@ -138,14 +158,14 @@ void AddRepository(Command& command, Parsed& parsed, ConfigUse use) {
   const FlagGroup failure = command.Group(kFailureGroup);
   failure
       .Add("--fail-on CLASS...", &args.apply.fail_on, "exit 3 on these classes of unchecked input")
-      .OneOf(classes);
+      .OneOf(classes)
+      .Key("failOn", ConfigType::kTexts, "Classes of unchecked input that exit 3.");
   failure
       .Add("--accept CLASS...", &args.apply.accept,
            "with --strict: allow these of the same classes")
+      .Key("accept", ConfigType::kTexts, "Classes of unchecked input that strict allows.")
       .choices = classes;
-  command.Group(kRequestsGroup)
-      .Add("--server-side", &args.apply.server_side,
-           "reject repeated list entries, as server-side apply does (implied for Flux)");
+  AddServerSide(command.Group(kRequestsGroup), args);
   AddThreads(command.Group(), args);
 }
 
@@ -176,22 +196,22 @@ void DeclareApply(Command& program, Parsed& parsed) {
        .common = {"--resource", "--pss", "--exception", "--render", "--output", "--why", "--strict",
                   "--baseline", "--update-baseline", "--fix"}});
   const FlagGroup inputs = command.Group(kInputsGroup);
-  inputs.Add(
-      "policies", &args.policies,
+  AddPolicies(
+      inputs, args,
       "policies and bindings: files, directories, globs or - (default: from portcullis.yaml)");
   AddPodSecurity(command, args, " (default without policies: baseline)");
   AddEvaluation(command, parsed);
-  inputs.Add("--json PATH...", &args.payloads, "JSON or YAML payloads for policies in JSON mode");
-  inputs.Add("--http-payload PATH...", &args.http_payloads, "requests for policies in HTTP mode");
-  inputs.Add("--envoy-payload PATH...", &args.envoy_payloads,
-             "requests for policies in Envoy mode");
-  command.Group(kRequestsGroup)
-      .Add("--validate warn|strict|off", &parsed.validate,
-           "objects that the API server would reject get a warning, fail, or are not noticed");
+  inputs.AddInput("--json PATH...", args, MemberOf<&Options::payloads>,
+                  "JSON or YAML payloads for policies in JSON mode");
+  inputs.AddInput("--http-payload PATH...", args, MemberOf<&Options::http_payloads>,
+                  "requests for policies in HTTP mode");
+  inputs.AddInput("--envoy-payload PATH...", args, MemberOf<&Options::envoy_payloads>,
+                  "requests for policies in Envoy mode");
+  AddValidate(command.Group(kRequestsGroup), parsed,
+              "objects that the API server would reject get a warning, fail, or are not noticed");
   AddPolicyResults(command, parsed);
-  command.Group(kFailureGroup)
-      .Add("--check-pods", &args.check_pods,
-           "fail a workload whose Pods would be rejected, instead of warning of it");
+  AddCheckPods(command.Group(kFailureGroup), args,
+               "fail a workload whose Pods would be rejected, instead of warning of it");
   const FlagGroup mutations = command.Group("Mutations");
   mutations
       .Add("--fix", &args.apply.fix, "write mutations back to the manifests, preserving formatting")
@@ -340,7 +360,7 @@ void DeclareScan(Command& program, Parsed& parsed) {
   const FlagGroup results = command.Group(kResultsGroup);
   results.Add("--show-secrets", &args.show_secrets, "show Secret values instead of ***");
   results.Add("-v,--verbose", &args.verbose, "list every diagnostic, and the count of each kind");
-  AddBaseline(command, args.apply);
+  AddBaseline(command, args);
   AddGit(command, args);
   AddRegistry(command, args.registry);
   command.finish = [&] {

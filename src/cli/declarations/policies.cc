@@ -99,7 +99,7 @@ void DeclareTest(Command& program, Parsed& parsed) {
   command.outputs = OutputUse::kReportFiles;
   const FlagGroup results = command.Group(kResultsGroup);
   results.Add("--coverage", &args.test.coverage, "list the validations that no test makes fail");
-  results.Add("--gaps", &args.gaps,
+  results.Add("--gaps", &args.test.gaps,
               "move the tests' violations to other places, and report those that are admitted");
   results.Add("--fail-only", &args.test.fail_only, "show only failures");
   AddShowSecrets(results, args);
@@ -128,7 +128,7 @@ void DeclareDiff(Command& program, Parsed& parsed) {
        .common = {"--resource", "--since", "--cluster", "--search", "--counterexamples", "--render",
                   "--output"}});
   const FlagGroup sides = command.Group("The two sides");
-  sides.Add("policies", &args.policies, "old and new policies; REVISION:PATH reads from git");
+  AddPolicies(sides, args, "old and new policies; REVISION:PATH reads from git");
   sides.Add("--old-resource,--old-resources PATH...", &args.diff.old_resources,
             "manifests for the old policies (default: same as -r)");
   sides.Add("--since REVISION", &args.diff.since,
@@ -142,21 +142,14 @@ void DeclareDiff(Command& program, Parsed& parsed) {
   AddEvaluation(command, parsed);
   AddClusterFlag(command, args);
   const FlagGroup checks = command.Group("The checks of apply, with --since");
-  checks
-      .Add("--validate warn|strict|off", &parsed.validate,
-           "with strict, an object that the API server would reject counts as denied")
+  AddValidate(checks, parsed,
+              "with strict, an object that the API server would reject counts as denied")
       .Needs("--since");
-  checks
-      .Add("--server-side", &args.apply.server_side,
-           "reject repeated list entries, as server-side apply does")
+  AddServerSide(checks, args).Needs("--since");
+  AddSchemas(checks, args,
+             "JSON Schemas for kinds without a CRD, for --validate strict (repeatable)")
       .Needs("--since");
-  checks
-      .Add("--schemas LOCATION", &args.apply.schemas,
-           "JSON Schemas for kinds without a CRD, for --validate strict (repeatable)")
-      .Needs("--since");
-  checks
-      .Add("--check-pods", &args.check_pods,
-           "a workload whose Pods would be rejected counts as denied")
+  AddCheckPods(checks, args, "a workload whose Pods would be rejected counts as denied")
       .Needs("--since");
   const FlagGroup search = command.Group("Search");
   search.Add("--search", &args.diff.search, "generate objects that the sides treat differently")

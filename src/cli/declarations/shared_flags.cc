@@ -39,7 +39,8 @@ void AddOutput(Command& command, Parsed& parsed, std::vector<std::string> format
                std::string_view more, std::string_view names) {
   std::string& color = parsed.args.color;
   const FlagGroup results = command.Group(kResultsGroup);
-  results.Add(std::string(names) + " FORMAT", &parsed.outputs, base::JoinOr(formats).append(more));
+  results.Add(std::string(names) + " FORMAT", &parsed.outputs, base::JoinOr(formats).append(more))
+      .Key("output", ConfigType::kOutputs, "Output format.");
   results.Add("--color auto|always|never", &color, "when to use colours");
   command.Group(kKyvernoGroup)
       .Add(
@@ -55,34 +56,57 @@ void AddKubernetesVersion(Command& command, Args& args, std::string_view group) 
   command.Group(group)
       .Add("--kubernetes-version VERSION", set,
            "version of the target cluster, such as 1.34 (default: the newest known)")
-      .Check(project::KubernetesVersionProblem);
+      .Check(project::KubernetesVersionProblem)
+      .Key("kubernetesVersion", ConfigType::kText,
+           "Version of the target cluster, in quotes, such as \"1.34\".")
+      .PerEnvironment()
+      .From(Origin::kRevision);
   command.config = std::max(command.config, ConfigUse::kVersion);
 }
 
 void AddCrds(FlagGroup group, Args& args) {
-  group.Add("--crd,--crd-path,--crd-paths PATH...", &args.crds, "CustomResourceDefinitions");
+  group
+      .AddInput("--crd,--crd-path,--crd-paths PATH...", args, MemberOf<&Options::crds>,
+                "CustomResourceDefinitions")
+      .Key("crds", ConfigType::kPaths, "CustomResourceDefinitions.")
+      .PerEnvironment()
+      .From(Origin::kRevisionInSearch)
+      .Clonable();
 }
 
 void AddExceptions(FlagGroup group, Args& args) {
-  group.Add("-e,--exception,--exceptions PATH...", &args.exceptions,
-            "files and directories of PolicyExceptions");
+  group
+      .AddInput("-e,--exception,--exceptions PATH...", args, MemberOf<&Options::exceptions>,
+                "files and directories of PolicyExceptions")
+      .Key("exceptions", ConfigType::kPaths, "Files and directories of PolicyExceptions.")
+      .From(Origin::kRevisionInSearch)
+      .Clonable();
 }
 
 void AddUserInfo(FlagGroup group, Args& args) {
-  group.Add("-u,--userinfo FILE", &args.userinfo,
-            "UserInfo file that describes the requesting user");
+  group
+      .AddInput("-u,--userinfo FILE", args, MemberOf<&Options::userinfo>,
+                "UserInfo file that describes the requesting user")
+      .Key("userInfo", ConfigType::kPath, "A UserInfo file that describes the requesting user.")
+      .From(Origin::kRevision);
 }
 
 void AddSelfService(FlagGroup group, Args& args) {
-  group.Add("--self-service-exceptions", &args.self_service_exceptions,
-            "apply a PolicyException outside --exception-namespace to its own namespace, for "
-            "policies that allow it");
+  group
+      .Add("--self-service-exceptions", &args.self_service_exceptions,
+           "apply a PolicyException outside --exception-namespace to its own namespace, for "
+           "policies that allow it")
+      .From(Origin::kRevisionInSearch);
 }
 
 void AddExceptionTrust(FlagGroup group, Args& args, std::string_view more) {
-  group.Add("--exception-namespace NAMESPACE...", &args.exception_namespaces,
-            "as for serve: the namespaces whose PolicyExceptions apply, * for all, or '' for none" +
-                std::string(more));
+  group
+      .Add("--exception-namespace NAMESPACE...", &args.exception_namespaces,
+           "as for serve: the namespaces whose PolicyExceptions apply, * for all, or '' for none" +
+               std::string(more))
+      .Key("exceptionNamespaces", ConfigType::kTexts,
+           "Namespaces whose PolicyExceptions apply, as on the server (default: all).")
+      .From(Origin::kRevisionInSearch);
   AddSelfService(group, args);
 }
 
@@ -90,7 +114,10 @@ void AddDefaultNamespace(FlagGroup group, Args& args) {
   group
       .Add("--default-namespace NAMESPACE", &args.default_namespace,
            "namespace of objects that name none, such as that of a Helm release")
-      .Check(NamespaceProblem);
+      .Check(NamespaceProblem)
+      .Key("defaultNamespace", ConfigType::kText, "Namespace of objects that name none.")
+      .PerEnvironment()
+      .From(Origin::kRevision);
 }
 
 void AddNow(FlagGroup group, Args& args, const std::string& purpose) {
@@ -113,7 +140,11 @@ void AddPodSecurity(Command& command, Args& args, std::string_view more) {
       .Add("--pss LEVEL", &args.pss,
            "check the Pod Security Standards: baseline or restricted" + std::string(more) +
                ". A version may follow, as in restricted:v1.30")
-      .Check(PodSecurityProblem);
+      .Check(PodSecurityProblem)
+      .Key("pss", ConfigType::kText,
+           "Also check the Pod Security Standards: baseline or restricted, optionally with a "
+           "version (restricted:v1.30).")
+      .From(Origin::kRevisionInSearch);
 }
 
 void AddRegistry(Command& command, registry::Options& options) {
@@ -158,65 +189,159 @@ void AddSearch(Command& command, Args& args) {
   command.Group(kResultsGroup)
       .Add("-v,--verbose", &args.verbose, "list every diagnostic and skipped file");
   const FlagGroup flags = command.Group(kProjectGroup);
-  flags.Add("--exclude PATTERN...", &search.excludes, "paths to skip, in gitignore syntax");
-  flags.Add(
-      "--no-gitignore", [&search] { search.gitignore = false; }, "include files that git ignores");
-  flags.Add("--render", &search.render,
-            "render charts and kustomizations. It runs helm and kubectl");
+  flags.Add("--exclude PATTERN...", &search.excludes, "paths to skip, in gitignore syntax")
+      .Key("exclude", ConfigType::kTexts, "Paths to skip, in gitignore syntax.")
+      .From(Origin::kRevisionInSearch);
+  flags
+      .Add(
+          "--no-gitignore", [&search] { search.gitignore = false; },
+          "include files that git ignores")
+      .Key("gitignore", ConfigType::kOff, "Skip files that git ignores (default true).")
+      .From(Origin::kRevisionInSearch);
+  flags
+      .Add("--render", &search.render, "render charts and kustomizations. It runs helm and kubectl")
+      .Key("render", ConfigType::kOn,
+           "Render charts and kustomizations with helm and kubectl (default false).");
   flags.Add("--fetch-charts", &search.fetch_charts,
             "with --render: download remote charts, chart dependencies and the remote resources of "
             "kustomizations");
   flags.Add(
       "--no-cache", [&search] { search.cache = false; },
       "do not use or store cached builds, charts and schemas");
-  flags.Add("--helm-values FILE...", &search.helm_values,
-            "with --render: values files for charts that Flux or Argo CD does not install");
+  flags
+      .AddInput("--helm-values FILE...", args,
+                MemberOf<&Options::search, &project::SearchOptions::helm_values>,
+                "with --render: values files for charts that Flux or Argo CD does not install")
+      .Key("helmValues", ConfigType::kPaths, "Values files for rendered charts.")
+      .PerEnvironment()
+      .From(Origin::kRevisionInSearch);
   flags
       .Add("--helm-set KEY=VALUE", &search.helm_set,
            "with --render: a value for those charts (repeatable)")
-      .Check(is_assignment);
+      .Check(is_assignment)
+      .Key("helmSet", ConfigType::kMap, "Single values for rendered charts.")
+      .PerEnvironment()
+      .From(Origin::kRevisionInSearch);
   flags.Add("--kustomize-flag FLAG", &search.kustomize_flags,
             "with --render: a build flag, as in --kustomize-flag=--enable-helm (repeatable)");
   flags
       .Add("--flux-var NAME=VALUE", &search.flux_variables,
            "value of a Flux ${NAME} variable (repeatable)")
-      .Check(is_assignment);
+      .Check(is_assignment)
+      .Key("fluxVariables", ConfigType::kMap, "Values of Flux variables; they override postBuild.")
+      .PerEnvironment()
+      .From(Origin::kRevisionInSearch);
   AddGit(command, args);
+}
+
+Flag& AddPolicies(FlagGroup group, Args& args, std::string help) {
+  return group.AddInput("policies", args, MemberOf<&Options::policies>, std::move(help))
+      .Key("policies", ConfigType::kPaths, "Policies and bindings: files, directories or globs.")
+      .From(Origin::kRevisionInSearch)
+      .Clonable();
+}
+
+Flag& AddValidate(FlagGroup group, Parsed& parsed, std::string help) {
+  return group.Add("--validate warn|strict|off", &parsed.validate, std::move(help))
+      .Key("validate", ConfigType::kText,
+           "What to do about objects that the API server would reject (warn).")
+      .From(Origin::kRevision);
+}
+
+Flag& AddServerSide(FlagGroup group, Args& args) {
+  return group
+      .Add("--server-side", &args.apply.server_side,
+           "reject repeated list entries, as server-side apply does (implied for Flux)")
+      .Key("serverSide", ConfigType::kOn,
+           "Reject repeated list entries, as server-side apply does (default false).")
+      .From(Origin::kRevision);
+}
+
+Flag& AddSchemas(FlagGroup group, Args& args, std::string help) {
+  return group.Add("--schemas LOCATION", &args.apply.schemas, std::move(help))
+      .Key("schemas", ConfigType::kPaths, "JSON Schemas for kinds without a CRD.");
+}
+
+Flag& AddCheckPods(FlagGroup group, Args& args, std::string help) {
+  return group.Add("--check-pods", &args.check_pods, std::move(help))
+      .Key("checkPods", ConfigType::kOn,
+           "Fail a workload whose Pods would be rejected (default false).")
+      .From(Origin::kRevision);
 }
 
 void AddEvaluation(Command& command, Parsed& parsed) {
   Args& args = parsed.args;
   const FlagGroup inputs = command.Group(kInputsGroup);
-  inputs.Add("-r,--resource,--resources PATH...", &args.resources,
-             "manifests: files, directories, globs, or - for standard input");
-  inputs.Add("--parameter-resource,--params PATH...", &args.params,
-             "parameter objects for a binding's paramRef");
-  inputs.Add("--target-resource,--target-resources PATH...", &args.targets,
-             "targets of mutate-existing policies");
+  inputs
+      .AddInput("-r,--resource,--resources PATH...", args, MemberOf<&Options::resources>,
+                "manifests: files, directories, globs, or - for standard input")
+      .Key("resources", ConfigType::kPaths, "Manifests: files, directories or globs.")
+      .PerEnvironment()
+      .From(Origin::kRevisionInSearch)
+      .Clonable();
+  inputs
+      .AddInput("--parameter-resource,--params PATH...", args, MemberOf<&Options::params>,
+                "parameter objects for a binding's paramRef")
+      .Key("params", ConfigType::kPaths, "Parameter objects for a binding's paramRef.")
+      .PerEnvironment()
+      .From(Origin::kRevisionInSearch);
+  inputs
+      .AddInput("--target-resource,--target-resources PATH...", args, MemberOf<&Options::targets>,
+                "targets of mutate-existing policies")
+      .Key("targetResources", ConfigType::kPaths, "Targets of mutate-existing policies.")
+      .From(Origin::kRevisionInSearch);
   AddCrds(inputs, args);
   AddExceptions(inputs, args);
-  inputs.Add("--exceptions-within-resources,--exceptions-with-resources",
-             &args.exceptions_within_resources,
-             "also apply PolicyExceptions found among the resources");
-  inputs.Add("--namespaces PATH...", &args.namespaces,
-             "additional Namespace objects, used only for lookups");
-  inputs.Add("--context-file PATH...", &args.context_files,
-             "Context and ClusterResource files with additional data for Kyverno lookups");
+  inputs
+      .Add("--exceptions-within-resources,--exceptions-with-resources",
+           &args.exceptions_within_resources,
+           "also apply PolicyExceptions found among the resources")
+      .From(Origin::kRevisionInSearch);
+  inputs
+      .AddInput("--namespaces PATH...", args, MemberOf<&Options::namespaces>,
+                "additional Namespace objects, used only for lookups")
+      .Key("namespaces", ConfigType::kPaths, "Namespace objects, used only for lookups.")
+      .PerEnvironment()
+      .From(Origin::kRevisionInSearch);
+  inputs
+      .AddInput("--context-file PATH...", args, MemberOf<&Options::context_files>,
+                "Context and ClusterResource files with additional data for Kyverno lookups")
+      .Key("contextFiles", ConfigType::kPaths,
+           "Context and ClusterResource files for Kyverno lookups.")
+      .PerEnvironment()
+      .From(Origin::kRevisionInSearch);
 
   const FlagGroup requests = command.Group(kRequestsGroup);
-  requests.Add("-f,--values-file FILE", &args.values_file,
-               "Values file: namespaces, subresources, request.operation");
-  requests.Add("-s,--set KEY=VALUE...", &args.set_values, "global values");
+  requests
+      .AddInput("-f,--values-file FILE", args, MemberOf<&Options::values_file>,
+                "Values file: namespaces, subresources, request.operation")
+      .Key("valuesFile", ConfigType::kPath, "A Kyverno Values file.")
+      .PerEnvironment()
+      .From(Origin::kRevision);
+  requests.Add("-s,--set KEY=VALUE...", &args.set_values, "global values")
+      .Key("values", ConfigType::kMap, "Global values, such as request.operation.")
+      .PerEnvironment()
+      .From(Origin::kRevision);
   AddUserInfo(requests, args);
-  requests.Add(
-      "--authorizer allow|deny|no-opinion", &args.authorizer,
-      "fixed result for authorizer checks (default: evaluate the RBAC objects in the inputs)");
+  requests
+      .Add("--authorizer allow|deny|no-opinion", &args.authorizer,
+           "fixed result for authorizer checks (default: evaluate the RBAC objects in the inputs)")
+      .Key("authorizer", ConfigType::kText,
+           "Fixed result for authorizer checks (default: evaluate the RBAC objects).")
+      .From(Origin::kRevisionInSearch);
   AddNow(requests, args);
-  requests.Add("--operation CREATE|UPDATE|DELETE|CONNECT", &args.operation,
-               "operation of the requests");
-  requests.Add("--old PATH", &args.old_file, "old objects of an UPDATE, paired by kind and name");
+  requests
+      .Add("--operation CREATE|UPDATE|DELETE|CONNECT", &args.operation, "operation of the requests")
+      .Key("operation", ConfigType::kText, "Request operation (default CREATE).")
+      .From(Origin::kRevision);
+  requests
+      .AddInput("--old PATH", args, MemberOf<&Options::old_file>,
+                "old objects of an UPDATE, paired by kind and name")
+      .From(Origin::kRevision);
   AddDefaultNamespace(requests, args);
-  requests.Add("--defaulting on|off", &parsed.defaulting, "apply API server defaults to resources");
+  requests.Add("--defaulting on|off", &parsed.defaulting, "apply API server defaults to resources")
+      .Key("defaulting", ConfigType::kOff, "Apply API server defaults to resources (default true).")
+      .From(Origin::kRevision);
   AddKubernetesVersion(command, args, kRequestsGroup);
 
   command.Group(kKyvernoGroup)

@@ -12,6 +12,10 @@
 
 namespace portcullis::cli {
 
+using pipeline::MemberOf;
+using pipeline::Options;
+using project::ConfigType;
+
 inline constexpr std::string_view kInputsGroup = "Inputs";
 inline constexpr std::string_view kRequestsGroup = "Requests";
 inline constexpr std::string_view kResultsGroup = "Results";
@@ -54,6 +58,12 @@ void AddRegistry(Command& command, registry::Options& options);
 void AddGit(Command& command, Args& args);
 // What a search of directories passes over or renders, and AddGit.
 void AddSearch(Command& command, Args& args);
+// What these mean for a result differs between `apply` and `diff`, so the command describes them.
+Flag& AddPolicies(FlagGroup group, Args& args, std::string help);
+Flag& AddValidate(FlagGroup group, Parsed& parsed, std::string help);
+Flag& AddSchemas(FlagGroup group, Args& args, std::string help);
+Flag& AddCheckPods(FlagGroup group, Args& args, std::string help);
+Flag& AddServerSide(FlagGroup group, Args& args);
 // Resources and all that policies may look up, with AddSearch and AddRegistry.
 void AddEvaluation(Command& command, Parsed& parsed);
 void AddConfig(Command& command, Parsed& parsed, ConfigUse use);

@@ -1,6 +1,8 @@
 #include "pipeline/inputs/options.h"
 
+#include <algorithm>
 #include <chrono>
+#include <iterator>
 
 #include "base/processors.h"
 #include "go/unix_time.h"
@@ -18,15 +20,15 @@ std::int64_t RunTime(const Options& options) {
   return duration_cast<nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count();
 }
 
-std::vector<std::string> InputPathsOf(const Options& options) {
-  std::vector<std::string> inputs = {options.old_file, options.values_file, options.userinfo,
-                                     options.apply.baseline, options.config_file};
-  for (const auto* list :
-       {&options.policies, &options.resources, &options.exceptions, &options.params, &options.crds,
-        &options.namespaces, &options.context_files, &options.targets, &options.payloads,
-        &options.http_payloads, &options.envoy_payloads, &options.search.helm_values}) {
-    inputs.insert(inputs.end(), list->begin(), list->end());
-  }
+std::vector<std::string> PathsIn(PathMember member) {
+  if (const auto* list = std::get_if<std::vector<std::string>*>(&member)) return **list;
+  return {*std::get<std::string*>(member)};
+}
+
+std::vector<std::string> InputPathsOf(Options options) {
+  std::vector<std::string> inputs = {options.config_file};
+  for (const InputMember member : options.inputs)
+    std::ranges::move(PathsIn(member(options)), std::back_inserter(inputs));
   std::erase(inputs, "");
   return inputs;
 }

@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "project/files/search.h"
@@ -17,6 +18,16 @@
 namespace portcullis::pipeline {
 
 class ValidCrds;
+struct Options;
+
+// Finds, in any options, a member that names one file or several.
+using PathMember = std::variant<std::string*, std::vector<std::string>*>;
+using InputMember = PathMember (*)(Options&);
+// As in `MemberOf<&Options::apply, &ApplyOptions::baseline>`.
+template <auto... kMembers>
+PathMember MemberOf(Options& options) {
+  return &(options.*....*kMembers);
+}
 
 // What becomes of the API server's own validation: nothing, warnings, or failures.
 enum class ValidateMode : std::uint8_t { kOff, kWarn, kStrict };
@@ -105,6 +116,7 @@ struct Options {
   std::string changed_since;  // a git revision: only files that have changed since are evaluated
   std::string config_file;    // the portcullis.yaml that was read; empty: none
   std::string environment;    // its name in that file; empty if the file has no environments
+  std::vector<InputMember> inputs;  // all members that flags declare as inputs
 
   // The requests.
   int kubernetes = 0;  // the minor version; 0: not given
@@ -132,7 +144,6 @@ struct Options {
   bool strict = false;
   bool allow_empty = false;
   bool check_pods = false;             // the rejected Pod of a workload is a result of the workload
-  bool gaps = false;                   // `test` reports what the policies omit
   bool verbose = false;                // lists what is counted otherwise
   bool quiet = false;                  // findings and errors only
   bool show_secrets = false;           // values of Secrets are not masked
@@ -157,7 +168,9 @@ std::int64_t RunTime(const Options& options);
 std::size_t ThreadCount(const Options& options);
 
 // Every file and directory that the options name for the run to read.
-std::vector<std::string> InputPathsOf(const Options& options);
+std::vector<std::string> InputPathsOf(Options options);
+// Those that one member names.
+std::vector<std::string> PathsIn(PathMember member);
 
 }  // namespace portcullis::pipeline
 

@@ -15,90 +15,6 @@
 #include "schema/kubernetes_version.h"
 
 namespace portcullis::project {
-namespace {
-
-namespace fs = std::filesystem;
-using doc::Value;
-
-constexpr std::string_view kOperations[] = {"CREATE", "UPDATE", "DELETE", "CONNECT"};
-constexpr std::string_view kSeverities[] = {"info", "low", "medium", "high", "critical"};
-constexpr std::string_view kValidateModes[] = {"warn", "strict", "off"};
-constexpr std::string_view kAuthorizers[] = {"allow", "deny", "no-opinion"};
-constexpr std::string_view kOfEnvironments[] = {
-    "resources", "helmValues", "helmSet", "fluxVariables", "kubernetesVersion", "defaultNamespace",
-    "values",    "valuesFile", "params",  "crds",          "namespaces",        "contextFiles"};
-
-constexpr ConfigKey kKeys[] = {
-    {"policies", ConfigType::kPaths, "", "Policies and bindings: files, directories or globs."},
-    {"pss", ConfigType::kText, "--pss",
-     "Also check the Pod Security Standards: baseline or restricted, optionally with a version "
-     "(restricted:v1.30)."},
-    {"resources", ConfigType::kPaths, "--resource", "Manifests: files, directories or globs."},
-    {"environments",
-     ConfigType::kMap,
-     "--environment",
-     "Roots that are checked separately, each with its own settings.",
-     {},
-     kOfEnvironments},
-    {"defaultNamespace", ConfigType::kText, "--default-namespace",
-     "Namespace of objects that name none."},
-    {"exclude", ConfigType::kTexts, "--exclude", "Paths to skip, in gitignore syntax."},
-    {"gitignore", ConfigType::kOff, "--no-gitignore",
-     "Skip files that git ignores (default true)."},
-    {"render", ConfigType::kOn, "--render",
-     "Render charts and kustomizations with helm and kubectl (default false)."},
-    {"helmValues", ConfigType::kPaths, "--helm-values", "Values files for rendered charts."},
-    {"helmSet", ConfigType::kMap, "--helm-set", "Single values for rendered charts."},
-    {"fluxVariables", ConfigType::kMap, "--flux-var",
-     "Values of Flux variables; they override postBuild."},
-    {"exceptions", ConfigType::kPaths, "--exception", "Files and directories of PolicyExceptions."},
-    {"exceptionNamespaces", ConfigType::kTexts, "--exception-namespace",
-     "Namespaces whose PolicyExceptions apply, as on the server (default: all)."},
-    {"params", ConfigType::kPaths, "--params", "Parameter objects for a binding's paramRef."},
-    {"crds", ConfigType::kPaths, "--crd", "CustomResourceDefinitions."},
-    {"namespaces", ConfigType::kPaths, "--namespaces", "Namespace objects, used only for lookups."},
-    {"contextFiles", ConfigType::kPaths, "--context-file",
-     "Context and ClusterResource files for Kyverno lookups."},
-    {"targetResources", ConfigType::kPaths, "--target-resource",
-     "Targets of mutate-existing policies."},
-    {"values", ConfigType::kMap, "--set", "Global values, such as request.operation."},
-    {"valuesFile", ConfigType::kPath, "--values-file", "A Kyverno Values file."},
-    {"userInfo", ConfigType::kPath, "--userinfo",
-     "A UserInfo file that describes the requesting user."},
-    {"operation", ConfigType::kText, "--operation", "Request operation (default CREATE).",
-     kOperations},
-    {"authorizer", ConfigType::kText, "--authorizer",
-     "Fixed result for authorizer checks (default: evaluate the RBAC objects).", kAuthorizers},
-    {"defaulting", ConfigType::kOff, "--defaulting=off",
-     "Apply API server defaults to resources (default true)."},
-    {"validate", ConfigType::kText, "--validate",
-     "What to do about objects that the API server would reject (warn).", kValidateModes},
-    {"kubernetesVersion", ConfigType::kText, "--kubernetes-version",
-     "Version of the target cluster, in quotes, such as \"1.34\"."},
-    {"serverSide", ConfigType::kOn, "--server-side",
-     "Reject repeated list entries, as server-side apply does (default false)."},
-    {"baseline", ConfigType::kPath, "--baseline", "File of known findings to suppress."},
-    {"allowIgnores", ConfigType::kOn, "--allow-ignores",
-     "Honour ignore comments and annotations in manifests (default false)."},
-    {"output", ConfigType::kOutputs, "--output", "Output format."},
-    {"severity", ConfigType::kText, "--severity", "Minimum policy severity to report.",
-     kSeverities},
-    {"only", ConfigType::kTexts, "--only", "Report only these policies."},
-    {"strict", ConfigType::kOn, "--strict", "Exit 3 on warnings (default false)."},
-    {"failOn", ConfigType::kTexts, "--fail-on", "Classes of unchecked input that exit 3."},
-    {"accept", ConfigType::kTexts, "--accept", "Classes of unchecked input that strict allows."},
-    {"schemas", ConfigType::kPaths, "--schemas", "JSON Schemas for kinds without a CRD."},
-    {"allowEmpty", ConfigType::kOn, "--allow-empty",
-     "Succeed when nothing was checked (default false)."},
-    {"checkPods", ConfigType::kOn, "--check-pods",
-     "Fail a workload whose Pods would be rejected (default false)."},
-    {"auditWarn", ConfigType::kOn, "--audit-warn",
-     "Report Warn and Audit violations as warnings (default false)."},
-    {"warnExitCode", ConfigType::kNumber, "--warn-exit-code",
-     "Exit status when there are warnings but no failures."},
-};
-
-}  // namespace
 
 doc::Field FieldOf(const ConfigKey& key) {
   doc::Field field{key.name, doc::FieldType::kString};
@@ -120,7 +36,10 @@ doc::Field FieldOf(const ConfigKey& key) {
       field.type = doc::FieldType::kInteger;
       break;
     case ConfigType::kMap:
-      field.type = key.members.empty() ? doc::FieldType::kStringMap : doc::FieldType::kAny;
+      field.type = doc::FieldType::kStringMap;
+      break;
+    case ConfigType::kEnvironments:
+      field.type = doc::FieldType::kAny;
       break;
   }
   return field;
@@ -128,9 +47,12 @@ doc::Field FieldOf(const ConfigKey& key) {
 
 namespace {
 
+namespace fs = std::filesystem;
+using doc::Value;
+
 class ConfigReader {
  public:
-  explicit ConfigReader(const std::string& path) {
+  ConfigReader(std::span<const ConfigKey> keys, const std::string& path) : keys_(keys) {
     out_.folder = fs::path(path).parent_path().string();
   }
 
@@ -142,7 +64,7 @@ class ConfigReader {
     while (stream.Next(&document)) {
       if (document.root.is_null()) continue;
       if (++count == 1) {
-        out_.settings = ReadSettings(document, document.root, "", {});
+        out_.settings = ReadSettings(document, document.root, "");
       } else {
         Fail(document, {base::ErrorCode::kTooMany, "the configuration must be a single document"});
       }
@@ -158,13 +80,12 @@ class ConfigReader {
     out_.problems.push_back({input::Severity::kError, std::move(error)});
   }
 
-  // `object` stands at `path`, and may have the keys `names`; none: all.
+  // `path` is that of an environment, or empty for the whole file.
   std::vector<Setting> ReadSettings(const input::Document& document, const Value& object,
-                                    const std::string& path,
-                                    std::span<const std::string_view> names) {
+                                    const std::string& path) {
     std::vector<doc::Field> fields;
-    for (const ConfigKey& key : kKeys) {
-      if (names.empty() || std::ranges::count(names, key.name) != 0) fields.push_back(FieldOf(key));
+    for (const ConfigKey& key : keys_) {
+      if (path.empty() || key.is_per_environment) fields.push_back(FieldOf(key));
     }
     doc::FieldFindings found =
         doc::CheckMembers(object, {"", doc::FieldType::kObject, fields}, path);
@@ -180,13 +101,13 @@ class ConfigReader {
     }
     std::vector<Setting> settings;
     if (!out_.problems.empty() || !object.is_map()) return settings;
-    for (const ConfigKey& key : kKeys) {
+    for (const ConfigKey& key : keys_) {
       const Value* value = object.Find(key.name);
       const std::string place = WithoutDot(path + "." + std::string(key.name));
       if (value == nullptr || (value->is_null() && key.name != "pss")) continue;
       if (value->is_null()) {
         Fail(document, {base::ErrorCode::kRequired, "expected baseline or restricted", place});
-      } else if (!key.members.empty()) {
+      } else if (key.type == ConfigType::kEnvironments) {
         ReadEnvironments(document, *value);
       } else if (std::optional<Setting> setting = SettingOf(key, *value)) {
         setting->place = document.LocateField(place);
@@ -211,7 +132,7 @@ class ConfigReader {
       };
       if (name.empty() || std::ranges::any_of(name, is_odd))
         Fail(document, {base::ErrorCode::kInvalid, "expected a name such as prod-eu", path});
-      out_.environments.emplace_back(name, ReadSettings(document, object, path, kOfEnvironments));
+      out_.environments.emplace_back(name, ReadSettings(document, object, path));
     }
   }
 
@@ -262,6 +183,8 @@ class ConfigReader {
                                .append(entry.value.is_string() ? entry.value.as_string() : ""));
         }
         break;
+      case ConfigType::kEnvironments:
+        break;
     }
     const bool is_switch = key.type == ConfigType::kOn || key.type == ConfigType::kOff;
     return is_switch || !values.empty() ? std::optional(std::move(setting)) : std::nullopt;
@@ -284,12 +207,11 @@ class ConfigReader {
     return std::string(output.substr(0, equals + 1)) + PathOf(output.substr(equals + 1));
   }
 
+  std::span<const ConfigKey> keys_;
   Config out_;
 };
 
 }  // namespace
-
-std::span<const ConfigKey> ConfigKeys() { return kKeys; }
 
 std::string FindConfig(const std::string& start) {
   const std::string repository = RepositoryOf(start);
@@ -315,10 +237,13 @@ std::string KubernetesVersionProblem(const std::string& word) {
   return text;
 }
 
-Config ReadConfig(const std::string& path) { return ReadConfig(path, {.path = path}); }
+Config ReadConfig(std::span<const ConfigKey> keys, const std::string& path) {
+  return ReadConfig(keys, path, {.path = path});
+}
 
-Config ReadConfig(const std::string& path, const input::InputFile& file) {
-  return ConfigReader(path).Read(file);
+Config ReadConfig(std::span<const ConfigKey> keys, const std::string& path,
+                  const input::InputFile& file) {
+  return ConfigReader(keys, path).Read(file);
 }
 
 }  // namespace portcullis::project

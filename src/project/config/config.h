@@ -3,8 +3,8 @@
 
 // portcullis.yaml: what `portcullis apply` is to do in a repository. Every key stands for an option
 // of the command line, and nothing else: the file is read into the words that a user could have
-// typed. docs/repository.md describes it, and docs/portcullis-config.schema.json is for editors; a
-// test holds both to the table here.
+// typed (docs/configuration.md). Each key is declared with its flag, and the caller passes the
+// keys.
 //
 // Plain values and functions without state, thread-safe.
 
@@ -30,19 +30,21 @@ enum class ConfigType : std::uint8_t {
   kOn,       // true gives the option
   kOff,      // false gives it
   kNumber,
-  kMap,  // texts by name, given as KEY=VALUE
+  kMap,           // texts by name, given as KEY=VALUE
+  kEnvironments,  // objects by name, with the keys that are `is_per_environment`
 };
 
 struct ConfigKey {
   std::string_view name;
   ConfigType type;
-  std::string_view option;  // empty: the words that belong to no option
   std::string_view description;
-  std::span<const std::string_view> values = {};   // all that there are; none: any
-  std::span<const std::string_view> members = {};  // kMap: its values are objects with these keys
+  std::string flag = {};                      // its name, such as `--defaulting` or `policies`
+  std::string option = {};                    // the word before each value; empty for an argument
+  std::vector<std::string_view> values = {};  // all that there are; none: any
+  bool is_per_environment = false;
 };
 
-std::span<const ConfigKey> ConfigKeys();
+// The result borrows from the key.
 doc::Field FieldOf(const ConfigKey& key);
 
 // What the file says about one key, as values of its option. A switch has none.
@@ -64,9 +66,11 @@ struct Config {
 // For another `start` than the working folder, the result is relative to `start`.
 std::string FindConfig(const std::string& start = ".");
 
-Config ReadConfig(const std::string& path);
+// The settings point into `keys`.
+Config ReadConfig(std::span<const ConfigKey> keys, const std::string& path);
 // Reads `file` as if it were at `path`, so that the paths in it are relative to that place.
-Config ReadConfig(const std::string& path, const input::InputFile& file);
+Config ReadConfig(std::span<const ConfigKey> keys, const std::string& path,
+                  const input::InputFile& file);
 
 // What is wrong with a value of `kubernetesVersion` or its flag; empty if nothing is.
 std::string KubernetesVersionProblem(const std::string& word);

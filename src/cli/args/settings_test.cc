@@ -1,18 +1,36 @@
-#include "project/config/config.h"
+// portcullis.yaml, read with the keys that the flags declare.
+
+#include "cli/args/settings.h"
 
 #include <gtest/gtest.h>
 #include <filesystem>
 #include <fstream>
+#include <memory>
+#include <span>
 #include <string>
 
 #include "base/arena.h"
+#include "cli/declarations/declarations.h"
 #include "input/files.h"
 #include "json/json.h"
+#include "project/config/config.h"
 
-namespace portcullis::project {
+namespace portcullis::cli {
 namespace {
 
 namespace fs = std::filesystem;
+using project::ConfigKey;
+using project::ConfigType;
+
+std::span<const ConfigKey> ConfigKeys() {
+  static const auto settings = [] {
+    Parsed parsed;
+    Command program(About{});
+    DeclareProgram(program, parsed);
+    return std::make_unique<const Settings>(program);
+  }();
+  return settings->keys();
+}
 
 // The settings as one would type them, or the problems.
 std::string Words(const std::string& text, const std::string& folder = "") {
@@ -21,7 +39,7 @@ std::string Words(const std::string& text, const std::string& folder = "") {
   fs::create_directories(root / folder);
   const fs::path path = root / folder / "portcullis.yaml";
   std::ofstream(path) << text;
-  const Config config = ReadConfig(path.string());
+  const project::Config config = project::ReadConfig(ConfigKeys(), path.string());
   fs::remove_all(root);
   std::string out;
   for (const input::Diagnostic& problem : config.problems) {
@@ -29,7 +47,7 @@ std::string Words(const std::string& text, const std::string& folder = "") {
            std::to_string(problem.error.span.column) + " " + problem.error.message + "|" +
            problem.error.hint + "\n";
   }
-  for (const Setting& setting : config.settings) {
+  for (const project::Setting& setting : config.settings) {
     out += setting.key->option;
     for (std::string value : setting.values) {
       const std::size_t at = value.find(root.string());
@@ -48,8 +66,8 @@ TEST(ConfigTest, EveryKeyIsAnOption) {
                   "warnExitCode: 4\n",
                   "sub"),
             " R/sub/policies R/shared/a.yaml\n--resource R/sub/deploy/*.yaml\n"
-            "--exclude tmp /a/b\n--no-gitignore\n--set request.operation=UPDATE\n"
-            "--defaulting=off\n--allow-ignores\n--output json\n--warn-exit-code 4\n");
+            "--set request.operation=UPDATE\n--defaulting=off\n--exclude tmp /a/b\n"
+            "--no-gitignore\n--output json\n--warn-exit-code 4\n--allow-ignores\n");
   EXPECT_EQ(Words(""), "");
   EXPECT_EQ(Words("policies: [null]\nstrict: null\n"), "");
 }
@@ -67,7 +85,7 @@ TEST(ConfigTest, MistakesHavePlaces) {
             "3:1 the configuration must be a single document|\n");
 }
 
-// The schema for editors says the same as the table.
+// The schema for editors says the same as the declarations.
 TEST(ConfigTest, SchemaIsThatOfTheReader) {
   const auto text = input::ReadWhole({.path = "docs/portcullis-config.schema.json"});
   ASSERT_TRUE(text.ok()) << text.error().message;
@@ -105,6 +123,7 @@ TEST(ConfigTest, SchemaIsThatOfTheReader) {
         type = "integer";
         break;
       case ConfigType::kMap:
+      case ConfigType::kEnvironments:
         type = "object";
         break;
     }
@@ -115,4 +134,4 @@ TEST(ConfigTest, SchemaIsThatOfTheReader) {
 }
 
 }  // namespace
-}  // namespace portcullis::project
+}  // namespace portcullis::cli
