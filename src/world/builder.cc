@@ -88,6 +88,7 @@ Builder::Builder(Options options) : options_(std::move(options)), policies_(opti
     context.read_file = [this](const std::string& file) { return ReadObjects(file); };
   }
   context.complete = options_.whole_cluster;
+  context.lists_only_given = options_.lists_only_given;
   state_ = std::make_shared<State>(options_, std::move(context));
   if (options_.more_policies) policies_.AddFamily(options_.more_policies());
 }

@@ -67,6 +67,7 @@ struct Options {
   // Whether the documents are a whole cluster, in which nothing else exists. Otherwise nobody knows
   // about what was not given, and policies that depend on it report an error.
   bool whole_cluster = false;
+  bool lists_only_given = false;  // see KyvernoContextOptions
   // Evaluate native policies that no binding names as if they were bound with [Deny].
   bool unbound_deny = false;
   // How policies are read: strictly, or as the API server does, which drops unknown fields.

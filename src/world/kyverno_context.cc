@@ -191,6 +191,9 @@ Lookup DocumentKyvernoContext::ListResources(const ResourceName& resource, std::
     if (target.kind == nullptr && target.objects == nullptr) {
       return Lookup::Failed(std::string(resource.resource).append(" resource not found"));
     }
+    // A rule that only changes or copies what it finds checks nothing.
+    if (data_->options_.lists_only_given && !resource.as_written && !HasAll(resource))
+      return UnknownList(resource);
     return Lookup::Found(ListOf({}, arena));
   }
   std::vector<Value> items;
@@ -291,6 +294,7 @@ Lookup DocumentKyvernoContext::GlobalReference(std::string_view name, std::strin
   if (entry.lists_objects) {
     const ResourceName resource{entry.group, entry.version, entry.resource, {}};
     Lookup listed = ListResources(resource, entry.ns, {}, arena);
+    if (listed.state == Lookup::State::kUnknown) return Lookup::Failed(std::move(listed.error));
     if (!listed.found()) return listed;
     data = *listed.object.Find("items");
   }

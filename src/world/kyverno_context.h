@@ -35,6 +35,9 @@ struct KyvernoContextOptions {
   bool strict = false;
   // The whole cluster is here: of a kind of which none is given there is none.
   bool complete = false;
+  // A policy that lists a kind of which nothing is given gets an error instead of an empty list, so
+  // that a rule that counts cannot pass unchecked. An `apiCall` always does.
+  bool lists_only_given = false;
   // Reads the objects of a file that a global context entry names; without it that is an error.
   std::function<base::Result<std::vector<doc::Value>>(const std::string& file)> read_file;
 };

@@ -309,6 +309,19 @@ class EmptyLists(Remedies):
         typed = self.advice("apply p.yaml -r web.yaml", 1, r"add `\{apiVersion: autoscaling/v2, kind: (\w+), items: ")
         self.assertEqual(self.result({"apiVersion": "autoscaling/v2", "kind": typed, "items": []}), "fail")
 
+    def test_a_list_in_cel_or_a_global_entry_is_no_more_empty_than_that_of_a_call(self):
+        services = {"kubernetesResource": {"version": "v1", "resource": "services"}}
+        entry = obj("kyverno.io/v2", "GlobalContextEntry", "all", spec=services)
+        for listed, more in (
+            ("dyn(resource.List('v1', 'services', 'default').items)", []),
+            ("dyn(globalContext.Get('all', ''))", [entry]),
+        ):
+            self.write("p.yaml", validating("unique", listed + ".all(s, s.metadata.name != 'web')"), *more)
+            typed = self.advice("apply p.yaml -r web.yaml", 1, r"add `\{apiVersion: v1, kind: (\w+), items: ")
+            self.assertEqual(self.result(), "error")
+            self.assertEqual(self.result({"apiVersion": "v1", "kind": typed, "items": []}), "pass")
+            self.assertEqual(self.result(obj("v1", "Service", "web")), "fail")
+
     def test_only_a_typed_list_of_that_kind_is_empty(self):
         def empty(version, kind):
             return {"apiVersion": version, "kind": kind, "items": []}

@@ -32,13 +32,15 @@ bool ReadName(const Value& api_version, const Value& resource, bool split, Resou
   return true;
 }
 
-std::string Describe(const ResourceName& name, std::string_view ns, std::string_view object) {
+std::string Describe(const ResourceName& name, std::string_view ns, std::string_view object,
+                     std::string_view why) {
   std::string text(name.resource);
   if (!name.subresource.empty()) text.append("/").append(name.subresource);
   if (!name.group.empty()) text.append(".").append(name.group);
   if (!object.empty()) text.append(" \"").append(object).append("\"");
   if (!ns.empty()) text.append(" in namespace \"").append(ns).append("\"");
-  return text.append(" cannot be read: no cluster and no context data are given");
+  return text.append(" cannot be read: ")
+      .append(why.empty() ? "no cluster and no context data are given" : why);
 }
 
 Value Answer(CallContext& context, std::string_view prefix, const provider::Lookup& answer,
@@ -49,7 +51,7 @@ Value Answer(CallContext& context, std::string_view prefix, const provider::Look
     case provider::Lookup::State::kNotFound:
       return {};
     case provider::Lookup::State::kUnknown:
-      return kyverno::Failure(context, prefix, Describe(name, ns, object));
+      return kyverno::Failure(context, prefix, Describe(name, ns, object, answer.error));
     case provider::Lookup::State::kError:
       break;
   }

@@ -71,6 +71,7 @@ world::Options TestInputs::OptionsOf(const Args& args) const {
   world::Options out;
   out.unbound_deny = true;
   out.lenient = true;
+  out.lists_only_given = true;
   out.clock = clock_;
   out.exceptions = {args.exception_namespaces, args.self_service_exceptions};
   return out;

@@ -15,7 +15,7 @@
 - id: list-all-namespaces
   about: "`resource.List` with an empty namespace"
   peer: Kyverno's CLI lists only cluster-scoped objects, ignores the labels that the call asks for, and fails if it finds nothing
-  what: If a policy calls `resource.List` with an empty namespace, Portcullis lists the matching objects of all namespaces. That list may be empty
+  what: If a policy calls `resource.List` with an empty namespace, Portcullis lists the matching objects of all namespaces. That list may be empty, if your files describe the kind
   reason: Portcullis gives the answer that a cluster would give
   advice: Update any test that expects the result of Kyverno's CLI
   directions: [admits-more, denies-more]
