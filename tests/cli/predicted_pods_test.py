@@ -226,6 +226,35 @@ class PredictedPods(Scenario):
         self.write("n.yaml", CLUSTER[0])
         self.cli(GATE + " --namespaces n.yaml", 0)
 
+    def test_selectors_and_projections_see_the_mutations_of_a_namespace(self):
+        label = merging("label", {"metadata": {"labels": {"tier": "locked"}}}, "Namespace")
+        locked = "length([?metadata.labels.tier == 'locked'])"
+        spec = {
+            "kubernetesResource": {"version": "v1", "resource": "namespaces"},
+            "projections": [{"name": "locked", "jmesPath": locked}],
+        }
+        entry = obj("kyverno.io/v2", "GlobalContextEntry", "all", spec=spec)
+        deny = {"deny": {"conditions": {"any": [{"key": "{{ found }}", "operator": "GreaterThan", "value": 0}]}}}
+        for source in (
+            {"apiCall": {"urlPath": "/api/v1/namespaces?labelSelector=tier=locked", "jmesPath": "length(items)"}},
+            {"apiCall": {"urlPath": "/api/v1/namespaces", "jmesPath": "items | " + locked}},
+            {"globalReference": {"name": "all", "jmesPath": locked}},
+            {"globalReference": {"name": "all.locked"}},
+        ):
+            policy = without_autogen(classic("open", context=[{"name": "found"} | source], validate=deny))
+            self.given([label, policy, entry], CLUSTER[0], workload(), manifest("Pod", "alone", {}))
+            self.cli(APPLY, 0)
+            self.assertEqual(self.failing(GATE), {"web", "alone"}, source)
+
+    def test_a_violation_that_cannot_be_listed_hides_none_that_a_controller_adds(self):
+        """The result of a check that looks objects up cannot be taken apart, and a StatefulSet sets the hostname."""
+        allowed = "resource.Get('v1', 'configmaps', 'shop', 'allowed').data"
+        policy = validating("named", f"object.spec.hostname in {allowed}")
+        data = obj("v1", "ConfigMap", "allowed", metadata=SHOP, data={"a": ""})
+        for kind, findings in ("Deployment", 1), ("StatefulSet", 2):
+            self.given([policy], data, workload(kind, hostname="b"))
+            self.assertEqual(len(self.failures(GATE, 1)), findings, kind)
+
     def test_a_repaired_pod_gets_no_warning(self):
         enforcing = obj(
             "v1", "Namespace", "shop", metadata={"labels": {"pod-security.kubernetes.io/enforce": "baseline"}}

@@ -139,9 +139,9 @@ std::optional<ResultRow> FindingFilter::BeyondTemplate(const ResultRow& failed) 
         (ChecksTemplatesAlike(*failed.policy) || failed.message.ends_with(known->message));
     const Session::Created* job = CreatedOf(session_, *known);
     const doc::Value& owner = job != nullptr ? job->mutated : result_->answer.object;
-    if (is_same_check && ChecksTemplatesAlike(*failed.policy) &&
-        ReadsAlike(failed, AsInTemplate(created->mutated, owner, arena_)))
-      return std::nullopt;
+    const bool reads_only_template =
+        is_same_check && ReadsAlike(failed, AsInTemplate(created->mutated, owner, arena_));
+    if (reads_only_template && ChecksTemplatesAlike(*failed.policy)) return std::nullopt;
     const KnownCheck& check = KnownCheckOf(*known);
     std::vector<baseline::Violation> violations;
     if (!check.reads.calls_outside) {
@@ -150,9 +150,8 @@ std::optional<ResultRow> FindingFilter::BeyondTemplate(const ResultRow& failed) 
            check.reads.object, check.candidates, CheckOf(*known, RowPath::kStable)},
           arena_);
     }
-    // Without a list, the template's finding stands for all that the check reads there.
-    if (violations.empty() && is_same_check && ReadsAlike(failed, created->sent))
-      return std::nullopt;
+    // Without a list, the template's finding stands only for what is written in the template.
+    if (violations.empty() && reads_only_template) return std::nullopt;
     if (violations.empty()) continue;
     const doc::Value repaired = baseline::WithOnly({}, violations, document_->root, arena_);
     const ResultRow* again = Reevaluate(repaired, failed, FirstValidationFor(failed));

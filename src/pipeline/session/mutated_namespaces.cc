@@ -1,7 +1,5 @@
 #include "pipeline/session/mutated_namespaces.h"
 
-#include <span>
-
 #include "apiserver/stored.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
@@ -9,6 +7,28 @@
 #include "world/kyverno_context.h"
 
 namespace portcullis::pipeline {
+namespace {
+
+// Has the mocks and GlobalContextEntries of `documents`, but reads objects from `objects`.
+class WithOtherObjects final : public world::DocumentKyvernoContext {
+ public:
+  WithOtherObjects(const DocumentKyvernoContext& documents, const KyvernoContext& objects)
+      : DocumentKyvernoContext(documents, nullptr), objects_(objects) {}
+
+  provider::Lookup GetResource(const provider::ResourceName& resource, std::string_view ns,
+                               std::string_view name, base::Arena& arena) const override {
+    return objects_.GetResource(resource, ns, name, arena);
+  }
+  provider::Lookup ListResources(const provider::ResourceName& resource, std::string_view ns,
+                                 const doc::Value& labels, base::Arena& arena) const override {
+    return objects_.ListResources(resource, ns, labels, arena);
+  }
+
+ private:
+  const KyvernoContext& objects_;
+};
+
+}  // namespace
 
 void MutatedNamespaces::Add(const doc::Value& written, const doc::Value& mutated) {
   const auto stored = [this](const doc::Value& manifest) {
@@ -39,22 +59,8 @@ NamespaceOverlay::NamespaceOverlay(const MutatedNamespaces& mutated,
 provider::Lookup NamespaceOverlay::Mutated(Lookup answer) const {
   if (const doc::Value* object = mutated_.Of(answer.object)) {
     answer.object = *object;
-    was_used_ = true;
+    ++uses_;
   }
-  return answer;
-}
-
-provider::Lookup NamespaceOverlay::Mutated(Lookup answer, const doc::Value& labels,
-                                           base::Arena& arena) const {
-  const std::span<const doc::Value> listed = doc::Items(answer.object, "items");
-  if (listed.empty() || listed.front().StringAt("kind") != "Namespace")
-    return Mutated(std::move(answer));
-  doc::ListBuilder items;
-  for (const doc::Value& item : listed) {
-    const doc::Value object = Mutated(Lookup::Found(item)).object;
-    if (world::HasLabels(object, labels)) items.Add(object);
-  }
-  answer.object = doc::WithEntry(arena, answer.object, "items", items.Build(arena));
   return answer;
 }
 
@@ -64,7 +70,30 @@ provider::Lookup NamespaceOverlay::ListResources(const ResourceName& resource, s
   if (!resource.group.empty() || resource.resource != "namespaces")
     return given_.kyverno->ListResources(resource, ns, labels, arena);
   // A mutation may have set the labels by which the policy selects.
-  return Mutated(given_.kyverno->ListResources(resource, ns, {}, arena), labels, arena);
+  Lookup answer = given_.kyverno->ListResources(resource, ns, {}, arena);
+  if (!answer.found()) return answer;
+  doc::ListBuilder items;
+  for (const doc::Value& item : doc::Items(answer.object, "items")) {
+    const doc::Value object = Mutated(Lookup::Found(item)).object;
+    if (world::HasLabels(object, labels)) items.Add(object);
+  }
+  answer.object = doc::WithEntry(arena, answer.object, "items", items.Build(arena));
+  return answer;
+}
+
+provider::Lookup NamespaceOverlay::ApiPath(std::string_view url_path, base::Arena& arena) const {
+  const std::size_t earlier = uses_;
+  Lookup own = WithOtherObjects(mutated_.documents(), *this).ApiPath(url_path, arena);
+  return uses_ != earlier ? own : given_.kyverno->ApiPath(url_path, arena);
+}
+
+provider::Lookup NamespaceOverlay::GlobalReference(std::string_view name,
+                                                   std::string_view projection,
+                                                   base::Arena& arena) const {
+  const std::size_t earlier = uses_;
+  Lookup own =
+      WithOtherObjects(mutated_.documents(), *this).GlobalReference(name, projection, arena);
+  return uses_ != earlier ? own : given_.kyverno->GlobalReference(name, projection, arena);
 }
 
 }  // namespace portcullis::pipeline

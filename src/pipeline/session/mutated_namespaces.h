@@ -4,6 +4,7 @@
 // With --check-pods, policies see a Namespace among the manifests as a cluster would store it, with
 // its mutations (docs/workloads.md).
 
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
@@ -14,11 +15,18 @@
 #include "doc/value.h"
 #include "provider/providers.h"
 
+namespace portcullis::world {
+class DocumentKyvernoContext;
+}  // namespace portcullis::world
+
 namespace portcullis::pipeline {
 
 // Fill it on one thread, and then share it const.
 class MutatedNamespaces {
  public:
+  // The documents behind the providers, which are borrowed. Call it before Add.
+  void set_documents(const world::DocumentKyvernoContext& documents) { documents_ = &documents; }
+  const world::DocumentKyvernoContext& documents() const { return *documents_; }
   // Copies both manifests.
   void Add(const doc::Value& written, const doc::Value& mutated);
   // The mutated form of an object that a lookup has found; null if it has none.
@@ -26,6 +34,7 @@ class MutatedNamespaces {
   bool empty() const { return forms_.empty(); }
 
  private:
+  const world::DocumentKyvernoContext* documents_ = nullptr;
   base::Arena arena_;
   // By name, as they are stored without and with the mutations. Each environment may have its own.
   std::multimap<std::string, std::pair<doc::Value, doc::Value>, std::less<>> forms_;
@@ -41,15 +50,13 @@ class NamespaceOverlay final : private provider::Namespaces, private provider::K
 
   const provider::Providers& providers() const { return own_; }
   // Whether some answer has differed from that of the given providers.
-  bool was_used() const { return was_used_; }
+  bool was_used() const { return uses_ != 0; }
 
  private:
   using Lookup = provider::Lookup;
   using ResourceName = provider::ResourceName;
 
   Lookup Mutated(Lookup answer) const;
-  // `answer` is an object or a list. Only the items with `labels` stay in a list of Namespaces.
-  Lookup Mutated(Lookup answer, const doc::Value& labels, base::Arena& arena) const;
 
   Lookup Find(std::string_view name) const override {
     return Mutated(given_.namespaces->Find(name));
@@ -60,9 +67,10 @@ class NamespaceOverlay final : private provider::Namespaces, private provider::K
   }
   Lookup ListResources(const ResourceName& resource, std::string_view ns, const doc::Value& labels,
                        base::Arena& arena) const override;
-  Lookup ApiPath(std::string_view url_path, base::Arena& arena) const override {
-    return Mutated(given_.kyverno->ApiPath(url_path, arena), {}, arena);
-  }
+  // These two select and project what they read, so the mutations must come first.
+  Lookup ApiPath(std::string_view url_path, base::Arena& arena) const override;
+  Lookup GlobalReference(std::string_view name, std::string_view projection,
+                         base::Arena& arena) const override;
 
   Lookup PostResource(const ResourceName& resource, std::string_view ns, const doc::Value& payload,
                       base::Arena& arena) const override {
@@ -82,10 +90,6 @@ class NamespaceOverlay final : private provider::Namespaces, private provider::K
   bool AllowsHttpInNamespacedPolicies() const override {
     return given_.kyverno->AllowsHttpInNamespacedPolicies();
   }
-  Lookup GlobalReference(std::string_view name, std::string_view projection,
-                         base::Arena& arena) const override {
-    return given_.kyverno->GlobalReference(name, projection, arena);
-  }
   Lookup ImageData(std::string_view image, base::Arena& arena) const override {
     return given_.kyverno->ImageData(image, arena);
   }
@@ -93,7 +97,7 @@ class NamespaceOverlay final : private provider::Namespaces, private provider::K
   const MutatedNamespaces& mutated_;
   const provider::Providers& given_;
   provider::Providers own_;
-  mutable bool was_used_ = false;
+  mutable std::size_t uses_ = 0;
 };
 
 }  // namespace portcullis::pipeline

@@ -48,6 +48,7 @@ void Session::MutateNamespaces() {
   };
   engine::ManifestOptions options = OptionsFor(nullptr);
   options.only = MayMutate;
+  namespaces_.set_documents(inputs_.builder().context());
   base::Arena arena;
   for (input::Document document; stream_->Next(&document, is_namespace); arena.Reset()) {
     // Lookups find the first variant.
