@@ -237,7 +237,7 @@ src/baseline:
   tests: [cli/baseline_*, cli/compatibility_test, cli/ignore_scope_test, extra/baseline_versions_test]
   slow: [extra/baseline_releases_test, extra/baseline_routes_test, extra/failed_runs_test]
 src/search:
-  tests: [cli/diff_search_test, cli/diff_test, cli/generated_values_test, cli/respelling_test]
+  tests: [cli/diff_reuse_test, cli/diff_search_test, cli/diff_test, cli/generated_values_test, cli/respelling_test]
   slow: [cli/convert_test, extra/diff_agreement_test]
 src/differences:
   tests: [unit/pc_migrate_test, cli/difference_rows_test, cli/migrate_check_test, cli/respelling_test]

@@ -355,7 +355,8 @@ base::ErrorList RepositoryReader::Notes(bool lists) const {
 
 std::vector<Substituted> RepositoryReader::Variants(const input::Document& document,
                                                     base::Arena& arena) {
-  if (!options_.gitops) return {};
+  if (!options_.gitops || !HasVariables(document, arena)) return {};
+  dependent_.emplace(document.input);
   return variables_.Variants(document, arena);
 }
 
@@ -379,6 +380,7 @@ Deployers RepositoryReader::DeployersOf(const input::Document& document,
 
 std::string RepositoryReader::RepairerOf(const input::Document& document,
                                          const InvalidField& field) {
+  dependent_.emplace(document.input);
   // Where an invalid object is only a warning, it is enough that the variable's release is counted.
   const doc::Value* value = doc::Lookup(document.root, field.path);
   const bool fails = options_.validates || (options_.fails_invalid && !options_.reads_as_version_2);
@@ -392,6 +394,7 @@ std::vector<MissingPath> RepositoryReader::MissingPathsOf(const input::Document&
   const bool has_paths =
       IsRelease(document.api_version, document.kind) || document.kind == "HelmChart";
   if (!options_.gitops || !has_paths) return {};
+  dependent_.emplace(document.input);
   std::vector<MissingPath> missing = missing_paths_.Of(document);
   std::erase_if(missing, [&](const MissingPath& one) {
     return !repairs_.Find(document, {one.field}).empty();
@@ -400,6 +403,7 @@ std::vector<MissingPath> RepositoryReader::MissingPathsOf(const input::Document&
 }
 
 bool RepositoryReader::IsAppliedServerSide(const input::Document& document) {
+  dependent_.emplace(document.input);
   const auto has_option = [](const GitOpsIndex::Object* release) {
     const doc::Value policy = FieldAt(release->document.root, {"spec", "syncPolicy"});
     return std::ranges::any_of(doc::Items(policy, "syncOptions"), [](const doc::Value& option) {
@@ -412,7 +416,9 @@ bool RepositoryReader::IsAppliedServerSide(const input::Document& document) {
 }
 
 bool RepositoryReader::GetsNoNamespace(const input::Document& document) {
-  return document.namespace_name().empty() && IsDeployedByFlux(document.input) &&
+  if (!document.namespace_name().empty()) return false;
+  dependent_.emplace(document.input);
+  return IsDeployedByFlux(document.input) &&
          RepairerOf(document, {doc::Path{"metadata", "namespace"}, /*is_missing=*/true}).empty();
 }
 
@@ -483,6 +489,7 @@ std::vector<UncheckedReason> RepositoryReader::WhyUnchecked(const input::Documen
 bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, InputUse use,
                                             const ChangedFiles* changed) {
   if (!options_.gitops || !IsRelease(document.api_version, document.kind)) return false;
+  dependent_.emplace(document.input);
   if (changed != nullptr && !MayRedirectChildren(document, index_.ChangesTo(document))) {
     std::set<std::string> parts = ValuesOf(document, index_, variables_).files;
     for (const ReleaseSource& source : SourcesOf(document, index_.ChangesTo(document), {}, index_))

@@ -87,6 +87,12 @@ class RepositoryReader {
     return context_.origins.WithoutHash(document, name);
   }
 
+  // Whether one of the functions above has consulted other files about an object of this input, or
+  // those decide how it is read.
+  bool DependsOnOtherFiles(const std::string& input) const {
+    return dependent_.contains(input) || found_.HasActions(input);
+  }
+
   // Adds the kind to `.Capabilities.APIVersions` for the charts that are rendered from now on.
   void AddServedKind(std::string_view group, std::string_view version, std::string_view kind) {
     AddApiVersion(group, version, kind, context_.api_versions);
@@ -144,6 +150,7 @@ class RepositoryReader {
   std::optional<std::map<std::string, Deployers>> deployers_as_written_;
   // The templates among the policies that left a policy out, as messages show them.
   std::vector<std::string> unrendered_policies_;
+  std::set<std::string> dependent_;  // see DependsOnOtherFiles
   Repairs repairs_;
   MissingPaths missing_paths_;
   RenderContext context_;

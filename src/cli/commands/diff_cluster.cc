@@ -82,9 +82,9 @@ class ClusterSide {
     const bool is_denied = decision.admission == search::Admission::kDenied;
     const report::ResourceId id = report::IdOf(request.object);
     const std::string path = pipeline::StoredPath(resource, id.ns, id.name);
-    side_.Record(
+    side_.Record(side_.ResultsOf(
         path, id.ToString(), *answer, std::move(decision),
-        [&](std::string_view) { return base::SourceSpan{resource.name(), 0, 0}; }, secrets());
+        [&](std::string_view) { return base::SourceSpan{resource.name(), 0, 0}; }, secrets()));
     return is_denied;
   }
 

@@ -143,7 +143,9 @@ class DiffRun {
     if (args_.scan.enabled) {
       diff = CompareInCluster(before, after);
     } else {
-      for (DiffSide* side : all_) side->EvaluateManifests();
+      for (DiffSide& side : before_) side.EvaluateManifests(nullptr);
+      for (std::size_t i = 0; i < after_.size(); ++i)
+        after_[i].EvaluateManifests(i < before_.size() ? &before_[i] : nullptr);
       diff = DiffSide::Compare(before, after);
     }
     for (const DecisionChange& pair : diff.undecided) {

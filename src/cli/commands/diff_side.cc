@@ -5,6 +5,7 @@
 #include <string_view>
 #include <tuple>
 
+#include "cli/commands/diff_reuse.h"
 #include "input/source_names.h"
 #include "pipeline/gate/finding_filter.h"
 #include "pipeline/session/validation_results.h"
@@ -109,7 +110,8 @@ DiffSide::DiffSide(Args args, const DiffInputs& inputs, report::Writer& problems
       secrets_(!args_.show_secrets),
       sink_(&problems, {.progress = stderr, .shows_counter = ConsoleOf(args_).shows_counter},
             &secrets_),
-      session_(args_, sink_) {
+      session_(args_, sink_),
+      is_old_(old_results == nullptr) {
   args_.shows_objects = false;  // or the session would spell out defaults in mutated objects
   results_.environments.insert(args_.environment);
   if (inputs.changed() != nullptr) {
@@ -148,8 +150,24 @@ std::vector<doc::Value> DiffSide::Documents() {
   return out;
 }
 
-void DiffSide::EvaluateManifests() {
+void DiffSide::TakeResultsFrom(DiffSide& old_side) {
+  // The warning about such an object needs its place on this side.
+  const auto is_undecided = [](const ObjectResults& one) {
+    return IsUndecided(one.recorded.placed);
+  };
+  for (const auto& [input, old_input] : InputsWithSameResults(old_side, *this)) {
+    const auto known = old_side.by_input_.find(old_input);
+    if (known == old_side.by_input_.end() || std::ranges::any_of(known->second, is_undecided))
+      continue;
+    for (ObjectResults& object : known->second) Record(std::move(object));
+    session_.Skip(input);
+  }
+  old_side.by_input_.clear();
+}
+
+void DiffSide::EvaluateManifests(DiffSide* old_side) {
   TargetClusterOf(args_);
+  if (old_side != nullptr) TakeResultsFrom(*old_side);
   Session::Trial trial;
   trial.only = only();
   base::Arena arena;
@@ -185,45 +203,55 @@ void DiffSide::EvaluateManifests() {
       place.file = input::WithCloneUrls(inputs_.Shown(place.file));
       return place;
     };
-    Record(inputs_.CommonName(args_, std::string(document.file)),
-           session_.IdOf(document).ToString(), result.answer, std::move(decision), locate,
-           secrets_);
-    if (args_.check_pods) return;  // the decision includes the Pods
-    engine::Options chosen;
-    chosen.only = trial.only;
-    session_.FollowWorkload(result, chosen, [&](const auto&, const auto&, auto rejections) {
+    ObjectResults object = ResultsOf(inputs_.CommonName(args_, std::string(document.file)),
+                                     session_.IdOf(document).ToString(), result.answer,
+                                     std::move(decision), locate, secrets_);
+    const auto note_pods = [&](const auto&, const auto&, auto rejections) {
       if (rejections.empty()) return;
       engine::Answer denial;
       denial.allowed = false;
       denial.rows = rejections;
-      PlacedDecision& recorded =
-          results_.decisions[session_.IdOf(document).ToString()].back().placed;
-      MaskDecision(secrets_, recorded.of_pods.emplace(search::DecisionOf(denial, {}, {})));
-    });
+      MaskDecision(secrets_,
+                   object.recorded.placed.of_pods.emplace(search::DecisionOf(denial, {}, {})));
+    };
+    engine::Options chosen;
+    chosen.only = trial.only;
+    // With --check-pods, the decision includes the Pods.
+    if (!args_.check_pods) session_.FollowWorkload(result, chosen, note_pods);
+    if (is_old_ && !args_.diff.since.empty())
+      by_input_[std::string(document.input)].push_back(object);
+    Record(std::move(object));
   });
 }
 
-void DiffSide::Record(const std::string& file, const std::string& resource,
-                      const engine::Answer& answer, search::Decision decision,
-                      const std::function<base::SourceSpan(std::string_view)>& locate,
-                      input::SecretMask& secrets) {
-  ++results_.resources;
+ObjectResults DiffSide::ResultsOf(const std::string& file, const std::string& resource,
+                                  const engine::Answer& answer, search::Decision decision,
+                                  const std::function<base::SourceSpan(std::string_view)>& locate,
+                                  input::SecretMask& secrets) const {
+  ObjectResults out;
+  out.resource = resource;
   if (answer.mutated) secrets.Learn(answer.object);
   for (const policy::ProducedObject& produced : answer.produced) secrets.Learn(produced.object);
   for (const policy::ResultRow& row : answer.rows) {
-    ++results_.rows;
     project::Verdict verdict = VerdictOfRow(row);
     verdict.message = report::PrintableText(secrets.Masked(std::move(verdict.message)));
     verdict.place = locate(row.path);
-    results_.verdicts.Add(
-        {args_.environment + ":" + file, resource, row.policy->name, std::string(row.rule)},
-        std::move(verdict));
+    out.verdicts.emplace_back(project::VerdictId{args_.environment + ":" + file, resource,
+                                                 row.policy->name, std::string(row.rule)},
+                              std::move(verdict));
   }
   MaskDecision(secrets, decision);
   base::SourceSpan place =
       locate(decision.objections.empty() ? std::string_view() : decision.objections.front().path);
-  results_.decisions[resource].push_back(
-      {args_.environment, file, {std::move(decision), std::move(place)}});
+  out.recorded = {args_.environment, file, {std::move(decision), std::move(place)}};
+  return out;
+}
+
+void DiffSide::Record(ObjectResults object) {
+  ++results_.resources;
+  results_.rows += object.verdicts.size();
+  for (auto& [id, verdict] : object.verdicts) results_.verdicts.Add(id, std::move(verdict));
+  results_.decisions[object.resource].push_back(std::move(object.recorded));
 }
 
 DiffReport DiffSide::Compare(DiffSide& before, DiffSide& after) {

@@ -38,6 +38,13 @@ struct DiffResults {
   std::size_t rows = 0;
 };
 
+// What one side has decided about one object.
+struct ObjectResults {
+  std::string resource;
+  DiffResults::Recorded recorded;
+  std::vector<std::pair<project::VerdictId, project::Verdict>> verdicts;
+};
+
 class DiffSide {
  public:
   // Loads the policies. `old_results` is null for the old side. The arguments must outlive this
@@ -54,14 +61,16 @@ class DiffSide {
   // The policies, bindings and exceptions that loaded.
   std::vector<doc::Value> Documents();
 
-  // Evaluates all manifests and payloads.
-  void EvaluateManifests();
-  // Keeps the results for one object. `file` tells it from others of its name. `locate` gives the
-  // place of a field, and `secrets` knows the Secrets that the evaluation saw.
-  void Record(const std::string& file, const std::string& resource, const engine::Answer& answer,
-              search::Decision decision,
-              const std::function<base::SourceSpan(std::string_view)>& locate,
-              input::SecretMask& secrets);
+  // Evaluates all manifests and payloads. It takes what it can from `old_side`, which has done so
+  // already, or is null.
+  void EvaluateManifests(DiffSide* old_side);
+  // The results for one object. `file` tells it from others of its name. `locate` gives the place
+  // of a field, and `secrets` knows the Secrets that the evaluation saw.
+  ObjectResults ResultsOf(const std::string& file, const std::string& resource,
+                          const engine::Answer& answer, search::Decision decision,
+                          const std::function<base::SourceSpan(std::string_view)>& locate,
+                          input::SecretMask& secrets) const;
+  void Record(ObjectResults object);
   // Compares what both sides have recorded, in all their environments.
   static DiffReport Compare(DiffSide& before, DiffSide& after);
 
@@ -71,6 +80,8 @@ class DiffSide {
   const DiffInputs& inputs() const { return inputs_; }
 
  private:
+  void TakeResultsFrom(DiffSide& old_side);
+
   Args args_;
   const DiffInputs& inputs_;
   DiffResults& results_;
@@ -79,6 +90,8 @@ class DiffSide {
   Session session_;
   std::optional<UncheckedWatch> unchecked_;
   std::set<std::pair<std::string, std::string>> ignored_;  // kind and name
+  bool is_old_;
+  std::map<std::string, std::vector<ObjectResults>> by_input_;  // only on the old side
 };
 
 // Sets the Kubernetes version and the default namespace of the process to those of a side. Call it

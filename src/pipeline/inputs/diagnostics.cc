@@ -29,6 +29,7 @@ std::string ExampleLine(const base::Error& error, bool is_whole) {
 }
 
 bool DiagnosticSink::IsNew(const base::Error& error) {
+  ++calls_;
   return shown_.insert(HashOfProblem(error)).second;
 }
 
@@ -108,6 +109,7 @@ void DiagnosticSink::Add(const base::Error& error, input::Severity severity) {
 }
 
 void DiagnosticSink::Advice(const base::Error& error) {
+  ++calls_;
   Give({input::Severity::kWarning, error}, false);
 }
 

@@ -100,6 +100,8 @@ class DiagnosticSink {
   // What was added to `list` since the last call; `*seen` is where to go on.
   void Take(const input::Diagnostics& list, std::size_t* seen);
 
+  // Grows with everything that the sink is given, also with what it does not show again.
+  std::size_t calls() const { return calls_; }
   std::size_t errors() const { return errors_; }
   // Whether one of the errors says that something could not be read, written or downloaded.
   bool has_io_error() const { return has_io_error_; }
@@ -137,6 +139,7 @@ class DiagnosticSink {
   std::set<std::string> example_kinds_;
   std::set<std::size_t> given_;    // hashes of what this environment has told
   std::set<std::size_t> earlier_;  // and the ones before it
+  std::size_t calls_ = 0;
   std::size_t errors_ = 0;
   std::size_t warnings_ = 0;
   std::set<std::size_t> shown_;              // hashes

@@ -65,6 +65,7 @@ world::Options WorldOptionsOf(const Options& options) {
                         scan.selector.empty() && !scan.cluster_scoped_only;
   out.exceptions = {options.exception_namespaces, options.self_service_exceptions,
                     /*weighs=*/sees_all && options.evaluation.weighs_exceptions};
+  out.lists_only_given = true;
   out.keeps_quotas = options.check_pods;
   out.validates_crds = options.evaluation.judges_documents;
   out.clock = std::make_shared<provider::FixedClock>(RunTime(options));
@@ -319,6 +320,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
       },
       [&](Visit& visit) {
         inputs_.TakeProblems(visit.before, changed);
+        const std::size_t remarks = sink_.calls() + record().gaps();
         // From here on all texts are about this resource.
         if (hides) *sink_.secrets() = visit.secrets.Take();
         sink_.About(&visit.document);
@@ -331,6 +333,8 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         sink_.About(nullptr);
         Record(visit);
         inputs_.ReportDoubts(visit.doubts);
+        if (sink_.calls() + record().gaps() != remarks || !visit.IsOrdinary())
+          remarked_.emplace(visit.document.input);
         progress.Step(resources_);
         visit.memory.reset();
       });
@@ -340,8 +344,11 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
   const auto give = [&](const input::Document& document, const std::shared_ptr<const void>& memory,
                         const input::Diagnostics& before) {
     problems.insert(problems.end(), before.begin(), before.end());
-    if (inputs_.crds().IsPatch(document) && !project::IsRendered(document.input))
+    for (const input::Diagnostic& problem : before) remarked_.insert(problem.error.span.file);
+    if (inputs_.crds().IsPatch(document) && !project::IsRendered(document.input)) {
+      remarked_.emplace(document.input);
       return inputs_.reader().found().Skip(std::string(document.input), "patch of a CRD");
+    }
     if (variable_memory->bytes_used() != 0) variable_memory = std::make_shared<base::Arena>();
     std::vector<project::Substituted> variants =
         inputs_.reader().Variants(document, *variable_memory);
@@ -374,7 +381,8 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
       run.Give(std::move(visit), is_same ? 0 : document.source.text().size());
     }
   };
-  const input::Diagnostics last = ReadInOrder(*stream_, threads, give);
+  const input::Diagnostics last = ReadResources(threads, give);
+  for (const input::Diagnostic& problem : last) remarked_.insert(problem.error.span.file);
   run.Finish();
   inputs_.TakeProblems(problems, changed);
   inputs_.TakeProblems(last, changed);
@@ -384,6 +392,24 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
        record().Count(project::InputState::kUnchecked) != 0))
     inputs_.ReportFound(options_.verbose, options_.evaluation.has_policies);
   values_.WarnUnmetResources(sink_);
+}
+
+input::Diagnostics Session::ReadResources(std::size_t threads, const TakeDocument& take) {
+  if (skipped_.empty()) return ReadInOrder(*stream_, threads, take);
+  std::vector<input::InputFile> files = stream_->files();
+  std::erase_if(files,
+                [this](const input::InputFile& file) { return skipped_.contains(file.path); });
+  rest_.emplace(std::move(files), input::StreamOptions{0});
+  return ReadInOrder(*rest_, threads, take);
+}
+
+bool Session::HasOnlyResults(const std::string& input) {
+  return !remarked_.contains(input) && !inputs_.reader().DependsOnOtherFiles(input);
+}
+
+void Session::Skip(const std::string& input) {
+  skipped_.insert(input);
+  record().Add(project::InputUse::kResources, input, project::InputState::kResource);
 }
 
 Session::Worker::Worker(const Inputs& inputs, bool hides)

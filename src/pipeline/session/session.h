@@ -25,6 +25,7 @@
 #include "pipeline/inputs/diagnostics.h"
 #include "pipeline/inputs/inputs.h"
 #include "pipeline/inputs/options.h"
+#include "pipeline/inputs/parallel_read.h"
 #include "pipeline/inputs/values_input.h"
 #include "pipeline/session/mutated_namespaces.h"
 #include "pipeline/session/narrowing.h"
@@ -60,6 +61,12 @@ class Session {
   // `silences` learns why policies say nothing. With an observer one thread does it all.
   void EvaluateAll(const Take& take, policy::ExpressionObserver* observer = nullptr,
                    policy::SilenceObserver* silences = nullptr);
+
+  // Whether the run has so far had nothing to say about this input but results, and those depend
+  // on no other file than the policies and the objects that are kept for lookups.
+  bool HasOnlyResults(const std::string& input);
+  // Before EvaluateAll: the caller has the results of this input, so it is not read.
+  void Skip(const std::string& input);
 
   // An extra evaluation of a changed form of the current resource. It reports nothing.
   struct Trial {
@@ -112,6 +119,7 @@ class Session {
   // that kept them from being evaluated.
   std::size_t unchecked_objects() const { return unchecked_objects_; }
   std::size_t rejected_objects() const { return rejected_objects_; }
+  Inputs& inputs() { return inputs_; }
   project::InputRecord& record() { return inputs_.record(); }
   project::RepositoryReader& reader() { return inputs_.reader(); }
 
@@ -200,6 +208,11 @@ class Session {
     std::vector<std::string_view> rivals;
     std::vector<std::unique_ptr<Visit>> others;
 
+    // A policy among the resources is listed at the end of the run.
+    bool IsOrdinary() const {
+      return is_usable && result && !IsUnchecked() && doubts.empty() &&
+             !input::IsPolicyRole(document.role);
+    }
     bool IsUnconverted() const { return result && !result->answer.unconverted.empty(); }
     bool IsUnchecked() const {
       return is_unchecked || IsUnconverted() || is_excused || has_foreign_pods || !repairer.empty();
@@ -221,6 +234,8 @@ class Session {
   // one.
   void ForEachResource(std::size_t threads, const Work& work,
                        const std::function<void(Visit&)>& tell, bool checks_rivals = false);
+  // Reads all resources but the skipped ones. Returns the problems after the last document.
+  input::Diagnostics ReadResources(std::size_t threads, const TakeDocument& take);
   // Whether the document is a usable object under test.
   bool Check(Visit& visit, Worker& worker) const;
   void CheckWithRivals(Visit& visit, Worker& worker, const Work& work) const;
@@ -285,8 +300,11 @@ class Session {
   std::shared_ptr<LiveCluster> cluster_;
   std::shared_ptr<ObjectCheck> cluster_trials_;  // for Try
   std::optional<Narrowing> narrowing_;
-  MutatedNamespaces namespaces_;  // empty without --check-pods
-  base::Arena arena_;             // of payloads
+  std::set<std::string> skipped_;
+  std::optional<input::DocumentStream> rest_;  // of the files that are not skipped
+  std::set<std::string> remarked_;  // inputs about which there was more to say than results
+  MutatedNamespaces namespaces_;    // empty without --check-pods
+  base::Arena arena_;               // of payloads
   std::size_t resources_ = 0;
   std::size_t unchecked_objects_ = 0;
   std::size_t rejected_objects_ = 0;

@@ -9,6 +9,7 @@ namespace portcullis::project {
 
 bool InputRecord::AddGap(const UncheckedInput& unchecked) {
   gaps_[static_cast<std::size_t>(unchecked.reason.gap)] = true;
+  ++gap_count_;
   return observer_ && observer_(unchecked);
 }
 

@@ -153,6 +153,7 @@ class InputRecord {
   void Observe(std::function<bool(const UncheckedInput&)> observer) {
     observer_ = std::move(observer);
   }
+  std::size_t gaps() const { return gap_count_; }
   bool Has(Gap gap) const { return gaps_[static_cast<std::size_t>(gap)]; }
 
   std::size_t Count(InputState state) const;
@@ -175,6 +176,7 @@ class InputRecord {
   // Holds one map for each InputUse, keyed by file.
   std::array<std::unordered_map<std::string, std::vector<Entry>>, 3> files_;
   std::array<bool, kGapNames.size()> gaps_ = {};
+  std::size_t gap_count_ = 0;
   std::function<bool(const UncheckedInput&)> observer_;
 };
 

@@ -248,6 +248,13 @@ std::vector<const VariableScope*> FluxVariables::ScopesOf(std::string_view input
   return {&fallback_};
 }
 
+bool HasVariables(const input::Document& document, base::Arena& arena) {
+  // The items of a List share one text, which must not be searched once for each of them.
+  return document.prefix.empty()
+             ? document.source.text().find("${") != std::string_view::npos
+             : Substitute(document.root, VariableScope(), arena).scope != nullptr;
+}
+
 bool FluxVariables::Deploys(std::string_view input) {
   if (helm_outputs_.contains(input)) return false;
   if (!is_loaded_) Load();
@@ -257,11 +264,7 @@ bool FluxVariables::Deploys(std::string_view input) {
 std::vector<Substituted> FluxVariables::VariantsByScope(const input::Document& document,
                                                         base::Arena& arena) {
   std::vector<Substituted> variants;
-  // The items of a List share one text, which must not be searched once for each of them.
-  const bool has_variables =
-      document.prefix.empty() ? document.source.text().find("${") != std::string_view::npos
-                              : Substitute(document.root, VariableScope(), arena).scope != nullptr;
-  if (!has_variables) return variants;
+  if (!HasVariables(document, arena)) return variants;
   for (const VariableScope* scope : ScopesOf(document.input)) {
     Substituted variant = Substitute(document.root, *scope, arena);
     if (scope->mode == VariableScope::Mode::kTypedFields && !variants.empty()) {

@@ -32,6 +32,9 @@ Deployer DeployerOf(const input::Document& release);
 doc::Value WithoutSecretVariables(const doc::Value& written, VariableScope scope,
                                   base::Arena& arena);
 
+// False if no values can change the document.
+bool HasVariables(const input::Document& document, base::Arena& arena);
+
 class FluxVariables {
  public:
   // `index` must outlive this object. `overrides` are the NAME=VALUE arguments of --flux-var, which
