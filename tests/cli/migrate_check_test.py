@@ -73,9 +73,8 @@ class MigrateCheck(Scenario):
             | {name for name, row in TABLE.items() if "undetected" in row},
             named,
         )
-        self.assertRegex(
-            self.cli("migrate check p.yaml -q", 0).splitlines()[-1], "^Not looked for, .* data-is-never-code"
-        )
+        ending = self.cli("migrate check p.yaml -q", 0).partition("\nNot looked for, ")[2]
+        self.assertRegex(ending, r"\n  \S.*\. See docs/differences.md#data-is-never-code\n")
 
     def test_a_template_in_a_given_config_map(self):
         reader = classic(

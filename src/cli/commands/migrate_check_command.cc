@@ -125,10 +125,10 @@ std::vector<const differences::Row*> UndetectedRows(const differences::Table& ta
 
 void PrintUndetected(std::span<const differences::Row* const> rows) {
   if (rows.empty()) return;
-  std::printf(
-      "Not looked for, because policy files do not show them: %s. Portcullis can admit more "
-      "in these cases too; see docs/more-permissive.md.\n",
-      base::Join(rows, ", ", [](const differences::Row* row) { return row->id; }).c_str());
+  std::puts(
+      "Not looked for, because policy files do not show them. Portcullis can admit more here too:");
+  for (const differences::Row* row : rows)
+    std::printf("  %s. See docs/differences.md#%s\n", row->subject.c_str(), row->id.c_str());
 }
 
 doc::Value UndetectedDocument(std::span<const differences::Row* const> rows, base::Arena& arena) {
