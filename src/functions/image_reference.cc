@@ -4,11 +4,14 @@
 #include <cstddef>
 
 #include "base/text.h"
+#include "base/work_meter.h"
 #include "go/url.h"
 
 namespace portcullis::functions {
 
 namespace {
+
+constexpr std::size_t kWorkOfImage = 32;
 
 constexpr std::size_t kMaxRepositoryName = 255;
 constexpr std::size_t kMaxTag = 128;
@@ -167,6 +170,7 @@ bool IsLatestImage(std::string_view image) {
 
 bool ParseCanonicalImage(std::string_view text, CanonicalImage& out, std::string& error,
                          std::string_view default_registry) {
+  base::CountWork(kWorkOfImage + text.size());
   ImageParts parts;
   std::string_view problem;
   if (!SplitImage(text, parts, true)) {
@@ -295,6 +299,7 @@ bool ParseDigested(std::string_view text, ImageReference& out) {
 }  // namespace
 
 bool ParseImageReference(std::string_view text, ImageReference& out) {
+  base::CountWork(kWorkOfImage + text.size());
   out = {};
   out.original = text;
   if (ParseTagged(text, out)) return true;

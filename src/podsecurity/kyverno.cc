@@ -133,7 +133,10 @@ std::string FailureText(std::string_view rule, std::string_view level, std::stri
     text += "(Forbidden reason: ";
     text += violation.reason;
     text += ", field error list: [";
-    for (const FieldError& error : violation.errors) {
+    // A Pod can have tens of thousands, and the text is copied several times on its way.
+    constexpr std::size_t kMostListed = 1000;
+    const std::size_t listed = std::min(violation.errors.size(), kMostListed);
+    for (const FieldError& error : violation.errors.first(listed)) {
       if (!base::CountWork(error.path.size())) break;
       if (&error != violation.errors.data()) text += ", ";
       text += ShownPath(kind, error.path);
@@ -146,6 +149,8 @@ std::string FailureText(std::string_view rule, std::string_view level, std::stri
         text += " is forbidden, forbidden values found: " + bad_value;
       }
     }
+    if (listed < violation.errors.size())
+      text += ", and " + std::to_string(violation.errors.size() - listed) + " more";
     text += "])";
   }
   return text;

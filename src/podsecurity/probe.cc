@@ -68,6 +68,7 @@ std::string_view Reader::Item(const doc::Value& item) {
 }
 
 Subject ReadSubject(const doc::Value& pod, Reader& reader, base::Arena& arena) {
+  constexpr std::uint64_t kWorkOfContainer = 8;
   Subject subject;
   subject.annotations = reader.Object(reader.Object(&pod, "metadata"), "annotations");
   subject.spec = reader.Object(&pod, "spec");
@@ -80,6 +81,7 @@ Subject ReadSubject(const doc::Value& pod, Reader& reader, base::Arena& arena) {
   for (const std::string_view list : kContainerLists) {
     const std::span<const doc::Value> items = reader.List(subject.spec, list);
     for (std::size_t i = 0; i < items.size(); ++i) {
+      base::CountWork(kWorkOfContainer);
       holders[at++] = {list, i, reader.Text(&items[i], "name"), &items[i],
                        reader.Object(&items[i], "securityContext")};
     }

@@ -139,6 +139,10 @@ class Texts(Served):
 
 
 class PodSecurity(Served):
+    def test_the_violations_of_the_largest_pod_fit_into_its_memory(self):
+        self.serve(classic({"validate": {"podSecurity": {"level": "restricted", "version": "latest"}}}))
+        self.assert_denied(pod_with(initContainers=named("c{}", 38_000, image="a")), r"initContainers\[0\]")
+
     def test_exclusions_cover_thousands_of_containers(self):
         exclude = [{"controlName": "Privileged Containers", "images": ["agent"]}]
         self.serve(
