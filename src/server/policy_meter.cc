@@ -90,9 +90,9 @@ bool PolicyMeter::AllowsMore(std::uint64_t units) {
   const Time now = std::chrono::steady_clock::now();
   CheckCpuTime(now);
   // A policy that ends at its next step keeps the violations that it has found, and one that is
-  // refused here does not. So this waits a little longer.
+  // refused here does not. So this waits until an eighth of the time is left for the others.
   if (overrun_ == Overrun::kNone && review_.tier == Tier::kHeavy && counted_work_ > kLongCall &&
-      now >= deadline_ + share_ / 8) {
+      now >= deadline_ + share_ * 3 / 4) {
     Blame();
     RefuseAsLate();
   }
