@@ -497,8 +497,6 @@ JsonPatchResult ApplyJsonPatch(base::Arena& arena, const doc::Value& document,
                                const JsonPatchLimits& limits) {
   Applier applier(arena, document, limits);
   for (const Operation& operation : operations) {
-    if (!base::CountWork(1 + operation.path.value_or("").size()))
-      return {{}, "operation interrupted"};
     if (!applier.Apply(operation)) return applier.Failure();
   }
   JsonPatchResult result;

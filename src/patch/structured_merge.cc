@@ -364,6 +364,8 @@ std::size_t Overlay::JsonSize(Ref ref, std::size_t limit) const {
 }
 
 bool Overlay::Freeze(Ref ref, std::size_t depth, doc::Value& out) const {
+  constexpr std::uint64_t kWorkOfNode = 8;
+  base::CountWork(kWorkOfNode);
   const Slot& slot = slots_[ref];
   out = slot.value;
   if (slot.open == kNone) return true;

@@ -4,6 +4,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "base/temporary_memory.h"
 #include "base/work_meter.h"
 #include "go/text.h"
 
@@ -174,6 +175,7 @@ std::span<const std::string_view> ContainersOf(std::span<const FieldError> error
                                                base::Arena& arena) {
   auto* names = arena.AllocateArray<std::string_view>(errors.size());
   std::size_t count = 0;
+  const base::TemporaryMemory temporary(arena);
   using Allocator = base::ArenaAllocator<std::string_view>;
   std::unordered_set<std::string_view, std::hash<std::string_view>, std::equal_to<>, Allocator>
       seen(errors.size(), Allocator(arena));

@@ -84,11 +84,7 @@ Subject ReadSubject(const doc::Value& pod, Reader& reader, base::Arena& arena);
 class Probe : public Reader {
  public:
   Probe(const Subject& subject, int version, Dialect dialect, base::Arena& arena)
-      : subject_(subject),
-        version_(version),
-        dialect_(dialect),
-        arena_(arena),
-        errors_(base::ArenaAllocator<FieldError>(arena)) {}
+      : subject_(subject), version_(version), dialect_(dialect), arena_(arena) {}
 
   int version() const { return version_; }
   bool is_standard() const { return dialect_ == Dialect::kStandard; }
@@ -128,7 +124,7 @@ class Probe : public Reader {
   int version_;
   Dialect dialect_;
   base::Arena& arena_;
-  base::ArenaVector<FieldError> errors_;
+  std::vector<FieldError> errors_;  // in an arena, each growth would leave a copy behind
   std::string_view reason_;
   std::string_view detail_;
   bool hidden_ = false;

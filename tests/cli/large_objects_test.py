@@ -140,8 +140,9 @@ class Texts(Served):
 
 class PodSecurity(Served):
     def test_the_violations_of_the_largest_pod_fit_into_its_memory(self):
-        self.serve(classic({"validate": {"podSecurity": {"level": "restricted", "version": "latest"}}}))
-        self.assert_denied(pod_with(initContainers=named("c{}", 38_000, image="a")), r"initContainers\[0\]")
+        policy = classic({"validate": {"podSecurity": {"level": "restricted", "version": "latest"}}})
+        self.serve(*(policy | {"metadata": {"name": name}} for name in "abc"))
+        self.assert_denied(pod_with(containers=named("c{}", 38_000, image="a")), "violates PodSecurity")
 
     def test_exclusions_cover_thousands_of_containers(self):
         exclude = [{"controlName": "Privileged Containers", "images": ["agent"]}]

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/work_meter.h"
 #include "doc/expansion.h"
 #include "pattern/overlay.h"
 #include "policy/common/object_size.h"
@@ -57,7 +58,7 @@ Changed ApplyOperations(RuleRun& run, const Value& object,
   constexpr std::size_t kMost = base::Arena::kLargestExpansion;
   std::size_t bytes = 0;
   for (const patch::Operation& operation : operations) {
-    if (bytes > kMost) break;
+    if (bytes > kMost || !base::CountWork(doc::kBytesToCopy / base::kBytesPerUnit)) break;
     bytes += operation.path.value_or("").size() +
              doc::Weight(operation.value, kMost + 1, doc::kBytesToCopy);
   }

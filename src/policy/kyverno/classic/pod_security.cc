@@ -3,6 +3,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "base/temporary_memory.h"
 #include "functions/image_reference.h"
 #include "podsecurity/kyverno.h"
 #include "policy/kyverno/classic/validate.h"
@@ -35,38 +36,61 @@ class PodSecurityCheck final : public Check {
       return RuleResult::Error(
           run.Join({"Error while getting new resource: ", pod.error().message}));
     }
+    const base::Arena::Mark mark = arena.mark();
     auto found = Ask(*pod, exclusions_, arena);
     if (!found.ok()) return RuleResult::Error(arena.CopyString(found.error().message));
     RuleResult out;
     if (found->empty()) {
       out = RuleResult::Of(Outcome::kPass, arena.CopyString(podsecurity::PassText(run.rule.name)));
-    } else if (!Excused(run, *pod, *found, out)) {
-      const std::string_view kind = subject.StringAt("kind");
-      out = RuleResult::Of(Outcome::kFail, arena.CopyString(podsecurity::FailureText(
-                                               run.rule.name, level_, version_, kind, *found)));
+    }
+    Failure failure;
+    if (!found->empty() && !Excused(run, *pod, *found, out)) {
+      failure = Describe(run, subject.StringAt("kind"), *pod, *found);
+      // The violations of a large Pod take far more memory than what is said about them.
+      if (!arena.exhausted()) base::FreeSince(mark, arena);
+      out = RuleResult::Of(Outcome::kFail, arena.CopyString(failure.message));
       out.rule_path = "validate.podSecurity";
-      Blame(*found, kind, arena, out);
+      out.path = arena.CopyString(failure.path);
+      out.value = arena.CopyString(failure.value);
     }
     TextPairs properties{base::ArenaAllocator<TextPair>(arena)};
     properties.emplace_back("standard", level_);
     properties.emplace_back("version", version_);
     if (out.outcome == Outcome::kFail) {
-      properties.emplace_back("controls", arena.CopyString(podsecurity::Controls(*found)));
-      if (run.request.purpose == Purpose::kReport) {
-        const auto images = ImagesByContainer(*pod, run);
-        const auto image_of = [&](std::string_view container) {
-          const auto image = images.find(container);
-          return std::string(image == images.end() ? container : image->second);
-        };
-        properties.emplace_back("controlsJSON",
-                                arena.CopyString(podsecurity::ControlsJson(*found, image_of)));
-      }
+      properties.emplace_back("controls", arena.CopyString(failure.controls));
+      if (run.request.purpose == Purpose::kReport)
+        properties.emplace_back("controlsJSON", arena.CopyString(failure.controls_json));
     }
     out.properties = properties;
     return out;
   }
 
  private:
+  // The texts of a failed result, outside the arena.
+  struct Failure {
+    std::string message;
+    std::string path;  // of the first violation, as is the value
+    std::string value;
+    std::string controls;
+    std::string controls_json;  // only for a report
+  };
+
+  Failure Describe(RuleRun& run, std::string_view kind, const Value& pod,
+                   std::span<const Violation> found) const {
+    Failure out;
+    out.message = podsecurity::FailureText(run.rule.name, level_, version_, kind, found);
+    out.controls = podsecurity::Controls(found);
+    Blame(found, kind, run.arena(), out);
+    if (run.request.purpose != Purpose::kReport) return out;
+    const auto images = ImagesByContainer(pod, run);
+    const auto image_of = [&](std::string_view container) {
+      const auto image = images.find(container);
+      return std::string(image == images.end() ? container : image->second);
+    };
+    out.controls_json = podsecurity::ControlsJson(found, image_of);
+    return out;
+  }
+
   // The full name of each valid image.
   static std::unordered_map<std::string_view, std::string_view> ImagesByContainer(
       const Value& pod, const RuleRun& run) {
@@ -118,11 +142,11 @@ class PodSecurityCheck final : public Check {
   }
 
   static void Blame(std::span<const Violation> found, std::string_view kind, base::Arena& arena,
-                    RuleResult& out) {
+                    Failure& out) {
     for (const Violation& violation : found) {
       if (violation.errors.empty()) continue;
       const podsecurity::FieldError& error = violation.errors.front();
-      out.path = arena.CopyString(podsecurity::PlaceInObject(kind, error.path));
+      out.path = podsecurity::PlaceInObject(kind, error.path);
       if (!error.bad_value.is_null()) out.value = Shown(error.bad_value, arena);
       return;
     }

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/work_meter.h"
 #include "go/regex_budget.h"
 #include "policy/kyverno/common/assumed_signatures.h"
 #include "policy/kyverno/common/image_access.h"
@@ -145,6 +146,8 @@ std::vector<ImageCategory> ContainerImages(const match::AdmissionRequest& reques
         error = std::string(name) + "[" + std::to_string(i) + "] has no image";
         return out;
       }
+      constexpr std::uint64_t kWorkOfPath = 64;
+      base::CountWork(kWorkOfPath);
       ImageAtPath& found = category.images.emplace_back(ImageAtPath{image, path});
       found.path.emplace_back(std::string(name));
       found.path.emplace_back(static_cast<std::int64_t>(i));
