@@ -442,7 +442,7 @@ std::size_t ScalarSize(const doc::Value& value) {
 }  // namespace
 
 std::size_t DepthOf(const doc::Value& value, std::size_t limit) {
-  if (limit == 0) return 1;
+  if (limit == 0 || !base::CountWork(1)) return 1;
   std::size_t deepest = 0;
   if (value.is_list()) {
     for (const doc::Value& item : value.as_list()) {

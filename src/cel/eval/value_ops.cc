@@ -16,7 +16,7 @@ namespace {
 using doc::Tag;
 using doc::Value;
 
-// False once `left` is used up.
+// False once `left` is used up, or the meter has refused.
 bool Weigh(const Value& value, std::size_t& left, std::size_t per_value = 1) {
   if (left < per_value) return false;
   left -= per_value;
@@ -27,13 +27,13 @@ bool Weigh(const Value& value, std::size_t& left, std::size_t per_value = 1) {
       left -= value.size();
       return true;
     case Tag::kList:
-      base::CountWork(value.size());
+      if (!base::CountWork(value.size())) return false;
       for (const Value& item : value.as_list()) {
         if (!Weigh(item, left, per_value)) return false;
       }
       return true;
     case Tag::kMap:
-      base::CountWork(value.size());
+      if (!base::CountWork(value.size())) return false;
       for (const doc::MapEntry& entry : value.as_map()) {
         if (!Weigh(entry.key, left, per_value) || !Weigh(entry.value, left, per_value))
           return false;
