@@ -115,7 +115,7 @@ def describe(comparisons: list[Comparison], version: str) -> str:
     for comparison in comparisons:
         figures = " against ".join(figure.text for figure in comparison.figures.values())
         sentences.append(f"{comparison.measure.rstrip('*')} with {comparison.load}: {figures}.")
-    return " ".join([*sentences, FOOTNOTE])
+    return " ".join([sentences[0], FOOTNOTE, *sentences[1:]])
 
 
 def draw(comparisons: list[Comparison], version: str) -> str:
