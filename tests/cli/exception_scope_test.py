@@ -522,3 +522,17 @@ class PolicyMistakes(Scenario):
         self.write("policy.yaml", validating("p", "quantity('1024Mi').isLessThan(quantity('512Mi'))"))
         self.write("app.yaml", PODS[0])
         self.cli("explain policy.yaml -r app.yaml", None, "1Gi", absent="<kubernetes.Quantity>")
+
+
+class SeveralExceptions(Scenario):
+    def test_their_lists_add_up(self):
+        self.write("r.yaml", PODS[0])
+        reference = {"policyRefs": [{"name": "p", "kind": "ValidatingPolicy"}]}
+        for field, values in ("allowedValues", ["a", "b"]), ("images", ["listed:1", "other:1"]):
+            exceptions = [
+                obj("policies.kyverno.io/v1", "PolicyException", f"e{number}", spec=reference | {field: [value]})
+                for number, value in enumerate(values)
+            ]
+            for given, status in (exceptions, 0), (exceptions[:1], 1), (exceptions[1:], 1):
+                self.write("p.yaml", cel_policy("validating", "p", reads_lists=True), *given)
+                self.cli("apply p.yaml -r r.yaml", status)

@@ -538,3 +538,13 @@ class Reach(Scenario):
         self.cli("check policy.yaml --crd crd.yaml", 0, absent="no admission request reaches")
         self.write("policy.yaml", about(validating("p", "false"), "example.com", "v2", "widgets", matchPolicy="Exact"))
         self.cli("check policy.yaml --crd crd.yaml", 0, "no admission request reaches")
+
+
+class Conditions(Scenario):
+    def test_a_condition_for_pods_does_not_keep_workloads_from_the_webhook(self):
+        condition = {"name": "host", "expression": "has(object.spec.hostNetwork)"}
+        policy = changed(validating("p", "false"), matchConditions=[condition], validationActions=["Deny"])
+        for controllers, is_copied in ([], True), (["deployments"], False):
+            self.write("p.yaml", changed(policy, autogen={"podControllers": {"controllers": controllers}}))
+            written = self.cli("webhooks generate p.yaml", 0)
+            self.assertEqual(condition["expression"] in written, is_copied, written)
