@@ -5,7 +5,9 @@
 #include <span>
 #include <string_view>
 
+#include "background/cluster/objects.h"
 #include "change_history.h"
+#include "doc/edit.h"
 #include "engine/review.h"
 #include "json/json.h"
 #include "model.h"

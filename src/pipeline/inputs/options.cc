@@ -25,10 +25,11 @@ std::vector<std::string> PathsIn(PathMember member) {
   return {*std::get<std::string*>(member)};
 }
 
-std::vector<std::string> InputPathsOf(Options options) {
+std::vector<std::string> InputPathsOf(const Options& options) {
+  Options copy = options;  // an InputMember can also change the paths
   std::vector<std::string> inputs = {options.config_file};
   for (const InputMember member : options.inputs)
-    std::ranges::move(PathsIn(member(options)), std::back_inserter(inputs));
+    std::ranges::move(PathsIn(member(copy)), std::back_inserter(inputs));
   std::erase(inputs, "");
   return inputs;
 }

@@ -168,7 +168,7 @@ std::int64_t RunTime(const Options& options);
 std::size_t ThreadCount(const Options& options);
 
 // Every file and directory that the options name for the run to read.
-std::vector<std::string> InputPathsOf(Options options);
+std::vector<std::string> InputPathsOf(const Options& options);
 // Those that one member names.
 std::vector<std::string> PathsIn(PathMember member);
 
