@@ -67,9 +67,9 @@ doc::Value AsInTemplate(doc::Value created, const doc::Value& owner, base::Arena
 }
 
 // Null if the row is about the manifest itself.
-const Session::Created* CreatedOf(const Session& session, const ResultRow& row) {
-  for (const Session::Created& created : session.creations()) {
-    if (created.mutated.StringAt("kind") == report::CreatedKindOf(row)) return &created;
+const doc::Value* CreatedOf(const Session& session, const ResultRow& row) {
+  for (const doc::Value& created : session.creations()) {
+    if (created.StringAt("kind") == report::CreatedKindOf(row)) return &created;
   }
   return nullptr;
 }
@@ -118,12 +118,12 @@ bool FindingFilter::ReadsAlike(const ResultRow& failed, const doc::Value& other)
   const baseline::ReadFields* reads = &KnownCheckOf(failed).reads.object;
   for (const doc::PathStep& step : TemplatePathOf(document_->root, report::CreatedKindOf(failed)))
     reads = &reads->members.at(step.key);
-  return reads->Text(CreatedOf(session_, failed)->mutated) == reads->Text(other);
+  return reads->Text(*CreatedOf(session_, failed)) == reads->Text(other);
 }
 
 std::optional<ResultRow> FindingFilter::BeyondTemplate(const ResultRow& failed) {
   using State = project::CheckResult::State;
-  const Session::Created* created = CreatedOf(session_, failed);
+  const doc::Value* created = CreatedOf(session_, failed);
   ResultRow shown = failed;
   if (created == nullptr) return shown;
   // An exception may have taken some of the violations out of the template's result.
@@ -137,10 +137,10 @@ std::optional<ResultRow> FindingFilter::BeyondTemplate(const ResultRow& failed) 
     const bool is_same_check =
         is_same_validation && is_excepted_alike &&
         (ChecksTemplatesAlike(*failed.policy) || failed.message.ends_with(known->message));
-    const Session::Created* job = CreatedOf(session_, *known);
-    const doc::Value& owner = job != nullptr ? job->mutated : result_->answer.object;
+    const doc::Value* job = CreatedOf(session_, *known);
+    const doc::Value& owner = job != nullptr ? *job : result_->answer.object;
     const bool reads_only_template =
-        is_same_check && ReadsAlike(failed, AsInTemplate(created->mutated, owner, arena_));
+        is_same_check && ReadsAlike(failed, AsInTemplate(*created, owner, arena_));
     if (reads_only_template && ChecksTemplatesAlike(*failed.policy)) return std::nullopt;
     const KnownCheck& check = KnownCheckOf(*known);
     std::vector<baseline::Violation> violations;

@@ -158,7 +158,6 @@ class CreationRun {
     if (!Evaluate(engine::Part::kMutation)) return std::nullopt;
     if (!options_.is_advice && request_.kind.kind == "Pod") AddPluginRefusals();
     request_.object = out_.object;
-    out_.sent = sent;
     AddServerChecks(!doc::DataEqual(sent, out_.object));
     Evaluate(engine::Part::kValidation);
     return std::move(out_);

@@ -34,8 +34,7 @@ struct RolloutOptions {
 
 // One request of a controller. The paths of its rows lead into `object`.
 struct Creation {
-  doc::Value sent;                            // the Pod or Job, before the mutations
-  doc::Value object;                          // and after them
+  doc::Value object;                          // the Pod or Job, after its mutations
   std::vector<policy::ResultRow> rows;        // all that the policies say
   std::vector<policy::ResultRow> rejections;  // why the request fails; empty if it succeeds
   std::vector<policy::ResultRow> approvals;   // passes and skips of checks that could reject it

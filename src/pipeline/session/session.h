@@ -99,13 +99,9 @@ class Session {
   // --check-pods the result has those rows itself, and these are the rows of all policies.
   const std::vector<policy::ResultRow>& rollout_rows() const { return current_->rollout_rows; }
 
-  // A Job or Pod of the current workload, before and after its mutations.
-  struct Created {
-    doc::Value sent;
-    doc::Value mutated;
-  };
-  // While `take` runs, with --check-pods: those that were tried, in their order.
-  const std::vector<Created>& creations() const { return current_->creations; }
+  // While `take` runs, with --check-pods: the Job and the Pod that were tried, with their
+  // mutations.
+  const std::vector<doc::Value>& creations() const { return current_->creations; }
 
   // While `take` runs: the Flux variables of the resource, and the resource before substitution.
   const project::Substituted& variables() const { return current_->variables; }
@@ -193,7 +189,7 @@ class Session {
     std::vector<std::string> server_warnings;
     std::optional<engine::ManifestResult> result;  // none: it cannot be evaluated
     std::vector<policy::ResultRow> rollout_rows;
-    std::vector<Created> creations;
+    std::vector<doc::Value> creations;
     std::vector<base::Error> doubts;
     input::SecretMask secrets;
     SilenceLog silences;

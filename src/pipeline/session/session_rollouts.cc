@@ -177,7 +177,7 @@ void Session::AddRollout(Visit& visit, Worker& worker) const {
                                     base::ArenaAllocator<ResultRow>(visit.arena));
   FollowRollout(*visit.snapshot, answer.object, options, visit.arena, [&](const Creation& made) {
     visit.has_outage = visit.has_outage || made.has_outage;
-    visit.creations.push_back({made.sent, made.object});
+    visit.creations.push_back(made.object);
     for (const ResultRow& row : made.rejections) {
       const ResultRow result = AsResultOfWorkload(row, made, visit.document, visit.arena);
       const validation::FieldError error{
