@@ -12,11 +12,6 @@ std::optional<std::string_view> TextIfPresent(const doc::Value& map, std::string
   return map.StringAt(key);
 }
 
-std::string_view NameWithoutPrefix(std::string_view written, bool is_for_containers) {
-  if (written.starts_with(kContainersPrefix) != is_for_containers) return {};
-  return written.substr(is_for_containers ? kContainersPrefix.size() : 0);
-}
-
 }  // namespace
 
 PolicyId PolicyId::Of(const doc::Value& policy) {
@@ -53,7 +48,10 @@ Exception DecodeException(const doc::Value& exception) {
       reference.item = item;
       reference.is_classic = is_classic;
       reference.written = item.StringAt(is_classic ? "policyName" : "name");
-      reference.name = NameWithoutPrefix(reference.written, out.containers.has_value());
+      const bool has_prefix = reference.written.starts_with(kContainersPrefix);
+      reference.has_wrong_prefix = has_prefix != out.containers.has_value();
+      if (!reference.has_wrong_prefix)
+        reference.name = reference.written.substr(has_prefix ? kContainersPrefix.size() : 0);
       if (is_classic) {
         reference.rules = doc::StringsAt(item, "ruleNames");
       } else {

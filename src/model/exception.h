@@ -38,9 +38,9 @@ struct PolicyReference {
   doc::Value item;           // of `spec.exceptions` or `spec.policyRefs`
   bool is_classic = false;   // it is of the first
   std::string_view written;  // the policy's name as it stands there
-  // The same without kContainersPrefix. Empty if the prefix is missing from an exception for
-  // containers, or stands in another one: such a reference names no policy.
-  std::string_view name;
+  // kContainersPrefix is missing from an exception for containers, or stands in another one.
+  bool has_wrong_prefix = false;
+  std::string_view name;           // without the prefix; empty if that is wrong
   std::string_view kind;           // empty if it is classic
   std::vector<std::string> rules;  // with wildcards; only if it is classic
 
@@ -48,7 +48,7 @@ struct PolicyReference {
 };
 
 struct Exception {
-  std::vector<PolicyReference> references;
+  std::vector<PolicyReference> references;  // the classic ones first
 
   std::string_view expires_at;        // as written
   std::optional<go::Instant> expiry;  // unless that is empty or no time

@@ -751,6 +751,13 @@ class Containers(Scenario):
             self.write("e.yaml", broken)
             self.cli("apply p.yaml -e e.yaml -r r.yaml", 2, problem, "fail: 4")
 
+    def test_the_prefix_alone_needs_the_annotation_too(self) -> None:
+        self.exempt(own_policies())
+        for exception in yaml.safe_load_all(re.sub(r"containers:\w[\w-]*", "'containers:'", self.read("e.yaml"))):
+            del exception["metadata"]["annotations"]
+            self.write("bare.yaml", yaml.safe_dump(exception))
+            self.cli("check bare.yaml", 2, "needs the annotation")
+
     def test_other_engines_store_it_and_find_no_policy(self) -> None:
         self.exempt(own_policies())
         crds = sorted((CORPUS / "crds").rglob("*policyexceptions*.yaml"))

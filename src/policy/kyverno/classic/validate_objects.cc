@@ -2,10 +2,12 @@
 // (docs/spec/kyverno-classic.md 12 to 14).
 
 #include <algorithm>
+#include <vector>
 
 #include "doc/accessors.h"
 #include "doc/value.h"
 #include "go/time.h"
+#include "model/exception.h"
 #include "policy/kyverno/classic/cleanup.h"
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/policy_checks.h"
@@ -83,9 +85,9 @@ void ValidateException(const Value& document, const Surroundings& surroundings,
     ForbidUsers(match, place, errors);
   }
   CheckBlock(match, place, Examine(document, *spec, surroundings, false), errors);
-  const std::span<const Value> refs = doc::Items(*spec, "exceptions");
-  for (std::size_t i = 0; i < refs.size(); ++i) {
-    if (!refs[i].StringAt("policyName").empty()) continue;
+  const std::vector<model::PolicyReference> refs = model::DecodeException(document).references;
+  for (std::size_t i = 0; i < refs.size() && refs[i].is_classic; ++i) {
+    if (!refs[i].written.empty()) continue;
     errors.Required(Index("spec.exceptions", i) + ".policyName",
                     "An exception requires a policy name");
   }

@@ -148,8 +148,7 @@ ExceptionScope LoadScope(const doc::Value& exception, ExceptionUse use, FieldErr
 std::string ReferredName(const model::PolicyReference& reference, std::string path,
                          FieldErrors& errors) {
   const std::string_view written = reference.written;
-  if (!reference.name.empty() || written.empty() || written == model::kContainersPrefix)
-    return std::string(reference.name);
+  if (!reference.has_wrong_prefix || written.empty()) return std::string(reference.name);
   if (!written.starts_with(model::kContainersPrefix)) {
     errors.Invalid(std::move(path), written,
                    "must be \"" + std::string(model::kContainersPrefix) + std::string(written) +
