@@ -213,6 +213,19 @@ def test_admission_results_of_any_replica(site, ns):
         check(f"{what} mask Secrets", "it is ***" in text and "hunter2" not in text, text)
 
 
+def test_a_message_with_invalid_bytes_gets_its_event(site, ns):
+    """The API server replaces each such byte with three, and then refuses a note of more than 1,024 bytes."""
+    start(site)
+    quotes = {"failureAction": "Audit", "message": "it is {{ base64_decode(request.object.data.key) }}"}
+    site.enact(classic("quotes", quotes | deny(1, "Equals", 1), match={"namespaces": [ns]}))
+    site.put(thing("ConfigMap", "bytes", ns, data={"key": base64.b64encode(b"\xff" * 900).decode()}))
+    becomes(
+        "the event is stored",
+        lambda: any("it is \ufffd" in event["note"] for event in items(site, ns, "events", "events.k8s.io/v1")),
+        True,
+    )
+
+
 def test_shutdown_writes_admission_results(site, ns):
     replica = start(site)
     site.enact(
