@@ -27,6 +27,7 @@
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/writers.h"
+#include "schema/generated_names.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::report {
@@ -68,6 +69,18 @@ std::vector<std::string_view> ChildKinds(std::string_view kind) {
     if (kind == other) return {"Pod"};
   }
   return {};
+}
+
+// The name of an object that has only a `generateName` is that, followed by a star.
+bool HasGeneratedName(const ResourceId& resource) { return resource.name.ends_with('*'); }
+
+// What the names of a controller's children start with. For an object with a generated name, that
+// is also the start of its own name.
+std::string NamePrefixOf(const ResourceId& resource) {
+  const std::string whole = HasGeneratedName(resource)
+                                ? resource.name.substr(0, resource.name.size() - 1)
+                                : resource.name + "-";
+  return std::string(schema::GeneratedNamePrefix(whole));
 }
 
 // "NAME=IMAGE" of the container that holds a field. Empty if there is none that can be exempt.
@@ -220,7 +233,9 @@ class ExceptionWriter final : public FileWriter {
   Value ClassicSpec(const Result& result, const ResourceId& resource) {
     const std::string_view kind = resource.kind;
     std::vector<std::string_view> rules = {result.rule};
-    std::vector<Value> filters = {Filter({&kind, 1}, resource.name, resource.ns)};
+    const std::string generated = NamePrefixOf(resource) + "*";
+    std::vector<Value> filters = {
+        Filter({&kind, 1}, HasGeneratedName(resource) ? generated : resource.name, resource.ns)};
     if (result.rule.starts_with("autogen-") && !ChildKinds(kind).empty()) {
       const bool is_cron = result.rule.starts_with("autogen-cronjob-");
       const std::string_view pod_rule =
@@ -229,7 +244,7 @@ class ExceptionWriter final : public FileWriter {
       rules.push_back(pod_rule);
     }
     if (rules.size() > 1 || !CreatedKindOf(result).empty())
-      filters.push_back(Filter(ChildKinds(kind), resource.name + "-*", resource.ns));
+      filters.push_back(Filter(ChildKinds(kind), generated, resource.ns));
     const policy::PolicyInfo& info = result.info();
     Members target;
     target.Add("policyName",
@@ -246,15 +261,13 @@ class ExceptionWriter final : public FileWriter {
 
   Value CelSpec(const Result& result, const ResourceId& resource) {
     const auto quoted = [](std::string_view text) { return go::GoQuote(text); };
-    const bool is_generated = resource.name.ends_with('*');
-    const std::string name = resource.name.substr(0, resource.name.size() - (is_generated ? 1 : 0));
+    const std::string has_prefix = ".startsWith(" + quoted(NamePrefixOf(resource)) + ")";
     std::string expression =
         "request.kind.kind == " + quoted(resource.kind) + " && request.name" +
-        (is_generated ? ".startsWith(" + quoted(name) + ")" : " == " + quoted(name));
+        (HasGeneratedName(resource) ? has_prefix : " == " + quoted(resource.name));
     if (const auto children = ChildKinds(resource.kind); !children.empty()) {
       expression += " || request.kind.kind in [" + base::Join(children, ", ", quoted) +
-                    "] && request.name.startsWith(" + quoted(is_generated ? name : name + "-") +
-                    ")";
+                    "] && request.name" + has_prefix;
     }
     if (!resource.ns.empty())
       expression = "request.namespace == " + quoted(resource.ns) + " && (" + expression + ")";

@@ -102,6 +102,16 @@ class Rollouts(Scenario):
             self.write("e.yaml", self.cli(GATE + " --generate-exceptions --exception-namespace a", None))
             self.cli(GATE + " -e e.yaml", 0, "skip: 7")
 
+    def test_generated_exceptions_cover_names_that_the_api_server_shortens(self):
+        for policies in FAMILIES[1:]:
+            for length in (57, 58, 63):
+                unnamed = workload("Job", "", image="a:latest")
+                del unnamed["metadata"]["name"]
+                unnamed["metadata"]["generateName"] = "j" * (length - 1) + "-"
+                self.given(policies, workload("Deployment", "d" * length, image="a:latest"), unnamed)
+                self.write("e.yaml", self.cli(GATE + " --generate-exceptions --exception-namespace a", None))
+                self.cli(GATE + " -e e.yaml", 0, "skip: 2")
+
     def test_mutations_repair_or_break_the_pod(self):
         self.given([*FENCE, without_autogen(merging("m", {"spec": {"hostPID": False}}))], BAD)
         self.silent()

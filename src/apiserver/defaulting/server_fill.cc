@@ -13,6 +13,7 @@
 #include "apiserver/defaulting/defaulting.h"
 #include "apiserver/defaulting/rules.h"
 #include "apiserver/defaulting/steps.h"
+#include "schema/generated_names.h"
 
 namespace portcullis::apiserver {
 
@@ -68,8 +69,7 @@ bool HasGeneration(const schema::Kind& kind) {
 void FillMetadata(Fields& metadata, const schema::Kind& kind, const ServerFacts& facts) {
   base::Arena& arena = metadata.arena();
   if (metadata.GetString("name").empty() && !metadata.GetString("generateName").empty()) {
-    constexpr std::size_t kMaxPrefix = 58;  // with the suffix it is still a DNS label
-    std::string name(metadata.GetString("generateName").substr(0, kMaxPrefix));
+    std::string name(schema::GeneratedNamePrefix(metadata.GetString("generateName")));
     name += facts.generated_suffix;
     metadata.Set("name", doc::MakeString(arena, name));
   }

@@ -7,6 +7,7 @@
 #include "doc/edit.h"
 #include "doc/literals.h"
 #include "kube/reflector.h"
+#include "schema/generated_names.h"
 
 namespace portcullis::pipeline {
 namespace {
@@ -82,10 +83,9 @@ class FromTemplate {
         labels_(MapAt(source_, {"metadata", "labels"})),
         annotations_(MapAt(source_, {"metadata", "annotations"})),
         arena_(arena) {
-    constexpr std::size_t kLongestPrefix = 58;
     if (name_.empty())
       name_ = arena.Join(
-          {kube::MetadataField(owner, "generateName").substr(0, kLongestPrefix), kDrawnSuffix});
+          {schema::GeneratedNamePrefix(kube::MetadataField(owner, "generateName")), kDrawnSuffix});
     if (uid_.empty()) uid_ = kOwnerUid;
   }
 

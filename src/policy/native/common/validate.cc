@@ -10,6 +10,7 @@
 #include "base/shorten.h"
 #include "go/text.h"
 #include "json/json.h"
+#include "schema/generated_names.h"
 #include "schema/names.h"
 #include "schema/schema.h"
 #include "schema/version_table.h"
@@ -151,7 +152,6 @@ using doc::Value;
 using Entries = std::vector<std::pair<std::string_view, std::string_view>>;
 
 constexpr std::size_t kAnnotationBytes = std::size_t{256} * 1024;
-constexpr std::size_t kGeneratedPrefix = 58;  // what is kept of generateName
 constexpr std::string_view kGeneratedSuffix = "abcde";
 
 // A map of strings, in the order of its keys (the server's is random).
@@ -270,7 +270,7 @@ std::string NameOf(const Value& object) {
   const std::string_view name = metadata->StringAt("name");
   const std::string_view generate = metadata->StringAt("generateName");
   if (!name.empty() || generate.empty()) return std::string(name);
-  return std::string(generate.substr(0, kGeneratedPrefix)) + std::string(kGeneratedSuffix);
+  return std::string(schema::GeneratedNamePrefix(generate)) + std::string(kGeneratedSuffix);
 }
 
 void ValidateMetadata(const Value& object, FieldErrors& errors) {
