@@ -215,7 +215,7 @@ void CheckTimeToLive(const input::Document& document, const provider::Clock* clo
     warning.message = "the object's TTL expired at " + go::FormatRfc3339({ttl->end, 0, 0}) +
                       ": Kyverno's cleanup controller would delete it immediately";
   } else {
-    warning.hint = "write 1d12h, 2026-12-24 or 2026-12-24T180000Z";
+    warning.hint = policy::kyverno::kTtlHint;
   }
   warning.span = document.Locate(path);
   out.push_back({Severity::kWarning, warning});

@@ -57,6 +57,15 @@ class Expiry(Scenario):
                     self.assertEqual(self.results(policy, exception(policy, ttl), now="2020-01-02T23:59:59Z"), {"skip"})
                     self.assertEqual(self.results(policy, exception(policy, ttl)), {"fail"})
 
+    def test_check_warns_of_a_label_that_never_runs_out(self):
+        for policy in (CHECKS[0], CHECKS[3]):
+            for ttl in ("2020-13-01", "2020-1-1", "30days", "2020-01-01T000000", ""):
+                with self.subTest(policy=policy, ttl=ttl):
+                    self.assertEqual(self.results(policy, exception(policy, ttl)), {"skip"})
+                    self.cli("check p.yaml", 0, "e never expires", "cleanup.kyverno.io/ttl", "write 1d12h")
+            self.write("p.yaml", policy, exception(policy, "2999-01-01"))
+            self.cli("check p.yaml", 0, absent="expire")
+
     def test_a_duration_starts_when_the_exception_is_stored(self):
         self.assertEqual(self.results(CHECKS[0], exception(CHECKS[0], "1s", created=None)), {"skip"})
         self.assertEqual(self.results(CHECKS[0], exception(CHECKS[0], "2020-01-02", created=None)), {"fail"})

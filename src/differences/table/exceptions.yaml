@@ -146,7 +146,7 @@
   directions: [admits-more, kyverno-fails]
   policy: rule.type == 'exception' && rule.calls.exists(c, c in ['check', 'allowed'])
 - id: exceptions-past-their-ttl
-  about: An exception whose TTL label has run out
+  about: An exception with a TTL label
   peer: Kyverno applies the exception until its cleanup controller deletes it, which needs a permission that is not granted by default
   what: In Portcullis, an exception [stops exempting](exceptions.md#expiry) from validation and image verification when its label `cleanup.kyverno.io/ttl` runs out
   reason: The end of an exception should not depend on a controller's permissions

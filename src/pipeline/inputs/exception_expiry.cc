@@ -8,6 +8,21 @@
 #include "policy/kyverno/common/ttl.h"
 
 namespace portcullis::pipeline {
+namespace {
+
+doc::Path PathOfTtlLabel() { return {"metadata", "labels", std::string(model::kTtlLabel)}; }
+
+base::Error UnreadableLabelWarning(const input::Document& exception) {
+  base::Error warning(base::ErrorCode::kInvalid,
+                      "PolicyException " + std::string(exception.name()) +
+                          " never expires, because its TTL label is neither a duration nor a date",
+                      doc::RenderPath(PathOfTtlLabel()));
+  warning.span = exception.Locate(PathOfTtlLabel());
+  warning.hint = policy::kyverno::kTtlHint;
+  return warning;
+}
+
+}  // namespace
 
 std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::int64_t now_ns) {
   constexpr std::int64_t kDay = std::int64_t{24} * 60 * 60;
@@ -18,9 +33,11 @@ std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::
   const model::Exception decoded = model::DecodeException(exception.root);
   std::string time(decoded.expires_at);
   std::optional<go::Instant> expiry = decoded.expiry;
+  const auto ttl = policy::kyverno::ReadTimeToLive(exception.root, now);
+  if (time.empty() && ttl && !ttl->error.empty()) return UnreadableLabelWarning(exception);
   const std::optional<std::int64_t> end = policy::kyverno::KnownEndOfLife(exception.root);
   if (time.empty() && end && *end <= now + kSoon) {
-    path = {"metadata", "labels", std::string(policy::kyverno::kTtlLabel)};
+    path = PathOfTtlLabel();
     time = go::FormatTimeAfter(std::max<std::int64_t>(*end, 0) * go::kUnixSecond, 0);
     expiry = go::ParseRfc3339(time, go::TimeRules::kStrict);
   }

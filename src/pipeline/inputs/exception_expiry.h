@@ -2,7 +2,7 @@
 #define PORTCULLIS_PIPELINE_INPUTS_EXCEPTION_EXPIRY_H_
 
 // The warning of `check` and `scan` about a PolicyException that has expired, or will within 14
-// days. Pure.
+// days, or never will because its TTL label means nothing. Pure.
 
 #include <cstdint>
 #include <optional>

@@ -23,6 +23,9 @@ namespace portcullis::policy::kyverno {
 
 using model::kTtlLabel;
 
+// The advice for a label that means nothing.
+inline constexpr std::string_view kTtlHint = "write 1d12h, 2026-12-24 or 2026-12-24T180000Z";
+
 struct TimeToLive {
   std::int64_t end = 0;  // seconds since 1970
   std::string error;     // the warning of Kyverno's webhook: the value means nothing
