@@ -359,6 +359,19 @@ class Configuration(Repository):
         self.root /= "app"
         self.assertEqual(json.loads(self.since("-o json", 0))["settingsNotCompared"], ["baseline", "schemas"])
 
+    def test_changed_schemas_of_a_flag_are_named(self):
+        self.write("app/pod.yaml", BAD)
+        self.write("schemas/queue.json", "{}")
+        self.configure()
+        self.commit()
+        locations = ["schemas", "schemas/{{.ResourceKind}}.json", f"{self.root}/schemas"]
+        for location in locations:
+            self.cli(f"diff --since HEAD --schemas '{location}'", 0, SAME, absent="settings")
+        self.write("schemas/queue.json", '{"type": "object"}')
+        self.cli("diff --since HEAD", 0, SAME, absent="settings")
+        for location in locations:
+            self.cli(f"diff --since HEAD --schemas '{location}'", 0, "settings that were not compared: schemas\n")
+
     def test_the_checks_of_apply_judge_edited_manifests(self):
         self.write("policy.yaml", *native("pinned", "object.spec.containers[0].image != 'app:latest'"))
         self.write("schemas/queue.json", '{"type": "object", "properties": {"size": {"type": "integer"}}}')

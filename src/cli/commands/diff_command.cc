@@ -92,7 +92,7 @@ class DiffRun {
     for (const base::Error& warning : missing) old_side.sink().Advice(warning);
     if (const std::vector<std::string>& keys = inputs_.settings().changed; !keys.empty()) {
       new_side.sink().Advice({base::ErrorCode::kUnsupported,
-                              "these settings of portcullis.yaml, or their files, have changed and "
+                              "these settings, or their files, have changed and "
                               "may change whether `apply` fails: " +
                                   base::Join(keys)});
     }

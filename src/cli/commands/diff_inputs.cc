@@ -142,7 +142,7 @@ bool DiffInputs::ReadEnvironments(const Args& args) {
     return RefuseDiff(added.error());
   const std::optional<Args> old = args.diff.parse_at_revision(*since_);
   if (!old) return false;
-  settings_ = CompareSettings(*args.settings, old->config_file, args.config_file, *since_);
+  settings_ = CompareSettings(args, old->config_file, *since_);
   before_ = old->environments.empty() ? std::vector{*old} : old->environments;
   after_ = args.environments.empty() ? std::vector{args} : args.environments;
   for (std::vector<Args>* sides : {&before_, &after_}) {

@@ -1,9 +1,12 @@
 #include "cli/commands/diff_settings.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <string_view>
 
+#include "cli/args/settings.h"
 #include "project/config/config.h"
 #include "project/system/paths.h"
 
@@ -20,6 +23,18 @@ void AddFileContents(std::string path, std::set<std::string>& contents) {
   contents.insert(project::FileText(path));
   for (const std::string& file : project::VisibleFilesBelow(path))
     contents.insert(std::string(project::FileNameOf(file)) + "\n" + project::FileText(file));
+}
+
+// These are the locations of this run, so they include those that a flag names.
+bool HaveSchemasChanged(std::span<const std::string> locations, const project::Checkout& revision) {
+  return std::ranges::any_of(locations, [&](const std::string& location) {
+    const std::string path = project::JoinPath(project::AbsolutePath("."), location);
+    std::set<std::string> before;
+    std::set<std::string> after;
+    AddFileContents(revision.PathOf(path).value_or(""), before);
+    AddFileContents(path, after);
+    return before != after;
+  });
 }
 
 // `revision` is null for the new side.
@@ -50,8 +65,10 @@ SettingContents ReadUncomparedSettings(const Settings& settings, const std::stri
 
 }  // namespace
 
-UncomparedSettings CompareSettings(const Settings& settings, const std::string& old_file,
-                                   const std::string& new_file, const project::Checkout& revision) {
+UncomparedSettings CompareSettings(const Args& args, const std::string& old_file,
+                                   const project::Checkout& revision) {
+  const Settings& settings = *args.settings;
+  const std::string& new_file = args.config_file;
   SettingContents before = ReadUncomparedSettings(settings, old_file, &revision);
   SettingContents after = ReadUncomparedSettings(settings, new_file, nullptr);
   UncomparedSettings out;
@@ -64,7 +81,9 @@ UncomparedSettings CompareSettings(const Settings& settings, const std::string& 
     if (setting.key->name == "accept") out.accept = setting.values;
   }
   for (const project::ConfigKey& key : settings.keys()) {
-    if (before[key.name] != after[key.name]) out.changed.emplace_back(key.name);
+    if (before[key.name] != after[key.name] ||
+        (key.name == "schemas" && HaveSchemasChanged(args.apply.schemas, revision)))
+      out.changed.emplace_back(key.name);
   }
   return out;
 }

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/args/settings.h"
+#include "cli/args/args.h"
 #include "project/git/checkout.h"
 
 namespace portcullis::cli {
@@ -24,9 +24,9 @@ struct UncomparedSettings {
   std::vector<std::string> accept;
 };
 
-// The files are the configurations of the two sides. An empty path means that a side has none.
-UncomparedSettings CompareSettings(const Settings& settings, const std::string& old_file,
-                                   const std::string& new_file, const project::Checkout& revision);
+// `old_file` is the configuration of the revision, or empty if it has none.
+UncomparedSettings CompareSettings(const Args& args, const std::string& old_file,
+                                   const project::Checkout& revision);
 
 }  // namespace portcullis::cli
 
