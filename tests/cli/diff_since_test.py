@@ -362,7 +362,7 @@ class Configuration(Repository):
     def test_changed_schemas_of_a_flag_are_named(self):
         self.write("app/pod.yaml", BAD)
         self.write("schemas/queue.json", "{}")
-        self.configure()
+        self.configure(validate="strict")
         self.commit()
         locations = ["schemas", "schemas/{{.ResourceKind}}.json", f"{self.root}/schemas"]
         for location in locations:
