@@ -6,10 +6,10 @@ set(simulated time uv_now uv_run uv_close uv_is_active uv_loop_init uv_loop_clos
 list(TRANSFORM simulated PREPEND "LINKER:--wrap=")
 
 add_library(simulation STATIC)
-pc_join(simulation api_server.cc causes.cc cluster.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc
+pc_join(simulation api_server.cc causes.cc cluster.cc controller_manager.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc
         shrink.cc change_history.cc change_invariants.cc team_history.cc team_invariants.cc
         tenant_history.cc tenant_invariants.cc caller_history.cc caller_invariants.cc member_history.cc
-        member_invariants.cc verdict.cc)
+        member_invariants.cc namespace_history.cc namespace_invariants.cc verdict.cc)
 target_link_libraries(simulation PUBLIC pc_background PRIVATE pc_warnings pc_test_warnings)
 target_link_options(simulation INTERFACE ${simulated})
 
@@ -23,6 +23,7 @@ add_test(NAME caller_simulation COMMAND controller_simulator --callers $<IF:$<CO
 # The stranger repeats the creation of a Namespace, and leaves out the field `namespace`.
 add_test(NAME repeated_creation COMMAND controller_simulator --callers 1 1641)
 add_test(NAME member_simulation COMMAND controller_simulator --members $<IF:$<CONFIG:Release>,30,2>)
+add_test(NAME namespace_simulation COMMAND controller_simulator --namespaces $<IF:$<CONFIG:Release>,30,2>)
 add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
 
 add_executable(hold_examples)

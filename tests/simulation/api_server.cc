@@ -39,10 +39,6 @@ std::string KeyOf(const ApiResource& resource, std::string_view ns, std::string_
   return resource.plural + "/" + std::string(ns) + "/" + std::string(name);
 }
 
-bool HasFinalizers(const Value& object) {
-  return !doc::Items(MapAt(object, "metadata"), "finalizers").empty();
-}
-
 bool IsTooLarge(const Value& object) {
   std::size_t bytes = 0;
   for (const auto& [key, value] : MapAt(object, "data").as_map())
@@ -52,6 +48,10 @@ bool IsTooLarge(const Value& object) {
 }
 
 }  // namespace
+
+bool HasFinalizers(const Value& object) {
+  return !doc::Items(MapAt(object, "metadata"), "finalizers").empty();
+}
 
 std::string Write::Key() const {
   return KeyOf(*resource, MetadataField(object(), "namespace"), MetadataField(object(), "name"));
@@ -104,8 +104,8 @@ Value ApiServer::Parse(std::string_view json) {
   return *parsed;
 }
 
-std::string_view ApiServer::Timestamp() {
-  return arena_.CopyString(go::FormatRfc3339({background::NowSeconds(), 0, 0}));
+std::string_view ApiServer::Timestamp(std::int64_t seconds) {
+  return arena_.CopyString(go::FormatRfc3339({seconds, 0, 0}));
 }
 
 Value ApiServer::Find(const std::string& key) const {
@@ -352,7 +352,8 @@ bool ApiServer::Admits(const Request& request, const Selection& selection, const
   review.request_kind = review.kind;
   review.request_resource = review.resource = {resource.group, resource.version, resource.plural};
   review.request_sub_resource = review.sub_resource = selection.subresource;
-  review.name = MetadataField(after.is_null() ? before : after, "name");
+  // The review keeps the name that the client has sent, even if a mutation has changed it.
+  review.name = MetadataField(before.is_null() ? Parse(request.body) : before, "name");
   review.ns = resource.plural == "namespaces" ? review.name : selection.ns;
   review.operation = before.is_null()  ? match::Operation::kCreate
                      : after.is_null() ? match::Operation::kDelete
@@ -369,17 +370,17 @@ bool ApiServer::Admits(const Request& request, const Selection& selection, const
 }
 
 Response ApiServer::Store(const Request& request, const Selection& selection, const Value& before,
-                          Value after) {
+                          Value after, std::string_view written_at) {
   if (selection.query.contains("dryRun")) return {200, after.is_null() ? before : after};
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   ++version_;
   if (!after.is_null()) {
     const std::string manager = selection.Option("fieldManager");
-    after = WithMetadata(after, "managedFields",
-                         ManagedFieldsAfter(before, after, manager.empty() ? request.user : manager,
-                                            selection.subresource, Timestamp(), arena_),
-                         arena_);
+    const Value fields = ManagedFieldsAfter(before, after, manager.empty() ? request.user : manager,
+                                            selection.subresource,
+                                            written_at.empty() ? Timestamp() : written_at, arena_);
+    after = WithMetadata(after, "managedFields", fields, arena_);
     after = WithMetadata(after, "resourceVersion",
                          doc::MakeString(arena_, std::to_string(version_)), arena_);
   }
@@ -400,6 +401,10 @@ Response ApiServer::Store(const Request& request, const Selection& selection, co
 Response ApiServer::Create(const Request& request, const Selection& selection) {
   const ApiResource& resource = *selection.resource;
   Value object = Normalized(selection, Parse(request.body));
+  // An object gets its managedFields before mutating admission, and its creationTimestamp after it.
+  const std::int64_t arrival = background::NowSeconds();
+  const Mutated mutated = mutate ? mutate(object) : Mutated{object};
+  object = mutated.object;
   const std::string_view name = MetadataField(object, "name");
   if (name.empty()) NotModelled(request, "generateName");
   for (const std::string_view field : {"managedFields", "resourceVersion"}) {
@@ -420,7 +425,7 @@ Response ApiServer::Create(const Request& request, const Selection& selection) {
   }
   if (objects_.contains(KeyOf(resource, selection.ns, name)))
     return Failure(409, "AlreadyExists", name);
-  return Store(request, selection, {}, object);
+  return Store(request, selection, {}, object, Timestamp(arrival - mutated.extra_time.count()));
 }
 
 Value ApiServer::Updated(const Selection& selection, const Value& before, const Value& given) {
@@ -440,9 +445,12 @@ Value ApiServer::Updated(const Selection& selection, const Value& before, const 
   } else {
     out =
         selection.resource->has_status ? with(given, "status", FieldAt(before, {"status"})) : given;
-    for (const std::string_view field : {"uid", "resourceVersion", "creationTimestamp",
-                                         "generation", "deletionTimestamp", "managedFields"})
+    for (const std::string_view field :
+         {"uid", "resourceVersion", "creationTimestamp", "generation", "deletionTimestamp"})
       out = WithMetadata(out, field, FieldAt(before, {"metadata", field}), arena_);
+    if (FieldAt(given, {"metadata", "managedFields"}).is_null())
+      out = WithMetadata(out, "managedFields", FieldAt(before, {"metadata", "managedFields"}),
+                         arena_);
   }
   if (selection.resource->has_status &&
       !doc::DataEqual(FieldAt(out, {"spec"}), FieldAt(before, {"spec"})))
@@ -516,80 +524,6 @@ Response ApiServer::Finalize(const Request& request, const Selection& selection)
   const Value before = Find(KeyOf(*selection.resource, {}, selection.name));
   if (!background::IsTerminating(before)) NotModelled(request, "finalizing an active Namespace");
   return Store(request, selection, before, {});
-}
-
-void ControllerManager::EmptyNamespace(const Value& space) {
-  const std::string name(MetadataField(space, "name"));
-  const auto is_inside = [&](const auto& item) {
-    return MetadataField(item.second, "namespace") == name;
-  };
-  // Another round may finish the work while a deletion waits for admission.
-  while (server_.Find("namespaces//" + name).bits() == space.bits()) {
-    const auto next = std::ranges::find_if(server_.objects(), is_inside);
-    const bool is_empty = next == server_.objects().end();
-    if (!is_empty && HasFinalizers(next->second)) return;
-    const Request request{
-        is_empty ? "PUT" : "DELETE",
-        is_empty ? server_.PathOf(space) + "/finalize" : server_.PathOf(next->second),
-        {},
-        "kube-controller-manager"};
-    if (!server_.Handle(request).ok()) return;
-  }
-}
-
-void ControllerManager::Patch(const Value& object, const std::string& subresource,
-                              const Value& metadata) {
-  const Value guarded =
-      doc::WithEntry(server_.arena(), metadata, "uid", FieldAt(object, {"metadata", "uid"}));
-  server_.Handle({"PATCH", server_.PathOf(object) + subresource,
-                  json::ToString(MapWithoutUnset(server_.arena(), {{"metadata", guarded}})),
-                  "kube-controller-manager"});
-}
-
-void ControllerManager::OrphanDependentsOf(const Value& owner) {
-  for (const auto& [key, object] : std::map(server_.objects())) {
-    const auto owners = doc::Items(MapAt(object, "metadata"), "ownerReferences");
-    if (!owners.empty() && owners.front().StringAt("uid") == MetadataField(owner, "uid"))
-      Patch(object, "", server_.Parse(R"({"ownerReferences":null})"));
-  }
-  doc::ListBuilder others;
-  for (const Value& one : doc::Items(MapAt(owner, "metadata"), "finalizers")) {
-    if (one.as_string() != "orphan") others.Add(one);
-  }
-  Patch(owner, "",
-        MapWithoutUnset(server_.arena(), {{"finalizers", others.Build(server_.arena())}}));
-}
-
-void ControllerManager::Reconcile() {
-  constexpr std::string_view kRevision = "deployment.kubernetes.io/revision";
-  const std::map<std::string, Value> objects = server_.objects();
-  std::set<std::string_view> uids;
-  for (const auto& [key, object] : objects) uids.insert(MetadataField(object, "uid"));
-  for (const auto& [key, object] : objects) {
-    const Value metadata = MapAt(object, "metadata");
-    const auto owners = doc::Items(metadata, "ownerReferences");
-    if (owners.size() > 1) Abort("the garbage collector does not model several owners");
-    const auto is_orphan = [](const Value& one) { return one.as_string() == "orphan"; };
-    if (!owners.empty() && !uids.contains(owners.front().StringAt("uid"))) {
-      server_.Handle({"DELETE", server_.PathOf(object), {}, "kube-controller-manager"});
-    } else if (std::ranges::any_of(doc::Items(metadata, "finalizers"), is_orphan)) {
-      OrphanDependentsOf(object);
-    } else if (object.StringAt("kind") == "Namespace" && background::IsTerminating(object)) {
-      EmptyNamespace(object);
-    } else if (object.StringAt("kind") == "Deployment") {
-      const Value pods = FieldAt(object, {"spec", "template"});
-      if (doc::DataEqual(std::exchange(templates_[std::string(metadata.StringAt("uid"))], pods),
-                         pods))
-        continue;
-      const int last =
-          std::stoi(std::string(MapAt(metadata, "annotations").StringAt(kRevision, "0")));
-      base::Arena& arena = server_.arena();
-      Patch(object, "/status",
-            MapWithoutUnset(arena,
-                            {{"annotations",
-                              MapWithoutUnset(arena, {{kRevision, std::to_string(last + 1)}})}}));
-    }
-  }
 }
 
 }  // namespace portcullis::simulation

@@ -4,6 +4,7 @@
 // A Kubernetes API server in memory. It aborts on any request that it does not model, and
 // contract.py compares what it does model with a real one. All values live as long as the server.
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "background/cluster/api_resources.h"
+#include "background/cluster/objects.h"
 #include "base/arena.h"
 #include "doc/value.h"
 #include "match/request.h"
@@ -57,6 +59,8 @@ struct Write {
   std::string Key() const;
 };
 
+bool HasFinalizers(const doc::Value& object);
+
 class ApiServer {
  public:
   // What a path and a query select.
@@ -97,6 +101,14 @@ class ApiServer {
   doc::Value Parse(std::string_view json);
   base::Arena& arena() { return arena_; }
 
+  // A new object after mutating admission.
+  struct Mutated {
+    doc::Value object;
+    // The managedFields are dated back by this time, as if admission had taken that much longer.
+    std::chrono::seconds extra_time{0};
+  };
+  // The mutating webhooks for creations. They may block, and may rename the object.
+  std::function<Mutated(const doc::Value& object)> mutate;
   // The admission webhooks. False rejects the request.
   std::function<bool(const match::AdmissionRequest&)> admit;
   std::function<void(const Write&)> on_write;
@@ -121,11 +133,12 @@ class ApiServer {
   doc::Value ScaleOf(const doc::Value& object);
   bool Admits(const Request& request, const Selection& selection, const doc::Value& before,
               const doc::Value& after, const doc::Value& options);
+  // `written_at` is the time for managedFields. If it is empty, the current time is used.
   Response Store(const Request& request, const Selection& selection, const doc::Value& before,
-                 doc::Value after);
+                 doc::Value after, std::string_view written_at = {});
   doc::Value Shown(const Selection& selection, const doc::Value& object);
   Response Failure(int status, std::string_view reason, std::string_view name = {});
-  std::string_view Timestamp();
+  std::string_view Timestamp(std::int64_t seconds = background::NowSeconds());
 
   base::Arena arena_;
   std::deque<background::ApiResource> resources_;  // writes point to them
@@ -138,23 +151,6 @@ class ApiServer {
   // By `continue` token, the rest of a list and its resourceVersion.
   std::map<std::string, std::pair<std::vector<doc::Value>, std::int64_t>> pages_;
   std::map<bool, doc::Value> discovery_;
-};
-
-// One round of the parts of kube-controller-manager that the controllers meet: the garbage
-// collector, the namespace controller, and the Deployment controller's revision annotation.
-// Blocks if ApiServer::admit does.
-class ControllerManager {
- public:
-  explicit ControllerManager(ApiServer& server) : server_(server) {}
-  void Reconcile();
-
- private:
-  void Patch(const doc::Value& object, const std::string& subresource, const doc::Value& metadata);
-  void EmptyNamespace(const doc::Value& space);
-  void OrphanDependentsOf(const doc::Value& owner);
-
-  ApiServer& server_;
-  std::map<std::string, doc::Value> templates_;  // that were rolled out, by the Deployment's UID
 };
 
 }  // namespace portcullis::simulation

@@ -21,16 +21,17 @@ constexpr std::array<std::string_view, 8> kCallerKeys = {
     "namespaces//space-3",      "deployments/team-0/app-0",    "deployments/team-0/app-1",
     "deployments/team-1/app-0", "deployments/portcullis/app-0"};
 
-std::string CallerManifest(unsigned object) {
+// `prefix` is put before the name.
+std::string CallerManifest(unsigned object, std::string_view prefix = {}) {
   const std::string_view key = kCallerKeys[object];
   const std::size_t first = key.find('/') + 1;
   const std::size_t last = key.rfind('/');
   if (first == last)
-    return Fill(R"({"apiVersion":"v1","kind":"Namespace","metadata":{"name":"%1"},"spec":{}})",
-                {key.substr(last + 1)});
+    return Fill(R"({"apiVersion":"v1","kind":"Namespace","metadata":{"name":"%2%1"},"spec":{}})",
+                {key.substr(last + 1), prefix});
   return Fill(R"({"apiVersion":"apps/v1","kind":"Deployment",
-                  "metadata":{"namespace":"%1","name":"%2"},"spec":{}})",
-              {key.substr(first, last - first), key.substr(last + 1)});
+                  "metadata":{"namespace":"%1","name":"%3%2"},"spec":{}})",
+              {key.substr(first, last - first), key.substr(last + 1), prefix});
 }
 
 std::string NotingPolicy(const CallerHistory& history) {
@@ -132,6 +133,12 @@ CallerHistory CallerHistory::Draw(std::uint64_t seed) {
     out.steps.push_back({has_faults && dice.Chance(7) ? CallerAction::kFault : action, object,
                          dice.Below(1'000'000), kFaults[dice.Below(kFaults.size())],
                          kWaits[dice.Below(kWaits.size())]});
+  }
+  // In one seed of three, idle connections fall silent before some of the real requests.
+  for (std::size_t at = out.steps.size(); seed % 3 == 1 && at-- != 0;) {
+    if (out.steps[at].action <= CallerAction::kDelete && dice.Chance(25))
+      out.steps.insert(out.steps.begin() + static_cast<std::ptrdiff_t>(at),
+                       {.action = CallerAction::kFault, .fault = kSilence});
   }
   return out;
 }
@@ -235,7 +242,9 @@ void CallerActor::Play(const CallerStep& step) {
   };
   const Value labels = server_.Parse(Fill(R"({"tier":"%1"})", {std::to_string(dice.Below(3))}));
   const Value object = StoredOrInvented(step.object);
-  if (step.action == kCreate) cluster_.Create(CallerManifest(step.object), Next("user"));
+  if (step.action == kCreate)
+    cluster_.Create(CallerManifest(step.object, dice.Chance(30) ? kRenamedPrefix : ""),
+                    Next("user"));
   if (step.action == kUpdate)
     cluster_.Patch(key, Fill(R"({"metadata":{"labels":%1}})", {json::ToString(labels)}), {},
                    Next("user"));

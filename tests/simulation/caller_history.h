@@ -16,7 +16,7 @@ namespace portcullis::simulation {
 
 enum class CallerAction : std::uint8_t {
   // Real requests.
-  kCreate,
+  kCreate,  // sometimes under a name that a mutation changes
   kUpdate,  // sets the label `tier`
   kDelete,
   // The stranger creates an object, and posts a review with its UID before it is stored.

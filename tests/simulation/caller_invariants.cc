@@ -30,7 +30,11 @@ class CallerJudge {
           !MayBeCredited(review))
         verdict.Break(17, "the stranger is credited with " + json::ToString(review.request));
     }
-    if (!history_.fails_closed) return;
+    // With `Ignore`, an outage may lose a request. A silent connection is no outage.
+    const auto is_outage = [](const CallerStep& step) {
+      return step.action == CallerAction::kFault && step.fault != Action::kSilence;
+    };
+    if (!history_.fails_closed && std::ranges::any_of(history_.steps, is_outage)) return;
     for (const Write& write : server_.log()) {
       if (write.request.user.starts_with("user-") && !IsExcluded(write.object())) CheckReal(write);
     }
@@ -106,7 +110,8 @@ class CallerJudge {
       verdict.Break(18, "the request of " + user + " for " + write.Key() + " was not recorded");
     const Value now = server_.Find(write.Key());
     const auto is_claimed_first = [&](const FalseReview& review) {
-      return UidOf(review.own_object) == UidOf(write.after) && !review.follows_real_review;
+      return UidOf(review.own_object) == UidOf(write.after) &&
+             !(review.follows_real_review && history_.fails_closed);
     };
     if (write.before.is_null() && UidOf(now) == UidOf(write.after) && !IsCredited(user) &&
         std::ranges::none_of(actor_.posted(), is_claimed_first))
@@ -122,7 +127,7 @@ class CallerJudge {
 }  // namespace
 
 Verdict Simulate(const CallerHistory& history, std::uint64_t seed, telemetry::Log& log) {
-  Cluster cluster(seed, {}, log);
+  Cluster cluster(seed, {.slow_creations = SlowCreationsOf(seed)}, log);
   const std::uint64_t start = cluster.now();
   CallerActor actor(cluster, history);
   for (const CallerStep& step : history.steps) actor.Play(step);

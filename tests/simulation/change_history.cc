@@ -108,6 +108,7 @@ ChangeHistory ChangeHistory::Draw(std::uint64_t seed) {
   constexpr std::array kFaults = {kRestart, kCrash, kErrors, kLostAnswers, kLag, kHeal};
   Dice dice(~seed);
   ChangeHistory out{{.kyverno_compat = dice.Chance(20)}, dice.Chance(50), dice.Chance(30)};
+  out.settings.slow_creations = SlowCreationsOf(seed);
   // Every history can change its leader, and half of them can have the other faults too.
   const std::size_t faults = dice.Chance(50) ? 2 : kFaults.size();
   for (int i = 0; i < kSteps; ++i) {

@@ -101,7 +101,12 @@ class Cluster::Transport final : public net::HttpTransport {
       call->response.error = "timed out";
       call->End();
     });
-    if (!cluster_.replicas_[static_cast<std::size_t>(replica_)].is_cut_off)
+    Replica& replica = cluster_.replicas_[static_cast<std::size_t>(replica_)];
+    if (!http.new_connection && replica.silent_connections != 0 &&
+        cluster_.now() < replica.silent_until) {
+      --replica.silent_connections;
+      cluster_.Note(Kind::kCrash);
+    } else if (!replica.is_cut_off)
       scheduler.After(1 + scheduler.dice().Below(4),
                       [&cluster = cluster_, call] { cluster.Receive(call); });
     return last_id_;
@@ -123,7 +128,7 @@ class Cluster::Transport final : public net::HttpTransport {
 };
 
 Cluster::Cluster(std::uint64_t seed, const Settings& settings, telemetry::Log& log)
-    : settings_(settings), log_(log), scheduler_(seed, settings.start) {
+    : settings_(settings), log_(log), scheduler_(seed, settings.start), admission_dice_(seed) {
   if (settings.excludes_user) filter_.Add(server_.Parse(R"({"excludeUsernames":"backup-robot"})"));
   for (const std::string name : {"clusterpolicies.kyverno.io", "policies.kyverno.io",
                                  "generatingpolicies.policies.kyverno.io"})
@@ -131,6 +136,7 @@ Cluster::Cluster(std::uint64_t seed, const Settings& settings, telemetry::Log& l
                                R"(","resourceVersion":"1"}})"));
   server_.Load(server_.Parse(R"({"apiVersion":"coordination.k8s.io/v1","kind":"Lease",
       "metadata":{"name":"portcullis","namespace":"portcullis","resourceVersion":"1"}})"));
+  server_.mutate = std::bind_front(&Cluster::Mutate, this);
   server_.admit = std::bind_front(&Cluster::Admit, this);
   server_.on_write = std::bind_front(&Cluster::OnWrite, this);
 }
@@ -164,6 +170,18 @@ Response Cluster::Delete(const std::string& key, const std::string& options,
   return object.is_null() ? Response{404} : Send({"DELETE", server_.PathOf(object), options, user});
 }
 
+void Cluster::Restore(const Value& saved, bool keeps_managed_fields, const std::string& user) {
+  base::Arena& arena = server_.arena();
+  Value object = saved;
+  for (const char* field : {"uid", "resourceVersion", "creationTimestamp", "managedFields"})
+    object = background::WithMetadata(object, field, {}, arena);
+  if (!Create(json::ToString(object), user).ok() || !keeps_managed_fields) return;
+  const Value patch =
+      background::WithMetadata(Value::EmptyMap(), "managedFields",
+                               doc::FieldAt(saved, {"metadata", "managedFields"}), arena);
+  Send({"PATCH", server_.PathOf(object), json::ToString(patch), user});
+}
+
 void Cluster::Pause(bool is_paused) {
   Patch(kSwitchesKey, R"({"metadata":{"annotations":{")" + std::string(kube::kControllersSwitch) +
                           (is_paused ? R"(":"off"}}})" : R"(":"on"}}})"));
@@ -189,6 +207,7 @@ void Cluster::StartReplicas() {
     Replica& replica = replicas_[static_cast<std::size_t>(number)];
     if (replica.runtime != nullptr) continue;
     replica.is_cut_off = false;
+    replica.silent_connections = 0;
     LoadPolicies(replica);
     background::RuntimeOptions options{
         .enabled = EnabledControllers(), .tuning = {}, .ns = "portcullis", .name = "portcullis"};
@@ -247,11 +266,20 @@ void Cluster::CutOff(int replica) {
   Note(Kind::kCrash);
 }
 
+void Cluster::SilenceIdleConnections() {
+  constexpr std::uint64_t kLongestIdleMilliseconds = 20'000;
+  for (Replica& replica : replicas_) {
+    replica.silent_connections = 1 + static_cast<unsigned>(scheduler_.dice().Below(3));
+    replica.silent_until = now() + kLongestIdleMilliseconds;
+  }
+}
+
 void Cluster::Disturb(const Faults& faults) { faults_ = faults; }
 
 void Cluster::Heal() {
   faults_ = {};
   for (Replica& replica : replicas_) {
+    replica.silent_connections = 0;
     if (replica.runtime != nullptr && std::exchange(replica.is_cut_off, false)) Note(Kind::kCrash);
   }
   for (const std::shared_ptr<Call>& watch : watches_) SendEvents(watch);
@@ -342,6 +370,24 @@ void Cluster::OnWrite(const Write& write) {
   });
 }
 
+void Cluster::WaitForOtherWebhook(const Value& object) {
+  if (const std::uint64_t delay = delay_of_ ? delay_of_(object) : 0; delay != 0)
+    scheduler_.Block([] { return false; }, delay);
+}
+
+ApiServer::Mutated Cluster::Mutate(const Value& object) {
+  constexpr std::array kSeconds = {1, 2, 2, 3, 10, 30, 59, 60};
+  ApiServer::Mutated out{object};
+  if (MetadataField(object, "namespace") == "portcullis") return out;
+  WaitForOtherWebhook(object);
+  if (const std::string_view name = MetadataField(object, "name"); name.starts_with(kRenamedPrefix))
+    out.object = background::WithMetadata(
+        object, "name", Value::String(name.substr(kRenamedPrefix.size())), server_.arena());
+  if (admission_dice_.Chance(settings_.slow_creations))
+    out.extra_time = std::chrono::seconds(kSeconds[admission_dice_.Below(kSeconds.size())]);
+  return out;
+}
+
 bool Cluster::Admit(const match::AdmissionRequest& request) {
   if (request.ns == "portcullis" || IsPolicy(request.object) || IsPolicy(request.old_object))
     return true;
@@ -351,6 +397,7 @@ bool Cluster::Admit(const match::AdmissionRequest& request) {
     if (!Record(request, policies, fails_closed) && fails_closed) return false;
   }
   if (see_) see_(request, /*is_answered=*/true);
+  if (request.operation == match::Operation::kUpdate) WaitForOtherWebhook(request.object);
   const std::string_view user = request.user_info.StringAt("username");
   return user != kRejectedUser && !(user == kControllersUser && refuses_ && refuses_(request));
 }

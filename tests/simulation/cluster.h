@@ -18,6 +18,7 @@
 #include "api_server.h"
 #include "background/runtime.h"
 #include "background/triggers/journal/backlog.h"
+#include "controller_manager.h"
 #include "seeded_scheduler.h"
 #include "webhooks/request_filter.h"
 
@@ -33,7 +34,15 @@ struct Settings {
   bool excludes_user = false;  // one who sends no request
   std::int64_t start = 1'800'000'000;
   bool cleans_up = false;  // the TTL controller runs
+  // The percentage of new objects whose timestamps show an admission of up to 60 seconds.
+  unsigned slow_creations = 0;
 };
+
+// Returns the value of Settings::slow_creations for a seed. Every second seed has none.
+inline unsigned SlowCreationsOf(std::uint64_t seed) { return seed % 2 == 0 ? 50 : 0; }
+
+// Another webhook removes this prefix from the name of a new object.
+inline constexpr std::string_view kRenamedPrefix = "draft-";
 
 // What goes wrong with the replicas' calls.
 struct Faults {
@@ -45,7 +54,7 @@ struct Faults {
 struct Disruption {
   enum class Kind : std::uint8_t {
     kFailedCall,
-    kCrash,    // a replica is killed or cut off, or cannot finish its work after SIGTERM
+    kCrash,    // a replica is killed or wholly or partly cut off, or cannot finish after SIGTERM
     kRestart,  // it stops in good order
     kExpiredHistory,
     kNewLeader,  // after one of the others, it reads the journal or first lists the triggers
@@ -90,6 +99,9 @@ class Cluster {
   Response Delete(const std::string& key, const std::string& options = {},
                   const std::string& user = "ann");
   void Complete(const std::function<void()>& task) { scheduler_.Complete(task); }
+  // Creates the object as a backup tool does. With `keeps_managed_fields`, a second request puts
+  // the saved managedFields back.
+  void Restore(const doc::Value& saved, bool keeps_managed_fields, const std::string& user);
   void Pause(bool is_paused);
   // As `portcullis triggers retry` does.
   void RetryFailed();
@@ -103,6 +115,8 @@ class Cluster {
 
   // Calls of the replica get no answer until Heal.
   void CutOff(int replica);
+  // The replicas' idle connections swallow the next calls, while new connections work.
+  void SilenceIdleConnections();
   void Disturb(const Faults& faults);
   void Heal();
   void ExpireHistory();
@@ -111,6 +125,11 @@ class Cluster {
     refuses_ = std::move(which);
   }
 
+  // Some other webhook takes the returned number of milliseconds for a write. For a creation it is
+  // a mutating webhook, and so delays the creationTimestamp.
+  void DelayWrites(std::function<std::uint64_t(const doc::Value& object)> milliseconds) {
+    delay_of_ = std::move(milliseconds);
+  }
   // Some other webhook sees each request twice: before ours is called, and once ours has answered.
   void ShowRequests(std::function<void(const match::AdmissionRequest&, bool is_answered)> see) {
     see_ = std::move(see);
@@ -138,12 +157,16 @@ class Cluster {
     background::ViewPtr view;
     unsigned life = 0;  // counts its starts and stops
     bool is_cut_off = false;
+    unsigned silent_connections = 0;      // how many idle connections would swallow a call
+    std::uint64_t silent_until = 0;       // when those connections expire, in milliseconds
     std::uint64_t journal_missed_at = 0;  // when it last found a Secret of the journal missing
   };
 
   void OnWrite(const Write& write);
   const Policies& CurrentPolicies();
   void LoadPolicies(Replica& replica);
+  ApiServer::Mutated Mutate(const doc::Value& object);
+  void WaitForOtherWebhook(const doc::Value& object);
   bool Admit(const match::AdmissionRequest& request);
   // Whether the webhook has answered that the request may pass.
   // Unless `is_routed`, the webhook gets the request even if none of its rules matches.
@@ -158,6 +181,7 @@ class Cluster {
   const Settings settings_;
   telemetry::Log& log_;
   SeededScheduler scheduler_;
+  Dice admission_dice_;
   ApiServer server_;
   ControllerManager manager_{server_};
   webhooks::RequestFilter filter_;
@@ -172,6 +196,7 @@ class Cluster {
   Faults faults_;
   std::function<bool(const match::AdmissionRequest&)> refuses_;
   std::function<void(const match::AdmissionRequest&, bool is_answered)> see_;
+  std::function<std::uint64_t(const doc::Value&)> delay_of_;
   Observations observations_;
 };
 

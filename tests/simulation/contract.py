@@ -156,6 +156,13 @@ def test_managed_fields_name_who_has_changed_a_field(api):
     assert list(managers(restored)) == [("first", "")], "whoever has lost all fields is no longer named"
 
 
+def test_a_backup_tool_can_put_managed_fields_back(api):
+    original = api.create(MAPS, "original", data={"a": "1"})
+    api.create(MAPS, "restored", manager="backup", data={"a": "1"})
+    saved = {"metadata": {"managedFields": original["metadata"]["managedFields"]}}
+    assert managers(api.must("PATCH", MAPS + "/restored?fieldManager=backup", saved)) == managers(original)
+
+
 def test_scale_changes_the_object_and_leaves_no_time(api):
     path = deployment(api, "scaled")
     api.must("PATCH", path + "/scale?fieldManager=autoscaler", {"spec": {"replicas": 2}})

@@ -55,6 +55,7 @@ constexpr std::array<ActionInfo, static_cast<std::size_t>(Action::kHeal) + 1> kA
     {"crash", 3},
     {"restart", 3},
     {"cut-off", 1},
+    {"silence", 1},
     {"errors", 2},
     {"lost-answers", 2},
     {"lag", 3},
@@ -95,15 +96,6 @@ std::string BudgetPolicy(std::string_view excluded) {
             Generates(
                 "ConfigMap", Fill("budget-%1", {kName}),
                 R"("synchronize":true,"generateExisting":true,"data":{"data":{"v":"budget"}})")}));
-}
-
-// The object as a backup tool creates it again.
-std::string BackupOf(const doc::Value& object) {
-  base::Arena arena;
-  doc::Value out = object;
-  for (const char* field : {"uid", "resourceVersion", "creationTimestamp", "managedFields"})
-    out = background::WithMetadata(out, field, {}, arena);
-  return json::ToString(out);
 }
 
 std::string CelPolicy(std::string_view name, std::string_view condition, std::string_view kind,
@@ -171,6 +163,7 @@ void PlayFault(Cluster& cluster, Action action) {
     cluster.StartReplicas();
   }
   if (action == kCutOff) cluster.CutOff(cluster.leader());
+  if (action == kSilence) cluster.SilenceIdleConnections();
   if (action == kErrors) cluster.Disturb({.errors = 20});
   if (action == kLostAnswers) cluster.Disturb({.lost_answers = 20, .lag = 100});
   if (action == kLag) cluster.Disturb({.lag = 2500});
@@ -204,6 +197,8 @@ std::string Setup::Describe() const {
            {"restart", restart},
            {"tenant", tenant},
            {"audit", audit},
+           {"copied-managed-fields", copies_managed_fields},
+           {"slow-admission", settings.slow_creations != 0},
            {"--kyverno-compat", settings.kyverno_compat},
            {"excluded-user", settings.excludes_user}}) {
     if (is_on) out += Fill(" %1", {name});
@@ -236,6 +231,8 @@ History History::Draw(std::uint64_t seed) {
                      &setup.restart, &setup.tenant, &setup.audit})
     *rule = dice.Chance(35);
   setup.settings.cleans_up = setup.tombstone;
+  setup.settings.slow_creations = SlowCreationsOf(seed);
+  setup.copies_managed_fields = dice.Chance(50);
   // Faults excuse some outcomes, so the runs without any are judged most strictly.
   const auto actions = dice.Chance(40) ? static_cast<std::size_t>(Action::kCrash) : kActions.size();
   std::vector<Action> choices;
@@ -261,6 +258,8 @@ History History::WithoutRaces() const {
   History out = *this;
   out.setup.settings.excludes_user = out.setup.tenant = out.setup.audit = false;
   out.setup.mirror = Form::kAbsent;
+  out.setup.settings.slow_creations = 0;
+  out.setup.copies_managed_fields = false;
   std::erase_if(out.steps, [](const Step& step) {
     return step.action >= kCreateJob || step.action == kReplace || step.action == kRenamePolicy ||
            step.action == kToggleSetting;
@@ -366,19 +365,19 @@ void Actor::Rotate() {
 void Actor::RestoreNamespace(const Step& step) {
   constexpr std::uint64_t kUntilPaused = 3000;
   const auto saved = cluster_.server().objects();
-  std::vector<std::string> backup;
+  std::vector<doc::Value> backup;
   std::vector<std::string> generated;
   for (int number = 0; number < kTriggers; ++number) {
     if (!cluster_.Delete(TriggerKey(number)).ok()) continue;
     const doc::Value trigger = saved.at(TriggerKey(number));
-    backup.push_back(BackupOf(trigger));
+    backup.push_back(trigger);
     for (const std::string_view rule : kSynchronizedRules) {
       const auto object = saved.find(ObjectKey(rule, number));
       if (object == saved.end() ||
           kube::LabelsOf(object->second).StringAt("generate.kyverno.io/trigger-uid") !=
               kube::MetadataField(trigger, "uid"))
         continue;
-      backup.push_back(BackupOf(object->second));
+      backup.push_back(object->second);
       generated.push_back(object->first);
     }
   }
@@ -387,7 +386,8 @@ void Actor::RestoreNamespace(const Step& step) {
   cluster_.Pause(true);
   cluster_.RunFor(kUntilPaused);
   if (step.trigger % 2 != 0) std::ranges::reverse(backup);
-  for (const std::string& object : backup) cluster_.Create(object, kBackupUser);
+  for (const doc::Value& object : backup)
+    cluster_.Restore(object, setup_.copies_managed_fields, kBackupUser);
   cluster_.Pause(false);
 }
 
@@ -461,9 +461,12 @@ void Actor::PlayOnObject(const Step& step) {
     const doc::Value copied =
         doc::WithEntry(cluster_.server().arena(), labels, "generate.kyverno.io/trigger-uid",
                        doc::Value::String("lost"));
-    cluster_.Create(
-        Fill(R"({"kind":"%1","metadata":{"namespace":"shop","name":"copy-%2","labels":%3},%4})",
-             {kind, Next(), json::ToString(copied), edit}));
+    const doc::Value copy = cluster_.server().Parse(
+        Fill(R"({"kind":"%1","metadata":{"namespace":"shop","name":"copy-%2","labels":%3,
+                "managedFields":%5},%4})",
+             {kind, Next(), json::ToString(copied), edit,
+              json::ToString(doc::FieldAt(now, {"metadata", "managedFields"}))}));
+    cluster_.Restore(copy, setup_.copies_managed_fields, "ann");
   }
 }
 

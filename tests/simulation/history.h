@@ -44,6 +44,8 @@ struct Setup {
   bool restart = false;    // a mutate-existing rule writes a random value to the trigger
   bool tenant = false;     // a namespaced policy tries to generate in another namespace
   bool audit = false;      // a validate rule reports on Jobs
+  // Restored objects and copies get the managedFields of their originals.
+  bool copies_managed_fields = false;
 
   std::string Describe() const;
 };
@@ -91,6 +93,7 @@ enum class Action : std::uint8_t {
   kCrash,    // of the leader, which starts again
   kRestart,  // the same with SIGTERM
   kCutOff,
+  kSilence,  // idle connections swallow calls, while new ones work
   kErrors,
   kLostAnswers,
   kLag,

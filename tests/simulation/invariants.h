@@ -10,6 +10,7 @@
 #include "change_history.h"
 #include "history.h"
 #include "member_history.h"
+#include "namespace_history.h"
 #include "team_history.h"
 #include "tenant_history.h"
 #include "verdict.h"
@@ -23,6 +24,7 @@ Verdict Simulate(const ChangeHistory& history, std::uint64_t seed, telemetry::Lo
 Verdict Simulate(const TenantHistory& history, std::uint64_t seed, telemetry::Log& log);
 Verdict Simulate(const CallerHistory& history, std::uint64_t seed, telemetry::Log& log);
 Verdict Simulate(const MemberHistory& history, std::uint64_t seed, telemetry::Log& log);
+Verdict Simulate(const NamespaceHistory& history, std::uint64_t seed, telemetry::Log& log);
 
 // A history with fewer steps and rules that breaks the same invariant with this seed.
 History Shrink(History history, std::uint64_t seed, int invariant, telemetry::Log& log);
@@ -30,6 +32,8 @@ TeamHistory Shrink(TeamHistory history, std::uint64_t seed, int invariant, telem
 ChangeHistory Shrink(ChangeHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 TenantHistory Shrink(TenantHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 MemberHistory Shrink(MemberHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
+NamespaceHistory Shrink(NamespaceHistory history, std::uint64_t seed, int invariant,
+                        telemetry::Log& log);
 CallerHistory Shrink(CallerHistory history, std::uint64_t seed, int invariant, telemetry::Log& log);
 
 }  // namespace portcullis::simulation

@@ -22,7 +22,8 @@ namespace portcullis::simulation {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: controller_simulator [--teams | --changes | --tenants | --callers | --members]\n"
+    "usage: controller_simulator [--teams | --changes | --tenants | --callers | --members |\n"
+    "                             --namespaces]\n"
     "                            [--verbose] [--no-shrink] [--traces] COUNT [FIRST_SEED]\n"
     "       controller_simulator --transcript SEED\n"
     "       controller_simulator --serve\n";
@@ -127,6 +128,11 @@ void PrintSteps(const MemberHistory& history) {
   for (const MemberStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
 }
 
+void PrintSteps(const NamespaceHistory& history) {
+  std::printf("  setup:%s\n", history.follows_kyverno ? " after Kyverno" : "");
+  for (const NamespaceStep& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
+}
+
 void PrintHistory(const auto& history, const Verdict& verdict) {
   PrintSteps(history);
   std::printf("  result: %s\n  writes, by milliseconds since the start:\n%s",
@@ -143,6 +149,7 @@ int Main(std::vector<std::string> words) {
   const bool has_tenants = std::erase(words, "--tenants") != 0;
   const bool has_callers = std::erase(words, "--callers") != 0;
   const bool has_members = std::erase(words, "--members") != 0;
+  const bool has_namespaces = std::erase(words, "--namespaces") != 0;
   const bool is_transcript = std::erase(words, "--transcript") != 0;
   std::vector<std::uint64_t> numbers;
   for (const std::string& word : words) {
@@ -195,6 +202,8 @@ int Main(std::vector<std::string> words) {
       play(CallerHistory::Draw(seed), seed);
     } else if (has_members) {
       play(MemberHistory::Draw(seed), seed);
+    } else if (has_namespaces) {
+      play(NamespaceHistory::Draw(seed), seed);
     } else if (has_teams) {
       play(TeamHistory::Draw(seed), seed);
     } else {

@@ -66,7 +66,7 @@ Value ManagedFieldsAfter(const Value& before, const Value& after, std::string_vi
   Value own = ChangedFields(from, to, arena);
   const bool has_changed = own.size() != 0;
   doc::ListBuilder out;
-  for (const Value& entry : doc::Items(MapAt(before, "metadata"), "managedFields")) {
+  for (const Value& entry : doc::Items(MapAt(after, "metadata"), "managedFields")) {
     const Value kept = UnchangedFields(MapAt(entry, "fieldsV1"), from, to, arena);
     if (has_changed && entry.StringAt("manager") == manager &&
         entry.StringAt("subresource") == subresource) {

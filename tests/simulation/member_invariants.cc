@@ -24,7 +24,7 @@ struct MemberAccess {
 
 MemberAccess AccessAtRest(const MemberHistory& history, bool has_password, std::uint64_t seed,
                           telemetry::Log& log, Verdict& verdict) {
-  Cluster cluster(seed, {}, log);
+  Cluster cluster(seed, {.slow_creations = SlowCreationsOf(seed)}, log);
   const std::uint64_t start = cluster.now();
   PlayMembers(cluster, history, has_password);
   cluster.Heal();

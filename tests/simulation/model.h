@@ -46,6 +46,20 @@ inline bool IsByControllers(const Write& write) { return write.request.replica >
 inline bool IsInternal(const Write& write) {
   return MetadataField(write.object(), "namespace") == "portcullis";
 }
+// Returns whether the controllers may take the object for a user's copy: it is no RoleBinding, and
+// their last write in its managedFields is more than a second older than its creationTimestamp.
+inline bool MayPassForCopy(const Value& object) {
+  const std::int64_t created = background::SecondsOf(MetadataField(object, "creationTimestamp"));
+  const auto is_early_write = [created](const Value& entry) {
+    const std::string_view manager = entry.StringAt("manager");
+    return (manager == "portcullis" || manager == "background-controller") &&
+           background::SecondsOf(entry.StringAt("time")) + 1 < created;
+  };
+  return object.StringAt("kind") != "RoleBinding" &&
+         std::ranges::any_of(doc::Items(MapAt(object, "metadata"), "managedFields"),
+                             is_early_write);
+}
+
 // Of a generated object: its name up to the first dash.
 inline std::string RuleOf(const Value& object) {
   const std::string_view name = MetadataField(object, "name");

@@ -76,6 +76,12 @@ MemberHistory Shrink(MemberHistory history, std::uint64_t seed, int invariant,
   return history;
 }
 
+NamespaceHistory Shrink(NamespaceHistory history, std::uint64_t seed, int invariant,
+                        telemetry::Log& log) {
+  DropSteps(history, &NamespaceHistory::steps, AttemptOn(history, seed, invariant, log));
+  return history;
+}
+
 CallerHistory Shrink(CallerHistory history, std::uint64_t seed, int invariant,
                      telemetry::Log& log) {
   DropSteps(history, &CallerHistory::steps, AttemptOn(history, seed, invariant, log));

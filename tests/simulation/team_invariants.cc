@@ -228,7 +228,7 @@ Verdict Simulate(const TeamHistory& history, std::uint64_t seed, telemetry::Log&
   // s.
   constexpr std::uint64_t kUntilRest = 60'000;
   constexpr std::uint64_t kLongestWork = 300'000;
-  Cluster cluster(seed, {}, log);
+  Cluster cluster(seed, {.slow_creations = SlowCreationsOf(seed)}, log);
   const std::uint64_t start = cluster.now();
   TeamActor actor(cluster);
   TeamJudge judge(cluster, actor);

@@ -80,6 +80,7 @@ TenantHistory TenantHistory::Draw(std::uint64_t seed) {
   constexpr std::array kFaults = {kRestart, kCrash, kErrors, kLostAnswers, kLag, kHeal};
   Dice dice(~seed);
   TenantHistory out{{.kyverno_compat = dice.Chance(25)}, dice.Chance(50), dice.Chance(40)};
+  out.settings.slow_creations = SlowCreationsOf(seed);
   const bool has_faults = dice.Chance(50);
   for (int i = 0; i < kSteps; ++i) {
     const auto action =
