@@ -6,6 +6,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/triggers/journal/journal.h"
+#include "base/shorten.h"
 #include "engine/review.h"
 #include "json/json.h"
 #include "patch/json_patch.h"
@@ -125,17 +126,13 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
                               {"time", Value::Int(NowSeconds())},
                               {is_excluded ? "excludedFrom" : "rules", ids.Build(arena)},
                               {"request", recorded}}));
-  // Not every review of a Namespace repeats its name as the namespace.
-  const std::string_view ns = IsAboutNamespace(request) ? request.name : request.ns;
   const std::string object =
-      webhooks::ShortDigest(arena.Join({request.resource.group, "/", request.resource.resource, "/",
-                                        ns, "/", request.name}),
-                            16);
+      DigestOfObject(request.resource.group, request.resource.resource, request.ns, request.name);
   const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   return {ShardOf(kRequestShards, object, !rules.front()->policy->info->ns.empty()),
           object + "." + std::to_string(now.count()) + "." + webhooks::ShortDigest(text, 8),
-          PackEntry(text), is_excluded ? "" : DescriptionOf(request)};
+          PackEntry(text), is_excluded ? RequestSummary() : RequestSummary::Of(request)};
 }
 
 // An eviction is no DELETE, so the request that removes an evicted Pod is the first that rules see.
@@ -164,12 +161,14 @@ match::AdmissionRequest AsRecorded(const match::AdmissionRequest& request, base:
       out.resource = {copy(request.resource.group), copy(request.resource.version),
                       copy(request.resource.resource)};
   out.request_sub_resource = out.sub_resource = copy(request.sub_resource);
-  // Deleting a collection names no object.
+  // Deleting a collection names no object. And the review of a creation keeps the name that the
+  // client has sent, even if a mutation has renamed the object.
+  const bool is_creation = request.operation == Operation::kCreate && request.sub_resource.empty();
   out.name = copy(
-      request.name.empty()
+      request.name.empty() || is_creation
           ? MetadataField(request.object.is_null() ? request.old_object : request.object, "name")
           : request.name);
-  out.ns = copy(request.ns);
+  out.ns = is_creation && IsAboutNamespace(request) ? out.name : copy(request.ns);
   out.operation = request.operation;
   out.user_info = doc::DeepCopy(arena, request.user_info);
   out.options = doc::DeepCopy(arena, request.options);
@@ -180,6 +179,20 @@ match::AdmissionRequest AsRecorded(const match::AdmissionRequest& request, base:
 
 ObjectRef ObjectOfRequest(const ResourcePtr& resource, const match::AdmissionRequest& request) {
   return {resource, std::string(resource->namespaced ? request.ns : ""), std::string(request.name)};
+}
+
+std::string DigestOfObject(std::string_view group, std::string_view resource, std::string_view ns,
+                           std::string_view name) {
+  // Not every review of a Namespace repeats its name as the namespace.
+  if (group.empty() && resource == "namespaces") ns = name;
+  base::Arena arena;
+  return webhooks::ShortDigest(arena.Join({group, "/", resource, "/", ns, "/", name}), 16);
+}
+
+RequestSummary RequestSummary::Of(const match::AdmissionRequest& request) {
+  constexpr std::size_t kLongestUser = 512;
+  return {DescriptionOf(request),
+          base::Shortened(request.user_info.StringAt("username"), kLongestUser)};
 }
 
 std::string DescriptionOf(const match::AdmissionRequest& request) {

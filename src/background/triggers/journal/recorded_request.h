@@ -20,6 +20,15 @@
 
 namespace portcullis::background {
 
+// What the log says about a request that is lost.
+struct RequestSummary {
+  // The result of DescriptionOf.
+  std::string description = {};
+  std::string user = {};
+
+  static RequestSummary Of(const match::AdmissionRequest& request);
+};
+
 // A recorded request that is ready to be written to the journal.
 struct JournalEntry {
   // The number of the Secret that gets the entry.
@@ -28,8 +37,8 @@ struct JournalEntry {
   std::string key;
   // The request and the IDs of its rules, as gzipped JSON in base64.
   std::string packed;
-  // Names the request in the log, as DescriptionOf does. It is empty for an excluded user.
-  std::string description;
+  // It is empty for an excluded user, whose request starts no rule in any case.
+  RequestSummary summary;
 };
 
 // Returns a copy of the request in `arena`, as the leader will read it from the journal. It always
@@ -37,6 +46,9 @@ struct JournalEntry {
 match::AdmissionRequest AsRecorded(const match::AdmissionRequest& request, base::Arena& arena);
 // Returns the object that the request names. `resource` is one of the versions of its resource.
 ObjectRef ObjectOfRequest(const ResourcePtr& resource, const match::AdmissionRequest& request);
+// Returns the OBJECT_DIGEST with which the keys of all entries about one object begin.
+std::string DigestOfObject(std::string_view group, std::string_view resource, std::string_view ns,
+                           std::string_view name);
 // Returns a text such as "DELETE pods shop/web".
 std::string DescriptionOf(const match::AdmissionRequest& request);
 // Returns whether the request names the object itself, so that a read can confirm it. That includes

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "go/text.h"
 
 namespace portcullis::background {
 namespace {
@@ -34,7 +35,7 @@ void RequestRecorder::RecordOptional(JournalEntry entry,
   Usage& usage = usage_[entry.shard];
   const std::size_t bytes = entry.packed.size() / 4 * 3;
   if (usage.measured.value_or(0) + usage.added + bytes > kOptionalBytes) {
-    Lose(entry.description, "it would fill more than half of a Secret of the journal");
+    Lose(entry.summary, "it would fill more than half of a Secret of the journal");
     return done(false);
   }
   usage.added += bytes;
@@ -70,7 +71,7 @@ void RequestRecorder::MeasureWhatIsDue() {
 void RequestRecorder::Record(JournalEntry entry, bool may_hold,
                              const std::function<void(bool is_kept)>& done) {
   if (!FitsJournal(entry.packed)) {
-    if (may_hold) Lose(entry.description, "the request is too large for the journal");
+    if (may_hold) Lose(entry.summary, "the request is too large for the journal");
     return done(false);
   }
   // It must not overtake an earlier request for the same object.
@@ -89,14 +90,14 @@ std::size_t RequestRecorder::held() const {
 void RequestRecorder::Abandon() {
   for (auto& [shard, backlog] : backlogs_) {
     for (const JournalEntry& entry : std::exchange(backlog, {}).entries)
-      Lose(entry.description, "the replica stopped before the journal could take it");
+      Lose(entry.summary, "the replica stopped before the journal could take it");
   }
 }
 
 bool RequestRecorder::Hold(JournalEntry entry) {
   Backlog& backlog = backlogs_[entry.shard];
   if (backlog.bytes + entry.packed.size() > kMaxBacklogBytes) {
-    Lose(entry.description, "too many requests are waiting for the journal");
+    Lose(entry.summary, "too many requests are waiting for the journal");
     return false;
   }
   backlog.bytes += entry.packed.size();
@@ -105,10 +106,14 @@ bool RequestRecorder::Hold(JournalEntry entry) {
   return true;
 }
 
-void RequestRecorder::Lose(const std::string& description, const std::string& why) {
-  if (description.empty()) return;
-  env_.Fail(Controller::kGenerate, "the lost trigger " + description,
-            base::Error(base::ErrorCode::kUnsupported, why));
+void RequestRecorder::Lose(const RequestSummary& request, const std::string& why) {
+  if (request.description.empty()) return;
+  // Without --client-ca, any client may have sent the review, under any name.
+  const std::string_view user = env_.tuning.authenticates_reviews ? "user" : "unverified user";
+  env_.Fail(Controller::kGenerate, "the lost trigger " + request.description,
+            base::Error(base::ErrorCode::kUnsupported, why + "; the review names the " +
+                                                           std::string(user) + " " +
+                                                           go::GoQuote(request.user)));
   ++env_.counters(Controller::kGenerate).dropped;
 }
 

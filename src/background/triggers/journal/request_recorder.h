@@ -37,8 +37,8 @@ class RequestRecorder {
   // Drops the entries that wait in memory, and logs and counts them as lost. Call it at shutdown.
   void Abandon();
   // Logs and counts a request that is admitted but starts no rule, which raises an alert.
-  // `description` is as in JournalEntry, so nothing happens if it is empty.
-  void Lose(const std::string& description, const std::string& why);
+  // Nothing happens if `request` is empty, as it is for an excluded user.
+  void Lose(const RequestSummary& request, const std::string& why);
 
  private:
   // The entries that wait in memory for one Secret.

@@ -11,6 +11,21 @@ namespace {
 
 constexpr std::size_t kMaxReadsOfResource = 32;
 constexpr std::uint64_t kReadRetryPause = 250;  // milliseconds
+// When a node of the control plane vanishes, the idle connections to it swallow every call.
+constexpr std::uint64_t kLongestSilence = 2000;  // milliseconds
+
+// Returns whether one of the rules spells out the request's version, as opposed to a wildcard. Only
+// then does the API server convert an object to a version that it does not serve.
+bool NamesVersionOf(const match::AdmissionRequest& request,
+                    const std::vector<const TriggerRule*>& rules) {
+  const auto names_it = [&request](const match::Rule& one) {
+    return one.MatchesResource(request, request.resource) &&
+           std::ranges::count(one.versions, request.resource.version) != 0;
+  };
+  return std::ranges::any_of(rules, [&](const TriggerRule* rule) {
+    return std::ranges::any_of(rule->resources, names_it);
+  });
+}
 
 std::string WhyTooLarge(const ReviewToRecord& review, const JournalEntry& entry) {
   const auto reader = std::ranges::find_if(review.rules, &TriggerRule::reads_old_content);
@@ -36,7 +51,7 @@ ReviewScreen::ReviewScreen(Environment& env, RequestRecorder& recorder, DropCoun
       timer_(env.loop(), [this] { Advance(); }) {}
 
 ReviewScreen::~ReviewScreen() {
-  for (Waiting& one : waiting_) EndCall(one);
+  for (Waiting& one : waiting_) EndCalls(one);
 }
 
 void ReviewScreen::Add(std::shared_ptr<ReviewToRecord> review) {
@@ -66,7 +81,7 @@ void ReviewScreen::Advance() {
     if (now >= one->give_up_at) {
       const std::string problem = one->problem;
       GiveUp(*Take(one), problem);
-    } else if (one->call == 0 && now >= one->retry_at) {
+    } else if (one->repeated_call == 0 && now >= one->retry_at) {
       one->object.resource == nullptr ? Identify(one) : Read(one);
     }
   }
@@ -82,13 +97,19 @@ void ReviewScreen::Identify(Place one) {
       served == nullptr
           ? nullptr
           : ResourceOfReview(request, *served, *one->review->catalog->snapshot().types);
-  if (resource == nullptr) {
+  const bool is_unserved = resource != nullptr && resource->version != request.resource.version &&
+                           !NamesVersionOf(request, one->review->rules);
+  // The CRD may have just begun to serve that version, so discovery gets until the deadline.
+  const bool is_last_attempt = uv_now(env_.loop()) + 2 * kReadRetryPause >= one->give_up_at;
+  if (resource == nullptr || (is_unserved && !is_last_attempt)) {
     // An API server that has just started lacks its CRDs in discovery.
     one->problem = "the API server does not serve its resource";
     one->retry_at = uv_now(env_.loop()) + kReadRetryPause;
     return callbacks_.discover();
   }
-  if (const std::string_view why = ContradictionIn(request, resource); !why.empty()) {
+  const std::string_view why = is_unserved ? "its version is not served, and no rule names it"
+                                           : ContradictionIn(request, resource);
+  if (!why.empty()) {
     env_.log.Write(telemetry::Level::kWarning,
                    "a review starts no rule, because the API server cannot have sent it",
                    {{"request", DescriptionOf(request)}, {"problem", why}});
@@ -101,17 +122,22 @@ void ReviewScreen::Identify(Place one) {
 
 void ReviewScreen::Read(Place one) {
   std::size_t& reads = reads_[one->object.resource->name()];
+  const bool repeats = one->call != 0;
+  // The silent read stays open if there is room, to keep its place in a busy API server's queue.
+  if (repeats && reads == kMaxReadsOfResource) EndCall(*one, one->call);
   if (reads == kMaxReadsOfResource) return;
   ++reads;
+  one->retry_at = uv_now(env_.loop()) + kLongestSilence;
   const bool needs_content = one->review->request.operation != match::Operation::kCreate;
-  one->call =
-      env_.client.api().Send({.target = one->object.Path(),
-                              .accept = needs_content ? "application/json" : kube::kMetadataOnly},
-                             std::bind_front(&ReviewScreen::OnRead, this, one));
+  kube::ApiClient::CallId& call = repeats ? one->repeated_call : one->call;
+  call = env_.client.api().Send({.target = one->object.Path(),
+                                 .accept = needs_content ? "application/json" : kube::kMetadataOnly,
+                                 .new_connection = repeats},
+                                std::bind_front(&ReviewScreen::OnRead, this, one, std::ref(call)));
 }
 
-void ReviewScreen::OnRead(Place one, const kube::ApiAnswer& answer) {
-  EndCall(*one);
+void ReviewScreen::OnRead(Place one, kube::ApiClient::CallId& call, const kube::ApiAnswer& answer) {
+  EndCall(*one, call);
   timer_.StartWithin(0);
   const ResourcePtr resource = one->object.resource;
   if (IsMissing(answer)) return Compare(*Take(one), *resource, {});
@@ -123,18 +149,24 @@ void ReviewScreen::OnRead(Place one, const kube::ApiAnswer& answer) {
   one->retry_at = uv_now(env_.loop()) + std::max(kReadRetryPause, answer.retry_after);
   if (!answer.is_absent()) return;
   // Its version may no longer be served.
+  EndCalls(*one);
   one->object = {};
   callbacks_.discover();
 }
 
-void ReviewScreen::EndCall(Waiting& one) {
-  if (one.call == 0) return;
-  env_.client.api().Cancel(std::exchange(one.call, 0));
+void ReviewScreen::EndCall(Waiting& one, kube::ApiClient::CallId& call) {
+  if (call == 0) return;
+  env_.client.api().Cancel(std::exchange(call, 0));
   --reads_[one.object.resource->name()];
 }
 
+void ReviewScreen::EndCalls(Waiting& one) {
+  EndCall(one, one.call);
+  EndCall(one, one.repeated_call);
+}
+
 std::shared_ptr<ReviewToRecord> ReviewScreen::Take(Place one) {
-  EndCall(*one);
+  EndCalls(*one);
   std::shared_ptr<ReviewToRecord> review = std::move(one->review);
   waiting_bytes_ -= review->arena.bytes_reserved();
   waiting_.erase(one);
@@ -148,13 +180,19 @@ void ReviewScreen::Compare(ReviewToRecord& review, const ApiResource& resource,
   if (!PrecedesItsWrite(request, stored)) {
     // The API server repeats the review of an update or deletion, but not that of a creation.
     if (is_creation)
-      recorder_.Lose(DescriptionOf(request),
+      recorder_.Lose(RequestSummary::Of(request),
                      "its object is already stored, so the review came late or was replayed");
     return Drop(review, DropReason::kOutdated);
   }
-  if (is_creation || resource.version != request.resource.version) return Record(review);
-  request.old_object = doc::DeepCopy(review.arena, stored);
-  const bool changes_nothing = request.operation == match::Operation::kUpdate &&
+  if (is_creation) return Record(review);
+  // An object in another version can confirm only the metadata that no conversion changes.
+  const bool is_same_version = resource.version == request.resource.version;
+  const doc::Value deleted_at = FieldAt(stored, {"metadata", "deletionTimestamp"});
+  request.old_object = doc::DeepCopy(
+      review.arena, is_same_version ? stored
+                                    : WithMetadata(request.old_object, "deletionTimestamp",
+                                                   deleted_at, review.arena));
+  const bool changes_nothing = is_same_version && request.operation == match::Operation::kUpdate &&
                                doc::DataEqual(resource.Updatable(request.object, review.arena),
                                               resource.Updatable(stored, review.arena));
   if (changes_nothing || HasNoEffect(request)) return Answer(*review.receipt, Recording::kStored);
@@ -191,7 +229,7 @@ void ReviewScreen::GiveUp(const ReviewToRecord& review, const std::string& probl
     return Answer(*review.receipt, Recording::kFailed);
   }
   if (review.otherwise != Unrecorded::kExcluded)
-    recorder_.Lose(DescriptionOf(review.request), problem);
+    recorder_.Lose(RequestSummary::Of(review.request), problem);
   Drop(review, DropReason::kUnread);
 }
 

@@ -66,7 +66,10 @@ class ReviewScreen {
     // Its resource is null until discovery has it.
     ObjectRef object = {};
     kube::ApiClient::CallId call = 0;
-    // These two are in milliseconds of the loop's clock.
+    // The read that repeats a silent one on a new connection.
+    kube::ApiClient::CallId repeated_call = 0;
+    // When the next read is due, and when the review is given up, in milliseconds of the loop's
+    // clock. While `call` is under way, the next read is its repetition.
     std::uint64_t retry_at = 0;
     std::uint64_t give_up_at = 0;
     // Why the object has not been read yet.
@@ -79,8 +82,10 @@ class ReviewScreen {
   // Each of the next three functions may remove `one` from `waiting_`.
   void Identify(Place one);
   void Read(Place one);
-  void OnRead(Place one, const kube::ApiAnswer& answer);
-  void EndCall(Waiting& one);
+  void OnRead(Place one, kube::ApiClient::CallId& call, const kube::ApiAnswer& answer);
+  // Cancels `call`, which is one of the two calls of `one`, and sets it to 0.
+  void EndCall(Waiting& one, kube::ApiClient::CallId& call);
+  void EndCalls(Waiting& one);
   std::shared_ptr<ReviewToRecord> Take(Place one);
   // Compares the review with its object, which is null if it is missing.
   void Compare(ReviewToRecord& review, const ApiResource& resource, const doc::Value& stored);
