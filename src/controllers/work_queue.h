@@ -47,6 +47,8 @@ class WorkQueue {
   void WaitForTenant(const std::string& key, const std::string& tenant);
   // `may_run` may have changed.
   void Resume() { timer_.StartWithin(0); }
+  // Returns whether the key is queued or being reconciled.
+  bool Has(const std::string& key) const { return items_.contains(key); }
   std::size_t size() const { return items_.size(); }
 
  private:

@@ -103,10 +103,14 @@ std::vector<Owner> HeldObjects::owners() const {
   return {all.begin(), all.end()};
 }
 
-void HeldObjects::List(Backlog& out) {
+void HeldObjects::List(const std::function<bool(const Owner&)>& awaits_update, Backlog& out) {
+  constexpr std::uint64_t kLongestWaitMilliseconds = 40'000;
   for (const auto& [key, owner] : owners_) {
     Hold& hold = states_.Edit(owner).holds.at(key.second);
-    if (hold.announce_at > uv_now(env_.loop())) continue;
+    const std::uint64_t now = uv_now(env_.loop());
+    const bool may_end = hold.announce_at != 0 && hold.decision.action == Action::kHoldDeletion &&
+                         now < hold.announce_at + kLongestWaitMilliseconds && awaits_update(owner);
+    if (hold.announce_at > now || may_end) continue;
     if (std::exchange(hold.announce_at, 0) != 0)
       Announce(env_.log, PolicyKey::OfRule(owner.rule).Describe(), hold);
     out.Add(BacklogState::kHeld, key.first, hold.object.ref, DetailOf(hold), RemedyFor(hold));

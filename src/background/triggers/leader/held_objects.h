@@ -49,7 +49,9 @@ class HeldObjects {
   // Returns the owners that have at least one hold.
   std::vector<Owner> owners() const;
   // Adds the holds to `out`, for `portcullis triggers list`, and logs each one the first time.
-  void List(Backlog& out);
+  // A new hold of a deletion is left out while `awaits_update` says that a recorded update of its
+  // trigger is still on its way, because that update may end the hold.
+  void List(const std::function<bool(const Owner&)>& awaits_update, Backlog& out);
 
  private:
   using Key = std::pair<std::string, std::string>;  // RuleId, ObjectRef::Key

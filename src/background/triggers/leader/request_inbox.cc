@@ -142,6 +142,22 @@ RequestInbox::RequestInbox(Environment& env, JournalGuard& guard,
   });
 }
 
+std::vector<std::string> RequestInbox::QueuedKeysOf(const ObjectRef& object) const {
+  std::vector<std::string> out;
+  if (queue_.size() == 0) return out;
+  const std::string digest =
+      DigestOfObject(object.resource->group, object.resource->plural, object.ns, object.name);
+  for (const std::size_t shard : kRequestShards) {
+    if (std::string key = std::to_string(shard) + digest; queue_.Has(key))
+      out.push_back(std::move(key));
+  }
+  return out;
+}
+
+void RequestInbox::OnChanged(const ObjectRef& object) {
+  for (const std::string& key : QueuedKeysOf(object)) queue_.Hurry(key);
+}
+
 bool RequestInbox::IsCatchingUp() const {
   constexpr std::uint64_t kLongestCatchUp = 30'000;
   const auto is_known = [this](std::size_t shard) { return guard_.HasRead(shard); };

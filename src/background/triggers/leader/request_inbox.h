@@ -53,6 +53,11 @@ class RequestInbox {
   RequestInbox(Environment& env, JournalGuard& guard,
                const std::shared_ptr<const RemovedRuleSet>& removed_rules, Handler handler);
   std::size_t size() const { return queue_.size(); }
+  // Returns whether a recorded request about the object waits to be compared with it.
+  bool Awaits(const ObjectRef& object) const { return !QueuedKeysOf(object).empty(); }
+  // Call it when a watch shows a change of the object. A request that was recorded for that change
+  // is then compared at once, and not only at the end of its backoff.
+  void OnChanged(const ObjectRef& object);
   // Stops delivering the requests of further objects. An object whose delivery has begun is
   // finished.
   void Stop() { is_stopped_ = true; }
@@ -80,6 +85,7 @@ class RequestInbox {
   static base::Result<void> Read(Environment& env, const PolicyView& view,
                                  const RemovedRuleSet& removed_rules, const std::string& object,
                                  const std::set<std::string>& done_before, Batch& batch);
+  std::vector<std::string> QueuedKeysOf(const ObjectRef& object) const;
   void Remember(const std::string& entry);
   void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);
   void Handle(const std::string& key);

@@ -303,6 +303,7 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
   const std::string path = change.object.resource->Path();
   const Trigger& trigger = change.trigger;
   if (change.type == Type::kDeleted) queue_->ForgetDeleted(trigger.uid);
+  if (inbox_) inbox_->OnChanged(change.object);
   base::Arena arena;
   for (const auto& [id, state] : rules_) {
     const TriggerRule& rule = *state->rule;
@@ -449,7 +450,10 @@ void TriggerController::Publish() {
   SweepAfterExceptions();  // one may have expired
   OfferObjects();
   Backlog backlog;
+  std::set<std::string> with_update;  // the ObjectRef::Key of each trigger
   queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
+    if (!item.request.empty() && !item.failures.quick_retries_exhausted)
+      with_update.insert(trigger.Key());
     // The journal shows a recorded request itself.
     if (item.rule->rule != nullptr && (!item.done || item.failures.quick_retries_exhausted))
       backlog.Add(
@@ -469,7 +473,12 @@ void TriggerController::Publish() {
     return is_own || (has_trigger && generated_.Shows(owner, object) &&
                       states_.Of(owner).contested.contains(object.ref.Key()));
   });
-  held_.List(backlog);
+  const auto awaits_update = [&](const Owner& owner) {
+    ObjectRef trigger;
+    return triggers_.Find(owner.trigger_uid, &trigger) != nullptr &&
+           (with_update.contains(trigger.Key()) || (inbox_ && inbox_->Awaits(trigger)));
+  };
+  held_.List(awaits_update, backlog);
   std::vector<const TriggerRule*> followed;
   for (const auto& [id, state] : rules_) {
     if (state->followed.size() == state->resources.size()) followed.push_back(state->rule);
