@@ -10,6 +10,7 @@
 #include "background/cleanup/deletion.h"
 #include "background/triggers/leader/trigger_watches.h"
 #include "background/triggers/model/kyverno_prediction.h"
+#include "background/triggers/run/object_advice.h"
 #include "background/triggers/run/rule_life.h"
 #include "background/triggers/run/rule_run.h"
 #include "json/json.h"
@@ -59,14 +60,50 @@ class Planner {
   Planner(ClusterClient& client, const PolicyView& view, const PlanSink& sink)
       : client_(client), view_(view), sink_(sink), served_(client.resources()) {}
 
-  void FindDownstreams() {
+  // Unless `is_required`, a resource that cannot be listed is not a problem of the plan.
+  void FindDownstreams(bool is_required) {
     cause_ = "generated objects";
+    reports_problems_ = is_required;
     ListLabelled(kPolicyNameLabel, [&](const ResourcePtr& resource, const Value& object) {
       downstreams_[Owner::Of(object, *view_.catalog)].push_back(
           {.ref = ObjectRef::Of(resource, object),
            .uid = std::string(MetadataField(object, "uid")),
-           .is_clone = !GenerateLabel(object, "source-uid").empty()});
+           .is_clone = !GenerateLabel(object, "source-uid").empty(),
+           .is_copy = !CountsAsOriginal(*resource, object)});
     });
+    reports_problems_ = true;
+  }
+
+  // Reports the objects that look like copies, and whose rule no longer exists.
+  void PlanCopiesOfRemovedRules() {
+    std::map<std::string, bool> is_gone;  // by the rule's ID
+    for (const auto& [owner, objects] : downstreams_) {
+      if (owner.rule.empty() || std::ranges::none_of(objects, &Downstream::is_copy) ||
+          std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) != 0)
+        continue;
+      // A plan for policies from files need not have all policies of the cluster.
+      const auto [known, is_new] = is_gone.try_emplace(owner.rule);
+      if (is_new) known->second = IsGoneNow(client_, owner.rule);
+      for (const Downstream& object : objects) {
+        if (known->second && object.is_copy)
+          unclaimed_[object.uid] = {PolicyKey::OfRule(owner.rule).Describe(), object.ref,
+                                    "its rule was removed, but it is kept, because " +
+                                        std::string(Explain(Reason::kIsCopy))};
+      }
+    }
+  }
+
+  // Call it after all rules, because any of them may take such an object over.
+  void ShowUnclaimed() {
+    for (const auto& [uid, one] : unclaimed_) {
+      base::Arena arena;
+      const Value metadata =
+          MapWithoutUnset(arena, {{"namespace", one.ref.ns}, {"name", one.ref.name}});
+      const Value object =
+          one.ref.resource->Typed(MapWithoutUnset(arena, {{"metadata", metadata}}), arena);
+      if (!wanted_.contains(uid) && !held_.contains(uid) && Includes(object))
+        sink_.unclaimed(one.cause, one.ref, one.reason);
+    }
   }
 
   void PlanRule(const TriggerRule& rule) {
@@ -84,10 +121,12 @@ class Planner {
     for (const auto& [owner, objects] : downstreams_) {
       if (owner.rule == rule.id && rule.synchronizes) lost->insert(owner.trigger_uid);
     }
+    const std::size_t problems = failed_lists_;
     if (!lost->empty())
       list(true, [&](const ResourcePtr&, const Value& object) {
         lost->erase(std::string(MetadataField(object, "uid")));
       });
+    if (failed_lists_ == problems && !rule.MatchesEvents()) NoteLostTriggers(rule, *lost);
 
     list(false, [&](const ResourcePtr& resource, const Value& object) {
       const Trigger trigger = TriggerOf(*resource, object);
@@ -107,6 +146,7 @@ class Planner {
       if (sink_.recall) sink_.recall({rule.id, trigger.uid}, task);
       const ObjectRef ref = ObjectRef::Of(resource, object);
       const RuleOutcome outcome = RunRule(writer_, view_, task, ref, trigger.uid, object);
+      NoteCopies(task, outcome);
       for (const Hold& hold : outcome.held) {
         if (sink_.hold && is_shown_ && held_.insert(hold.object.uid).second)
           sink_.hold(cause_, hold);
@@ -134,17 +174,47 @@ class Planner {
  private:
   using Visitor = std::function<void(const ResourcePtr&, const Value&)>;
 
+  struct Unclaimed {
+    std::string cause;
+    ObjectRef ref;
+    std::string reason;
+  };
+
+  // Only the journal knows whether a leader has seen an object together with its trigger.
+  void NoteLostTriggers(const TriggerRule& rule, const std::set<std::string>& lost) {
+    for (const std::string& trigger_uid : lost) {
+      for (const Downstream& object : downstreams_.at({rule.id, trigger_uid})) {
+        const bool may_go = !object.is_copy && rule.with_trigger == Deletes::kAlways;
+        unclaimed_[object.uid] = {
+            cause_, object.ref,
+            may_go ? "its trigger is gone; the controllers may delete it if they have seen it "
+                     "together with that trigger, and otherwise keep it"
+                   : "its trigger is gone, but it is kept"};
+      }
+    }
+  }
+
+  void NoteCopies(const RuleTask& task, const RuleOutcome& outcome) {
+    for (const auto& [uid, reason] : outcome.left_behind) {
+      if (reason == Reason::kIsCopy)
+        unclaimed_[uid] = {cause_, task.state.Find(uid)->ref, DetailOfCopy()};
+    }
+    for (const Downstream& object : outcome.objects) wanted_.insert(object.uid);
+  }
+
   bool Includes(const Value& object) const { return !sink_.includes || sink_.includes(object); }
 
   void Check(const base::Result<void>& result) const {
-    if (!result.ok()) sink_.problem(cause_, result.error());
+    if (!result.ok() && reports_problems_) sink_.problem(cause_, result.error());
   }
 
   void List(const ResourcePtr& resource, const ListOptions& options, const Visitor& visit) {
-    Check(client_.List(*resource, options, [&](const Value& object) {
+    const base::Result<void> listed = client_.List(*resource, options, [&](const Value& object) {
       visit(resource, object);
       return true;
-    }));
+    });
+    if (!listed.ok()) ++failed_lists_;
+    Check(listed);
   }
 
   void ListLabelled(std::string_view label, const Visitor& visit) {
@@ -190,7 +260,11 @@ class Planner {
   bool is_shown_ = true;  // the current trigger belongs to the plan
   std::map<Owner, std::vector<Downstream>> downstreams_;
   std::set<std::pair<std::string, std::uint64_t>> shown_;
-  std::set<std::string> held_;  // UIDs
+  std::set<std::string> held_;                  // UIDs
+  std::set<std::string> wanted_;                // the UIDs of the objects that some rule generates
+  std::map<std::string, Unclaimed> unclaimed_;  // by UID
+  std::size_t failed_lists_ = 0;
+  bool reports_problems_ = true;
 };
 
 }  // namespace
@@ -198,10 +272,15 @@ class Planner {
 void PlanChanges(ClusterClient& client, const PolicyView& view,
                  const controllers::Selection& enabled, const PlanSink& sink) {
   Planner planner(client, view, sink);
-  if (enabled.generate && std::ranges::any_of(view.catalog->rules(), &TriggerRule::synchronizes))
-    planner.FindDownstreams();
+  const bool synchronizes = std::ranges::any_of(view.catalog->rules(), &TriggerRule::synchronizes);
+  const bool shows_unclaimed = enabled.generate && sink.unclaimed;
+  if ((enabled.generate && synchronizes) || shows_unclaimed) planner.FindDownstreams(synchronizes);
   for (const TriggerRule& rule : view.catalog->rules()) {
     if (rule.IsEnabled(enabled) && (rule.synchronizes || rule.on_existing)) planner.PlanRule(rule);
+  }
+  if (shows_unclaimed) {
+    planner.PlanCopiesOfRemovedRules();
+    planner.ShowUnclaimed();
   }
   for (const PolicyEntry& policy : view.catalog->policies()) {
     if (enabled.cleanup && policy.type == RuleType::kDelete) planner.PlanCleanup(policy);

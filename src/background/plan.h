@@ -23,6 +23,10 @@ struct PlanSink {
   std::function<void(const std::string& cause, const Hold& hold)> hold = {};
   // Adds what the journal has on the rule and trigger. Unset: the controllers have never run.
   std::function<void(const Owner& owner, RuleTask& task)> recall = {};
+  // Receives an object that no rule generates, but that the plan does not delete, because it looks
+  // like a copy or its trigger is gone. May be unset.
+  std::function<void(const std::string& cause, const ObjectRef& object, const std::string& reason)>
+      unclaimed = {};
 };
 
 // What the enabled controllers would write when they first start, and what cleanup policies would

@@ -44,14 +44,15 @@ Value ResourceOfChange(const background::ObjectRef& ref, base::Arena& arena) {
                                       {"name", ref.name}});
 }
 
-void PrintHold(const std::string& cause, const background::Hold& hold, ItemOutput& output) {
+// Prints an object that the controllers leave to the user. `action` is "hold" or "unclaimed".
+void PrintLeft(const std::string& action, const std::string& cause,
+               const background::ObjectRef& object, const std::string& reason,
+               const background::Remedy& remedy, ItemOutput& output) {
   base::Arena arena;
-  const std::string reason = DetailOf(hold);
-  const background::Remedy remedy = RemedyFor(hold);
   output.Add(
-      "hold " + hold.object.ref.Describe() + " (" + cause + "): " + reason + "\n" + remedy.Lines(),
-      doc::MapWithoutUnset(arena, {{"action", "hold"},
-                                   {"resource", ResourceOfChange(hold.object.ref, arena)},
+      action + " " + object.Describe() + " (" + cause + "): " + reason + "\n" + remedy.Lines(),
+      doc::MapWithoutUnset(arena, {{"action", action},
+                                   {"resource", ResourceOfChange(object, arena)},
                                    {"cause", cause},
                                    {"reason", reason},
                                    {"keepCommand", remedy.keep_command},
@@ -113,10 +114,15 @@ int RunScanPlan(const Args& args) {
     ++counts[static_cast<std::size_t>(change.verb)];
     PrintChange(args, cause, change, output);
   };
-  std::size_t held = 0;
+  std::size_t left = 0;  // the items that are no changes
   plan.hold = [&](const std::string& cause, const background::Hold& hold) {
-    ++held;
-    PrintHold(cause, hold, output);
+    ++left;
+    PrintLeft("hold", cause, hold.object.ref, DetailOf(hold), RemedyFor(hold), output);
+  };
+  plan.unclaimed = [&](const std::string& cause, const background::ObjectRef& object,
+                       const std::string& reason) {
+    ++left;
+    PrintLeft("unclaimed", cause, object, reason, KeepOrDelete(object), output);
   };
   plan.problem = [&](const std::string& cause, const base::Error& error) {
     sink.Error({error.code, cause + ": " + error.message});
@@ -135,7 +141,7 @@ int RunScanPlan(const Args& args) {
                  {"errors", sink.errors()}});
   RunOutcome outcome;
   outcome.input_errors = sink.errors();
-  outcome.failures = output.size() - held;
+  outcome.failures = output.size() - left;
   outcome.warnings = sink.warnings();
   return ExitStatus(outcome, args);
 }

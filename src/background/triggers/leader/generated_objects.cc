@@ -67,7 +67,7 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
   if (!resource->is_stored || downstreams_.contains(resource->name())) return;
   Downstreams& watched = downstreams_[resource->name()];
   watched.resource = resource;
-  const auto store = [this](const doc::Value& object, const Seen*) {
+  const auto store = [this, resource](const doc::Value& object, const Seen*) {
     const Owner owner = Owner::Of(object, *env_.view->catalog);
     const LastWrite last = LastWriteOf(object);
     return Seen{owner,
@@ -79,7 +79,7 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
                 FieldLayout::Of(object),
                 IsAppliedByOthers(object),
                 HasManifestOfOthers(object),
-                IsOriginal(object),
+                CountsAsOriginal(*resource, object),
                 TriggerKindKey(GenerateLabel(object, "trigger-group"),
                                GenerateLabel(object, "trigger-kind"))};
   };

@@ -143,7 +143,7 @@ class GeneratedObjects {
     bool is_applied = false;
     // Like `is_applied`, but a mere edit does not count.
     bool has_manifest = false;
-    // Portcullis or Kyverno has written this very object, so it is not a copy or from a backup.
+    // The result of CountsAsOriginal, which is false for a copy and for an object from a backup.
     bool is_original = false;
     // A hash of the trigger's group and kind, or 0 if the labels name no kind.
     std::size_t trigger_kind = 0;

@@ -18,6 +18,7 @@ constexpr std::uint64_t kSlowRemovalRetry = 60'000;
 void ListLeftover(const std::string& id, const RuleRecord& record, const Downstream& object,
                   Backlog& out) {
   std::string detail = "its rule was removed, and no rule has taken it over";
+  if (object.is_copy) detail.append("; it is kept, because ").append(Explain(Reason::kIsCopy));
   if (record.is_recorded)
     detail += "; it was made for a request, so if you delete it, it does not come back";
   ListUnclaimed(id, object, HasPasswords(record), std::move(detail), out);
@@ -243,7 +244,8 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
   callbacks_.changed();
   std::size_t count = 0;
   for (const auto& [uid, one] : RemnantsOf(id))
-    count += !one.is_left_for_successor && !IsIrreplaceable(one, HasPasswords(record)) &&
+    count += !one.is_left_for_successor && !one.is_copy &&
+                     !IsIrreplaceable(one, HasPasswords(record)) &&
                      FateOfRemnant(id, record, one, *env_.view).action == Action::kDelete
                  ? 1
                  : 0;
@@ -451,7 +453,7 @@ void RemovedRules::List(Backlog& out) const {
         // A takeover may still be under way, so this entry offers no command to delete it.
         out.Add(BacklogState::kUnclaimed, item.first, one.ref,
                 "its rule was removed; it stays, because a newer rule may generate it");
-      } else if (is_due && IsIrreplaceable(one, HasPasswords(record->second))) {
+      } else if (is_due && (one.is_copy || IsIrreplaceable(one, HasPasswords(record->second)))) {
         ListLeftover(item.first, record->second, one, out);
       } else if (is_due) {
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);

@@ -50,11 +50,16 @@ void UnattendedObjects::ListLeftBehind(const TriggerRule& rule, Backlog& out) co
           parts_.held.Has(rule.id, object.ref))
         continue;
       // A rule that was edited to match another kind no longer watches the triggers of its objects.
-      const bool has_trigger = parts_.triggers.Find(owner.trigger_uid) != nullptr ||
-                               (object.is_paired && IsIrreplaceable(object, rule.is_random));
+      // ListWithoutTrigger lists only the objects that are not paired.
+      const bool is_copy = object.left_because == Reason::kIsCopy;
+      const bool has_trigger =
+          parts_.triggers.Find(owner.trigger_uid) != nullptr ||
+          (object.is_paired && (is_copy || IsIrreplaceable(object, rule.is_random)));
       if (!has_trigger || (rule.MatchesEvents() && !object.is_kept)) continue;
       if (is_applied) {
         ListApplied(rule.id, object.ref, out);
+      } else if (is_copy) {
+        ListUnclaimed(rule.id, object, rule.is_random, DetailOfCopy(), out);
       } else {
         ListUnclaimed(rule.id, object, rule.is_random,
                       "it is kept, but not updated: " +

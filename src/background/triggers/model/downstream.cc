@@ -1,6 +1,7 @@
 #include "background/triggers/model/downstream.h"
 
 #include <algorithm>
+#include <chrono>
 #include <iterator>
 #include <vector>
 
@@ -170,6 +171,11 @@ std::vector<Value> StandingEdits(const Value& object) {
   return out;
 }
 
+bool IsOriginalIfAdmissionTook(std::chrono::seconds time, const Value& object) {
+  const LastWrite write = LastWriteOf(object);
+  return write.by_controllers && write.of_controllers + time.count() >= CreationOf(object).seconds;
+}
+
 // Whether a set of fields has one that `others` lacks.
 bool HasFieldBeyond(const Value& fields, const Value& others) {
   return std::ranges::any_of(fields.as_map(), [&](const doc::MapEntry& field) {
@@ -228,9 +234,16 @@ Owner Owner::Of(const Value& object, const Catalog& catalog) {
 }
 
 bool IsOriginal(const Value& object) {
-  // A new object gets its managedFields before admission, and its creationTimestamp after it.
-  const LastWrite write = LastWriteOf(object);
-  return write.by_controllers && write.of_controllers + 1 >= CreationOf(object).seconds;
+  return IsOriginalIfAdmissionTook(std::chrono::seconds(1), object);
+}
+
+bool MayBeOriginal(const Value& object) {
+  constexpr std::chrono::seconds kRequestTimeoutOfApiServer(60);
+  return IsOriginalIfAdmissionTook(kRequestTimeoutOfApiServer, object);
+}
+
+bool CountsAsOriginal(const ApiResource& resource, const Value& object) {
+  return IsRbac(resource) ? MayBeOriginal(object) : IsOriginal(object);
 }
 
 bool HasController(const Value& object) {

@@ -113,7 +113,8 @@ struct Downstream {
   bool is_applied = false;
   // Somebody has applied a manifest over the object, and its layout differs from that in `synced`.
   bool has_new_manifest = false;
-  // The object has a rule's labels, but nothing shows that the controllers have generated it.
+  // The object has a rule's labels, but this leader has not seen the rule generate it, and it does
+  // not count as an original (CountsAsOriginal).
   bool is_copy = false;
   // A rule gets a new incarnation number when it is deleted and created again. This is the number
   // that it had when it last generated the object.
@@ -136,6 +137,8 @@ struct Downstream {
 
 inline constexpr std::string_view kUnclaimedMessage =
     "a generated object is kept, because its trigger is unknown";
+inline constexpr std::string_view kCopyMessage =
+    "an object that its rule no longer generates is kept, because it looks like a copy";
 
 // The rule and the trigger that the labels of a generated object name. It has nothing to do with
 // ownerReferences.
@@ -153,9 +156,22 @@ struct Owner {
 // Returns the value of the label generate.kyverno.io/`name`, or an empty string.
 std::string_view GenerateLabel(const doc::Value& object, std::string_view name);
 
-// Returns whether the controllers have written this very object. It is false for a user's copy, and
-// for an object from a backup, whose managedFields are older than its creationTimestamp.
+// The next three functions tell an *original*, which the controllers have written, from a user's
+// copy or an object from a backup. A copy's managedFields do not name the controllers, or are older
+// than its creationTimestamp. But an original gets its managedFields before mutating admission and
+// its creationTimestamp after it, so a slow admission makes it look like a copy.
+
+// Returns whether the object is an original whose admission took at most a second, or which the
+// controllers have written again since.
 bool IsOriginal(const doc::Value& object);
+// Returns whether the object is an original if its admission took as long as the API server allows.
+// That is also true for a copy with the managedFields of an original that is less than a minute
+// old.
+bool MayBeOriginal(const doc::Value& object);
+// Returns whether the object counts as an original in a decision about its deletion, hold or
+// pairing. In doubt an RBAC object does, because access must end. Any other object may have a
+// user's data, so it is kept and listed.
+bool CountsAsOriginal(const ApiResource& resource, const doc::Value& object);
 
 // Returns `object` with the labels that link it to a GeneratingPolicy, a trigger and a source.
 // `source` is null unless the object is a clone.

@@ -165,7 +165,8 @@ std::string_view Explain(Reason reason) {
     case Reason::kIsSource:
       return "it is the source of the rule's clones";
     case Reason::kIsCopy:
-      return "it is a copy of a generated object";
+      return "it looks like a copy of a generated object: its managedFields do not show that "
+             "Portcullis or Kyverno has created it";
     case Reason::kUnclaimed:
       return "its trigger is unknown";
     case Reason::kOfAnotherTrigger:

@@ -101,7 +101,7 @@ struct Situation {
     kShared,
     // The labels name this trigger, which is gone, but no leader saw both exist at the same time.
     kUnpaired,
-    // The labels name this rule and trigger, but somebody else has created the object.
+    // The labels name this rule and trigger, but somebody else may have created the object.
     kCopy,
     // The rule clones from this object, so its labels do not matter.
     kSource,

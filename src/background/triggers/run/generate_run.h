@@ -169,6 +169,14 @@ class GenerateRun final : public RuleEvaluation {
   // Records why an unwanted object stays, for `portcullis triggers list`.
   void NoteIfLeft(const Situation& situation, const Decision& decision, const Downstream& known,
                   bool may_have_other_name);
+  // Takes an unwanted object that looks like a copy. If the rule would delete the object were it an
+  // original, this records that it stays, so that a wrong guess about its creator is never silent.
+  void NoteApparentCopy(Situation situation, const Downstream& known, const Value& live,
+                        bool may_have_other_name);
+  // Returns whether only a change of the trigger can explain why the rule no longer generates this
+  // RBAC object, although no event has reported such a change.
+  bool IsRevokedWithoutEvent(const Situation& situation, const Downstream& known,
+                             const Value& live) const;
   // Returns whether the rule has read a Namespace that changed after the object was last written.
   bool HasNewerNamespace(const Value& downstream) const;
   base::Result<void> CarryOut(const Decision& decision, const Downstream& known, const Value& live);

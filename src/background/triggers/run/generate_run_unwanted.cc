@@ -74,7 +74,7 @@ Situation::Owner GenerateRun::OwnershipOfUnwanted(const Downstream& known,
   if (known.is_source) return Ownership::kSource;
   if (MetadataField(live, "uid") != known.uid || OwnerOf(live) != owner_)
     return Ownership::kForeign;
-  if (!known.is_confirmed && !IsOriginal(live)) return Ownership::kCopy;
+  if (!known.is_confirmed && !CountsAsOriginal(*known.ref.resource, live)) return Ownership::kCopy;
   if (needs_pairing_ && !known.is_paired) return Ownership::kUnpaired;
   return known.heir.empty() ? Ownership::kOwn : Ownership::kShared;
 }
@@ -174,6 +174,11 @@ base::Result<void> GenerateRun::SettleObject(Situation of_run, const Downstream&
     if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
   }
   Decision decision = Decide(situation);
+  if (decision.action == Action::kDeleteAfterGrace &&
+      IsRevokedWithoutEvent(situation, known, live)) {
+    situation.event = Situation::Event::kChanged;
+    decision = Decide(situation);
+  }
   // An update of the trigger can overtake the pass that follows an edit of the rule.
   const bool is_of_earlier_version = has_newer_rule || (known.is_confirmed && !is_dropped &&
                                                         !rule_.WorksAs(known.confirmed_digest));
@@ -193,7 +198,17 @@ base::Result<void> GenerateRun::SettleObject(Situation of_run, const Downstream&
   out_.must_recreate =
       out_.must_recreate || (decision.reason == Reason::kSourceMissing && task_.IsEvidence(known) &&
                              of_run.event != Situation::Event::kGone);
-  NoteIfLeft(situation, decision, known, !is_steady && MayHaveOtherName(known));
+  const bool may_have_other_name = !is_steady && MayHaveOtherName(known);
+  if (decision.reason == Reason::kIsCopy) {
+    NoteApparentCopy(situation, known, live, may_have_other_name);
+    return {};
+  }
+  const bool is_certain = situation.result == Result::kOthers ||
+                          situation.rule_change == Situation::RuleChange::kEdited;
+  if (decision.reason == Reason::kKeptByRule && situation.IsCel() && situation.Matches() &&
+      is_certain)
+    out_.dropped.insert(known.uid);
+  NoteIfLeft(situation, decision, known, may_have_other_name);
   return CarryOut(decision, known, live);
 }
 
@@ -227,11 +242,6 @@ void GenerateRun::NoteIfEdited(const Downstream& known, const Value& live) {
 
 void GenerateRun::NoteIfLeft(const Situation& situation, const Decision& decision,
                              const Downstream& known, bool may_have_other_name) {
-  const bool is_certain = situation.result == Result::kOthers ||
-                          situation.rule_change == Situation::RuleChange::kEdited;
-  if (decision.reason == Reason::kKeptByRule && situation.IsCel() && situation.Matches() &&
-      is_certain)
-    out_.dropped.insert(known.uid);
   // A random name differs in each run, and "if it does not exist yet" is meant to turn false.
   if (decision.action != Action::kLeave || may_have_other_name ||
       situation.result == Result::kNoMatchByOwnOutput)
@@ -240,6 +250,38 @@ void GenerateRun::NoteIfLeft(const Situation& situation, const Decision& decisio
     out_.left_behind[known.uid] = Reason::kNoLongerGenerated;
   if (IsAnyOf(decision.reason, Reason::kOtherName, Reason::kOtherSource))
     out_.left_behind[known.uid] = decision.reason;
+}
+
+void GenerateRun::NoteApparentCopy(Situation situation, const Downstream& known, const Value& live,
+                                   bool may_have_other_name) {
+  // On a kind that the rule cannot generate, the labels alone raise no doubt. Kubernetes, for
+  // example, copies the labels of a Service to its Endpoints.
+  const bool names_controllers = LastWriteOf(live).by_controllers;
+  if (!names_controllers && !task_.IsEvidence(known)) return;
+  situation.owner = Ownership::kOwn;
+  const Decision of_original = Decide(situation);
+  // A resync cannot always repeat the decision that an update of the trigger has led to.
+  const bool was_listed = known.left_because == Reason::kIsCopy;
+  if (of_original.action == Action::kLeave &&
+      !(was_listed && of_original.reason == Reason::kKeptByRule)) {
+    // The object may be an original, so it is listed wherever an original would be.
+    if (names_controllers) NoteIfLeft(situation, of_original, known, may_have_other_name);
+    return;
+  }
+  out_.left_behind[known.uid] = Reason::kIsCopy;
+  if (!was_listed && writer_.log != nullptr)
+    writer_.log->Write(telemetry::Level::kWarning, kCopyMessage,
+                       {{"object", known.ref.Describe()}, {"policy", rule_.policy->Describe()}});
+}
+
+// An update that only removes fields, such as a label, leaves no time in managedFields. So a new
+// leader gets no event for it, and would wait for a grace period as after an edit of the rule.
+bool GenerateRun::IsRevokedWithoutEvent(const Situation& situation, const Downstream& known,
+                                        const Value& live) const {
+  // With kNoMatch, the rule has read nothing but the trigger, and is older than the object.
+  return IsRbac(*known.ref.resource) && !known.is_confirmed &&
+         situation.event == Situation::Event::kNone && situation.result == Result::kNoMatch &&
+         !IsWrittenByOthers(live) && CreationOf(stored_trigger_).version > CreationOf(live).version;
 }
 
 bool GenerateRun::HasNewerNamespace(const Value& downstream) const {

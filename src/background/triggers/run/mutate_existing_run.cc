@@ -93,7 +93,7 @@ class MutateExistingRun final : public RuleEvaluation {
       TargetSituation situation = prediction_.DescribeTarget(
           task_, CreationOf(object), may_miss_trigger_, matches_in_kyverno_);
       situation.is_of_cluster_policy =
-          !writer_.tenant.empty() && IsOfClusterPolicy(live) && IsOriginal(live);
+          !writer_.tenant.empty() && IsOfClusterPolicy(live) && MayBeOriginal(live);
       situation.is_released = IsReleased(object);
       // Only a request that would have ended the hold before the switch ends it afterwards.
       const bool ends_hold = IsFresh() && !situation.is_unlisted && !may_be_exempt_;

@@ -87,12 +87,8 @@ base::Result<Situation::Owner> NameOwnership::Of(const ObjectRef& ref, const Val
       !only_adopts && !owner.rule.empty() &&
       std::ranges::count(view.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
   // The policies of this job may be older than the rule that has just taken the object over.
-  if (is_abandoned && !HasScopeOf(*task.rule, owner.rule)) {
-    const bool is_cel = RuleKindOf(PolicyKey::OfRule(owner.rule).kind) == RuleKind::kCel;
-    RuleRecord record;
-    record.api_version = is_cel ? "policies.kyverno.io/v1" : "kyverno.io/v1";
-    if (!IsGoneNow(writer.client, owner.rule, record)) return Ownership::kForeign;
-  }
+  if (is_abandoned && !HasScopeOf(*task.rule, owner.rule) && !IsGoneNow(writer.client, owner.rule))
+    return Ownership::kForeign;
   // A rule that was being renamed has just run for the same creation.
   const bool is_same_run = is_creation && owner.trigger_uid == claimant.trigger_uid;
   if (is_abandoned && is_same_run && !IsTerminating(live)) return Ownership::kAdoptable;

@@ -69,6 +69,11 @@ void ListUnclaimed(const std::string& rule, const Downstream& object, bool has_p
   out.Add(BacklogState::kUnclaimed, rule, object.ref, detail, KeepOrDelete(object.ref));
 }
 
+std::string DetailOfCopy() {
+  return "its rule no longer generates it, but it is kept, because " +
+         std::string(Explain(Reason::kIsCopy));
+}
+
 Remedy RemedyFor(const Hold& hold) {
   if (hold.decision.action == Action::kHoldDeletion) return KeepOrDelete(hold.object.ref);
   return {KubectlFor("annotate", hold.object.ref) + " " + std::string(kOverwriteAnnotation) +

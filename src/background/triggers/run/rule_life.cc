@@ -104,7 +104,7 @@ base::Result<void> SettleRemnant(const Writer& writer, const std::string& id,
   if (at_most.action != Action::kDelete || known.is_applied || known.is_left_for_successor ||
       IsIrreplaceable(known, HasPasswords(record)))
     return {};
-  if (!known.is_confirmed && !IsOriginal(object)) {
+  if (!known.is_confirmed && !CountsAsOriginal(*ref.resource, object)) {
     situation.owner = Situation::Owner::kCopy;
   } else if (!known.is_paired) {
     PC_ASSIGN(
@@ -115,8 +115,10 @@ base::Result<void> SettleRemnant(const Writer& writer, const std::string& id,
   const Decision decision = Decide(situation);
   if (decision.action == Action::kDelete)
     return DeleteDownstream(writer, ref, object, decision.reason);
-  if (decision.reason == Reason::kUnclaimed && writer.log != nullptr)
-    writer.log->Write(telemetry::Level::kWarning, kUnclaimedMessage, {{"object", ref.Describe()}});
+  if (writer.log != nullptr)
+    writer.log->Write(telemetry::Level::kWarning,
+                      decision.reason == Reason::kIsCopy ? kCopyMessage : kUnclaimedMessage,
+                      {{"object", ref.Describe()}});
   return {};
 }
 
@@ -152,6 +154,13 @@ bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record) 
   base::Arena arena;
   const base::Result<Value> policy = client.Get(ref->Path(), arena);
   return policy.ok() && !ReadSettings(*policy, id, record);
+}
+
+bool IsGoneNow(ClusterClient& client, const std::string& id) {
+  const bool is_cel = RuleKindOf(PolicyKey::OfRule(id).kind) == RuleKind::kCel;
+  RuleRecord record;
+  record.api_version = is_cel ? "policies.kyverno.io/v1" : "kyverno.io/v1";
+  return IsGoneNow(client, id, record);
 }
 
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,

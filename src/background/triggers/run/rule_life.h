@@ -36,6 +36,8 @@ base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::stri
 // Returns whether the API server confirms that the rule or its policy no longer exists. Returns
 // false after an error, and for a policy from a file.
 bool IsGoneNow(ClusterClient& client, const std::string& id, RuleRecord record);
+// Does the same for a rule without a record, such as one that only an object's labels name.
+bool IsGoneNow(ClusterClient& client, const std::string& id);
 
 // Returns `record` with the settings that a removed rule had last, because a user may have told it
 // to keep its objects just before deleting it. Returns nullopt if the rule still exists.
