@@ -123,6 +123,7 @@ struct Environment : RuntimeOptions {
   ViolationCounts violations;
   const std::int64_t started = std::time(nullptr);
   OwnWrites own_writes;
+  MemoryTurns memory_turns;
   ThreadPool pool{client.scheduler()};
 
   // Thread of the loop only.

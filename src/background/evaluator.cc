@@ -32,8 +32,10 @@ struct StoppedPolicy {
 class PolicyScope final : public policy::PolicyTimer {
  public:
   PolicyScope(lookup::Session& session, EvaluationMeter& meter,
-              std::span<const StoppedPolicy> stopped, const match::AdmissionRequest& request)
+              std::span<const StoppedPolicy> stopped, const match::AdmissionRequest& request,
+              const base::Arena& arena)
       : session_(session),
+        arena_(arena),
         meter_(meter),
         stopped_(stopped),
         ns_(request.resource.group.empty() && request.resource.resource == "namespaces"
@@ -50,15 +52,19 @@ class PolicyScope final : public policy::PolicyTimer {
   }
   std::string_view Spend(std::uint32_t steps) override { return meter_.Spend(steps); }
   void Stop() override {
+    has_exhausted_memory_ = has_exhausted_memory_ || arena_.exhausted();
     meter_.Stop();
     session_.SetPolicy(nullptr);
   }
+  bool has_exhausted_memory() const { return has_exhausted_memory_; }
 
  private:
   lookup::Session& session_;
+  const base::Arena& arena_;
   EvaluationMeter& meter_;
   const std::span<const StoppedPolicy> stopped_;
   const std::string_view ns_;
+  bool has_exhausted_memory_ = false;
 };
 
 // Lists targets without the meter, because the API client must never be interrupted.
@@ -158,7 +164,19 @@ Evaluator::Evaluator(ClusterClient& client, const PolicyView& view, Use use)
 }
 
 base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& request,
-                                                 engine::Options options) {
+                                                 const engine::Options& options) {
+  for (;;) {
+    PC_ASSIGN(const std::optional<engine::Answer> answer, Attempt(request, options));
+    if (answer) return *answer;
+    if (view_.memory_turn->TryToBegin()) continue;
+    // The jobs that have a turn may need the memory of this one's lookups.
+    memo_ = pinned_;
+    if (!view_.memory_turn->Begin()) return Transient("interrupted");
+  }
+}
+
+base::Result<std::optional<engine::Answer>> Evaluator::Attempt(
+    const match::AdmissionRequest& request, engine::Options options) {
   constexpr std::size_t kMaxShared = 32;
   constexpr std::int64_t kShareSeconds = 3;
   if (memo_.fetches.size() > kMaxShared || NowSeconds() - memo_since_ > kShareSeconds) {
@@ -176,7 +194,8 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
   options.skips_other_namespaces = true;  // as PolicyScope does
   options.defaulting = false;
   options.limits.steps = 20'000'000;
-  options.limits.memory = view_.memory;
+  const MemoryTurn* turn = view_.memory_turn;
+  options.limits.memory = turn == nullptr ? view_.memory : turn->ShareOf(view_.memory);
   options.limits.interrupt = &client_.interrupted();
   // Observers must not see the attempts that only start lookups, so they get a last one.
   auto* observer = std::exchange(options.observer, nullptr);
@@ -206,12 +225,15 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
       providers.namespaces = &namespaces.emplace(*providers.namespaces, namespace_version_);
     const world::SecretWatch watch(providers, &secrets_);
     EvaluationMeter meter(kTimeOfPolicy, client_.interrupted());
-    PolicyScope scope(session, meter, stopped, request);
+    PolicyScope scope(session, meter, stopped, request, scratch_);
     options.providers = &watch.providers();
     options.limits.timer = &scope;
     const std::uint64_t wrong_tag_reads = doc::WrongTagReads();
     engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
     meter.Stop();
+    if (turn != nullptr && !turn->is_held() &&
+        (scope.has_exhausted_memory() || scratch_.exhausted()))
+      return std::optional<engine::Answer>();
     if (session.is_waiting() || client_.interrupted()) continue;
     if (const policy::PolicyInfo* policy = meter.stopped()) {
       if (!is_report)
@@ -230,7 +252,7 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
     if (use_ == Use::kWrite && doc::WrongTagReads() != wrong_tag_reads)
       return base::Error(base::ErrorCode::kInvalid, std::string(answer.status.message));
     if (observer == nullptr && silences == nullptr)
-      return WithErrorsForUnreadParameters(answer, session.unanswered(), scratch_);
+      return std::optional(WithErrorsForUnreadParameters(answer, session.unanswered(), scratch_));
     options.observer = std::exchange(observer, nullptr);
     options.silences = std::exchange(silences, nullptr);
   } while (client_.WaitFor(memo_));

@@ -7,12 +7,14 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "background/catalog.h"
 #include "background/cluster/cluster_client.h"
+#include "background/memory_turn.h"
 #include "engine/evaluate.h"
 #include "input/secrets.h"
 #include "lookup/cache.h"
@@ -41,6 +43,8 @@ struct PolicyView {
   std::string success_actions = {};  // comma-separated; empty: all
   std::string own_namespace = {};    // of the server; it is among the excluded ones
   bool stops_predicting = false;     // --predict-kyverno=false
+  // It is borrowed, and is set only in a job's own copy of the view.
+  MemoryTurn* memory_turn = nullptr;
 };
 using ViewPtr = std::shared_ptr<const PolicyView>;
 
@@ -66,7 +70,7 @@ class Evaluator {
   // Waits for lookups. Sets the providers and limits of `options`; `only` is honoured. The answer
   // is valid until the next call.
   base::Result<engine::Answer> Evaluate(const match::AdmissionRequest& request,
-                                        engine::Options options);
+                                        const engine::Options& options);
   // Whether resource filters or the webhooks' selectors exempt the object.
   base::Result<bool> IsExempt(const match::AdmissionRequest& request);
 
@@ -86,6 +90,9 @@ class Evaluator {
   }
 
  private:
+  // Returns nullopt if the evaluation needs more memory than it gets without a MemoryTurn.
+  base::Result<std::optional<engine::Answer>> Attempt(const match::AdmissionRequest& request,
+                                                      engine::Options options);
   base::Result<void> CheckLookups(const lookup::Session& session) const;
 
   ClusterClient& client_;

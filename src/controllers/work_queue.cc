@@ -1,6 +1,7 @@
 #include "controllers/work_queue.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "net/backoff.h"
@@ -18,7 +19,7 @@ WorkQueue::WorkQueue(uv_loop_t* loop, std::size_t concurrency, std::function<boo
 void WorkQueue::Add(const std::string& key, std::uint64_t delay) {
   const auto [item, is_new] = items_.try_emplace(key);
   item->second.is_dirty = item->second.is_running;
-  if (is_new) Schedule(key, delay);
+  if (is_new) Schedule(key, delay, Urgency::kBacklog);
 }
 
 void WorkQueue::Hurry(const std::string& key, std::uint64_t delay) {
@@ -31,17 +32,17 @@ void WorkQueue::Hurry(const std::string& key, std::uint64_t delay) {
     due_.emplace(item.place, &items_.find(key)->first);
     return Resume();
   }
-  if (item.place.first <= uv_now(loop_) + delay) return;
+  if (item.place.due_milliseconds <= uv_now(loop_) + delay) return;
   Unschedule(item);
-  Schedule(key, delay);
+  Schedule(key, delay, item.place.urgency);
 }
 
-void WorkQueue::Prefer(const std::string& key) {
+void WorkQueue::Prefer(const std::string& key, Urgency urgency) {
   Hurry(key);
   const auto item = items_.find(key);
-  if (item->second.is_running || item->second.place.first == 0) return;
+  if (item->second.is_running || item->second.place.urgency <= urgency) return;
   Unschedule(item->second);
-  ScheduleAt(key, 0);
+  Schedule(key, 0, urgency);
 }
 
 bool WorkQueue::Remove(const std::string& key) {
@@ -69,8 +70,13 @@ void WorkQueue::WaitForTenant(const std::string& key, const std::string& tenant)
   waiting_[tenant].emplace(item.place, &found->first);
 }
 
+bool WorkQueue::HasJobForTenants() const {
+  constexpr std::size_t kMostJobsOfTenants = 2;
+  return busy_tenants_.size() < std::min(kMostJobsOfTenants, concurrency_ - 1);
+}
+
 bool WorkQueue::HasJobFor(const std::string& tenant) const {
-  return busy_tenants_.size() + 1 < concurrency_ && !busy_tenants_.contains(tenant);
+  return HasJobForTenants() && !busy_tenants_.contains(tenant);
 }
 
 void WorkQueue::Unschedule(Item& item) {
@@ -83,38 +89,59 @@ void WorkQueue::Unschedule(Item& item) {
   if (waiting->second.empty()) waiting_.erase(waiting);
 }
 
-const WorkQueue::Due* WorkQueue::Next() const {
-  const Due* next = due_.empty() ? nullptr : &due_;
+const WorkQueue::Due::value_type* WorkQueue::FirstOf(Urgency urgency) const {
+  const Due::value_type* first = nullptr;
+  const auto consider = [&](const Due& keys) {
+    const auto found = keys.lower_bound({urgency});
+    if (found != keys.end() && found->first.urgency == urgency &&
+        (first == nullptr || found->first < first->first))
+      first = &*found;
+  };
+  consider(due_);
   for (const auto& [tenant, keys] : waiting_) {
-    if (busy_tenants_.size() + 1 >= concurrency_) break;
-    if ((next == nullptr || keys.begin()->first < next->begin()->first) && HasJobFor(tenant))
-      next = &keys;
+    if (!HasJobForTenants()) break;
+    if (HasJobFor(tenant)) consider(keys);
   }
-  return next;
+  return first;
 }
 
-void WorkQueue::Schedule(const std::string& key, std::uint64_t delay) {
-  ScheduleAt(key, uv_now(loop_) + delay);
-  timer_.StartWithin(delay);
+const WorkQueue::Due::value_type* WorkQueue::Next() const {
+  using enum Urgency;
+  constexpr std::uint64_t kChangesBetweenRepairs = 5;
+  std::array order = {kRevocation, kChange, kBacklog, kRepair};
+  if (turns_since_repair_ != 0) order = {kRevocation, kChange, kRepair, kBacklog};
+  if (turns_since_repair_ >= kChangesBetweenRepairs)
+    order = {kRepair, kRevocation, kChange, kBacklog};
+  const Due::value_type* earliest = nullptr;
+  for (const Urgency urgency : order) {
+    const Due::value_type* first = FirstOf(urgency);
+    if (first == nullptr) continue;
+    if (first->first.due_milliseconds <= uv_now(loop_)) return first;
+    if (earliest == nullptr || first->first.due_milliseconds < earliest->first.due_milliseconds)
+      earliest = first;
+  }
+  return earliest;
 }
 
-void WorkQueue::ScheduleAt(const std::string& key, std::uint64_t time) {
+void WorkQueue::Schedule(const std::string& key, std::uint64_t delay, Urgency urgency) {
   const auto item = items_.find(key);
-  item->second.place = {time, ++serial_};
+  item->second.place = {urgency, uv_now(loop_) + delay, ++serial_};
   due_.emplace(item->second.place, &item->first);
+  timer_.StartWithin(delay);
 }
 
 void WorkQueue::Run() {
   // The loop also accepts connections, so a long queue is worked off in slices.
   constexpr int kKeysPerTurn = 8;
   for (int started = 0; running_ < concurrency_; ++started) {
-    const Due* next = Next();
+    const Due::value_type* next = Next();
     if (next == nullptr || !may_run_()) return;
     const std::uint64_t now = uv_now(loop_);
-    const std::uint64_t since = next->begin()->first.first;
+    const std::uint64_t since = next->first.due_milliseconds;
     if (since > now) return timer_.Start(since - now);
     if (started == kKeysPerTurn) return timer_.Start(1);
-    const std::string key = *next->begin()->second;
+    const std::string key = *next->second;
+    turns_since_repair_ = next->first.urgency == Urgency::kRepair ? 0 : turns_since_repair_ + 1;
     Item& item = items_.at(key);
     Unschedule(item);
     item.is_running = true;
@@ -129,9 +156,9 @@ void WorkQueue::Finish(const std::string& key, Result result) {
   busy_tenants_.erase(item.tenant);
   if (result.retry) {
     items_[key].failures = item.failures + 1;
-    Schedule(key, std::max(net::Backoff(item.failures), result.not_before));
+    Schedule(key, std::max(net::Backoff(item.failures), result.not_before), result.urgency);
   } else if (item.is_dirty) {
-    Add(key);
+    Prefer(key, result.urgency);
   }
   Resume();
 }

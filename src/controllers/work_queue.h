@@ -17,11 +17,18 @@
 
 namespace portcullis::controllers {
 
+// Decides the order of the keys that are due. Revocations start first, then changes, and then the
+// backlog. While repairs wait, they get every second turn beside the backlog, and every sixth turn
+// beside revocations and changes. Keys of the same urgency start in the order in which they became
+// due.
+enum class Urgency : std::uint8_t { kRevocation, kChange, kRepair, kBacklog };
+
 class WorkQueue {
  public:
   struct Result {
     bool retry = false;
-    std::uint64_t not_before = 0;  // milliseconds; backoff may be longer
+    std::uint64_t not_before = 0;         // milliseconds; backoff may be longer
+    Urgency urgency = Urgency::kBacklog;  // of the next turn, if the key needs one
   };
   using Done = std::function<void(Result)>;
   // Brings the object with this key into its wanted state, and calls `done` once, now or later.
@@ -35,12 +42,14 @@ class WorkQueue {
   void Add(const std::string& key, std::uint64_t delay = 0);
   // The same, but also ends a delay or a backoff early.
   void Hurry(const std::string& key, std::uint64_t delay = 0);
-  // The same, and the key goes ahead of all that were queued otherwise.
-  void Prefer(const std::string& key);
+  // Like Hurry, but also raises the urgency of the key. A key that is being reconciled gets its
+  // next urgency from Result instead.
+  void Prefer(const std::string& key, Urgency urgency = Urgency::kChange);
   // Forgets the key, unless it is being reconciled. Returns whether the queue is without it now.
   bool Remove(const std::string& key);
-  // For `reconcile`, before it works on a tenant's rules. Each tenant gets one job at a time, and
-  // one job is left for all other work. The claim ends with `done`.
+  // For `reconcile`, before it works on a tenant's rules. Each tenant gets one job at a time, all
+  // tenants together get at most two, and one job is left for all other work. The claim ends with
+  // `done`.
   bool ClaimForTenant(const std::string& key, const std::string& tenant);
   // For `reconcile`, in place of `done`, after a claim has failed. The key keeps its place in the
   // queue, and is reconciled when the tenant can have a job, or when it is hurried.
@@ -52,8 +61,13 @@ class WorkQueue {
   std::size_t size() const { return items_.size(); }
 
  private:
-  // When a key is due, and a serial number that keeps the order of the keys with that time.
-  using Place = std::pair<std::uint64_t, std::uint64_t>;
+  struct Place {
+    Urgency urgency = Urgency::kBacklog;
+    std::uint64_t due_milliseconds = 0;  // by the loop's clock
+    std::uint64_t serial = 0;  // keeps the order of the keys that are due at the same time
+
+    auto operator<=>(const Place&) const = default;
+  };
   using Due = std::map<Place, const std::string*>;  // keys of `items_`
   struct Item {
     bool is_running = false;
@@ -63,12 +77,14 @@ class WorkQueue {
     std::string tenant;  // whose job it has claimed, or waits for
   };
 
-  void Schedule(const std::string& key, std::uint64_t delay);
-  void ScheduleAt(const std::string& key, std::uint64_t time);
+  void Schedule(const std::string& key, std::uint64_t delay, Urgency urgency);
   void Unschedule(Item& item);
+  bool HasJobForTenants() const;
   bool HasJobFor(const std::string& tenant) const;
-  // The list whose first key is the next to start, or null.
-  const Due* Next() const;
+  // Returns the earliest key of this urgency for which there is a job, or null.
+  const Due::value_type* FirstOf(Urgency urgency) const;
+  // Returns the key to start now. If none is due, it returns the one that is due next, or null.
+  const Due::value_type* Next() const;
   void Run();
   void Finish(const std::string& key, Result result);
 
@@ -79,6 +95,7 @@ class WorkQueue {
   net::Timer timer_;
   std::size_t running_ = 0;
   std::uint64_t serial_ = 0;
+  std::uint64_t turns_since_repair_ = 0;
   std::map<std::string, Item> items_;
   Due due_;
   std::map<std::string, Due> waiting_;  // for a job, by tenant; none is empty

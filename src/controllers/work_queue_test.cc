@@ -80,6 +80,49 @@ TEST(WorkQueue, PreferredKeysGoFirstInTheirOwnOrder) {
   EXPECT_EQ(uv_loop_close(&loop), 0);
 }
 
+TEST(WorkQueue, RepairsTakeTurnsWithAllOtherWork) {
+  uv_loop_t loop;
+  uv_loop_init(&loop);
+  {
+    std::string order;
+    WorkQueue queue(
+        &loop, 1, [] { return true; },
+        [&](const std::string& key, const WorkQueue::Done& done) {
+          order += key.front();
+          done({});
+        });
+    for (const char* key : {"b1", "b2", "b3", "b4"}) queue.Add(key);
+    for (const char* key : {"r1", "r2", "r3", "r4"}) queue.Prefer(key, Urgency::kRepair);
+    for (const char* key : {"c1", "c2", "c3", "c4", "c5", "c6"})
+      queue.Prefer(key, Urgency::kChange);
+    queue.Prefer("x", Urgency::kRevocation);
+    queue.Prefer("x", Urgency::kRepair);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    EXPECT_EQ(order, "xccccrccrbrbrbb");
+  }
+  uv_run(&loop, UV_RUN_DEFAULT);
+  EXPECT_EQ(uv_loop_close(&loop), 0);
+}
+
+TEST(WorkQueue, TenantsGetTwoOfTenJobs) {
+  uv_loop_t loop;
+  uv_loop_init(&loop);
+  {
+    std::string started;
+    WorkQueue queue(
+        &loop, 10, [] { return true; },
+        [&](const std::string& key, const WorkQueue::Done&) {
+          if (!queue.ClaimForTenant(key, key)) return queue.WaitForTenant(key, key);
+          started += key;
+        });
+    for (const char* key : {"a", "b", "c", "d"}) queue.Add(key);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    EXPECT_EQ(started, "ab");
+  }
+  uv_run(&loop, UV_RUN_DEFAULT);
+  EXPECT_EQ(uv_loop_close(&loop), 0);
+}
+
 // The first letter of a key is its tenant, and `-` stands for none.
 TEST(WorkQueue, TenantsGetOneJobEachAndNeverTheLast) {
   uv_loop_t loop;

@@ -56,10 +56,7 @@ void ClusterClient::Connect(kube::ApiServer server, std::size_t list_bytes,
                             std::unique_ptr<net::HttpTransport> transport) {
   uv_loop_init(&loop_);
   api_.emplace(&loop_, std::move(server), list_bytes, std::move(transport));
-  fetcher_.emplace(*api_, [this] {
-    const std::lock_guard lock(mutex_);
-    progress_.notify_all();
-  });
+  fetcher_.emplace(*api_, [this] { WakeWaiters(); });
   wakeup_.emplace(&loop_, [this] { RunPosted(); });
   access_.submit = std::bind_front(&lookup::Fetcher::Submit, &*fetcher_);
 }
@@ -275,9 +272,14 @@ base::Result<std::vector<Value>> ClusterClient::History(const ObjectRef& object,
   return events;
 }
 
-bool ClusterClient::WaitFor(const lookup::Memo& memo) {
+void ClusterClient::WakeWaiters() {
+  const std::lock_guard lock(mutex_);
+  progress_.notify_all();
+}
+
+bool ClusterClient::WaitUntil(const std::function<bool()>& is_done) {
   std::unique_lock lock(mutex_);
-  Wait(lock, progress_, [&] { return interrupted_ || memo.is_complete(); });
+  Wait(lock, progress_, [&] { return interrupted_ || is_done(); });
   return !interrupted_;
 }
 

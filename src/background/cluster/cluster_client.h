@@ -97,7 +97,13 @@ class ClusterClient {
   base::Result<std::vector<doc::Value>> History(const ObjectRef& object, std::string_view version,
                                                 base::Arena& arena);
   // False: it was interrupted.
-  bool WaitFor(const lookup::Memo& memo);
+  bool WaitFor(const lookup::Memo& memo) {
+    return WaitUntil([&memo] { return memo.is_complete(); });
+  }
+  // Waits until `is_done` holds, and returns false if the client is interrupted. Whoever changes
+  // the result of `is_done` must then call WakeWaiters.
+  bool WaitUntil(const std::function<bool()>& is_done);
+  void WakeWaiters();
 
   // Updates resources(). The pointer changes only if they have.
   base::Result<void> Discover();

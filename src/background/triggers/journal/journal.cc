@@ -37,21 +37,25 @@ std::string JournalName(const RuntimeOptions& options, std::size_t shard) {
 
 std::string PackEntry(std::string_view text) { return go::Base64Encode(go::GzipCompress(text)); }
 
+std::string UnpackEntry(std::string_view packed) {
+  constexpr std::size_t kMaxEntry = std::size_t{16} << 20;
+  base::Result<std::string> text = go::Base64Decode(packed);
+  if (text.ok()) text = go::GzipDecompress(*text, kMaxEntry);
+  return text.ok() ? *text : "";
+}
+
 base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& client,
                                                              const RuntimeOptions& options,
                                                              std::size_t shard,
                                                              std::string_view prefix) {
-  constexpr std::size_t kMaxEntry = std::size_t{16} << 20;
   base::Arena arena;
   PC_ASSIGN(const Value secret, client.Get(kube::CollectionPath("", "v1", "secrets", options.ns) +
                                                "/" + JournalName(options, shard),
                                            arena));
   std::map<std::string, std::string> out;
   for (const auto& [key, value] : MapAt(secret, "data").as_map()) {
-    if (!key.as_string().starts_with(prefix) || !value.is_string()) continue;
-    base::Result<std::string> text = go::Base64Decode(value.as_string());
-    if (text.ok()) text = go::GzipDecompress(*text, kMaxEntry);
-    out.emplace(key.as_string(), text.ok() ? *text : "");
+    if (key.as_string().starts_with(prefix) && value.is_string())
+      out.emplace(key.as_string(), UnpackEntry(value.as_string()));
   }
   return out;
 }

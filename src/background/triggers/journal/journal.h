@@ -44,6 +44,8 @@ std::size_t ShardOf(std::span<const std::size_t> shards, std::string_view digest
 std::string JournalName(const RuntimeOptions& options, std::size_t shard);
 // Returns `text` as the Secret stores it: compressed with gzip, then encoded in base64.
 std::string PackEntry(std::string_view text);
+// Undoes PackEntry. Returns an empty string for a damaged entry.
+std::string UnpackEntry(std::string_view packed);
 // Returns whether a result of PackEntry would fit into an empty shard.
 inline bool FitsJournal(std::string_view packed) {
   return packed.size() / 4 * 3 <= kJournalShardBytes;

@@ -46,6 +46,19 @@ void JournalGuard::Follow(Follower follower) {
   }
 }
 
+JournalGuard::Entries JournalGuard::EntriesOf(std::size_t shard, const std::string& prefix) const {
+  Entries out;
+  for (const auto& [name, secret] : shards_[shard].entries()) {
+    const Entries& all = secret.stored.entries;
+    for (auto at = all.lower_bound(prefix); at != all.end() && at->first.starts_with(prefix);
+         ++at) {
+      if (at->second.empty() || !unseen_->Newest(shard, at->first, at->second).empty())
+        out.insert(*at);
+    }
+  }
+  return out;
+}
+
 void JournalGuard::WriteBack() {
   for (const auto& [shard, entries] : std::exchange(lost_, {})) {
     for (const auto& [key, seen] : entries) {

@@ -34,6 +34,9 @@ class JournalGuard {
   // Calls `follower` for each Secret that has been read so far, and then at each change, so that
   // the caller needs no watches of its own. There can be only one follower.
   void Follow(Follower follower);
+  // Returns the entries whose keys start with `prefix`, as the watch has last shown them. It leaves
+  // out those that this replica has removed since.
+  Entries EntriesOf(std::size_t shard, const std::string& prefix) const;
   // Whether the watch has shown the entries of this Secret, or that it does not exist.
   bool HasRead(std::size_t shard) const { return shards_[shard].is_synced(); }
 

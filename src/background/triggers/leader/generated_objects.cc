@@ -4,8 +4,6 @@
 #include <cstddef>
 
 #include "background/cluster/permissions.h"
-#include "json/json.h"
-#include "policy/kyverno/classic/match.h"
 
 namespace portcullis::background {
 namespace {
@@ -447,6 +445,7 @@ void GeneratedObjects::OnWritten(const ObjectRef& ref, const Seen& after) {
 }
 
 void GeneratedObjects::CheckUnanswered() {
+  for (const auto& [ref, seen] : std::exchange(appeared_, {})) NotifyUnlessOwn(ref, seen);
   for (const auto& [ref, seen] : std::exchange(unanswered_, {})) {
     const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), seen.created.version);
     if (!is_own.has_value()) unanswered_.emplace_back(ref, seen);
@@ -483,85 +482,18 @@ void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const
   }
   if (!known->synced.layout) known->synced.layout = after.layout.AsStored(stored);
   PairCreated(state);
-  // Its trigger may have changed while this was not known.
-  callbacks_.notify(after.owner, kResync, nullptr);
+  former == nullptr ? NotifyUnlessOwn(ref, after)
+                    : callbacks_.notify(after.owner, kResync, nullptr);
 }
 
-bool GeneratedObjects::Labels::MayMatch(const std::string& selector) const {
-  if (json == nullptr || selector.empty()) return true;
-  base::Arena arena;
-  const auto parsed = [&](const std::string& text) {
-    return json::Parse(text, arena).value_or(doc::Value::EmptyMap());
-  };
-  return policy::kyverno::classic::WildcardSelector::Compile(parsed(selector))
-      .Matches(parsed(*json));
-}
-
-void GeneratedObjects::Depend(const Owner& owner, const SourceRef& source, std::uint64_t read_at) {
-  Sources& sources = sources_[source.resource->name()];
-  if (!sources.informer) {
-    sources.resource = source.resource;
-    const auto changed = [this, &sources] {
-      if (!sources.informer->is_synced() || sources.known_since != 0) return;
-      sources.known_since = ++clock_;
-      for (const auto& [key, owners] : sources.dependents) {
-        for (const Owner& one : owners) callbacks_.notify(one, kResync, nullptr);
-      }
-    };
-    const auto store = [&selected = sources.selected_namespaces](const doc::Value& object,
-                                                                 const Labels*) {
-      if (!selected.contains("") && !selected.contains(MetadataField(object, "namespace")))
-        return Labels();
-      return Labels{std::make_unique<const std::string>(json::ToString(LabelsOf(object)))};
-    };
-    sources.informer.emplace(env_.client.api(), env_.complaints,
-                             kube::WatchTarget{.path = source.resource->Path(),
-                                               .metadata_only = true,
-                                               .limit = env_.watch_limit,
-                                               .is_urgent = true},
-                             store, changed);
-    sources.informer->Observe(
-        [this, &sources](const Key& key, const Labels* before, const Labels* after) {
-          OnSource(sources, {sources.resource, key.first, key.second}, before, after);
-        });
-  }
-  if (!source.selector.empty()) sources.selected_namespaces.insert(source.ns);
-  sources.dependents[{Key(source.ns, source.name), source.selector}].insert(owner);
-  for (const auto& [time, key] : sources.recent) {
-    if (time > read_at && (source.ns.empty() || source.ns == key.first) &&
-        (source.name.empty() || source.name == key.second))
-      NotifyOfSource(owner, {source.resource, key.first, key.second});
-  }
-  if (read_at < sources.known_since) callbacks_.notify(owner, kResync, nullptr);
-}
-
-// A rule that lists its own downstreams must not draw new random values for each of its writes.
-void GeneratedObjects::NotifyOfSource(const Owner& owner, const ObjectRef& source) const {
-  const Seen* seen = Find(source);
-  callbacks_.notify(
-      owner, seen != nullptr && seen->owner.rule == owner.rule ? kResync : kSourceChanged, nullptr);
-}
-
-void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref, const Labels* before,
-                                const Labels* after) {
-  const Key key(ref.ns, ref.name);
-  constexpr std::size_t kMaxRecent = 512;
-  if (!sources.informer->is_synced()) return;
-  sources.recent.emplace_back(++clock_, key);
-  if (sources.recent.size() > kMaxRecent) {
-    sources.known_since = sources.recent.front().first;
-    sources.recent.pop_front();
-  }
-  for (const Key& read : {key, Key(key.first, {}), Key()}) {
-    for (auto at = sources.dependents.lower_bound({read, ""});
-         at != sources.dependents.end() && at->first.first == read; ++at) {
-      const auto is_selected = [&](const Labels* labels) {
-        return labels != nullptr && labels->MayMatch(at->first.second);
-      };
-      if (!is_selected(before) && !is_selected(after)) continue;
-      for (const Owner& owner : at->second) NotifyOfSource(owner, ref);
-    }
-  }
+void GeneratedObjects::NotifyUnlessOwn(const ObjectRef& ref, const Seen& seen) {
+  const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), seen.created.version);
+  const Downstream* known = states_.Of(seen.owner).Find(seen.uid);
+  if (is_own == true && known != nullptr && known->is_confirmed) return;
+  if (is_own == false || !callbacks_.is_running(seen.owner))
+    return callbacks_.notify(seen.owner, kResync, nullptr);
+  appeared_.emplace_back(ref, seen);
+  answers_.StartWithin(kUntilAnswered);
 }
 
 void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {

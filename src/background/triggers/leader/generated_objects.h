@@ -43,6 +43,8 @@ class GeneratedObjects {
     std::function<void(const Owner& from, const Owner& to, const std::string& uid)> moved;
     // Reports that the result of is_synced() may have changed.
     std::function<void()> synced;
+    // Returns whether a job is running for the owner's trigger.
+    std::function<bool(const Owner& owner)> is_running;
   };
 
   // The references must outlive this object. It keeps each owner's generated and contested objects
@@ -190,6 +192,10 @@ class GeneratedObjects {
   // Goes through `unanswered_`. If our write has ended and does not explain a change, it notifies
   // the object's owner.
   void CheckUnanswered();
+  // Notifies the owner of a new object, because the trigger may have changed while the leader did
+  // not know the object. That is needless if a run of this leader has created it, so the answer may
+  // have to wait in `appeared_` until the run has ended.
+  void NotifyUnlessOwn(const ObjectRef& ref, const Seen& seen);
   // A creation can succeed although the API server's response is lost. This pairs such objects once
   // the watch shows them.
   void PairCreated(TriggerState& state);
@@ -220,6 +226,7 @@ class GeneratedObjects {
   // The changes that the watch has shown while our own write of the object awaited its response.
   // Only that response tells whether the change is ours.
   std::vector<std::pair<ObjectRef, Seen>> unanswered_;
+  std::vector<std::pair<ObjectRef, Seen>> appeared_;
   net::Timer answers_{env_.loop(), [this] { CheckUnanswered(); }};
   net::Timer retry_;
   Jobs jobs_;

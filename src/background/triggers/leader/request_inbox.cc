@@ -70,11 +70,15 @@ std::string RivalKey(const match::AdmissionRequest& request) {
   return std::string(uid.empty() ? request.uid : uid).append(request.sub_resource);
 }
 
+bool IsCreationOfObject(const match::AdmissionRequest& request) {
+  return request.operation == match::Operation::kCreate && request.sub_resource.empty();
+}
+
 // Whether an earlier entry has recorded the same creation for this rule. The API server draws a new
 // UID for each attempt, so whoever sends one a second time has learnt it from the first.
 bool RepeatsCreation(const Records& records, const std::string& key, const Value& rule) {
   const match::AdmissionRequest& request = records.at(key)->request;
-  if (request.operation != match::Operation::kCreate || !request.sub_resource.empty()) return false;
+  if (!IsCreationOfObject(request)) return false;
   return std::any_of(records.begin(), records.find(key), [&](const auto& earlier) {
     const base::Result<Record>& other = earlier.second;
     return other.ok() && RivalKey(other->request) == RivalKey(request) &&
@@ -127,18 +131,27 @@ RequestInbox::RequestInbox(Environment& env, JournalGuard& guard,
       journal_(env),
       jobs_(env),
       queue_(env.loop(), 2, [] { return true; }, std::bind_front(&RequestInbox::Reconcile, this)) {
-  guard.Follow([this](std::size_t shard, const JournalGuard::Entries& now,
-                      const JournalGuard::Entries* before) {
-    constexpr std::uint64_t kUntilStored = 20;
-    if (std::ranges::count(kRequestShards, shard) == 0) return;
-    bytes_[shard] = 0;
-    for (const auto& [key, packed] : now) {
-      bytes_[shard] += packed.size() / 4 * 3;
-      if (before != nullptr && before->contains(key)) continue;
-      const std::string object = std::to_string(shard) + key.substr(0, key.find('.'));
-      if (before == nullptr) found_at_start_.insert(object);
-      queue_.Hurry(object, kUntilStored);
-    }
+  guard.Follow(std::bind_front(&RequestInbox::OnJournalChanged, this));
+}
+
+void RequestInbox::OnJournalChanged(std::size_t shard, const JournalGuard::Entries& now,
+                                    const JournalGuard::Entries* before) {
+  constexpr std::uint64_t kUntilStoredMilliseconds = 20;
+  if (std::ranges::count(kRequestShards, shard) == 0) return;
+  const std::string digit = std::to_string(shard);
+  bytes_[shard] = 0;
+  for (const auto& [key, packed] : now) {
+    bytes_[shard] += packed.size() / 4 * 3;
+    // A removed entry may have been stored again while the watch was not running.
+    if (before != nullptr && before->contains(key) && !removed_.contains(key)) continue;
+    const std::string object = digit + key.substr(0, key.find('.'));
+    if (before == nullptr) found_at_start_.insert(object);
+    queue_.Hurry(object, kUntilStoredMilliseconds);
+  }
+  std::erase_if(started_creations_, [&](const auto& item) {
+    const std::string object = item.first.substr(1);
+    const auto next = now.lower_bound(object);
+    return item.first.starts_with(digit) && (next == now.end() || !next->first.starts_with(object));
   });
 }
 
@@ -172,17 +185,15 @@ double RequestInbox::usage() const {
 }
 
 base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
-                                      const RemovedRuleSet& removed_rules,
-                                      const std::string& object,
-                                      const std::set<std::string>& done_before, Batch& batch) {
-  PC_ASSIGN(const auto entries, ReadJournal(env.client, env, batch.shard, object));
+                                      const RemovedRuleSet& removed_rules, const Known& known,
+                                      Batch& batch) {
   base::Arena arena;
   Records records;
-  for (const auto& [key, text] : entries) {
-    if (done_before.contains(key)) {
+  for (const auto& [key, packed] : known.entries) {
+    if (known.removed.contains(key)) {
       batch.decided.push_back(key);
     } else {
-      records.emplace(key, ParseRecord(text, arena));
+      records.emplace(key, ParseRecord(UnpackEntry(packed), arena));
     }
   }
   std::map<std::string, Value> stored;  // by path, read once for all entries
@@ -248,9 +259,9 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
                     {{"object", ref.Describe()}});
     }
     batch.decided.push_back(item->first);
-    if (disposal != Disposal::kHandle) continue;
     const Value after = VersionAfter(request, records, stored[ref.Path()]);
     compared.emplace_back(&request, after);
+    if (disposal != Disposal::kHandle) continue;
     for (const Value& id : doc::Items(record->entry, "excludedFrom")) {
       if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
     }
@@ -264,6 +275,11 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       if (!id->is_string() || RepeatsCreation(records, item->first, *id) ||
           !handled.insert(RivalKey(request).append(id->as_string())).second)
         continue;
+      if (IsCreationOfObject(request)) {
+        const std::string creation = RivalKey(request).append(id->as_string());
+        if (known.started_creations.contains(creation)) continue;
+        batch.creations.insert(creation);
+      }
       const Value recorded = MapAt(record->entry, "request");
       const auto rule = std::ranges::find(view.catalog->rules(), id->as_string(), &TriggerRule::id);
       std::string seen = json::ToString(recorded);
@@ -275,11 +291,13 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
                                  IsUpdateOfObject(request), std::string(request.uid)});
     }
   }
-  if (batch.accepted.empty()) return {};
-  // What looks stored may be the work of a request that was recorded since.
-  PC_ASSIGN(const auto now, ReadJournal(env.client, env, batch.shard, object));
+  // No later entry changes the fate of a creation, and `started_creations` stops its rivals.
+  const auto is_creation = [](const auto& one) { return IsCreationOfObject(*one.first); };
+  if (batch.decided.empty() || std::ranges::all_of(compared, is_creation)) return {};
+  // What the object shows may be the work of a request that the watch has not reported yet.
+  PC_ASSIGN(const auto now, ReadJournal(env.client, env, batch.shard, known.object));
   for (const auto& [key, text] : now) {
-    if (entries.contains(key)) continue;
+    if (known.entries.contains(key)) continue;
     const base::Result<Record> late = ParseRecord(text, arena);
     if (!late.ok()) continue;
     const auto rival = handled.lower_bound(RivalKey(late->request));
@@ -295,19 +313,26 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
 
 void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueue::Done& done) {
   if (const auto open = open_.find(key); open != open_.end())
-    return open->second->accepted.empty() ? Remove(key, done) : done({});
+    return open->second->accepted.empty() && !removing_.contains(key) ? Remove(key, done)
+                                                                      : done({});
+  const auto shard = static_cast<std::size_t>(key.front() - '0');
   const std::string object = key.substr(1);
-  std::set<std::string> done_before;
-  for (auto at = removed_.lower_bound(object); at != removed_.end() && at->starts_with(object);
-       ++at)
-    done_before.insert(*at);
+  Known known{object, guard_.EntriesOf(shard, object)};
+  if (known.entries.empty()) {
+    found_at_start_.erase(key);
+    return done({});
+  }
+  for (const auto& [entry, packed] : known.entries) {
+    if (removed_.contains(entry)) known.removed.insert(entry);
+  }
+  if (started_creations_.contains(key)) known.started_creations = started_creations_.at(key);
   jobs_.Run(
-      [key, object, done_before, view = env_.view, removed = removed_rules_](Environment& env) {
+      [shard, known = std::move(known), view = env_.view,
+       removed = removed_rules_](Environment& env) {
         auto batch = std::make_shared<Batch>();
-        batch->shard = static_cast<std::size_t>(key.front() - '0');
+        batch->shard = shard;
         batch->is_compared = true;
-        if (const base::Result<void> read = Read(env, *view, *removed, object, done_before, *batch);
-            !read.ok()) {
+        if (const base::Result<void> read = Read(env, *view, *removed, known, *batch); !read.ok()) {
           env.Fail(Controller::kGenerate, "a recorded request", read.error());
           *batch = {batch->shard, {}, {}, true};
         }
@@ -317,6 +342,7 @@ void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueu
         if (batch->is_compared && batch->accepted.empty()) found_at_start_.erase(key);
         if (batch->decided.empty() || is_stopped_) return done({batch->waits});
         open_[key] = batch;
+        if (!batch->creations.empty()) started_creations_[key].merge(batch->creations);
         done({});
         Handle(key);
       });
@@ -326,7 +352,10 @@ void RequestInbox::Handle(const std::string& key) {
   const std::shared_ptr<Batch> batch = open_.at(key);
   if (batch->accepted.empty()) {
     if (batch->is_compared) found_at_start_.erase(key);
-    return queue_.Add(key);
+    // The removal waits for no job, so it frees room at once, and shares a patch with others.
+    return Remove(key, [this, key](controllers::WorkQueue::Result result) {
+      if (result.retry) queue_.Prefer(key);
+    });
   }
   AcceptedRequest next = batch->accepted.front();
   for (const AcceptedRequest& later : batch->accepted) {
@@ -351,14 +380,16 @@ void RequestInbox::Remember(const std::string& entry) {
 void RequestInbox::Remove(const std::string& key, const controllers::WorkQueue::Done& done) {
   const std::shared_ptr<Batch> batch = open_.at(key);
   const auto left = std::make_shared<std::size_t>(batch->decided.size());
+  removing_.insert(key);
   for (const std::string& entry : std::exchange(batch->decided, {})) {
     Remember(entry);
     journal_.Set(batch->shard, entry, {}, [this, key, done, batch, left, entry](bool is_removed) {
       if (!is_removed) batch->decided.push_back(entry);
       if (--*left != 0) return;
+      removing_.erase(key);
       if (batch->decided.empty()) open_.erase(key);
       queue_.Add(key);  // for entries that have arrived meanwhile
-      done({!batch->decided.empty()});
+      done({.retry = !batch->decided.empty(), .urgency = controllers::Urgency::kChange});
     });
   }
 }

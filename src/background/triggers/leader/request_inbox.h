@@ -52,7 +52,7 @@ class RequestInbox {
   // `removed_rules` is held by reference, and must outlive the inbox.
   RequestInbox(Environment& env, JournalGuard& guard,
                const std::shared_ptr<const RemovedRuleSet>& removed_rules, Handler handler);
-  std::size_t size() const { return queue_.size(); }
+  std::size_t size() const { return queue_.size() + removing_.size(); }
   // Returns whether a recorded request about the object waits to be compared with it.
   bool Awaits(const ObjectRef& object) const { return !QueuedKeysOf(object).empty(); }
   // Call it when a watch shows a change of the object. A request that was recorded for that change
@@ -80,11 +80,25 @@ class RequestInbox {
     bool waits = false;
     // Whether each entry could be compared with its object.
     bool is_compared = false;
+    // The creations in `accepted`, as in `started_creations_`.
+    std::set<std::string> creations = {};
+  };
+  // What the leader knows about one object before its entries are compared with it.
+  struct Known {
+    // The digest with which the keys of its entries begin.
+    std::string object;
+    // Its entries, as the watch of the journal has shown them.
+    JournalGuard::Entries entries;
+    // Its parts of `removed_` and of `started_creations_`.
+    std::set<std::string> removed = {};
+    std::set<std::string> started_creations = {};
   };
 
   static base::Result<void> Read(Environment& env, const PolicyView& view,
-                                 const RemovedRuleSet& removed_rules, const std::string& object,
-                                 const std::set<std::string>& done_before, Batch& batch);
+                                 const RemovedRuleSet& removed_rules, const Known& known,
+                                 Batch& batch);
+  void OnJournalChanged(std::size_t shard, const JournalGuard::Entries& now,
+                        const JournalGuard::Entries* before);
   std::vector<std::string> QueuedKeysOf(const ObjectRef& object) const;
   void Remember(const std::string& entry);
   void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);
@@ -107,6 +121,14 @@ class RequestInbox {
   // stores the entry again, and it must not run twice.
   std::set<std::string> removed_;
   std::deque<std::string> removed_in_order_;
+  // The keys of `open_` whose entries are being removed.
+  std::set<std::string> removing_;
+  // The creations for which a rule has started, as the object's UID followed by the rule's ID, by
+  // the object's key in `queue_`. A later entry for the same creation is a stranger's, and must not
+  // run. An object is forgotten once the watch shows the journal without any entry about it. By
+  // then the watch has shown each entry that was written before the rule started, and the size of
+  // the journal bounds this map.
+  std::map<std::string, std::set<std::string>> started_creations_;
   bool is_stopped_ = false;
   Jobs jobs_;
   // A key is the shard's digit, followed by a hash that identifies the object.

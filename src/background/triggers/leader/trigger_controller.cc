@@ -38,7 +38,8 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
       triggers_(env, std::bind_front(&TriggerController::OnTrigger, this), [this] { SweepNew(); }),
       generated_(env, states_, checkpoint_.rules,
                  {std::bind_front(&TriggerController::OnGenerated, this),
-                  std::bind_front(&TriggerController::OnMoved, this), [this] { SweepNew(); }}),
+                  std::bind_front(&TriggerController::OnMoved, this), [this] { SweepNew(); },
+                  [this](const Owner& owner) { return queue_->IsRunning(owner.trigger_uid); }}),
       removed_(env, checkpoint_.rules, generated_, held_, states_,
                {std::bind_front(&TriggerController::ObstaclesToDeletion, this),
                 [this] {
@@ -318,10 +319,9 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
       item.event = {
           change.type == Type::kCreated ? trigger.created.seconds : trigger.written.by_anyone,
           trigger.created.version};
-    } else if (rule.synchronizes &&
-               (states_.Of({id, trigger.uid}).has_applied() ||
-                // It may be generating for this trigger right now.
-                (change.type == Type::kDeleted && queue_->Has(trigger.uid, id)))) {
+    } else if (rule.synchronizes && (states_.Of({id, trigger.uid}).has_applied() ||
+                                     // It may be generating for this trigger right now.
+                                     queue_->Has(trigger.uid, id))) {
       item.causes = is_skipped ? kResync : kTriggerChanged;
       if (prediction().NeedsEvidence() && !change.last_state.is_null())
         item.last_state = json::ToString(change.object.resource->Typed(change.last_state, arena));
@@ -396,6 +396,7 @@ void TriggerController::NoteProgress() {
     if (state->digest == 0 || state->swept.size() != state->resources.size() ||
         sweeping.contains(state.get()))
       continue;
+    state->has_ended_first_pass = true;
     RuleRecord& record = checkpoint_.rules[id];
     record.digest = state->digest;
     record.content_digest = state->content_digest;
@@ -442,9 +443,11 @@ void TriggerController::Save() {
 
 void TriggerController::Publish() {
   publish_.Start(kPublishPeriod);
-  const auto is_comparing = [](const auto& item) { return !item.second->is_compared; };
+  const auto is_starting = [](const auto& item) {
+    return !item.second->is_compared || !item.second->has_ended_first_pass;
+  };
   NoteEndOfPrediction();
-  if (generated_.has_pairing_changed() || std::ranges::any_of(rules_, is_comparing))
+  if (generated_.has_pairing_changed() || std::ranges::any_of(rules_, is_starting))
     save_.StartWithin(0);
   removed_.MarkApplied(*store_);
   SweepAfterExceptions();  // one may have expired

@@ -173,8 +173,9 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
     if (rule.synchronizes) {
       const bool has_applied = known.has_applied();
       if (has_applied) item.causes &= ~kCreated;  // an earlier leader has seen it
-      if (has_applied || state->lost_triggers != nullptr || with_old_clones.contains(trigger.uid) ||
-          StandingCauses(trigger, rule, state->since) != 0)
+      // A running job may be generating from the earlier version of the rule.
+      if (has_applied || queue_->IsRunning(trigger.uid) || state->lost_triggers != nullptr ||
+          with_old_clones.contains(trigger.uid) || StandingCauses(trigger, rule, state->since) != 0)
         item.causes |= state->is_redefined && !is_resync ? state->cause_of_edit : kResync;
       if (item.causes != 0 && state->is_new && !state->is_redefined && !is_resync)
         item.causes |= kIntroduced;

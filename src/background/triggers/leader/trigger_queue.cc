@@ -1,17 +1,14 @@
 #include "background/triggers/leader/trigger_queue.h"
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <optional>
 #include <tuple>
 #include <utility>
 
-#include "background/kyverno_metrics.h"
 #include "background/triggers/journal/recorded_request.h"
 #include "background/triggers/leader/outcome_reports.h"
 #include "background/triggers/run/rule_run.h"
-#include "background/triggers/run/trigger_presence.h"
 
 namespace portcullis::background {
 namespace {
@@ -24,13 +21,10 @@ constexpr unsigned kWritesBeforeThrottling = 20;
 constexpr std::uint64_t kThrottle = 3000;
 // A rule with more errors in a minute gets no quick attempts, which would hold up other rules.
 constexpr unsigned kErrorsBeforeCrowding = 600;
+constexpr std::size_t kConcurrentJobs = 10;
 constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
 // Discovery lacks CRDs while an API server starts.
 constexpr std::uint64_t kLongestUnserved = 600'000;
-
-Controller ControllerOf(const TriggerRule& rule) {
-  return rule.generates ? Controller::kGenerate : Controller::kMutateExisting;
-}
 
 std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid) {
   return PolicyKey::OfRule(rule).Describe() + " for " +
@@ -55,106 +49,12 @@ void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& t
                 {{"subject", SubjectOf(rule, trigger, uid)}});
 }
 
-// One job: all waiting rules of a trigger.
-struct TriggerQueue::Run {
-  ViewPtr view;
-  std::string uid;
-  ObjectRef trigger;
-  std::uint64_t source_clock = 0;
-  std::vector<RuleTask> tasks;
-  std::vector<ResourcePtr> versions;  // in which each rule reads the trigger; null: any
-  std::vector<RuleOutcome> outcomes;
-  bool has_postponed = false;  // a rule waits for the journal
-  bool is_deleted = false;     // as in Work
-
-  void ExecuteAll(Environment& env, Writer writer) {
-    std::atomic<std::uint64_t> writes{0};
-    writer.own = &env.own_writes;
-    writer.writes = &writes;
-    for (std::size_t i = 0; i < tasks.size(); ++i) {
-      const TriggerRule& rule = *tasks[i].rule;
-      // A request must not overtake one that is about to be tried again.
-      const bool waits = i != 0 && tasks[i - 1].rule == &rule && outcomes.back().error &&
-                         IsTransient(*outcomes.back().error);
-      const auto begin = std::chrono::steady_clock::now();
-      base::Result<RuleOutcome> outcome =
-          waits ? base::Result<RuleOutcome>(*outcomes.back().error) : Execute(writer, i);
-      outcomes.push_back(outcome.ok() ? std::move(*outcome) : RuleOutcome());
-      if (!outcome.ok()) {
-        outcomes.back().error = outcome.error();
-        outcomes.back().is_cut_short = true;
-      }
-      env.counters(ControllerOf(rule)).writes += writes;
-      env.policy_metrics.Count(*rule.policy, writes.exchange(0), 0);
-      if (env.kyverno_metrics != nullptr && trigger.resource != nullptr)
-        CountResults(*env.kyverno_metrics, std::chrono::steady_clock::now() - begin);
-    }
-  }
-
-  // Those of the last task.
-  void CountResults(KyvernoMetrics& metrics, std::chrono::nanoseconds time) const {
-    const std::vector<Finding>& findings = outcomes.back().findings;
-    for (const Finding& one : findings)
-      metrics.CountResult(*one.policy, one.rule, one.outcome,
-                          {.kind = trigger.resource->kind, .ns = trigger.ns},
-                          static_cast<std::uint64_t>(time.count()) / findings.size());
-  }
-
-  base::Result<RuleOutcome> Execute(const Writer& writer, std::size_t number) {
-    const RuleTask& task = tasks[number];
-    // Such a rule may leave many downstreams behind, and each search lists all triggers.
-    if (trigger.resource == nullptr && task.rule->with_trigger != Deletes::kAlways &&
-        std::ranges::none_of(task.state.objects, &Downstream::is_paired))
-      return RuleOutcome();
-    for (std::size_t i = 0; trigger.resource == nullptr && i < task.state.objects.size(); ++i) {
-      PC_ASSIGN(const std::optional<ObjectRef> found,
-                LocateTrigger(writer.client, task.state.objects[i], uid));
-      if (found) trigger = *found;
-    }
-    if (trigger.resource == nullptr) return RuleOutcome();
-    ObjectRef ref = trigger;
-    if (versions[number] != nullptr) ref.resource = versions[number];
-    if (!task.request.empty()) return RunRequest(writer, task, ref);
-    base::Arena arena;
-    doc::Value object;
-    if (!ref.name.empty()) {
-      const base::Result<doc::Value> read = writer.client.Get(ref.Path(), arena);
-      // With kNotFound, the trigger's kind is not served.
-      if (!read.ok() && !(is_deleted && read.error().code == base::ErrorCode::kNotFound))
-        return read.error();
-      object = read.value_or({});
-    }
-    return RunRule(writer, *view, task, ref, uid,
-                   MetadataField(object, "uid") == uid ? object : doc::Value());
-  }
-
-  base::Result<RuleOutcome> RunRequest(const Writer& writer, const RuleTask& task,
-                                       const ObjectRef& ref) const {
-    PC_ASSIGN(const Presence presence,
-              PresenceOf(writer.client, task.request, ref, uid, task.queued_at));
-    RuleOutcome out;
-    if (presence == Presence::kReplaced) {
-      out.why_discarded = "its object is gone, and its name or namespace is in use again";
-      return out;
-    }
-    out = RunRule(writer, *view, task, ref, uid, {});
-    if (!out.error || !out.why_discarded.empty()) return out;
-    // A target may have gone with the trigger, and later requests would wait for each attempt.
-    const bool may_lack_target =
-        !task.rule->generates && out.error->code == base::ErrorCode::kInvalid;
-    if (task.quick_retries_exhausted || task.is_last_quick_attempt ||
-        (may_lack_target && presence == Presence::kGone))
-      out.why_discarded = WhyRetriesEnd(presence, out.error->code, NowSeconds() - task.queued_at);
-    return out;
-  }
-};
-
 TriggerQueue::TriggerQueue(Environment& env, const Parts& parts)
     : env_(env),
       parts_(parts),
       jobs_(env),
       queue_(
-          env.loop(), 3, [this] { return !is_stopped_ && !env_.paused; },
+          env.loop(), kConcurrentJobs, [this] { return !is_stopped_ && !env_.paused; },
           std::bind_front(&TriggerQueue::Reconcile, this)),
       retries_(env.loop(), 2, [] { return true; }, std::bind_front(&TriggerQueue::Retry, this)) {}
 
@@ -169,6 +69,8 @@ void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, Item it
     item.order = std::max<std::int64_t>(last_order_ + 1, now.count());
   }
   last_order_ = std::max(last_order_, item.order);
+  item.serial = ++last_serial_;
+  item.urgency = std::min(item.urgency, UrgencyOf(uid, item));
   Revive(work, [&](const Item& failed) {
     return failed.rule == item.rule && failed.request == item.request;
   });
@@ -182,14 +84,7 @@ void TriggerQueue::Schedule(const std::string& uid, const Work& work) {
   const bool is_throttled = writes != writes_.end() && writes->second > kWritesBeforeThrottling;
   if (work.trigger.resource == nullptr) return queue_.Hurry(uid, kLostTriggerDelay);
   if (is_throttled) return queue_.Hurry(uid, kThrottle);
-  // A change of the trigger goes ahead of a resync. A retry relies on coming after what is queued.
-  const auto is_new = [](const Item& item) {
-    return item.event != Moment() || !item.request.empty();
-  };
-  const auto is_retry = [](const Item& item) { return item.failures.since.has_value(); };
-  if (std::ranges::any_of(work.waiting, is_new) && std::ranges::none_of(work.waiting, is_retry))
-    return queue_.Prefer(uid);
-  queue_.Hurry(uid);
+  queue_.Prefer(uid, UrgencyOf(work));
 }
 
 void TriggerQueue::RetryFailed() {
@@ -251,9 +146,11 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     is_unserved = served == nullptr;
     if (!is_unserved) work.trigger.resource = served;
   }
-  auto run = std::make_shared<Run>(
-      Run{env_.view, uid, work.trigger, parts_.generated.clock(), {}, {}, {}});
-  run->is_deleted = work.is_deleted;
+  auto run = std::make_shared<TriggerJob>(TriggerJob{.view = env_.view,
+                                                     .uid = uid,
+                                                     .trigger = work.trigger,
+                                                     .source_clock = parts_.generated.clock(),
+                                                     .is_deleted = work.is_deleted});
   std::vector<Item> items = std::exchange(work.waiting, {});
   // In the order of the policy, and for each rule in that of the requests.
   std::ranges::stable_sort(items, {}, [](const Item& item) {
@@ -288,9 +185,12 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
                                 (!parts_.generated.is_synced() || active.followed_since == 0);
     if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
       run->has_postponed = run->has_postponed || !awaits_run;
+      // The journal can be full for a long time, and deletions must not wait for that.
+      if (!awaits_run) item.serial = 0;
       work.waiting.push_back(std::move(item));
       continue;
     }
+    item.awaits_jobs = false;
     run->tasks.push_back(std::move(task));
     ResourcePtr& version = run->versions.emplace_back();
     for (const auto& [path, resource] : active.resources) {
@@ -306,10 +206,10 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
         run->ExecuteAll(env, writer);
         return run;
       },
-      [this, done](const std::shared_ptr<Run>& ran) { OnRunEnded(*ran, done); });
+      [this, done](const std::shared_ptr<TriggerJob>& ran) { OnRunEnded(*ran, done); });
 }
 
-void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done& done) {
+void TriggerQueue::OnRunEnded(const TriggerJob& run, const controllers::WorkQueue::Done& done) {
   --running_;
   Work& work = work_.at(run.uid);
   work.is_running = false;
@@ -321,6 +221,13 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
     if (outcome.unpairs && !outcome.has_trigger && run.tasks[number].request.empty())
       NoteLostTrigger(*item.rule, run.uid);
     Learn(run, run.tasks[number], outcome);
+    NoteWaitingDeletions(outcome, item);
+    // A conflict or a lost answer is routine, so the item keeps its turn for the first retries.
+    constexpr unsigned kRetriesInTurn = 3;
+    const bool is_retried_soon = outcome.error && IsTransient(*outcome.error) &&
+                                 !outcome.awaits_heirs && !outcome.only_deletions_wait &&
+                                 item.failures.outages < kRetriesInTurn;
+    if (!is_retried_soon) EndTurn(item);
     if (outcome.checked_source != 0) item.rule->checked_source = outcome.checked_source;
     // What it contests may have lost its trigger during the run.
     if (!outcome.contested.empty() && run.tasks[number].lost_triggers != item.rule->lost_triggers)
@@ -343,11 +250,18 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
   KeepRequests(run.uid, work);
   const bool is_throttled = !work.waiting.empty() && writes_[run.uid] > kWritesBeforeThrottling;
   if (!work.waiting.empty()) queue_.Add(run.uid);
+  // ResumeDeletions ends that delay.
+  constexpr std::uint64_t kWhileJobsAreAwaited = 60'000;
+  const auto only_awaits_jobs = [](const Item& item) {
+    return item.awaits_jobs && item.serial == 0;
+  };
+  std::uint64_t delay = is_throttled ? kThrottle : 0;
+  if (std::ranges::all_of(work.waiting, only_awaits_jobs)) delay = kWhileJobsAreAwaited;
+  done({retries || is_throttled, delay, UrgencyOf(work)});
   if (work.waiting.empty() && work.failed.empty()) work_.erase(run.uid);
-  done({retries || is_throttled, is_throttled ? kThrottle : 0});
 }
 
-void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome& outcome) {
+void TriggerQueue::Learn(const TriggerJob& run, const RuleTask& task, const RuleOutcome& outcome) {
   const TriggerRule& rule = *task.rule;
   const Owner owner{rule.id, run.uid};
   if (outcome.has_written) ++writes_[run.uid];
@@ -390,7 +304,7 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   if (!outcome.error && outcome.objects.empty()) withdraw();
 }
 
-void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Work& work) {
+void TriggerQueue::OnSuccess(const TriggerJob& run, std::size_t number, Item& item, Work& work) {
   const TriggerRule& rule = *run.tasks[number].rule;
   const RuleOutcome& outcome = run.outcomes[number];
   if (item.failures.quick_retries_exhausted && item.request.empty() && !outcome.has_trigger &&
@@ -405,6 +319,7 @@ void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Wor
   if (outcome.is_update && !outcome.matched && rule.deletes_on_record) {
     // Only the stored trigger can show that its objects are obsolete.
     item.causes = kUpdateRecorded;
+    item.urgency = UrgencyOf(run.uid, item);
     return Merge(work.waiting, std::move(item));
   }
   if (run.tasks[number].request.empty() || !outcome.matched) return Release(item);
@@ -427,7 +342,7 @@ void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Wor
                           [this, handled = item]() mutable { Release(handled); });
 }
 
-bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Work& work) {
+bool TriggerQueue::OnFailure(const TriggerJob& run, std::size_t number, Item& item, Work& work) {
   constexpr unsigned kLoggedOutage = 3;  // one conflict is routine
   const RuleTask& task = run.tasks[number];
   const TriggerRule& rule = *task.rule;
@@ -465,7 +380,12 @@ bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Wor
   if (item.rule->rule == nullptr || (env_.paused && is_transient)) return true;
   if (!outcome.predecessor.empty()) item.predecessor = outcome.predecessor;
   if (outcome.awaits_heirs) {
-    AwaitHeirs(task, item);
+    AwaitHeirs(run.uid, task, item);
+    return true;
+  }
+  if (outcome.only_deletions_wait) {
+    item.awaits_jobs = true;
+    item.is_searched = false;  // it has been evaluated
     return true;
   }
   // A trigger that only waits for the journal has shown that it wants the object.
@@ -514,6 +434,7 @@ void TriggerQueue::SetAside(const std::string& uid, Work& work, Item item, std::
     }
     unkept_bytes_ += item.unkept_bytes = item.request.size();
   }
+  EndTurn(item);
   work.failed.push_back(std::move(item));
   retries_.Add(uid, delay);
 }
@@ -574,7 +495,6 @@ void TriggerQueue::Release(Item& item) {
 void TriggerQueue::Tidy() {
   writes_.clear();
   errors_.clear();
-  std::erase_if(passed_over_, [this](const std::string& uid) { return !work_.contains(uid); });
   // Their generated objects may have gone after them, or a recorded update may have come late.
   for (auto next = work_.begin(); env_.paused && next != work_.end();)
     ForgetDeleted(std::string((next++)->first));

@@ -4,8 +4,9 @@
 // The work queue of generate and mutate-existing rules. Its key is the UID of a *trigger*, which is
 // an object that a rule matches, such as a Namespace. One job in the thread pool runs the rules
 // that wait for a trigger, but each rule is retried separately. Work that still fails after a few
-// quick attempts is set aside, and is retried for only two triggers at a time. The namespaced rules
-// of one namespace get one job at a time, and never the last one.
+// quick attempts is set aside, and is retried for only two triggers at a time. Ten jobs run at
+// once. The namespaced rules of one namespace get one of them at a time, and all namespaced rules
+// get two. docs/internals/controller-internals.md explains the order of the work.
 //
 // Unfinished work that the next leader could not find by itself is *kept* in the journal (the
 // Secrets in which the controllers store their state). Use the class only on the thread of the
@@ -29,6 +30,7 @@
 #include "background/triggers/leader/generated_objects.h"
 #include "background/triggers/leader/grace_periods.h"
 #include "background/triggers/leader/held_objects.h"
+#include "background/triggers/leader/trigger_job.h"
 #include "background/triggers/leader/trigger_watches.h"
 #include "background/triggers/model/timed_decisions.h"
 
@@ -42,9 +44,17 @@ struct TriggerSearch {
   // The UIDs of the triggers to check. They are queued in portions, as a rule can match every Pod.
   std::vector<std::string> unqueued;
   std::set<std::string> queued;
+  // The triggers that are older than the rule come first. This is how many of them are still at the
+  // end of `unqueued`.
+  std::size_t older_unqueued = 0;
+  // The older triggers in `queued` that still have one of their first few attempts ahead of them.
+  std::set<std::string> older_queued;
+  // Whether a revocation waits for the older triggers, which then take turns with the backlog.
+  bool delays_revocation = false;
   // Whether some trigger still has one of its first few attempts ahead of it.
   bool is_running = false;
 
+  bool AwaitsOlderTriggers() const { return older_unqueued != 0 || !older_queued.empty(); }
   // Whether the object's deletion must wait for this search. Every object waits while `is_running`.
   // After that, RBAC objects and clones are deleted, because access must be revoked promptly. Other
   // objects go on waiting while any trigger has a transient error.
@@ -72,6 +82,8 @@ struct ActiveRule {
   // Whether the prediction of Kyverno (docs/holds.md) has just been turned off. Deletions that were
   // already due are then left to the user.
   bool holds_due_deletions = false;
+  // Whether this leader has once run the rule for all of its triggers.
+  bool has_ended_first_pass = false;
   // Whether this leader has loaded an earlier version of the rule.
   bool saw_edit = false;
   // The resources of the rule's triggers, by API path.
@@ -114,6 +126,12 @@ void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& t
 
 class TriggerQueue {
  public:
+  // The deletion of an object that a queued trigger may want too.
+  struct WaitingDeletion {
+    std::string uid;
+    // The deletion waits for each item up to this Item::serial. It is 0 once they have all ended.
+    std::uint64_t last_serial = 0;
+  };
   // The work of one rule for one trigger.
   struct Item {
     std::shared_ptr<const ActiveRule> rule;
@@ -141,6 +159,14 @@ class TriggerQueue {
     unsigned errors_in_search = 0;
     // Whether the item waits for ActiveRule::heir_search before it deletes an object.
     bool awaits_heirs = false;
+    // Whether the item has nothing to do until one of `deletions` may go on.
+    bool awaits_jobs = false;
+    // Add raises it according to the causes. It falls back to kBacklog when `serial` becomes 0.
+    controllers::Urgency urgency = controllers::Urgency::kBacklog;
+    // Add numbers the items. The number becomes 0 once the item has had its job, so that deletions
+    // no longer wait for it.
+    std::uint64_t serial = 0;
+    std::vector<WaitingDeletion> deletions = {};
     // The ID of the rule whose stored request an earlier attempt has chosen to use, or empty.
     std::string predecessor = {};
     // The ObjectRef::Key of each object that an earlier attempt has failed to take over.
@@ -205,6 +231,10 @@ class TriggerQueue {
   bool Has(const std::string& uid, const std::string& rule) const;
   // Whether the rule is about to take objects over for the trigger. Failed work does not count.
   bool IsInheriting(const std::string& uid, const ActiveRule& rule) const;
+  // Whether a job is running for the trigger.
+  bool IsRunning(const std::string& uid) const {
+    return work_.contains(uid) && work_.at(uid).is_running;
+  }
   // Whether any rule has waiting or running work for the trigger. Failed work does not count.
   bool IsWorkingOn(const std::string& uid) const {
     return work_.contains(uid) && !(work_.at(uid).waiting.empty() && work_.at(uid).running.empty());
@@ -229,7 +259,6 @@ class TriggerQueue {
     // show that the trigger is gone.
     bool is_deleted = false;
   };
-  struct Run;
   // Which of a trigger's waiting rules may run now.
   enum class Turn : std::uint8_t { kAllRules, kClusterRules, kNone };
 
@@ -239,8 +268,21 @@ class TriggerQueue {
   // trigger waits for such a job, and the caller must not call `done`.
   Turn TakeTurn(const std::string& uid, const Work& work);
   bool TakeTurnToRetry(const std::string& uid, const Work& work);
-  // Whether the item's rule still waits for a trigger in `passed_over_`.
-  bool WasPassedOver(const Item& item) const;
+  // Returns whether deleting `object` would be a *revocation* that need not wait for other
+  // triggers: it is an RBAC object inside the Namespace that is its trigger, this leader has
+  // confirmed it, and the rule's first pass has ended.
+  bool IsRevocable(const ActiveRule& rule, const std::string& uid, const Downstream& object) const;
+  bool HasRevocable(const ActiveRule& rule, const std::string& uid) const;
+  // Returns the urgency that the causes of a new item call for.
+  controllers::Urgency UrgencyOf(const std::string& uid, const Item& item) const;
+  // Returns the highest urgency among the trigger's waiting items.
+  static controllers::Urgency UrgencyOf(const Work& work);
+  // Notes that the item has had its job, so that it loses its urgency and delays no deletion.
+  static void EndTurn(Item& item);
+  // Adds the deletions that the run has put off to Item::deletions.
+  void NoteWaitingDeletions(const RuleOutcome& outcome, Item& item);
+  // Resumes each waiting deletion whose earlier jobs have all ended.
+  void ResumeDeletions();
 
   static void Merge(std::vector<Item>& items, Item item);
   // Moves the failed items that `which` selects to `work.waiting`. Returns whether there were any.
@@ -256,16 +298,16 @@ class TriggerQueue {
   // trigger may share such an object, although the object's labels name another trigger.
   void AddOfferingRules(const ActiveRule& active, const std::string& uid,
                         std::vector<Predecessor>& predecessors) const;
-  void AwaitHeirs(const RuleTask& task, Item& item);
+  void AwaitHeirs(const std::string& uid, const RuleTask& task, Item& item);
   // Returns the rule's item for this trigger that a search waits for, or null.
   const Item* SearchedItem(const ActiveRule& rule, const std::string& uid) const;
   void Advance(const std::shared_ptr<const ActiveRule>& rule, TriggerSearch& search);
   void AdvanceSearches();
-  void OnRunEnded(const Run& run, const controllers::WorkQueue::Done& done);
-  void Learn(const Run& run, const RuleTask& task, const RuleOutcome& outcome);
+  void OnRunEnded(const TriggerJob& run, const controllers::WorkQueue::Done& done);
+  void Learn(const TriggerJob& run, const RuleTask& task, const RuleOutcome& outcome);
   // Returns whether to try again soon. Otherwise the item has been moved to the failed ones.
-  bool OnFailure(const Run& run, std::size_t number, Item& item, Work& work);
-  void OnSuccess(const Run& run, std::size_t number, Item& item, Work& work);
+  bool OnFailure(const TriggerJob& run, std::size_t number, Item& item, Work& work);
+  void OnSuccess(const TriggerJob& run, std::size_t number, Item& item, Work& work);
   void SetAside(const std::string& uid, Work& work, Item item, std::uint64_t delay);
   // Starts writing the item to the journal. Returns false if there is no room for it.
   bool Keep(const std::string& uid, const ObjectRef& trigger, Item& item);
@@ -281,9 +323,7 @@ class TriggerQueue {
   std::map<std::string, unsigned> writes_;
   // How many runs have failed since Tidy, by the ID of the rule.
   std::map<std::string, unsigned> errors_;
-  // The UIDs of the triggers for which only the cluster-wide rules have run. Their namespaced rules
-  // have lost their place in the queue.
-  std::set<std::string> passed_over_;
+  std::uint64_t last_serial_ = 0;
   std::uint64_t last_failure_ = 0;
   std::int64_t last_order_ = 0;
   std::size_t unkept_bytes_ = 0;
@@ -292,6 +332,7 @@ class TriggerQueue {
   // The rules that have an unfinished TriggerSearch, by ID.
   std::map<std::string, std::shared_ptr<const ActiveRule>> searching_;
   net::Timer searches_{env_.loop(), [this] { AdvanceSearches(); }};
+  net::Timer deletions_{env_.loop(), [this] { ResumeDeletions(); }};
   Jobs jobs_;
   controllers::WorkQueue queue_;
   // Feeds failed work back into `queue_`.

@@ -24,6 +24,14 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
     };
   }
   same->failed_takeovers.merge(item.failed_takeovers);
+  same->urgency = std::min(same->urgency, item.urgency);
+  if (same->serial == 0 || (item.serial != 0 && item.serial < same->serial))
+    same->serial = item.serial;
+  same->awaits_jobs = same->awaits_jobs && item.awaits_jobs;
+  for (WaitingDeletion& deletion : item.deletions) {
+    if (std::ranges::count(same->deletions, deletion.uid, &WaitingDeletion::uid) == 0)
+      same->deletions.push_back(std::move(deletion));
+  }
   if (!item.request.empty()) return;  // a crash has left it in both parts of the journal
   const unsigned unsettled =
       (same->causes & ~same->settled_causes) | (item.causes & ~item.settled_causes);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <utility>
 
 #include "background/triggers/leader/trigger_queue.h"
@@ -17,6 +18,7 @@ bool TriggerQueue::Search(const std::shared_ptr<const ActiveRule>& rule, Trigger
   };
   if (search.is_running || !std::ranges::all_of(rule->resources, has_answered)) return false;
   const std::string& tenant = rule->rule->policy->info->ns;
+  std::vector<std::string> older;
   for (const auto& [path, resource] : rule->resources) {
     parts_.triggers.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
       if (!tenant.empty() && tenant != ref.ns) return;
@@ -27,11 +29,16 @@ bool TriggerQueue::Search(const std::shared_ptr<const ActiveRule>& rule, Trigger
           (StandingCauses(trigger, *rule->rule, rule->since) & (kOnceCreated | kExisting)) == 0 &&
           state.objects.empty();
       const bool awaits_turn = DependsOnRequest(*rule->rule) && !state.contested.empty();
-      if ((includes_older && (is_older || !offering.empty())) || awaits_turn ||
-          Has(trigger.uid, rule->id))
+      if ((includes_older && (is_older || !offering.empty())) || awaits_turn) {
+        older.push_back(trigger.uid);
+      } else if (Has(trigger.uid, rule->id)) {
         search.unqueued.push_back(trigger.uid);
+      }
     });
   }
+  search.older_unqueued = older.size();
+  std::ranges::move(older, std::back_inserter(search.unqueued));
+  search.delays_revocation = false;
   search.is_running = true;
   searching_[rule->id] = rule;
   searches_.StartWithin(0);
@@ -48,7 +55,7 @@ bool TriggerQueue::IsInheriting(const std::string& uid, const ActiveRule& rule) 
                                   std::ranges::any_of(found->second.running, inherits));
 }
 
-void TriggerQueue::AwaitHeirs(const RuleTask& task, Item& item) {
+void TriggerQueue::AwaitHeirs(const std::string& uid, const RuleTask& task, Item& item) {
   item.awaits_heirs = true;
   const ActiveRule& rule = *item.rule;
   const auto is_covered = [&](const Downstream& object) {
@@ -57,6 +64,7 @@ void TriggerQueue::AwaitHeirs(const RuleTask& task, Item& item) {
   if (std::ranges::all_of(task.state.objects, is_covered) ||
       !Search(item.rule, rule.heir_search, /*includes_older=*/true))
     return;
+  rule.heir_search.delays_revocation = HasRevocable(rule, uid);
   const auto cover = [&rule](const TriggerState& state) {
     for (const Downstream& object : state.objects) {
       if (rule.IsNewerThan(object)) rule.searched_objects.insert(object.uid);
@@ -77,7 +85,8 @@ const TriggerQueue::Item* TriggerQueue::SearchedItem(const ActiveRule& rule,
   for (const std::vector<Item>* items : {&work.waiting, &work.running, &work.failed}) {
     for (const Item& item : *items) {
       if (item.rule.get() != &rule) continue;
-      if (item.awaits_heirs) return nullptr;  // it has been evaluated, and must not wait for itself
+      // Such an item has been evaluated, and must not wait for itself.
+      if (item.awaits_heirs) return nullptr;
       if (item.is_searched) searched = &item;
       if (items != &work.failed && !item.request.empty() && item.failures.since) blocking = &item;
     }
@@ -89,12 +98,14 @@ void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, Trigge
   constexpr std::size_t kMostAtOnce = 200;
   constexpr unsigned kAwaitedAttempts = 6;  // without the usual backoff
   std::size_t awaited = 0;
+  const std::set<std::string> older = std::exchange(search.older_queued, {});
   std::erase_if(search.queued, [&](const std::string& uid) {
     const Item* item = SearchedItem(*rule, uid);
     if (item == nullptr) return true;
     const unsigned errors = item->errors_in_search;
     if (errors < kAwaitedAttempts && (errors == 0 || !item->failures.quick_retries_exhausted)) {
       ++awaited;
+      if (older.contains(uid)) search.older_queued.insert(uid);
       if (errors != 0 && !work_.at(uid).is_running) queue_.Hurry(uid);
       return false;
     }
@@ -102,8 +113,13 @@ void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, Trigge
   });
   for (; awaited < kMostAtOnce && !search.unqueued.empty(); search.unqueued.pop_back()) {
     const std::string& uid = search.unqueued.back();
+    const bool is_older = search.older_unqueued != 0;
+    if (is_older) --search.older_unqueued;
     if (parts_.triggers.Find(uid) == nullptr) continue;
-    Add(uid, {}, {.rule = rule, .causes = kResync, .is_searched = true});
+    Item item{.rule = rule, .causes = kResync, .is_searched = true};
+    if (is_older && search.delays_revocation) item.urgency = controllers::Urgency::kRepair;
+    Add(uid, {}, std::move(item));
+    if (is_older) search.older_queued.insert(uid);
     search.queued.insert(uid);
     ++awaited;
   }
@@ -114,19 +130,27 @@ void TriggerQueue::Advance(const std::shared_ptr<const ActiveRule>& rule, Trigge
 void TriggerQueue::AdvanceSearches() {
   constexpr std::uint64_t kPeriod = 50;
   bool has_ended = false;
+  bool has_ended_older = false;
   std::erase_if(searching_, [&](const auto& entry) {
     const std::shared_ptr<const ActiveRule>& rule = entry.second;
     if (rule->rule == nullptr) return true;
     const bool was_running = rule->heir_search.is_running;
     Advance(rule, rule->heir_search);
+    if (!rule->heir_search.AwaitsOlderTriggers())
+      has_ended_older |= std::exchange(rule->heir_search.delays_revocation, false);
     Advance(rule, rule->takeover_search);
     has_ended = has_ended || (was_running && !rule->heir_search.is_running);
     return rule->heir_search.queued.empty() && rule->takeover_search.queued.empty();
   });
   if (!searching_.empty()) searches_.StartWithin(kPeriod);
-  if (!has_ended) return;
-  for (const auto& [uid, work] : work_) {
-    if (std::ranges::any_of(work.waiting, &Item::awaits_heirs)) Schedule(uid, work);
+  if (!has_ended && !has_ended_older) return;
+  for (auto& [uid, work] : work_) {
+    for (Item& item : work.waiting) {
+      if (!item.awaits_heirs) continue;
+      const bool may_revoke = HasRevocable(*item.rule, uid);
+      if (may_revoke) item.urgency = controllers::Urgency::kRevocation;
+      if (may_revoke || has_ended) Schedule(uid, work);
+    }
   }
 }
 

@@ -54,9 +54,15 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   for (Downstream& object : task.state.objects) {
     object = parts_.generated.Completed(owner, object);
     object.is_awaited = parts_.generated.IsContestedBy(object.ref, is_waiting);
+    const bool is_revocable = object.heir.empty() && IsRevocable(active, uid, object);
+    const TriggerSearch& search = active.heir_search;
     object.may_have_unknown_heir =
         active.IsNewerThan(object) &&
-        (!active.searched_objects.contains(object.uid) || active.heir_search.Delays(object));
+        (!active.searched_objects.contains(object.uid) ||
+         (is_revocable ? search.AwaitsOlderTriggers() : search.Delays(object)));
+    const auto deletion = std::ranges::find(item.deletions, object.uid, &WaitingDeletion::uid);
+    const bool has_waited = deletion != item.deletions.end() && deletion->last_serial == 0;
+    object.may_have_queued_heir = queue_.size() != 1 && !is_revocable && !has_waited;
     if (!active.predecessor || object.confirmed_incarnation == active.incarnation) continue;
     const Remnant remnant = Remnant::Of(object, task.state, *active.predecessor);
     object.is_of_deleted_policy =
@@ -75,9 +81,6 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.rule_version = active.written.version;
   task.migration.saw_rule_edit = active.saw_edit;
   task.migration.last_state = item.last_state;
-  // A retry comes after the work that is queued now.
-  task.other_triggers_evaluated =
-      (item.failures.outages != 0 || queue_.size() == 1) && !WasPassedOver(item);
   if (known != nullptr) {
     task.watched_version = known->created.version;
     task.causes |= StandingCauses(*known, *active.rule, active.since);

@@ -13,15 +13,12 @@ std::string TriggerQueue::TenantOf(const Item& item) {
 TriggerQueue::Turn TriggerQueue::TakeTurn(const std::string& uid, const Work& work) {
   const auto is_of_tenant = [](const Item& item) { return !TenantOf(item).empty(); };
   const auto first = std::ranges::find_if(work.waiting, is_of_tenant);
-  if (first == work.waiting.end() || queue_.ClaimForTenant(uid, TenantOf(*first))) {
-    passed_over_.erase(uid);
+  if (first == work.waiting.end() || queue_.ClaimForTenant(uid, TenantOf(*first)))
     return Turn::kAllRules;
-  }
   if (std::ranges::all_of(work.waiting, is_of_tenant)) {
     queue_.WaitForTenant(uid, TenantOf(*first));
     return Turn::kNone;
   }
-  passed_over_.insert(uid);
   return Turn::kClusterRules;
 }
 
@@ -32,14 +29,6 @@ bool TriggerQueue::TakeTurnToRetry(const std::string& uid, const Work& work) {
   if (retries_.ClaimForTenant(uid, tenant)) return true;
   retries_.WaitForTenant(uid, tenant);
   return false;
-}
-
-bool TriggerQueue::WasPassedOver(const Item& item) const {
-  const auto is_of_rule = [&](const Item& other) { return other.rule == item.rule; };
-  return !TenantOf(item).empty() && std::ranges::any_of(passed_over_, [&](const std::string& uid) {
-    const auto work = work_.find(uid);
-    return work != work_.end() && std::ranges::any_of(work->second.waiting, is_of_rule);
-  });
 }
 
 }  // namespace portcullis::background

@@ -105,6 +105,8 @@ struct Downstream {
   std::string heir = {};
   // A trigger that is older than the rule may be an heir, but has not been evaluated yet.
   bool may_have_unknown_heir = false;
+  // The queue may still have another trigger that generates the object, so its deletion must wait.
+  bool may_have_queued_heir = false;
   // The object's update is *held*: it waits for the user's approval. Holds are stored per trigger,
   // so the object cannot pass to its heir until its hold has been stored for the heir too.
   bool heir_lacks_hold = false;

@@ -189,9 +189,6 @@ struct RuleTask {
   // Whether the first few attempts, which follow each other quickly, have all failed.
   bool quick_retries_exhausted = false;
   bool is_last_quick_attempt = false;
-  // False while the queue may have another trigger that generates the same object. A deletion then
-  // waits for the next attempt.
-  bool other_triggers_evaluated = true;
   // The resourceVersion in which the watch shows the trigger, if it does.
   std::optional<std::int64_t> watched_version = {};
   // When the request or the mutate-existing work was queued, in Unix seconds.
@@ -264,6 +261,10 @@ struct RuleOutcome {
   // Whether a deletion must wait until the rule has run for older triggers, which may need the
   // object.
   bool awaits_heirs = false;
+  // The UIDs of the objects whose deletion waits until the jobs of other triggers have ended.
+  std::vector<std::string> waiting_deletions;
+  // Whether `waiting_deletions` is the only reason why the run has ended with a transient error.
+  bool only_deletions_wait = false;
   // The ID of the rule that the run has chosen among RuleTask::predecessors.
   std::string predecessor;
   bool has_taken_over = false;

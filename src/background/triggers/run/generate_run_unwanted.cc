@@ -108,11 +108,16 @@ base::Result<void> GenerateRun::CheckTriggerIsCurrent() {
 base::Result<void> GenerateRun::SettleUnwanted(const Situation& of_run) {
   if (of_run.result == Result::kUnknown) return {};  // Decide would leave them all
   base::Result<void> result;
+  std::size_t errors = 0;
   for (const Downstream& known : downstreams()) {
     if (wanted_.contains(known.ref.Key())) continue;
     const base::Result<void> settled = SettleObject(of_run, known);
-    if (!settled.ok() && (result.ok() || IsTransient(settled.error()))) result = settled.error();
+    if (settled.ok()) continue;
+    ++errors;
+    if (result.ok() || IsTransient(settled.error())) result = settled.error();
   }
+  out_.only_deletions_wait = errors != 0 && errors == out_.waiting_deletions.size() &&
+                             !(out_.error && IsTransient(*out_.error));
   return result;
 }
 
@@ -326,8 +331,10 @@ base::Result<void> GenerateRun::CarryOut(const Decision& decision, const Downstr
     if (decision.reason != Reason::kSourceMissing) out_.dropped.insert(known.uid);
     return {};
   }
-  if (!task_.other_triggers_evaluated)
+  if (known.may_have_queued_heir) {
+    out_.waiting_deletions.push_back(known.uid);
     return Transient("other triggers may need " + known.ref.Describe());
+  }
   if (out_.must_recreate) PC_TRY(AwaitMarks(task_.state.marks.must_recreate));
   PC_TRY(CheckPolicyIsCurrent());
   if (decision.reason == Reason::kTriggerUnmatched) PC_TRY(CheckTriggerIsCurrent());

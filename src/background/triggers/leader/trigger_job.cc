@@ -1,0 +1,140 @@
+#include "background/triggers/leader/trigger_job.h"
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <utility>
+
+#include "background/kyverno_metrics.h"
+#include "background/triggers/run/rule_run.h"
+#include "background/triggers/run/trigger_presence.h"
+
+namespace portcullis::background {
+namespace {
+
+// Runs the tasks of one job. The rules share one read of the trigger.
+class TaskRunner {
+ public:
+  // `job`, `writer` and `view` are borrowed.
+  TaskRunner(TriggerJob& job, const Writer& writer, const PolicyView& view)
+      : job_(job), writer_(writer), view_(view) {}
+
+  base::Result<RuleOutcome> Run(std::size_t number) {
+    base::Result<RuleOutcome> out = Execute(job_.tasks[number], job_.versions[number]);
+    // A mutate-existing rule may have written the trigger, even if the answer was lost.
+    if (!job_.tasks[number].rule->generates) read_path_.clear();
+    return out;
+  }
+
+ private:
+  base::Result<RuleOutcome> Execute(const RuleTask& task, const ResourcePtr& version) {
+    ObjectRef& trigger = job_.trigger;
+    // A rule that keeps its objects may leave many behind, and each search lists all triggers.
+    if (trigger.resource == nullptr && task.rule->with_trigger != Deletes::kAlways &&
+        std::ranges::none_of(task.state.objects, &Downstream::is_paired))
+      return RuleOutcome();
+    for (std::size_t i = 0; trigger.resource == nullptr && i < task.state.objects.size(); ++i) {
+      PC_ASSIGN(const std::optional<ObjectRef> found,
+                LocateTrigger(writer_.client, task.state.objects[i], job_.uid));
+      if (found) trigger = *found;
+    }
+    if (trigger.resource == nullptr) return RuleOutcome();
+    ObjectRef ref = trigger;
+    if (version != nullptr) ref.resource = version;
+    if (!task.request.empty()) return RunRequest(task, ref);
+    PC_ASSIGN(const doc::Value object, ReadTrigger(ref));
+    return RunRule(writer_, view_, task, ref, job_.uid,
+                   MetadataField(object, "uid") == job_.uid ? object : doc::Value());
+  }
+
+  // Returns null if the trigger is gone. The result is valid until the next call.
+  base::Result<doc::Value> ReadTrigger(const ObjectRef& ref) {
+    // After a slow write, the next rule must not act on a trigger that has long been replaced.
+    constexpr std::chrono::milliseconds kLongestReuse(500);
+    if (ref.name.empty()) return doc::Value();
+    if (read_path_ == ref.Path() && std::chrono::steady_clock::now() - read_at_ <= kLongestReuse)
+      return read_;
+    read_path_.clear();
+    arena_.Reset();
+    const base::Result<doc::Value> read = writer_.client.Get(ref.Path(), arena_);
+    // With kNotFound, the trigger's kind is not served.
+    if (!read.ok() && !(job_.is_deleted && read.error().code == base::ErrorCode::kNotFound))
+      return read.error();
+    read_path_ = ref.Path();
+    read_at_ = std::chrono::steady_clock::now();
+    read_ = read.value_or({});
+    return read_;
+  }
+
+  base::Result<RuleOutcome> RunRequest(const RuleTask& task, const ObjectRef& ref) const {
+    PC_ASSIGN(const Presence presence,
+              PresenceOf(writer_.client, task.request, ref, job_.uid, task.queued_at));
+    RuleOutcome out;
+    if (presence == Presence::kReplaced) {
+      out.why_discarded = "its object is gone, and its name or namespace is in use again";
+      return out;
+    }
+    out = RunRule(writer_, view_, task, ref, job_.uid, {});
+    if (!out.error || !out.why_discarded.empty()) return out;
+    // A target may have gone with the trigger, and later requests would wait for each attempt.
+    const bool may_lack_target =
+        !task.rule->generates && out.error->code == base::ErrorCode::kInvalid;
+    if (task.quick_retries_exhausted || task.is_last_quick_attempt ||
+        (may_lack_target && presence == Presence::kGone))
+      out.why_discarded = WhyRetriesEnd(presence, out.error->code, NowSeconds() - task.queued_at);
+    return out;
+  }
+
+  TriggerJob& job_;
+  const Writer& writer_;
+  const PolicyView& view_;
+  base::Arena arena_;
+  // The last read of the trigger. The path is empty if the next rule must read it again.
+  std::string read_path_;
+  std::chrono::steady_clock::time_point read_at_;
+  doc::Value read_;
+};
+
+void CountResultsOfRule(const ObjectRef& trigger, const std::vector<Finding>& findings,
+                        std::chrono::nanoseconds time, KyvernoMetrics& metrics) {
+  for (const Finding& one : findings)
+    metrics.CountResult(*one.policy, one.rule, one.outcome,
+                        {.kind = trigger.resource->kind, .ns = trigger.ns},
+                        static_cast<std::uint64_t>(time.count()) / findings.size());
+}
+
+}  // namespace
+
+void TriggerJob::ExecuteAll(Environment& env, Writer writer) {
+  std::atomic<std::uint64_t> writes{0};
+  writer.own = &env.own_writes;
+  writer.writes = &writes;
+  MemoryTurn turn(env.memory_turns, env.client);
+  PolicyView own_view = *view;
+  own_view.memory_turn = &turn;
+  TaskRunner runner(*this, writer, own_view);
+  for (std::size_t i = 0; i < tasks.size(); ++i) {
+    const TriggerRule& rule = *tasks[i].rule;
+    // A request must not overtake one that is about to be tried again.
+    const bool waits = i != 0 && tasks[i - 1].rule == &rule && outcomes.back().error &&
+                       IsTransient(*outcomes.back().error);
+    const auto begin = std::chrono::steady_clock::now();
+    base::Result<RuleOutcome> outcome =
+        waits ? base::Result<RuleOutcome>(*outcomes.back().error) : runner.Run(i);
+    turn.End();
+    outcomes.push_back(outcome.ok() ? std::move(*outcome) : RuleOutcome());
+    if (!outcome.ok()) {
+      outcomes.back().error = outcome.error();
+      outcomes.back().is_cut_short = true;
+    }
+    env.counters(ControllerOf(rule)).writes += writes;
+    env.policy_metrics.Count(*rule.policy, writes.exchange(0), 0);
+    if (env.kyverno_metrics != nullptr && trigger.resource != nullptr)
+      CountResultsOfRule(trigger, outcomes.back().findings,
+                         std::chrono::steady_clock::now() - begin, *env.kyverno_metrics);
+  }
+}
+
+}  // namespace portcullis::background
