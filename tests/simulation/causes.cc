@@ -173,6 +173,8 @@ std::string_view Causes::OfUnclaimed(std::string_view rule, const Value& trigger
   if (life.is_applied) return "somebody has applied it";
   if (has_policy && model_.IsWanted(rule, trigger)) return {};
   if (life.AwaitsTakeover()) return "it was restored, and no trigger needs it";
+  if (MayPassForCopy(object) && excuses_.HasNewLeaderSince(life.began))
+    return "it looks like a copy to a new leader";
   if (deleted_triggers_.contains(TriggerUidOf(object)) && model_.FormOf(rule) == Form::kOperations)
     return "its rule keeps it";
   const std::vector<Ending> endings = EndingsOf(rule, object, life);

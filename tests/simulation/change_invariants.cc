@@ -207,6 +207,9 @@ class ChangeJudge {
     return verdict.Allow("unclaimed: its classic rule names operations",
                          names_operations && classic_policies_.contains(PolicyOf(object))) ||
            verdict.Allow("unclaimed: Kyverno is predicted", settings_.kyverno_compat) ||
+           verdict.Allow("unclaimed: it looks like a copy to a new leader",
+                         MayPassForCopy(object) &&
+                             excuses_.HasNewLeaderSince(objects_.at(UidOf(object)).created)) ||
            verdict.Allow("unclaimed: its trigger went before a new policy could take it over",
                          object.StringAt("kind") != "RoleBinding" &&
                              deleted_policies_.contains(PolicyOf(object))) ||

@@ -174,6 +174,10 @@ class TeamJudge {
     } else if (is_of_policy && Lists(BacklogState::kUnclaimed, object.name, object) &&
                std::ranges::any_of(lives_, is_unseen)) {
       ++verdict.allowances["unclaimed: the last version of its policy is not known"];
+    } else if (Lists(BacklogState::kUnclaimed, object.name, object) &&
+               MayPassForCopy(cluster_.server().Find(object.key)) &&
+               excuses_.HasNewLeaderSince(object.created)) {
+      ++verdict.allowances["unclaimed: it looks like a copy to a new leader"];
     } else {
       verdict.Break(11, object.key + " outlives its source or policy");
     }

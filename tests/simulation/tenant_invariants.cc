@@ -165,6 +165,9 @@ class TenantJudge {
                  "unclaimed: a new leader has not seen its tenant leave",
                  excuses_.HasNewLeaderSince(0) && HasDisturbedChange(object, 2 * kGracePeriod)) ||
              verdict.Allow("unclaimed: its tenant left while its policy was gone", was_removed) ||
+             verdict.Allow(
+                 "unclaimed: it looks like a copy to a new leader",
+                 MayPassForCopy(object) && excuses_.HasNewLeaderSince(births_.at(UidOf(object)))) ||
              verdict.Allow("unclaimed: Kyverno is predicted", history_.settings.kyverno_compat)));
   }
 
