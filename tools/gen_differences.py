@@ -35,14 +35,9 @@ RULES_HEAD = """\
 Row = dict[str, Any]
 
 
-def advice(row: Row) -> str:
-    if "advice" in row:
-        return str(row["advice"])
-    return (
-        "Nothing, because only a message or a report differs"
-        if row["directions"] == ["other-message"]
-        else "You do not need to change anything"
-    )
+def advice(row: Row) -> list[str]:
+    """The page says once that an entry without advice needs no change."""
+    return [f"- What to do: {row['advice']}."] if "advice" in row else []
 
 
 def rules_comment(row: Row) -> str:
@@ -67,7 +62,7 @@ def entry(row: Row, level: int) -> str:
         f"{row['what']}. {row['peer']}.",
         "",
         f"- Why: {row['reason']}.",
-        f"- What to do: {advice(row)}.",
+        *advice(row),
     ]
     if "undetected" in row:
         lines.append(f"- Do not rely on `migrate check` to find this difference. {row['undetected']}.")

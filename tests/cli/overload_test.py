@@ -1,6 +1,6 @@
 """What `portcullis serve` answers when it lacks the time, the memory or the data for a verdict.
 
-See docs/reference/server-guarantees.md, and "When there is no verdict" in docs/server.md.
+See docs/reference/server-guarantees/limits.md, and "When there is no verdict" in outages.md there.
 """
 
 import base64

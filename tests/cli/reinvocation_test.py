@@ -1,4 +1,4 @@
-"""Classic rules see what later mutations have changed, and repeat nothing (docs/reference/server-guarantees.md, "Reinvocation")."""
+"""Classic rules see what later mutations have changed, and repeat nothing (docs/reference/server-guarantees/isolation.md)."""
 
 import json
 

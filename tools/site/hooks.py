@@ -37,23 +37,35 @@ def target_of(page: str, link: str) -> str:
     return f"{path}/README.md" if (ROOT / path).is_dir() else path
 
 
+def linked_pages(index: str, markdown: str) -> dict[str, str]:
+    """Returns the titles, by path, of the pages that the first column of an index's tables links to."""
+    first_cells = "".join(re.findall(r"^\|[^|]*", markdown, re.M)).replace("`", "")
+    return {target_of(index, link): title for title, link in re.findall(r"\[([^]]+)\]\(([^)#]+)\)", first_cells)}
+
+
+def subpages(path: str) -> dict[str, str]:
+    """Returns the pages of which NAME.md is the index. They are in the directory NAME beside it."""
+    if not (ROOT / path).with_suffix("").is_dir():
+        return {}
+    return linked_pages(path, (ROOT / path).read_text())
+
+
 @functools.cache
 def sections() -> dict[str, dict[str, str]]:
     """For each section of the manual's index, the titles of its pages by path."""
-    found = {}
-    for section in (ROOT / "docs/README.md").read_text().split("\n## ")[1:]:
-        first_cells = "".join(re.findall(r"^\|[^|]*", section, re.M)).replace("`", "")
-        found[section.partition("\n")[0]] = {
-            target_of("docs/README.md", link): title
-            for title, link in re.findall(r"\[([^]]+)\]\(([^)#]+)\)", first_cells)
-        }
-    return found
+    texts = (ROOT / "docs/README.md").read_text().split("\n## ")[1:]
+    return {text.partition("\n")[0]: linked_pages("docs/README.md", text) for text in texts}
+
+
+def nav_entry(path: str, title: str) -> dict[str, object]:
+    below = [{question: page} for page, question in subpages(path).items()]
+    return {title: [{"All questions": path}, *below] if below else path}
 
 
 def on_config(config: MkDocsConfig) -> None:
     config.nav = [{"Overview": "README.md"}, {"All pages": "docs/README.md"}]
     for heading, pages in sections().items():
-        config.nav.append({heading: [{title: path} for path, title in pages.items()]})
+        config.nav.append({heading: [nav_entry(path, title) for path, title in pages.items()]})
 
 
 def listing(directory: pathlib.Path) -> str:
@@ -113,7 +125,8 @@ def search_settings(name: str) -> dict[str, bool | float]:
     for_users = {"README.md", "SECURITY.md", "deploy/README.md"}.union(
         *(pages for heading, pages in sections().items() if heading != "Develop")
     )
-    return {"boost": 0.5 if name in LISTS else 1 if name in for_users else 0.2}
+    is_for_users = name in for_users or f"{os.path.dirname(name)}.md" in for_users
+    return {"boost": 0.5 if name in LISTS else 1 if is_for_users else 0.2}
 
 
 def on_page_markdown(markdown: str, page: Page, **_: object) -> str:

@@ -164,7 +164,7 @@
 - id: ignored-failures
   about: "`--ignore-failures`, and policies that exceed a limit"
   peer: Kyverno 1.19 denies a request after an error in a ValidatingPolicy, and does not have these limits
-  what: "Apart from the errors that `failurePolicy: Ignore` covers, Portcullis admits a request that it cannot judge in two cases. One is that a ValidatingPolicy ends in an error, and you have started the server with `--ignore-failures`. The other is that a policy with `failurePolicy: Ignore` exceeds its [limits on time and memory](reference/server-guarantees.md#5-bounded)"
+  what: "Apart from the errors that `failurePolicy: Ignore` covers, Portcullis admits a request that it cannot judge in two cases. One is that a ValidatingPolicy ends in an error, and you have started the server with `--ignore-failures`. The other is that a policy with `failurePolicy: Ignore` exceeds its [limits on time and memory](reference/server-guarantees/limits.md)"
   reason: "Both `--ignore-failures` and `failurePolicy: Ignore` ask to admit a request that cannot be judged"
   advice: "If nobody may bypass a policy, give it `failurePolicy: Fail`, and do not pass `--ignore-failures`"
   directions: [admits-more]
@@ -175,7 +175,7 @@
   about: Lookups that are throttled or time out
   peer: In Kyverno, a classic rule goes on with the `default` of its `apiCall`, and a ValidatingPolicy denies the request
   what: If a policy reads another object and the API server is too busy to answer in time, Portcullis lets the policy's `failurePolicy` decide. It does the same if the answer exceeds one of its own limits, such as its memory for lookups
-  reason: Anybody can [put load on the API server](reference/server-guarantees.md#under-load). If a slow lookup gave its `default` value, a user could overload the API server on purpose to change a policy's verdict
+  reason: Anybody can [put load on the API server](reference/server-guarantees/lookups.md#under-load). If a slow lookup gave its `default` value, a user could overload the API server on purpose to change a policy's verdict
   advice: "Use `failurePolicy: Fail` for policies that nobody may bypass"
   directions: [admits-more, denies-more]
   policy: >-
@@ -196,7 +196,7 @@
   about: A rule for all kinds, or a rule that protects other policies
   peer: In Kyverno, a rule for `*` also judges changes to policies. Such a rule does not see reviews or Events in Kyverno either, if you keep the `resourceFilters` of Kyverno's chart
   what: In Portcullis, a rule that matches all kinds with `*` cannot stop anybody from updating or deleting a policy, because it does not see those requests. Nor does it see token reviews, access reviews or Events. A rule that names a policy kind, such as ClusterPolicy, does see updates and deletions of that kind, but cannot block them while Portcullis is down
-  reason: You must always be able to [repair or delete a faulty policy](reference/server-guarantees.md#4-no-lock-out)
+  reason: You must always be able to [repair or delete a faulty policy](reference/server-guarantees/lock-out.md)
   advice: To protect policies, name their kinds in the rule, and use RBAC to limit who may change them
   directions: [admits-more]
   common: 7
@@ -207,7 +207,7 @@
   about: The final deletion of a terminating Pod
   peer: In Kyverno, such a policy denies the garbage collector's request. It also denies the kubelet's request, unless you exclude the group `system:nodes`, which Kyverno's chart does by default
   what: Once a Pod is terminating, Portcullis always lets its kubelet or the Pod garbage collector delete it, even if a policy denies deletions
-  reason: The Pod's containers have already stopped, so a denial would only [keep a node drain from finishing](reference/server-guarantees.md#kubernetes-can-always-tidy-up)
+  reason: The Pod's containers have already stopped, so a denial would only [keep a node drain from finishing](reference/server-guarantees/lock-out.md#kubernetes-can-always-tidy-up)
   advice: If your policy is meant to keep Pods on their nodes, let it match `pods/eviction` as well as DELETE
   directions: [admits-more]
   policy: >-
@@ -217,7 +217,7 @@
   about: The taints that record a node's health
   peer: Kyverno applies policies to such an update, unless its `resourceFilters` exempt Nodes, which they do by default in Kyverno's chart
   what: Kubernetes' node controller records a node's health in taints under `node.kubernetes.io/`. Portcullis never denies or mutates an update in which that controller changes only those taints
-  reason: If a policy denied the removal of such a taint, a node that has recovered [could never run Pods again](reference/server-guarantees.md#kubernetes-can-always-tidy-up)
+  reason: If a policy denied the removal of such a taint, a node that has recovered [could never run Pods again](reference/server-guarantees/lock-out.md#kubernetes-can-always-tidy-up)
   directions: [admits-more, other-object]
   policy: >-
     rule.type in ['validate', 'mutate'] && rule.family != 'native' && rule.resources.exists(r, r in ['nodes', '*', 'nodes/*', '*/*']) &&

@@ -71,7 +71,7 @@
 - id: autogen-patches
   about: A MutatingPolicy for Pods with JSON Patch paths, metadata, variables or debug containers
   peer: Kyverno either leaves the controller unchanged, or denies it with an error
-  what: If a MutatingPolicy for Pods uses a JSON Patch, sets metadata, uses variables or also lists `pods/ephemeralcontainers`, Portcullis can [also mutate the Pod template](reference/evaluation.md#mutations-of-pod-templates) of a Deployment or another controller
+  what: If a MutatingPolicy for Pods uses a JSON Patch, sets metadata, uses variables or also lists `pods/ephemeralcontainers`, Portcullis can [also mutate the Pod template](reference/evaluation/autogen.md#mutations-of-pod-templates) of a Deployment or another controller
   reason: A policy for Pods should cover Pod templates, however its mutation is written
   advice: To mutate only Pods, set `spec.autogen.podControllers.controllers` to `[]`
   directions: [admits-more, denies-more, other-object, other-message]

@@ -66,7 +66,7 @@
   about: A custom workload whose Pod template names another namespace
   what: When a policy for Pods checks a custom workload, such as a Rollout, Portcullis judges its Pod template in the workload's namespace, whatever namespace the template names
   peer: Kyverno 1.20 does so too, but its earlier code for custom workloads believes the template
-  reason: Otherwise a workload could claim a namespace that the policy exempts
+  reason: Otherwise a workload could name a namespace that the policy exempts
   directions: [admits-more, denies-more]
   policy: >-
     rule.type in ['validate', 'verifyImages'] && rule.controllers &&

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Takes workloads through their life in a whole cluster, under drawn policies, and holds the guarantees of docs/reference/server-guarantees.md, section 7."""
+"""Takes workloads through their life in a whole cluster, under drawn policies, and holds the guarantees of docs/reference/server-guarantees/lock-out.md."""
 
 import argparse
 import itertools

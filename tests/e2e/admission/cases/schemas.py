@@ -1,4 +1,4 @@
-"""Mutations merge by the cluster's schemas, and lose nothing without them (docs/reference/evaluation.md)."""
+"""Mutations merge by the cluster's schemas, and lose nothing without them (docs/reference/evaluation/mutations.md)."""
 
 import base64
 import json

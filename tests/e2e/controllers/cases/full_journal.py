@@ -1,4 +1,4 @@
-"""What the controllers keep, refuse and drop when the journal is full (docs/reference/controller-reference.md#the-size-of-the-journal)."""
+"""What the controllers keep, refuse and drop when the journal is full (docs/reference/controller-reference/limits.md#the-size-of-the-journal)."""
 
 import base64
 import random
