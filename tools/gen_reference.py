@@ -57,7 +57,8 @@ def flags() -> str:
     out = head(
         "Commands and flags",
         "the executable's help",
-        "`portcullis COMMAND --help` prints the same. A flag takes one value. If that ends in `...`, repeat the flag or use commas for several.",
+        "`portcullis COMMAND --help` prints the same. A flag takes one value. If that ends in `...`, repeat the flag or use commas for several."
+        " Each command with `--color` also takes Kyverno's `--remove-color`, which means `--color=never`.",
     )
     out += table(
         ["Command", "Purpose"],
@@ -79,13 +80,17 @@ def flags() -> str:
                 if first_use.setdefault(entry, page.command) == pages[0].command != page.command
             ]
             known = known if len(known) > 4 else []
-            rows = [[f"`{name}`", markdown(text)] for name, text in entries if (name, text) not in known]
+            rows = [
+                [f"`{name}`", markdown(text)]
+                for name, text in entries
+                if (name, text) not in known and name != "--remove-color"
+            ]
             rows += (
                 [[", ".join(f"`{name}`" for name, _ in known), f"as for [`{pages[0].command}`](#{pages[0].command})"]]
                 if known
                 else []
             )
-            out += table([title, ""], rows)
+            out += table([title, ""], rows) if rows else ""
     return out
 
 
@@ -243,7 +248,7 @@ def housekeeping() -> str:
         "Housekeeping requests",
         "src/webhooks/housekeeping.yaml",
         "These requests finish deletions, keep nodes in service, or let Portcullis start. "
-        "[The webhook's guarantees](server-guarantees.md#4-no-lock-out) explain why policies do not stand in their way.",
+        "[The webhook's guarantees](server-guarantees/lock-out.md) explain why policies do not stand in their way.",
     )
     for effect, title, text in (
         (
