@@ -5,6 +5,6 @@ import pathlib
 import sys
 
 sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
-from controllers.cases import common, false_reviews, teams
+from controllers.cases import common, false_reviews, slow_admission, teams
 
-common.run_tests(false_reviews, teams)
+common.run_tests(false_reviews, slow_admission, teams)

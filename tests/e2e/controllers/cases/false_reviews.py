@@ -3,10 +3,12 @@
 import json
 import uuid
 
+import stage
 from framework.installation import eventually
+from framework.objects import thing
 from stage import check
 
-from controllers.cases.common import ALL, account, becomes, generates, settle, start, stored, writes
+from controllers.cases.common import ALL, account, becomes, generates, rule_policy, settle, start, stored, writes
 from controllers.cases.recorded_requests import user
 from controllers.cases.revoked_access import BINDINGS, access, binds
 
@@ -76,11 +78,11 @@ def test_false_reviews_start_no_rule(site, ns):
             ("CREATE", old, None, {}),
             ("CREATE", new, None, {}),
             ("CREATE", new, None, {"name": ""}),
+            ("CREATE", new, None, {"name": "unused"}),
             ("DELETE", None, invented, {}),
             ("UPDATE", labelled, changed(old, resourceVersion="1"), {}),
         ],
         "contradictory": [
-            ("CREATE", new, None, {"name": "unused"}),
             ("CREATE", new, None, {"resource": {"group": "", "version": "v1", "resource": "secrets"}}),
             ("CREATE", new, None, {"subResource": "token"}),
             ("UPDATE", changed(labelled, name="new"), old, {"name": "old"}),
@@ -102,6 +104,46 @@ def test_false_reviews_start_no_rule(site, ns):
     check("also each replay", dropped(replica).get("outdated") == len(false_reviews["outdated"]), dropped(replica))
 
 
+def test_a_renamed_object_starts_its_rule(site, ns):
+    start(site)
+    prefix = {"patchStrategicMerge": {"metadata": {"name": "team-{{request.object.metadata.name}}"}}}
+    site.enact(rule_policy("prefix", ns, {"names": ["new"]}, mutate=prefix), noting(ns, operations=["CREATE"]))
+    site.create(account("new", ns), dry=False, user=user("ann"))
+    becomes("the rule runs for the stored name", lambda: notes(site, ns), ["by-team-new-ann"])
+
+
+def test_a_version_that_is_not_served_starts_no_rule(site, ns):
+    definition = stage.definition("example.com", "Gadget", "gadgets", "Namespaced")
+    served = definition["spec"]["versions"][0]
+    versions = [served, served | {"name": "v1alpha1", "served": False, "storage": False}]
+    site.define(definition | {"spec": definition["spec"] | {"versions": versions}})
+    gadget = thing("Gadget", "a", ns, "example.com/v1", spec={"size": 1})
+    held = changed(gadget, name="held", finalizers=["example.com/hold"])
+    site.put(gadget, held)
+    site.api.req("DELETE", site.api.obj_path(held))
+    replica = start(site)
+    policy = noting(ns, kinds=["Gadget"], operations=["UPDATE", "DELETE"])
+    policy["spec"] |= {"webhookTimeoutSeconds": 2}
+    site.enact(policy)
+
+    def claim_in_old_version(operation, new, old):
+        kind = {"group": "example.com", "version": "v1alpha1"}
+        members = {"kind": kind | {"kind": "Gadget"}, "resource": kind | {"resource": "gadgets"}}
+        objects = (o and o | {"apiVersion": "example.com/v1alpha1"} for o in (new, old))
+        claim(replica, paths_of(site, "gadgets")[0], operation, *objects, **members)
+
+    claim_in_old_version("UPDATE", site.get(gadget), site.get(gadget) | {"spec": {"size": 0}})
+    check("the review is dropped", dropped(replica) == {"contradictory": 1}, dropped(replica))
+
+    named = changed(noting(ns, kinds=["example.com/v1alpha1/Gadget"], operations=["DELETE"]), name="old")
+    site.enact(named)
+    site.remove(policy)
+    claim_in_old_version("DELETE", None, changed(site.get(held), deletionTimestamp=None))
+    settle(replica, timers=1)
+    check("a terminating object is not deleted again in a version that a rule names", not notes(site, ns), notes(site, ns))
+    site.patch(held, {"metadata": {"finalizers": None}})
+
+
 def test_a_failed_read_is_not_believed(site, ns):
     replica = start(site)
     closed, opened = noting(ns, names=["closed"]), noting(ns, names=["open"])
@@ -114,6 +156,7 @@ def test_a_failed_read_is_not_believed(site, ns):
     answer = site.create(account("open", ns), dry=False, user=user("ann"))
     check("under Ignore, it is admitted", answer.allowed, answer)
     check("and counted", dropped(replica) == {"unread": 1}, dropped(replica))
+    check("the log names the user", 'the unverified user \\"ann\\"' in replica.log(), replica.log()[-1000:])
     check("neither is recorded", not writes(replica, "-journal-4") + writes(replica, "-journal-5"))
     replica.proxy.heal()
     site.create(account("closed", ns), dry=False, user=user("bob"))
