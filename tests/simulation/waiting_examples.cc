@@ -79,6 +79,16 @@ void ARejectedUpdateIsNotCreditedWithAScaling() {
   Expect(!doc::DataEqual(pods(), before));
 }
 
+// The rule `restart` updates each trigger again, so a second request queues behind the deletion.
+void DeletionsDoNotWaitForEachOther() {
+  Example e;
+  e.Begin({.data = Form::kCel, .restart = true});
+  e.DoAtOnce({{kToggleSelection, 1}, {kToggleSelection, 0}});
+  e.cluster().RunFor(kUntilListed);
+  Expect(ListedNames(e.cluster(), background::BacklogState::kPending).empty());
+  for (const int trigger : {0, 1}) Expect(e.ValueOf("data", trigger) == "gone");
+}
+
 void ADeletionDoesNotMutateANamesake() {
   Example e;
   e.BeginAsGiven({});
@@ -139,6 +149,7 @@ void RunWaitingExamples() {
     TheOnlyObjectStaysUntilItsReplacementExists(predicts);
   }
   ARejectedUpdateIsNotCreditedWithAScaling();
+  DeletionsDoNotWaitForEachOther();
   ADeletionDoesNotMutateANamesake();
   for (const Form form : {Form::kClassic, Form::kCel})
     ATriggerThatGoesInTheFirstPauseTakesItsObject(form);

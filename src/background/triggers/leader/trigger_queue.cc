@@ -185,8 +185,9 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
                                 (!parts_.generated.is_synced() || active.followed_since == 0);
     if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
       run->has_postponed = run->has_postponed || !awaits_run;
-      // The journal can be full for a long time, and deletions must not wait for that.
-      if (!awaits_run) item.serial = 0;
+      // Deletions must not wait for a full journal, or for an item that is stuck behind one whose
+      // turn is over. That earlier item may itself be such a deletion.
+      if (!awaits_run || work.running.back().serial == 0) item.serial = 0;
       work.waiting.push_back(std::move(item));
       continue;
     }
