@@ -50,6 +50,7 @@ class ChangeJudge {
                         RuleOf(object) == "password" && is_listed(BacklogState::kUnclaimed) &&
                             !apps_.at(TriggerUidOf(object)).has_owner))
         continue;
+      if (is_listed(BacklogState::kUnclaimed) && LooksLikeCopy(object)) continue;
       if (apps_.at(TriggerUidOf(object)).deleted == 0) {
         CheckFollows(key, object);
       } else if (!is_listed(BacklogState::kUnclaimed) || !MayOutliveTrigger(object)) {
@@ -201,15 +202,18 @@ class ChangeJudge {
       verdict.Break(12, key + " does not follow its new rule");
   }
 
+  bool LooksLikeCopy(const Value& object) {
+    return verdict.Allow(
+        "unclaimed: it looks like a copy to a new leader",
+        MayPassForCopy(object) && excuses_.HasNewLeaderSince(objects_.at(UidOf(object)).created));
+  }
+
   bool MayOutliveTrigger(const Value& object) {
     const std::string part = RuleOf(object);
     const bool names_operations = part == "password" || part == "owner" || part == "editor";
     return verdict.Allow("unclaimed: its classic rule names operations",
                          names_operations && classic_policies_.contains(PolicyOf(object))) ||
            verdict.Allow("unclaimed: Kyverno is predicted", settings_.kyverno_compat) ||
-           verdict.Allow("unclaimed: it looks like a copy to a new leader",
-                         MayPassForCopy(object) &&
-                             excuses_.HasNewLeaderSince(objects_.at(UidOf(object)).created)) ||
            verdict.Allow("unclaimed: its trigger went before a new policy could take it over",
                          object.StringAt("kind") != "RoleBinding" &&
                              deleted_policies_.contains(PolicyOf(object))) ||

@@ -569,8 +569,15 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
       // Without a source, no trigger asks for the clone that an earlier trigger has left.
       const bool is_dormant = loses_source && object.starts_with("Secret shop/clone") &&
                               ListedAs(BacklogState::kUnclaimed, cluster.Listed()).contains(object);
+      const auto may_pass_for_copy = [&object](const auto& stored) {
+        return Described(stored.second) == object && MayPassForCopy(stored.second);
+      };
       if (!is_due && !is_dormant &&
-          !ListedAs(BacklogState::kHeld, cluster.Listed()).contains(object))
+          !ListedAs(BacklogState::kHeld, cluster.Listed()).contains(object) &&
+          !judge.verdict.Allow(
+              "unclaimed: a held object looks like a copy to a new leader",
+              ListedAs(BacklogState::kUnclaimed, cluster.Listed()).contains(object) &&
+                  std::ranges::any_of(cluster.server().objects(), may_pass_for_copy)))
         judge.Break(6, occasion + " ends the hold of " + object);
     }
     for (const background::Backlog::Item& item : before)
