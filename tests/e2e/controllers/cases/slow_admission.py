@@ -39,7 +39,9 @@ def date_back(site, o, seconds):
     metadata = stored(site, o)["metadata"]
     began = datetime.datetime.strptime(metadata["creationTimestamp"], TIME) - datetime.timedelta(seconds=seconds)
     fields = [entry | {"time": began.strftime(TIME)} for entry in metadata["managedFields"]]
-    site.patch(o, {"metadata": {"managedFields": fields}})
+    # The API server ignores an update that changes nothing but these timestamps.
+    site.patch(o, {"metadata": {"managedFields": fields, "annotations": {"dated": "back"}}})
+    site.patch(o, {"metadata": {"annotations": {"dated": None}}})
 
 
 def plan(site):
