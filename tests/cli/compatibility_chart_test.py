@@ -41,6 +41,7 @@ FLAGS = {
     "chart-values-db249e9d.yaml": ["kind: FlowSchema"],
     "chart-values-dab00a1f.yaml": ["--protect-generation-labels=false"],
     "chart-values-a714e34b.yaml": ["--allow-kms=awskms:///alias/ci"],
+    "chart-values-d36710a6.yaml": ["--client-ca=", "--client-name=front-proxy", "tenants"],
 }
 
 

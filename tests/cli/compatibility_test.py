@@ -49,11 +49,14 @@ COMMANDS = {
     "route": "webhooks route webhooks.yaml --requests manifests -o json",
     "webhooks": "webhooks check webhooks.yaml -o json",
     "coverage": "test . --coverage -o json",
+    "gaps": "test gaps-d36710a6 -f cases.yaml --gaps -o json",
+    "gaps-not-tried": "test . --gaps -o json",
     "version": "version -o json",
     "search": "diff lenient.yaml policies --no-config --search -o json",
 }
-# Which objects the search finds may change, so only the names of the other fields are held.
+# Which objects `diff --search` and `test --gaps` find may change, so only the names of the other fields are held.
 FOUND = re.compile(r"\.(object|oldObject|namespace|userInfo|cluster|objections|effects)\b.*| \S+$")
+SEARCHES = {"search", "gaps", "gaps-not-tried"}
 # Fields whose values programs compare. Of all others only the type is held.
 EXACT = re.compile(
     r"\.(apiVersion|kind|name|policy|rule|ruleId|result|level|allowed|patch|uid|summary\.(fail|error|skip)|\w*[fF]ingerprints\..*)$"
@@ -105,6 +108,7 @@ CLUSTER_METRICS = [
         )
     ),
     "portcullis_contested_objects",
+    "portcullis_dropped_reviews_total",
     "portcullis_observed_requests_total",
     *(f"portcullis_controller_{name}" for name in ("polled_resources", "scan_problems", "heartbeats_total")),
     *(
@@ -161,7 +165,7 @@ def outputs():
             sys.exit(f"no output from {command}: {done.stderr}")
         yield f"exit {name} {done.returncode}"
         lines = fields(f"json {name} ", json.loads(done.stdout))
-        yield from (FOUND.sub(r".\1", line).rstrip(".") for line in lines) if name == "search" else lines
+        yield from (FOUND.sub(r".\1", line).rstrip(".") for line in lines) if name in SEARCHES else lines
 
 
 def ask(server, path, file=None):

@@ -1,0 +1,3 @@
+triggerReads: [example.com/tenants]
+clientCA: "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n"
+clientName: front-proxy
