@@ -238,6 +238,16 @@ class Runs(Remedies):
         self.write("good.yaml", deployment())
         self.cli("apply p.yaml -r good.yaml --check-pods", 0)
 
+    def test_a_workflow_is_no_test(self):
+        self.cli("create policy team --example require-label", 0)
+        for name in "kyverno-test.yaml", "kyverno-test.yml":
+            self.write(f".github/workflows/{name}", "name: Policies\non: [push]\njobs: {}\n")
+        for paths in ".", "team .github/", str(self.root):
+            self.cli(f"test {paths} --strict", 0, absent="workflows")
+        self.cli("test .github/workflows", 2, "workflows/kyverno-test.yaml")
+        self.write("workflows/kyverno-test.yaml", "jobs: {}\n")
+        self.cli("test .", 2, "workflows/kyverno-test.yaml")
+
     def test_a_misspelled_scope_of_a_crd(self):
         version = {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}
         spec = {"group": "example.com", "names": {"kind": "Team", "plural": "teams"}, "versions": [version]}

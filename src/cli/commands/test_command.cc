@@ -153,7 +153,8 @@ class TestRun {
       Fail(folder.string(), base::ErrorCode::kResourceLimit, "directories are nested too deeply");
       return;
     }
-    if (!folders_.insert(fs::canonical(folder, error).string()).second) return;
+    const fs::path canonical = fs::canonical(folder, error);
+    if (!folders_.insert(canonical.string()).second) return;
     std::vector<fs::directory_entry> entries;
     fs::directory_iterator it(folder, error);
     for (; !error && it != fs::directory_iterator(); it.increment(error)) entries.push_back(*it);
@@ -165,7 +166,9 @@ class TestRun {
     for (const fs::directory_entry& entry : entries) {
       const fs::path name = entry.path().filename();
       if (entry.is_directory(error)) {
-        if (name != ".git") FindBelow(entry.path(), depth + 1);
+        // A GitHub workflow that runs the tests is often named like a test file.
+        const bool has_workflows = name == "workflows" && canonical.filename() == ".github";
+        if (name != ".git" && !has_workflows) FindBelow(entry.path(), depth + 1);
       } else if (name == args_.test.file_name) {
         AddFile(entry.path().lexically_normal().string());
       } else if (name.stem() == fs::path(args_.test.file_name).stem() &&
