@@ -1,8 +1,10 @@
 """An exception exempts exactly what it says (docs/exceptions.md): every kind of policy with every field of an exception, and expiry."""
 
 import json
+import shlex
+import subprocess
 
-from scenario import PINNED, POD_RULES, ROUNDS, Scenario, classic, deployment, obj, pod, validating
+from scenario import BINARY, PINNED, POD_RULES, ROUNDS, Scenario, classic, deployment, obj, pod, validating
 
 import yaml
 
@@ -454,8 +456,26 @@ class Expiry(Scenario):
             ("--policy p --any name=*a", "wildcard"),
             ("--policy p --any name=a --expires soon", "--expires"),
             ("--policy-rules p,r --expires 1h", "classic exception"),
+            ("--policy-rules p,r", "pass --any or --all"),
         ):
             self.cli("create exception e " + flags, 2, text)
+
+    def test_create_writes_nothing_that_check_rejects(self):
+        filters = ["kind=Pod", "kind=pod", "kind=", "kind=a/b/c/d/e", "name=", "operation=CREATE", "operation=create"]
+        words = [f"e --any {one}" for one in filters] + ["e", "e --all kind=Pod,namespace=A_b"]
+        words += [f"{names} --any kind=Pod" for names in ("Bad_Name", "''", "e -n Bad_Namespace", "e -n a")]
+        statuses = set()
+        for policy in "--policy-rules p,r", "--policy-rules p,", "--policy-rules ,r", "--policy p", "--policy ''":
+            for rest in words:
+                written = self.root / "e.yaml"
+                written.unlink(missing_ok=True)
+                command = [BINARY, "create", "exception", *shlex.split(f"{rest} {policy}"), "-o", written]
+                status = subprocess.run(command, capture_output=True, check=False).returncode
+                self.assertEqual((status, written.exists()), (0, True) if status == 0 else (2, False), command)
+                if status == 0:
+                    self.cli("check e.yaml", 0)
+                statuses.add(status)
+        self.assertEqual(statuses, {0, 2})
 
 
 class PolicyMistakes(Scenario):

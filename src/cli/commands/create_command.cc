@@ -24,9 +24,11 @@
 #include "model/exception.h"
 #include "pipeline/inputs/inputs.h"
 #include "policy/common/kinds.h"
-#include "policy/kyverno/cel/exceptions.h"
+#include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/ttl.h"
 #include "report/results.h"
+#include "webhooks/write_checks.h"
+#include "world/builder.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::cli {
@@ -228,7 +230,11 @@ class Scaffold {
         Append(root_, {"spec", "match", option}, entry);
       }
     }
-    if (!IsForContainers() || doc::LookupKeys(root_, {"spec", "match"}) != nullptr) return;
+    if (doc::LookupKeys(root_, {"spec", "match"}) != nullptr) return;
+    if (!IsForContainers()) {
+      if (error_.empty()) error_ = "pass --any or --all, to say which resources are exempt";
+      return;
+    }
     Value entry = Value::EmptyMap();
     Set(entry, {"resources", "kinds"}, List(Words{"*"}));
     Set(entry, {"resources", "namespaces"}, List(All("in-namespace")));
@@ -276,11 +282,6 @@ class Scaffold {
     if (!IsForContainers() && doc::LookupKeys(root_, {"spec", "matchConditions"}) == nullptr)
       error_ = "pass --any, --all or --condition: without one, every resource would be exempt";
     Set(root_, {"spec", "expiresAt"}, Expiry("720h"));
-    policy::FieldErrors errors;
-    Words warnings;
-    policy::kyverno::LoadException(root_, errors, warnings);
-    if (error_.empty() && !errors.empty())
-      error_ = errors.list().front().path + ": " + errors.list().front().message;
   }
 
   void AddCondition(const std::string& name, const std::string& expression) {
@@ -391,11 +392,31 @@ base::Result<void> CheckReplaceable(const std::string& path, const Value& docume
   return base::OutputError(path, "the file exists already");
 }
 
+// Returns the first error for which `check` would reject the exception.
+base::Result<void> CheckNewException(const Value& exception) {
+  input::DocumentStream stream({input::TextInput("", yaml::ToString(exception))},
+                               {.keep_limit = input::kKeepAll});
+  world::Builder builder;
+  for (input::Document one; stream.Next(&one);) builder.Add(one, world::Given::kPolicy);
+  const auto snapshot = builder.Build();
+  base::ErrorList errors;
+  for (const input::Diagnostics* found : {&stream.diagnostics(), &builder.diagnostics()}) {
+    for (const input::Diagnostic& one : *found) {
+      if (one.severity == input::Severity::kError) errors.push_back(one.error);
+    }
+  }
+  if (errors.empty()) errors = webhooks::WriteErrors(*snapshot->types, exception, /*replaced=*/{});
+  if (errors.empty()) return {};
+  errors.front().span = {};  // the text is in no file yet
+  return errors.front();
+}
+
 base::Result<void> WriteScaffold(const Args& all) {
   const CreateArgs& args = all.create;
   if (args.kind == "policy") return WriteExamplePolicy(args);
   Scaffold scaffold(args, RunTime(all));
   PC_ASSIGN(Value document, scaffold.Build());
+  if (args.kind == "exception") PC_TRY(CheckNewException(document));
   base::Arena arena;
   const bool records = args.kind == "test" && document.Find("results") == nullptr &&
                        document.Find("policies") != nullptr &&
