@@ -21,6 +21,7 @@ spec:
   validations:
     - expression: "!object.spec.?hostNetwork.orValue(false)"
       message: hostNetwork is not allowed
+      reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

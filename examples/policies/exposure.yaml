@@ -13,6 +13,7 @@ spec:
   validations:
     - expression: object.spec.rules.all(r, r.host.endsWith('.example.com'))
       message: hosts must end in .example.com
+      reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -36,6 +37,7 @@ spec:
   validations:
     - expression: object.spec.template.spec.?volumes.orValue([]).all(v, !has(v.hostPath))
       message: hostPath volumes are not allowed
+      reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

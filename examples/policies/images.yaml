@@ -18,8 +18,10 @@ spec:
       messageExpression: >-
         'images must come from registry.example.com, found ' +
         variables.containers.filter(c, !c.image.startsWith('registry.example.com/')).map(c, c.image).join(', ')
+      reason: Forbidden
     - expression: variables.containers.all(c, !c.image.endsWith(':latest') && c.image.contains(':'))
       message: images need a version other than "latest"
+      reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

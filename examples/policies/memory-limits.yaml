@@ -18,6 +18,7 @@ spec:
         variables.containers.all(c,
           has(c.resources) && has(c.resources.limits) && 'memory' in c.resources.limits)
       message: every container needs a memory limit
+      reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -17,6 +17,7 @@ spec:
     - expression: object.spec.?replicas.orValue(0) <= int(params.data.maxReplicas)
       messageExpression: >-
         string(object.spec.replicas) + ' replicas, at most ' + params.data.maxReplicas + ' here'
+      reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

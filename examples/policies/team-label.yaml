@@ -13,6 +13,7 @@ spec:
   validations:
     - expression: has(object.metadata.labels) && 'team' in object.metadata.labels
       message: the label "team" is required
+      reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -8,6 +8,7 @@ spec:
   validations:
     - expression: object.spec.?type.orValue('ClusterIP') != 'NodePort'
       message: use an Ingress instead of a node port
+      reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
