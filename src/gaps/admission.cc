@@ -137,7 +137,8 @@ Decision Admission::Decide(const MutatedRequest& mutated, const policy::PolicyIn
   const auto is_exempt = [](const policy::ResultRow& row) {
     return !row.exceptions.empty() || !row.used_exceptions.empty();
   };
-  if (std::ranges::any_of(answer.rows, fails)) return {kFailed};
+  if (const auto failure = std::ranges::find_if(answer.rows, fails); failure != answer.rows.end())
+    return {kFailed, {}, *failure};
   if (!answer.allowed) return {kUnknown, std::string(answer.status.message)};
   return {std::ranges::any_of(answer.rows, is_exempt) ? kExempt : kAdmitted};
 }

@@ -32,6 +32,8 @@ struct Decision {
   };
   Kind kind = Kind::kAdmitted;
   std::string problem = {};  // with kUnknown
+  // The first failed result, if `kind` is kFailed. It is valid until Admission::Reset.
+  policy::ResultRow failure = {};
 };
 
 class Admission {

@@ -9,9 +9,11 @@
 #include "analysis/analysis.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
+#include "doc/path.h"
 #include "gaps/admission.h"
 #include "gaps/moves.h"
 #include "gaps/pod_specs.h"
+#include "model/field_names.h"
 
 namespace portcullis::gaps {
 namespace {
@@ -37,23 +39,17 @@ struct TestedPolicies {
   }
 
   void Add(const PolicyInfo& info, const std::vector<analysis::Rule>& rules) {
-    const auto is_ephemeral = [](const auto& read) {
-      return read.first.starts_with("object/") && read.first.ends_with("/ephemeralContainers");
-    };
     bool validates = false;
     for (const analysis::Rule& rule : rules) {
       if (rule.outside.images || rule.outside.http) callers.insert(&info);
-      if (rule.type != analysis::Type::kValidate && rule.type != analysis::Type::kVerifyImages)
-        continue;
-      validates = true;
-      if (std::ranges::any_of(rule.reads, is_ephemeral)) reading_ephemeral.insert(&info);
+      if (rule.type == analysis::Type::kValidate || rule.type == analysis::Type::kVerifyImages)
+        validates = true;
     }
     if (validates) validating.push_back(&info);
   }
 
   std::vector<const PolicyInfo*> validating;
-  std::set<const PolicyInfo*> callers;            // of a registry or a service
-  std::set<const PolicyInfo*> reading_ephemeral;  // that read `ephemeralContainers`
+  std::set<const PolicyInfo*> callers;  // of a registry or a service
 };
 
 // Tests repeat one Pod spec in several kinds of workloads, so those with another spec come first.
@@ -74,22 +70,46 @@ std::vector<Value> MostVaried(const std::vector<Value>& objects, std::size_t lim
   return out;
 }
 
-std::string HelpFor(Move move, const PolicyInfo& policy, const Value& object,
+std::string NameOfCase(const Value& object) {
+  const Value metadata = doc::MapAt(object, "metadata");
+  return std::string(object.StringAt("kind")) + "/" +
+         std::string(metadata.StringAt("name", metadata.StringAt("generateName")));
+}
+
+std::string RuleOfResult(const policy::ResultRow& row) {
+  return std::string(row.policy->type->has_rules ? row.rule : row.policy_path);
+}
+
+// Returns the advice to check another list of containers. Most Pods lack that list, so the advice
+// shows how the failed rule can read it without denying them.
+std::string AdviceToCheckList(const std::string& list, const policy::ResultRow& failure) {
+  const doc::Path path = doc::ParsePath(failure.policy_path).value_or({});
+  const auto is_in = [&](std::string_view field) {
+    return std::ranges::count(path, field, &doc::PathStep::key) != 0;
+  };
+  std::string out = "check " + list + " too";
+  if (is_in(model::field::kForeach)) return out + ", in another entry of `foreach`";
+  if (is_in("pattern") || is_in(model::field::kAnyPattern)) return out + ", as `=(" + list + ")`";
+  if (is_in("validations") || is_in("cel")) return out + ", as `.?" + list + ".orValue([])`";
+  return out;
+}
+
+std::string HelpFor(Move move, const policy::ResultRow& failure, const Value& object,
                     const schema::TypeTable& types) {
-  const bool is_classic = policy.type->has_rules;
+  const bool is_classic = failure.policy->type->has_rules;
   const schema::Kind* kind = types.FindKindOf(object);
   const auto second_policy = [&](const std::string& subresource) {
     return "write a second policy for UPDATE of " +
            std::string(is_classic ? kind->kind : kind->plural) + "/" + subresource +
-           " and load it in this test";
+           (is_classic ? ", with `background: false`," : "") + " and load it in this test";
   };
   switch (move) {
     case Move::kInitContainer:
-      return "check initContainers too";
+      return AdviceToCheckList("initContainers", failure);
     case Move::kDebugContainer:
-      return is_classic ? "check ephemeralContainers too, also on UPDATE"
-                        : "check ephemeralContainers too, and match UPDATE of "
-                          "pods/ephemeralcontainers in the rule for pods";
+      return AdviceToCheckList("ephemeralContainers", failure) +
+             (is_classic ? ", also on UPDATE"
+                         : ", and match UPDATE of pods/ephemeralcontainers in the rule for pods");
     case Move::kSecurityContext:
       return "check the field both in the Pod and in each container";
     case Move::kResize:
@@ -116,18 +136,21 @@ class PolicySearch {
 
   PolicyGaps Run() {
     out_.not_tried = ChooseCases();
-    if (!out_.not_tried.empty()) return std::move(out_);
-    Try(Move::kInitContainer);
-    // A policy that lists only the other two kinds of containers spares debugging on purpose.
-    if (!out_.gaps.empty() || policies_.reading_ephemeral.contains(&policy_))
-      Try(Move::kDebugContainer);
-    for (const Move move : {Move::kSecurityContext, Move::kResize, Move::kScale}) Try(move);
-    if (!out_.is_tried && out_.not_tried.empty())
-      out_.not_tried = obstacle_.empty() ? "no move applies to its failing cases" : obstacle_;
+    if (out_.not_tried.empty()) TryAllMoves();
+    if (!dropped_case_.empty())
+      out_.not_tried += (out_.not_tried.empty() ? "" : "; ") + dropped_case_;
     return std::move(out_);
   }
 
  private:
+  void TryAllMoves() {
+    for (const Move move : {Move::kInitContainer, Move::kDebugContainer, Move::kSecurityContext,
+                            Move::kResize, Move::kScale})
+      Try(move);
+    if (!out_.is_tried && out_.not_tried.empty())
+      out_.not_tried = obstacle_.empty() ? "no move applies to its failing cases" : obstacle_;
+  }
+
   // Returns why there is nothing to try, or nothing.
   std::string ChooseCases() {
     if (policies_.callers.contains(&policy_)) return "it calls a registry or a service";
@@ -139,12 +162,13 @@ class PolicySearch {
       };
       if (has(Outcome::kFail) || has(Outcome::kWarn)) {
         failing_.push_back(one.object);
-      } else if (has(Outcome::kPass) && !has(Outcome::kError)) {
-        passing_.push_back(one.object);
+      } else if (has(Outcome::kPass)) {
+        AddPassingCase(one);
       }
     }
     if (failing_.empty()) return "the test has no failing case";
-    if (passing_.empty()) return "the test has no passing case";
+    if (passing_.empty())
+      return dropped_case_.empty() ? "the test has no passing case" : "no passing case is usable";
     const auto has_nothing_to_move = [&](const Value& object) {
       return PodSpecPath(object).empty() && ReplicasPath(object, types_).empty();
     };
@@ -157,6 +181,21 @@ class PolicySearch {
     return {};
   }
 
+  // Drops a case on which another rule of the policy ends in an error, and notes the first such
+  // case.
+  void AddPassingCase(const TestCase& one) {
+    const auto error = std::ranges::find_if(one.rows, [this](const policy::ResultRow& row) {
+      return row.policy == &policy_ && row.outcome == Outcome::kError;
+    });
+    if (error == one.rows.end()) {
+      passing_.push_back(one.object);
+    } else if (dropped_case_.empty()) {
+      dropped_case_ = "the passing case " + NameOfCase(one.object) +
+                      " ends in an error in the rule " + RuleOfResult(*error) + ": " +
+                      std::string(error->message);
+    }
+  }
+
   // Stops at the first gap.
   void Try(Move move) {
     undecided_.clear();
@@ -166,8 +205,10 @@ class PolicySearch {
           admission_.Reset();
           const auto base = std::ranges::find_if(
               suspect.bases, [this](const Value& object) { return IsUsableBase(object); });
-          if (base == suspect.bases.end() || !IsGap(suspect, *base)) continue;
-          AddGap(move, suspect, *base, failing);
+          if (base == suspect.bases.end()) continue;
+          const Decision control = DecideOnCreation(suspect.in_tested_place(*base, suspect.part));
+          if (control.kind != kFailed || !IsGap(suspect, *base)) continue;
+          AddGap(move, suspect, *base, failing, control.failure);
           return;
         }
       }
@@ -200,9 +241,9 @@ class PolicySearch {
     return known_bases_.emplace_back(object, IsValid(object) && admits()).second;
   }
 
+  // Returns true if the suspect is admitted in its new place. The control must have failed.
   bool IsGap(const Suspect& suspect, const Value& base) {
     const Value control = suspect.in_tested_place(base, suspect.part);
-    if (DecideOnCreation(control).kind != kFailed) return false;
     // Otherwise nobody could comply in the new place, as with a probe in an init container.
     if (!suspect.good_part.is_null() &&
         DecideOnCreation(suspect.in_tested_place(base, suspect.good_part)).kind != kAdmitted)
@@ -263,14 +304,15 @@ class PolicySearch {
     return admission_.Decide(admission_.CreateUnchanged(control), policy_).kind != kFailed;
   }
 
-  void AddGap(Move move, const Suspect& suspect, const Value& base, const Value& failing) {
-    const Value metadata = doc::MapAt(failing, "metadata");
+  void AddGap(Move move, const Suspect& suspect, const Value& base, const Value& failing,
+              const policy::ResultRow& failure) {
     Gap& gap = out_.gaps.emplace_back();
     gap.move = move;
-    gap.from = std::string(failing.StringAt("kind")) + "/" +
-               std::string(metadata.StringAt("name", metadata.StringAt("generateName")));
+    gap.from = NameOfCase(failing);
+    gap.rule = RuleOfResult(failure);
+    gap.rule_message = failure.message;
     gap.message = suspect.name + " of " + gap.from + " is admitted " + suspect.place;
-    gap.help = HelpFor(move, policy_, base, types_) + ", or add " +
+    gap.help = HelpFor(move, failure, base, types_) + ", or add " +
                std::string(testfile::NameOf(move)) + " to " +
                std::string(testfile::kIntendedGapsAnnotation);
     gap.object = doc::DeepCopy(results_, suspect.in_new_place(base, suspect.part));
@@ -290,7 +332,8 @@ class PolicySearch {
   std::vector<Value> passing_;
   std::vector<std::pair<Value, bool>> known_bases_;  // with whether each is usable
   std::string obstacle_;                             // the first problem with a base or a control
-  std::string undecided_;  // the first problem with a variant of the current move
+  std::string undecided_;     // the first problem with a variant of the current move
+  std::string dropped_case_;  // names the first passing case that has an error
   PolicyGaps out_;
 };
 

@@ -42,6 +42,10 @@ struct Gap {
   testfile::Move move = testfile::Move::kInitContainer;
   std::string from;  // the failing case: "Pod/web"
   std::string message;
+  // The rule that the violation fails in its tested place, and the message of that failure. A CEL
+  // policy has no named rules, so `rule` is then a path such as "spec.validations[1]".
+  std::string rule;
+  std::string rule_message;
   std::string help;
   doc::Value object;
   // If the request is an update: the object before it, and the subresource.

@@ -345,6 +345,8 @@ class TestMachineWriter final : public TestWriter {
       item.Set("line", Value::Int(gap.place.line));
       item.Set("from", Text(gap.from));
       item.Set("message", Text(gap.message));
+      item.Set("rule", Text(gap.rule));
+      item.Set("ruleMessage", Text(gap.rule_message));
       item.Set("object", json::Parse(gap.object, arena_).value_or({}));
       item.Set("oldObject", json::Parse(gap.old_object, arena_).value_or({}));
       item.Set("subresource", Text(gap.subresource));

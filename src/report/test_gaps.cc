@@ -11,8 +11,9 @@ std::string GapHeadline(const TestGap& gap) {
 }
 
 std::string GapDetails(const TestGap& gap) {
+  const std::string evaded = PrintableLine("evades " + gap.rule + ": " + gap.rule_message);
   constexpr std::size_t kColumns = 4;  // Markdown shows such lines as code
-  return Indent(PrintableText(gap.request + "help: " + gap.help), kColumns, 0);
+  return Indent(PrintableText(gap.request + evaded + "\nhelp: " + gap.help), kColumns, 0);
 }
 
 std::string NotTriedLine(const UntriedPolicy& untried) {

@@ -18,6 +18,9 @@ struct TestGap {
   std::string move;
   std::string from;  // the failing case: "Pod/web"
   std::string message;
+  // The rule that the violation fails in its tested place, and the message of that failure.
+  std::string rule;
+  std::string rule_message;
   std::string help;
   // The objects of the request, as JSON. A creation has no old object and no subresource.
   std::string object;

@@ -106,9 +106,35 @@ class Gaps(Scenario):
         ):
             self.finds([], policies)
 
-    def test_debugging_is_reported_only_if_the_policy_meant_it(self):
+    def test_debugging_is_reported_until_it_is_checked_or_accepted(self):
         self.finds(["debug-container"], cel("p", EVERY + OURS))
-        self.finds([], cel("p", WITH_INIT + OURS))
+        self.finds(["debug-container"], cel("p", WITH_INIT + OURS))
+        self.finds([], cel("p", WITH_INIT + OURS), intended="debug-container")
+
+    def test_a_gap_names_the_rule_that_it_evades(self):
+        (two_rules,) = pattern("p", {"containers": [{"image": "registry.example/*"}]})
+        (main,) = two_rules["spec"]["rules"]
+        main["validate"]["message"] = "use our registry"
+        named = {"name": "named", "validate": {"pattern": {"spec": {"containers": [{"name": "?*"}]}}}}
+        two_rules["spec"]["rules"].insert(0, main | named)
+        two_validations = matching(validating("p", "true", REGULAR + OURS))
+        two_validations["spec"]["validations"][1]["message"] = "use our registry"
+        for policy, rule in (two_rules, "main"), (two_validations, "spec.validations[1]"):
+            for gap in self.finds(BOTH, [policy]).values():
+                self.assertEqual((gap["rule"], "use our registry" in gap["ruleMessage"]), (rule, True))
+            for name in "text", "markdown", "junit":
+                self.cli(f"test . --gaps -o {name}", 0, f"evades {rule}: ", "use our registry")
+
+    def test_a_passing_case_with_an_error_is_named(self):
+        (policy,) = pattern("p", {"containers": [{"image": "registry.example/*"}]})
+        condition = {"key": "{{ request.object.spec.hostname }}", "operator": "Equals", "value": "x"}
+        (main,) = policy["spec"]["rules"]
+        policy["spec"]["rules"].append(main | {"name": "host", "validate": {"deny": {"conditions": [condition]}}})
+        named = "the passing case Pod/good ends in an error in the rule host: "
+        self.assertRegex(self.not_tried([policy]), f'^no passing case is usable; {named}.*Unknown key "hostname"')
+        report = self.report([policy], passing=[pod("good", GOOD), pod("usable", GOOD, hostname="a")])
+        self.assertEqual(sorted(gap["move"] for gap in report["gaps"]), BOTH)
+        self.assertIn(named, report["gapsNotTried"][0]["reason"])
 
     def test_a_workload_is_debugged_through_its_pod(self):
         cases = [deployment("bad", BAD)], [deployment("good", GOOD)]
@@ -189,7 +215,7 @@ class Gaps(Scenario):
             patch = {"spec": {"initContainers": [{"(name)": "*"} | field]}}
             return [classic("m", mutate={"patchStrategicMerge": patch})]
 
-        self.finds([], cel("p", REGULAR + OURS) + mutation({"image": GOOD}))
+        self.finds(["debug-container"], cel("p", REGULAR + OURS) + mutation({"image": GOOD}))
         self.finds(BOTH, cel("p", REGULAR + OURS) + mutation({"workingDir": "/tmp"}))
 
     def test_an_exempt_variant_is_no_gap(self):
@@ -200,7 +226,7 @@ class Gaps(Scenario):
         self.write(
             "e.yaml", obj("policies.kyverno.io/v1", "PolicyException", "e", metadata={"namespace": "x"}, spec=spec)
         )
-        self.finds([], cel("p", WITH_INIT + OURS), exceptions=["e.yaml"])
+        self.finds(["debug-container"], cel("p", WITH_INIT + OURS), exceptions=["e.yaml"])
 
     def test_an_error_is_neither_a_gap_nor_silent(self):
         broken = REGULAR + OURS + " && object.spec.?initContainers.orValue([]).all(c, c.workingDir != '')"
@@ -270,7 +296,9 @@ class Gaps(Scenario):
         password = "correct-horse-battery"
         self.write("s.yaml", obj("v1", "Secret", "login", stringData={"password": password}))
         bad = pod_with("bad", BAD, args=[password, "```\n::error::<b>\x1b[2J"])
-        self.arrange(cel("p", REGULAR + OURS), [bad], resources=["r.yaml", "s.yaml"])
+        policies = cel("p", REGULAR + OURS)
+        policies[0]["spec"]["validations"][0]["messageExpression"] = "string(object.spec.containers[1].args[0])"
+        self.arrange(policies, [bad], resources=["r.yaml", "s.yaml"])
         for name in "text", "json", "yaml", "markdown", "junit":
             shown = self.cli(f"test . --gaps -o {name}", 0, "init-container", "debug-container", "***", absent=password)
             self.assertNotIn("\x1b", shown)
@@ -283,7 +311,7 @@ class Gaps(Scenario):
     def test_the_text_shows_the_object_of_the_json(self):
         gap = self.finds(BOTH, cel("p", REGULAR + OURS), [deployment("bad", BAD, replicas=2)])["init-container"]
         text = self.cli("test . --gaps", 0).split("gap: init-container")[1]
-        self.assertEqual(yaml.safe_load(text[text.index("\n") : text.index("    help:")]), gap["object"])
+        self.assertEqual(yaml.safe_load(text[text.index("\n") : text.index("    evades ")]), gap["object"])
 
     def test_our_own_policies_have_no_gaps(self):
         self.cli(f"test {ROOT}/examples --gaps", 0, "\n0 gaps in")

@@ -115,6 +115,8 @@ GapsOfTest DescribeGaps(const gaps::PolicyGaps& found, const testfile::IntendedG
                         .move = std::string(testfile::NameOf(gap.move)),
                         .from = secrets.Masked(gap.from),
                         .message = secrets.Masked(gap.message),
+                        .rule = gap.rule,
+                        .rule_message = secrets.Masked(gap.rule_message),
                         .help = gap.help,
                         .object = json::ToString(gap.object),
                         .old_object = json::ToString(gap.old_object),
