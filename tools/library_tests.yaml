@@ -64,7 +64,8 @@ src/patch:
 src/assert:
   tests: [recorded/kyverno-chainsaw, recorded/kyverno-golden, cli/empty_fields_test, cli/expected_results_test, cli/test_test]
 src/guide:
-  tests: [cli/author_mistakes_test, cli/jmespath_test, cli/messages_test, cli/misleading_policies_test, cli/mistakes_test, cli/remedies_test, cli/why_test]
+  tests: [cli/author_mistakes_test, cli/followed_hints_test, cli/jmespath_test, cli/messages_test, cli/misleading_policies_test, cli/mistakes_test,
+          cli/remedies_test, cli/why_test]
 src/variables:
   tests: [unit/pc_policy_test, ctest/template_replay, recorded/kyverno-admission, recorded/kyverno-chainsaw, recorded/kyverno-conditions,
           recorded/kyverno-golden, recorded/variable-substitution, cli/author_mistakes_test, cli/classic_test, cli/config_map_templates_test,
@@ -154,8 +155,9 @@ src/webhooks:
 src/webhooks/write_checks.*:
   tests: [cli/policy_writes_test]
 src/mistakes:
-  tests: [cli/author_mistakes_test, cli/broken_expressions_test, cli/config_map_templates_test, cli/debug_containers_test, cli/kyverno_1_20_test,
-          cli/manual_test, cli/messages_test, cli/misleading_policies_test, cli/policy_repository_test, cli/remedies_test, cli/subresource_selectors_test]
+  tests: [cli/author_mistakes_test, cli/broken_expressions_test, cli/config_map_templates_test, cli/debug_containers_test, cli/followed_hints_test,
+          cli/kyverno_1_20_test, cli/manual_test, cli/messages_test, cli/misleading_policies_test, cli/policy_repository_test, cli/remedies_test,
+          cli/subresource_selectors_test]
   slow: [cli/respelling_test]
 
 # Network
@@ -246,7 +248,7 @@ src/embed:
   tests: [unit/pc_embed_api_test, ctest/embed_example]
   slow: [extra/install_test]
 src/gaps:
-  tests: [cli/gaps_test]
+  tests: [cli/followed_hints_test, cli/gaps_test]
 src/convert:
   tests: [cli/action_overrides_test, cli/container_exceptions_test, cli/convert_files_test, cli/convert_random_test, cli/convert_repository_test,
           cli/convert_test, cli/empty_fields_test, cli/merges_and_deletions_test]

@@ -8,6 +8,10 @@
 #include "cel/check/schema_types.h"
 #include "go/text.h"
 #include "guide/cel_trees.h"
+#include "guide/signatures.h"
+#include "jmespath/jmespath.h"
+#include "jmespath/syntax.h"
+#include "json/json.h"
 #include "schema/quantity.h"
 
 namespace portcullis::guide {
@@ -31,7 +35,7 @@ class QuantityComparisons {
     const ExprId left = ast_.children(node)[0].expr;
     const ExprId right = ast_.children(node)[1].expr;
     std::string text;
-    if (op == "<" || op == "<=" || op == ">" || op == ">=") {
+    if (IsOrdering(node.name)) {
       if (!IsField(left) && !IsField(right) && !HasUnit(left) && !HasUnit(right)) return {};
       // Every other amount sorts behind it.
       if (TextOfNode(ast_, left) == "0" || TextOfNode(ast_, right) == "0") return {};
@@ -66,7 +70,12 @@ class QuantityComparisons {
     return schema::Quantity::Parse(text, quantity) && quantity.ToString() != text;
   }
   std::string Parsed(ExprId id) const {
-    const bool is_number = ast_.node(id).kind == ExprKind::kConst && !TextOfNode(ast_, id);
+    const Expr& node = ast_.node(id);
+    // The empty string is no quantity. As text it is less than all others, like zero.
+    if (node.kind == ExprKind::kCall && node.name == "orValue" && node.count == 1 &&
+        TextOfNode(ast_, ast_.children(node)[0].expr) == "")
+      return "quantity(" + OneLineOf(ast_, node.target) + ".orValue('0'))";
+    const bool is_number = node.kind == ExprKind::kConst && !TextOfNode(ast_, id);
     const std::string source = OneLineOf(ast_, id);
     return "quantity(" + (is_number ? CelString(source) : source) + ")";
   }
@@ -77,21 +86,58 @@ class QuantityComparisons {
 
 // ---- apply configurations -----------------------------------------------------------------------
 
+std::string AddOperation(const std::string& pointer, const std::string& value) {
+  return "JSONPatch{op: 'add', path: " + CelString(pointer) + ", value: " + value + "}";
+}
+
 // A place in the object, as a JSON Patch and an expression name it.
 struct PatchPlace {
   Members members;
   std::string pointer;
   std::string read = "object";
+  bool may_be_absent = false;
+  bool is_in_list = false;
+  // The start of a patch, which adds the parents of this place if the object lacks them.
+  std::string add_parents = {};
 
+  std::string AddIfAbsent() const {
+    if (!may_be_absent) return add_parents;
+    return add_parents + "(" + read + ".hasValue() ? [] : [" + AddOperation(pointer, "{}") +
+           "]) + ";
+  }
   PatchPlace Below(std::string_view field) const {
     const std::string unescaped = cel::UnescapeProperty(field);
     const std::string name = unescaped.empty() ? std::string(field) : unescaped;
     std::vector<UnknownMember> unknown;
-    return {members.Member(name, unknown), pointer + "/" + doc::EscapePointerToken(name),
-            read + ".?" + std::string(field)};
+    return {members.Member(name, unknown),
+            pointer + "/" + doc::EscapePointerToken(name),
+            read + ".?" + std::string(field),
+            name != "spec" && name != "metadata" && name != "template" && name != "jobTemplate",
+            is_in_list,
+            AddIfAbsent()};
   }
-  PatchPlace FirstItem() const { return {members.Item(), pointer + "/0", read + "[?0]"}; }
+  PatchPlace FirstItem() const {
+    return {members.Item(), pointer + "/0", read + "[?0]", false, true, add_parents};
+  }
 };
+
+// Returns a JSON Patch that sets an atomic field. It keeps the items or keys that the field has.
+std::string PatchOfAtomicField(const cel::Ast& ast, ExprId id, const PatchPlace& field) {
+  const Expr& value = ast.node(id);
+  const auto parts = ast.children(value);
+  std::vector<std::string> keys;
+  for (std::size_t i = 0; value.kind == ExprKind::kMap && i < parts.size(); i += 2) {
+    const std::optional<std::string_view> key = TextOfNode(ast, parts[i].expr);
+    if (!key || parts[i].optional) break;
+    keys.push_back(AddOperation(field.pointer + "/" + doc::EscapePointerToken(*key),
+                                OneLineOf(ast, parts[i + 1].expr)));
+  }
+  if (field.members.is_flat_map() && !keys.empty() && 2 * keys.size() == parts.size())
+    return field.AddIfAbsent() + "[" + base::Join(keys) + "]";
+  const bool appends = field.members.is_list() && value.kind == ExprKind::kList;
+  const std::string kept = appends ? field.read + ".orValue([]) + " : "";
+  return field.add_parents + "[" + AddOperation(field.pointer, kept + OneLineOf(ast, id)) + "]";
+}
 
 void FindAtomicFields(const cel::Ast& ast, const Expr& literal, const PatchPlace& at,
                       std::vector<Mistake>& out) {
@@ -107,14 +153,12 @@ void FindAtomicFields(const cel::Ast& ast, const Expr& literal, const PatchPlace
       if (value.kind == ExprKind::kMap) FindAtomicFields(ast, value, field, out);
       continue;
     }
-    const bool appends = field.members.is_list() && value.kind == ExprKind::kList;
-    out.push_back(
-        {"`" + std::string(name) +
-             "` is atomic: an apply configuration that sets it fails on every object",
-         "use patchType JSONPatch, with `[JSONPatch{op: 'add', path: " + CelString(field.pointer) +
-             ", value: " + (appends ? field.read + ".orValue([]) + " : "") +
-             OneLineOf(ast, parts[i].expr) + "}]`",
-         parts[i].position});
+    out.push_back({"`" + std::string(name) +
+                       "` is atomic: an apply configuration that sets it fails on every object",
+                   "use patchType JSONPatch, with `" +
+                       PatchOfAtomicField(ast, parts[i].expr, field) + "`" +
+                       (field.is_in_list ? ", which changes only the item with the index 0" : ""),
+                   parts[i].position});
   }
 }
 
@@ -145,15 +189,8 @@ std::string EscapedFrom(std::string_view text, std::size_t start) {
   return out;
 }
 
-void AddSummands(const cel::Ast& ast, ExprId id, std::vector<ExprId>& out) {
-  const Expr& node = ast.node(id);
-  if (node.kind != ExprKind::kCall || node.name != "_+_") return out.push_back(id);
-  for (const cel::Child& child : ast.children(node)) AddSummands(ast, child.expr, out);
-}
-
 std::optional<Mistake> UnescapedPath(const cel::Ast& ast, ExprId path, const Members& object) {
-  std::vector<ExprId> pieces;
-  AddSummands(ast, path, pieces);
+  const std::vector<ExprId> pieces = OperandsOf(ast, path, "_+_");
   // What is computed counts as one token.
   const auto text_of = [&](ExprId piece) { return TextOfNode(ast, piece).value_or("0"); };
   const std::string pointer = base::Join(pieces, "", text_of);
@@ -177,13 +214,53 @@ Members ObjectOf(const KnownVariables& variables) {
 
 // ---- messages -----------------------------------------------------------------------------------
 
-// What stands between the braces, as a string in CEL.
+// Appends the steps of a JMESPath path in CEL's syntax, such as `.spec` or `['a/b']`. Returns false
+// if the node is no plain path.
+bool AddStepsInCel(const jmespath::syntax::Node& node, std::vector<std::string>& steps) {
+  using jmespath::syntax::Kind;
+  if (node.kind == Kind::kSubexpression || node.kind == Kind::kIndexExpression)
+    return AddStepsInCel(*node.children[0], steps) && AddStepsInCel(*node.children[1], steps);
+  if (node.kind == Kind::kIndex && node.index >= 0) {
+    steps.push_back("[" + std::to_string(node.index) + "]");
+  } else if (node.kind == Kind::kField) {
+    steps.push_back(node.quoted ? "[" + CelString(node.name) + "]" : "." + std::string(node.name));
+  } else {
+    return false;
+  }
+  return true;
+}
+
+// Translates `PATH` or `PATH || LITERAL` from JMESPath to CEL. Returns nothing for other
+// expressions.
+std::optional<std::string> VariableInCel(std::string_view source) {
+  using jmespath::syntax::Kind;
+  const auto parsed = jmespath::Expression::Parse(source);
+  const auto tree = jmespath::syntax::Parse(source);
+  if (!parsed.ok() || !tree.ok()) return std::nullopt;
+  // A call such as `size(x)` shows that the author has written CEL between the braces.
+  if (!parsed->unknown_functions().empty()) return std::string(source);
+  const jmespath::syntax::Node& root = (*tree)->root();
+  const bool has_default =
+      root.kind == Kind::kOrExpression && root.children[1]->kind == Kind::kLiteral;
+  std::vector<std::string> steps;
+  if (!AddStepsInCel(has_default ? *root.children[0] : root, steps)) return std::nullopt;
+  const std::string variable = steps.front().substr(1);
+  steps.erase(steps.begin());
+  if (!has_default || steps.empty()) return variable + base::Join(steps, "");
+  const doc::Value& fallback = root.children[1]->literal;
+  return OptionalRead(variable, steps, steps.size() - 1) + ".orValue(" +
+         (fallback.is_string() ? CelString(fallback.as_string()) : json::ToString(fallback)) + ")";
+}
+
+// Returns the variable `{{ ... }}` of a message as a CEL expression that gives a string. If CEL has
+// no such value, the expression has a placeholder for the author to fill in.
 std::string ValueInMessage(std::string_view hole, const cel::Ast& validation) {
   std::string_view inside = go::TrimSpace(hole.substr(2, hole.size() - 4));
   if (inside.starts_with("request.object") || inside.starts_with("request.oldObject"))
     inside.remove_prefix(std::string_view("request.").size());
-  std::string value = "string(" + std::string(inside) + ")";
-  const std::string name(inside.substr(0, inside.find_first_of(".[")));
+  const std::optional<std::string> translated = VariableInCel(inside);
+  std::string value = "string(" + translated.value_or("EXPRESSION") + ")";
+  const std::string name(inside.substr(0, inside.find_first_of(".[( ")));
   for (ExprId id = 1; id < validation.size(); ++id) {
     if (validation.node(id).kind != ExprKind::kComprehension) continue;
     const cel::Comprehension& loop = validation.comprehension(validation.node(id));
@@ -197,7 +274,10 @@ std::string ValueInMessage(std::string_view hole, const cel::Ast& validation) {
     return (is_sum ? "(" + range + ")" : range) + ".filter(" + name + ", " +
            (is_all ? "!(" + test + ")" : test) + ").map(" + name + ", " + value + ").join(', ')";
   }
-  return value;
+  constexpr std::string_view kRoots[] = {"object", "oldObject", "request",
+                                         "params", "variables", "namespaceObject"};
+  const bool is_call = inside.substr(name.size()).starts_with('(');
+  return is_call || std::ranges::count(kRoots, name) != 0 ? value : "string(EXPRESSION)";
 }
 
 }  // namespace

@@ -55,6 +55,28 @@ cel::ExprId FindPath(const cel::Ast& ast, std::string_view path) {
   return cel::kNoExpr;
 }
 
+std::vector<cel::ExprId> OperandsOf(const cel::Ast& ast, cel::ExprId id, std::string_view name) {
+  const cel::Expr& node = ast.node(id);
+  if (node.kind != cel::ExprKind::kCall || node.name != name) return {id};
+  std::vector<cel::ExprId> out;
+  for (const cel::Child& child : ast.children(node)) {
+    for (const cel::ExprId operand : OperandsOf(ast, child.expr, name)) out.push_back(operand);
+  }
+  return out;
+}
+
+std::string OptionalRead(std::string root, std::span<const std::string> steps, std::size_t latest) {
+  const auto is_present = [](const std::string& step) {
+    return step == ".object" || step == ".oldObject" || step == ".spec" || step == ".metadata" ||
+           step == ".template" || step == ".jobTemplate";
+  };
+  std::size_t optional = root == "variables" && latest != 0 ? 1 : 0;
+  while (optional < latest && is_present(steps[optional])) ++optional;
+  for (std::size_t i = 0; i < steps.size(); ++i)
+    root += i == optional ? std::string(steps[i]).insert(1, "?") : steps[i];
+  return root;
+}
+
 std::string CelString(std::string_view text) {
   std::string out = "'";
   for (const char c : text) {

@@ -3,9 +3,12 @@
 
 // What the hints for CEL ask of a syntax tree. Pure functions, thread-safe.
 
+#include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cel/syntax/ast.h"
 
@@ -22,6 +25,15 @@ cel::ExprId FindPath(const cel::Ast& ast, std::string_view path);
 
 // The text of a string constant.
 std::optional<std::string_view> TextOfNode(const cel::Ast& ast, cel::ExprId id);
+
+// Returns the operands of a chain of one operator, such as the `_+_` of `a + b + c`. Any other node
+// is its own only operand.
+std::vector<cel::ExprId> OperandsOf(const cel::Ast& ast, cel::ExprId id, std::string_view name);
+
+// Returns `root` and its `steps`, such as `.spec` or `['team']`, as a read that gives an optional
+// value. CEL makes each step after an optional one optional too, so only one step gets a `?`. That
+// is the first step which objects usually can lack, but no later one than `steps[latest]`.
+std::string OptionalRead(std::string root, std::span<const std::string> steps, std::size_t latest);
 
 // A string as CEL source, in single quotes.
 std::string CelString(std::string_view text);

@@ -368,6 +368,7 @@ class CheckHelp {
       if (node.kind == ExprKind::kConst && IsNumeral(node.value.as_string())) {
         return sides + ": write " + std::string(node.value.as_string()) + " without quotes";
       }
+      if (IsOrdering(call.name)) return sides + ": convert the string with `int(x)`";
       return sides + ": convert with `string(x)` or `int(x)`";
     }
     for (const Type* type : {&a, &b}) {

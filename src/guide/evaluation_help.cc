@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "cel/syntax/ast.h"
 #include "guide/cel_mistakes.h"
@@ -54,17 +55,72 @@ std::string HelpForNullObject(const cel::Ast& ast, std::string_view key) {
   };
   if (!reads("oldObject") && (key != "metadata" || !reads("object"))) return {};
   if (!reads("oldObject"))
-    return "`object` is null on DELETE: write `request.operation == 'DELETE' || ...`";
-  return "`oldObject` is null on CREATE: write `request.operation != 'UPDATE' || ...`";
+    return "`object` is null on DELETE: write `request.operation == 'DELETE' || (...)`";
+  // An expression that reads only `oldObject` may be meant for DELETE too.
+  return std::string("`oldObject` is null on CREATE: write `request.operation ") +
+         (FindPath(ast, "object") == cel::kNoExpr ? "== 'CREATE'" : "!= 'UPDATE'") + " || (...)`";
 }
 
-// The variable at the start of a chain of selections and indexes, or nothing.
+// Returns the `a` of `a.b` or `a[b]`, or kNoExpr for any other node.
+cel::ExprId ContainerOfRead(const cel::Ast& ast, cel::ExprId id) {
+  const cel::Expr& node = ast.node(id);
+  if (node.kind == cel::ExprKind::kSelect) return node.target;
+  const bool is_index = node.kind == cel::ExprKind::kCall && node.name == "_[_]";
+  return is_index ? ast.children(node)[0].expr : cel::kNoExpr;
+}
+
+// Returns true if the node is `a.KEY` or `a['KEY']`.
+bool ReadsKey(const cel::Ast& ast, cel::ExprId id, std::string_view key) {
+  const cel::Expr& node = ast.node(id);
+  if (node.kind == cel::ExprKind::kSelect) return node.name == key;
+  return ContainerOfRead(ast, id) != cel::kNoExpr &&
+         TextOfNode(ast, ast.children(node)[1].expr) == key;
+}
+
+// The macro `has(a.b)` leaves its argument in the tree unused, and adds the test as the next node.
+bool IsArgumentOfHas(const cel::Ast& ast, cel::ExprId id) {
+  return id + 1 < ast.size() && ast.node(id + 1).test_only &&
+         ast.node(id + 1).target == ast.node(id).target;
+}
+
+// Returns the variable at the start of a chain of selections and indexes, or an empty string.
 std::string_view RootVariableOf(const cel::Ast& ast, cel::ExprId id) {
   const cel::Expr& node = ast.node(id);
   if (node.kind == cel::ExprKind::kIdent) return node.name;
-  if (node.kind == cel::ExprKind::kSelect) return RootVariableOf(ast, node.target);
-  const bool is_index = node.kind == cel::ExprKind::kCall && node.name == "_[_]";
-  return is_index ? RootVariableOf(ast, ast.children(node)[0].expr) : std::string_view();
+  const cel::ExprId container = ContainerOfRead(ast, id);
+  return container == cel::kNoExpr ? std::string_view() : RootVariableOf(ast, container);
+}
+
+// Returns the help for the read of an absent field. It makes the whole chain of reads around that
+// node optional, because the next object may lack another field of the chain. It always ends in a
+// plain value, because an optional value is unequal to every constant, and `!=` would always hold.
+std::string HelpForAbsentField(const cel::Ast& ast, cel::ExprId absent) {
+  cel::ExprId last = absent;
+  std::size_t steps_after_absent = 0;
+  bool is_read_as_optional = false;
+  // The parser adds a node after its operands.
+  for (cel::ExprId id = absent + 1; id < ast.size(); ++id) {
+    const cel::Expr& node = ast.node(id);
+    if (node.name == "_?._" || node.name == "_[?_]")
+      is_read_as_optional = is_read_as_optional || ast.children(node)[0].expr == last;
+    if (ContainerOfRead(ast, id) != last || IsArgumentOfHas(ast, id)) continue;
+    last = id;
+    ++steps_after_absent;
+  }
+  std::vector<std::string> steps;
+  cel::ExprId root = last;
+  for (; ContainerOfRead(ast, root) != cel::kNoExpr; root = ContainerOfRead(ast, root)) {
+    const cel::Expr& node = ast.node(root);
+    steps.insert(steps.begin(), node.kind == cel::ExprKind::kSelect
+                                    ? "." + std::string(node.name)
+                                    : "[" + OneLineOf(ast, ast.children(node)[1].expr) + "]");
+  }
+  const std::string start = OneLineOf(ast, root);
+  const std::string read = OptionalRead(IsOperator(ast.node(root).name) ? "(" + start + ")" : start,
+                                        steps, steps.size() - 1 - steps_after_absent);
+  if (is_read_as_optional) return "make this step optional too: `" + read + "`";
+  if (ast.node(last).test_only) return "in place of `has(...)`, write `" + read + ".hasValue()`";
+  return "give it a default: `" + read + ".orValue(DEFAULT)`";
 }
 
 // Reading a parameter as optional would hide that the policy never gets it.
@@ -72,11 +128,7 @@ std::string HelpForParams(const cel::Ast& ast, std::string_view key, bool has_nu
   bool is_of_params = false;
   bool is_of_other = false;  // a variable of the policy may stand for `params`, so it is no other
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
-    const cel::Expr& node = ast.node(id);
-    const bool is_index = node.kind == cel::ExprKind::kCall && node.name == "_[_]";
-    if (is_index ? TextOfNode(ast, ast.children(node)[1].expr) != key
-                 : node.kind != cel::ExprKind::kSelect || node.name != key)
-      continue;
+    if (!ReadsKey(ast, id, key)) continue;
     const std::string_view root = RootVariableOf(ast, id);
     is_of_params = is_of_params || root == "params";
     is_of_other = is_of_other || (root != "params" && root != "variables");
@@ -96,24 +148,10 @@ std::string HelpForKey(const cel::Ast& ast, std::string_view key, bool has_null_
     if (std::string help = HelpForNullObject(ast, key); !help.empty()) return help;
   }
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
-    const cel::Expr& node = ast.node(id);
-    if (node.kind == cel::ExprKind::kSelect && !node.test_only && node.name == key) {
-      const std::string whole = cel::Unparse(ast, id);
-      const std::string parent = cel::Unparse(ast, node.target);
-      return "guard it: `has(" + whole + ") && ...`, or read `" + parent + ".?" + std::string(key) +
-             "`, which is optional";
-    }
-    if (node.kind != cel::ExprKind::kCall || node.name != "_[_]") continue;
-    const auto parts = ast.children(node);
-    const cel::Expr& index = ast.node(parts[1].expr);
-    if (index.kind == cel::ExprKind::kConst && index.value.is_string() &&
-        index.value.as_string() == key) {
-      const std::string map = cel::Unparse(ast, parts[0].expr);
-      return "guard it: `'" + std::string(key) + "' in " + map + " && ...`, or read `" + map +
-             "[?'" + std::string(key) + "']`, which is optional";
-    }
+    if (ReadsKey(ast, id, key) && !ast.node(id).test_only && !IsArgumentOfHas(ast, id))
+      return HelpForAbsentField(ast, id);
   }
-  return "guard it with `has(...)`, or read it as `.?" + std::string(key) + "`";
+  return "give it a default: `MAP[?" + CelString(key) + "].orValue(DEFAULT)`";
 }
 
 // Which parts of a comparison have types that do not go together.
@@ -139,7 +177,10 @@ std::string HelpForTypes(const cel::Ast& ast, std::string_view path, std::string
         if (other == type) continue;
         std::string out = is + ", and `" + cel::Unparse(ast, b) + "` " + WithArticle(other);
         if (type == "string" && other != "null") out += ": convert it, `" + other + "(...)`";
-        if (other == "string" && type != "null") out += ": convert it, `string(...)`";
+        // As text, 10 would be less than 5.
+        if (other == "string" && type != "null")
+          out += IsOrdering(node.name) ? ": write the number without quotes"
+                                       : ": convert it, `string(...)`";
         return out;
       }
     }
@@ -181,14 +222,14 @@ std::string HelpForEvaluation(std::string_view error, std::string_view source,
     return "a JSON Patch does not create parent fields: add the parent first if it is missing";
   }
   if (error.find("index out of bounds") != std::string_view::npos) {
-    return "guard it: `size(list) > 0 && ...`, or read `list[?0]`, which is optional";
+    return "give it a default: `LIST[?0].orValue(DEFAULT)`";
   }
   if (error.find("expected iterable type") != std::string_view::npos) {
-    return "the list is null or not set: read it as `object.spec.?items.orValue([])`";
+    return "the list is null: read it as `(LIST == null ? [] : LIST)`";
   }
   if (error.find("division by zero") != std::string_view::npos ||
       error.find("modulus by zero") != std::string_view::npos) {
-    return "guard it: `n != 0 && ...`";
+    return "guard it: `n != 0 && (...)` denies zero, and `n == 0 || (...)` admits it";
   }
   return {};
 }

@@ -55,13 +55,13 @@ TEST(ErrorHelpTest, SaysWhatWasMeant) {
   EXPECT_EQ(Help("object.spec.replicas > 1"), "");
 }
 
-TEST(ErrorHelpTest, GuardsWhatIsMissing) {
+TEST(ErrorHelpTest, GivesAnAbsentFieldADefault) {
   EXPECT_NE(HelpForEvaluation("error: no such key: labels", "object.metadata.labels.team == 'a'",
                               "metadata.labels.team", "")
-                .find("has(object.metadata.labels)"),
+                .find("`object.metadata.?labels.team.orValue(DEFAULT)`"),
             std::string::npos);
   EXPECT_NE(HelpForEvaluation("no such key: team", "object.metadata.labels['team'] == 'a'", "", "")
-                .find("'team' in object.metadata.labels"),
+                .find("`object.metadata.?labels['team'].orValue(DEFAULT)`"),
             std::string::npos);
   EXPECT_EQ(
       HelpForEvaluation("no such overload", "object.spec.replicas < 5", "spec.replicas", "\"3\""),

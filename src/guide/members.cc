@@ -89,6 +89,10 @@ Members Members::Member(std::string_view name, std::vector<UnknownMember>& unkno
     }
     if (!is_first && lists != out.lists_) return {};
     out.is_atomic_ = (is_first || out.is_atomic_) && child->atomic();
+    const schema::Field* field = schema.FindField(name);
+    out.omits_zero_ = (is_first || out.omits_zero_) && schema.origin == schema::Origin::kBuiltin &&
+                      field != nullptr && !field->pointer() && !field->always() &&
+                      (child->kind == NodeKind::kBoolean || child->kind == NodeKind::kInteger);
     is_first = false;
     out.lists_ = lists;
     out.Add(std::move(next));
@@ -125,6 +129,15 @@ bool Members::Is(NodeKind kind) const {
   return lists_ == 0 && !places_.empty() && std::ranges::all_of(places_, [&](const Place& place) {
            return place.schema->kind == kind;
          });
+}
+
+bool Members::MayBeBoolean() const {
+  const auto may_be = [](const Place& place) {
+    const NodeKind kind = place.schema->kind;
+    return kind == NodeKind::kBoolean || kind == NodeKind::kAny || kind == NodeKind::kRaw ||
+           kind == NodeKind::kSchemaOr;
+  };
+  return lists_ == 0 && (places_.empty() || std::ranges::any_of(places_, may_be));
 }
 
 bool Members::is_flat_map() const {

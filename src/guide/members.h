@@ -52,6 +52,10 @@ class Members {
   bool is_list() const { return lists_ > 0; }
   // Whether the value is of this kind at every place where it may stand.
   bool Is(schema::NodeKind kind) const;
+  // Returns false if the schemas show that the value is never a boolean.
+  bool MayBeBoolean() const;
+  // True for a field that the API server omits if it is `false` or zero, such as `hostNetwork`.
+  bool omits_zero() const { return omits_zero_; }
   // Whether it is a map of strings or quantities, such as labels.
   bool is_flat_map() const;
   // Of a member: an apply configuration cannot merge it.
@@ -75,6 +79,7 @@ class Members {
   std::size_t lists_ = 0;
   bool is_nothing_ = false;
   bool is_atomic_ = false;
+  bool omits_zero_ = false;
 };
 
 // Variables by their names. Those that are members of others have dots: "request.object",

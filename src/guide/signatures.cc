@@ -64,6 +64,10 @@ std::string_view WrittenName(std::string_view function) {
 
 bool IsOperator(std::string_view function) { return FindOperator(function) != nullptr; }
 
+bool IsOrdering(std::string_view function) {
+  return function == "_<_" || function == "_<=_" || function == "_>_" || function == "_>=_";
+}
+
 std::string TypeText(const Type& type) {
   switch (type.kind) {
     case TypeKind::kParam:

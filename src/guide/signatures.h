@@ -16,6 +16,8 @@ namespace portcullis::guide {
 std::string_view WrittenName(std::string_view function);
 // Whether it is written between or around its arguments: `_+_`, `_[_]`, `_?_:_`.
 bool IsOperator(std::string_view function);
+// Returns true for the operators `<`, `<=`, `>` and `>=`.
+bool IsOrdering(std::string_view function);
 
 // "int", "list(string)", "quantity": what the type is called in a sentence.
 std::string TypeText(const cel::Type& type);

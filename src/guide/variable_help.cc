@@ -7,7 +7,7 @@
 #include "base/arena.h"
 #include "base/text.h"
 #include "guide/hyphenated_keys.h"
-#include "guide/members.h"
+#include "guide/jmespath_defaults.h"
 #include "jmespath/jmespath.h"
 #include "jmespath/syntax.h"
 
@@ -16,13 +16,35 @@ namespace {
 
 bool IsObjectOfCel(std::string_view name) { return name == "object" || name == "oldObject"; }
 
-bool IsInDoubleQuotes(std::string_view source, std::string_view name) {
-  base::Arena arena;
-  const auto tokens = jmespath::syntax::Tokenize(source, {}, arena);
-  return tokens.ok() && std::ranges::any_of(*tokens, [&](const jmespath::syntax::Token& token) {
-           return token.type == jmespath::syntax::TokenType::kQuotedIdentifier &&
-                  token.text == name;
-         });
+std::vector<jmespath::syntax::Token> TokensOfName(std::string_view source, std::string_view name,
+                                                  base::Arena& arena) {
+  using enum jmespath::syntax::TokenType;
+  auto tokens = jmespath::syntax::Tokenize(source, {}, arena).value_or({});
+  std::erase_if(tokens, [&](const jmespath::syntax::Token& token) {
+    return (token.type != kQuotedIdentifier && token.type != kUnquotedIdentifier) ||
+           token.text != name;
+  });
+  return tokens;
+}
+
+// Returns the `a` and `b` of `a || b || name`, if one of the name's `tokens` is such a default.
+std::vector<std::string_view> FieldsBeforeDefault(std::string_view source,
+                                                  std::span<const jmespath::syntax::Token> tokens) {
+  for (const jmespath::syntax::Token& token : tokens) {
+    std::vector<std::string_view> operands = OrOperandsAt(source, token.offset);
+    if (operands.size() < 2 || operands.back().data() != source.data() + token.offset) continue;
+    const auto last = jmespath::syntax::Parse(operands.back());
+    if (!last.ok() || (*last)->root().kind != jmespath::syntax::Kind::kField) continue;
+    operands.pop_back();
+    return operands;
+  }
+  return {};
+}
+
+std::string JmespathString(std::string_view text) {
+  std::string out = "'";
+  for (const char c : text) out.append(c == '\'' ? "\\" : "").push_back(c);
+  return out + "'";
 }
 
 // What stands between the last `before` and the next `after`. Empty if either is missing.
@@ -42,42 +64,64 @@ std::string HelpForRefusedVariable(std::string_view source) {
   if (!parsed.ok()) return HelpForUnquotedKey(source);
   const auto names = parsed->root_members();
   const auto object = std::ranges::find_if(names, IsObjectOfCel);
-  return object == names.end() ? std::string() : HelpForUndefinedName(source, *object, {});
+  return object == names.end() ? std::string() : HelpForUndefinedName(source, *object, {}, {});
 }
 
 std::string HelpForUndefinedName(std::string_view source, std::string_view name,
-                                 std::span<const std::string> defined) {
+                                 std::span<const std::string> defined,
+                                 const KnownVariables& variables) {
+  base::Arena arena;
+  const std::vector<jmespath::syntax::Token> tokens = TokensOfName(source, name, arena);
+  const std::vector<std::string_view> fields = FieldsBeforeDefault(source, tokens);
+  // Returns `plain`, unless the name is the default of a field that may be `false`.
+  const auto help = [&](const std::string& meant, const std::string& cause, std::string plain) {
+    const std::string advice = AdviceToKeepFalse(fields, meant, variables);
+    return advice.empty() ? plain : cause + "`||` also replaces `false`: " + advice;
+  };
   const std::string text(name);
-  if (IsInDoubleQuotes(source, name))
-    return "JMESPath reads double quotes as a name: for a string, write `'" + text + "'`";
+  const std::string quoted = JmespathString(name);
+  if (std::ranges::count(tokens, jmespath::syntax::TokenType::kQuotedIdentifier,
+                         &jmespath::syntax::Token::type) != 0) {
+    return help(quoted, "JMESPath reads double quotes as a name, and ",
+                "JMESPath reads double quotes as a name: for a string, write `" + quoted + "`");
+  }
   if (IsObjectOfCel(name)) return "in a variable, write `request." + text + "`";
-  if (name == "true" || name == "false")
-    return "for the value, write it in backticks: `" + text + "`";
-  if (const std::string_view near = base::ClosestName(name, defined); !near.empty())
-    return "did you mean `" + std::string(near) + "`?";
-  return "define it in `context`, or for a string write `'" + text + "'`";
+  if (name == "true" || name == "false") {
+    return help("`" + text + "`", "a boolean needs backticks, and ",
+                "for the value, write it in backticks: `" + text + "`");
+  }
+  if (const std::string near(base::ClosestName(name, defined)); !near.empty())
+    return help(near, "did you mean `" + near + "`? ", "did you mean `" + near + "`?");
+  return help(quoted, "define it in `context`, or quote it as a string; ",
+              "define it in `context`, or for a string write `" + quoted + "`");
 }
 
-std::string HelpForAbsentKey(std::string_view error, const schema::Kind* kind) {
-  const std::string_view key = TextBetween(error, "Unknown key \"", "\" in path");
-  const std::string_view source = TextBetween(error, "failed to resolve ", " at path ");
+std::optional<AbsentKey> AbsentKeyIn(std::string_view error) {
+  const AbsentKey out = {TextBetween(error, "Unknown key \"", "\" in path"),
+                         TextBetween(error, "failed to resolve ", " at path ")};
+  if (out.key.empty() || out.source.empty()) return std::nullopt;
+  return out;
+}
+
+std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& variables) {
+  using jmespath::syntax::Kind;
+  const auto [key, source] = absent;
   const auto parsed = jmespath::Expression::Parse(source);
-  if (key.empty() || !parsed.ok()) return {};
+  const auto tree = jmespath::syntax::Parse(source);
+  if (!parsed.ok() || !tree.ok()) return {};
   // A default would hide each of these mistakes, and the rule would then check nothing.
   if (std::ranges::count(parsed->root_members(), key) != 0)
-    return HelpForUndefinedName(source, key, {});
+    return HelpForUndefinedName(source, key, {}, variables);
   if (std::string help = HelpForUnquotedKey(source); !help.empty()) return help;
-  const Members object = Members::OfObject({&kind, 1});
-  const std::vector<UnknownMember> unknown = UnknownMembersOfJmespath(
-      source, {{"request.object", object}, {"request.oldObject", object}}, nullptr);
+  const std::vector<UnknownMember> unknown = UnknownMembersOfJmespath(source, variables, nullptr);
   if (!unknown.empty()) return "error in the policy: " + unknown.front().Sentence();
   if (parsed->Reads("request", key))
     return "the request has no `" + std::string(key) + "`: check the spelling";
-  const auto tree = jmespath::syntax::Parse(source);
-  const bool is_path = tree.ok() && (*tree)->root().kind == jmespath::syntax::Kind::kSubexpression;
+  const Kind kind = (*tree)->root().kind;
   return "if the key may be absent, give it a default: " +
-         (is_path ? "`{{ " + std::string(source) + " || '' }}`"
-                  : "write `|| ''` after the path that has `" + std::string(key) + "`");
+         (kind == Kind::kSubexpression || kind == Kind::kIndexExpression
+              ? "`{{ " + WithNeutralDefault(source, variables) + " }}`"
+              : "write `not_null(PATH, '')` for the path that has `" + std::string(key) + "`");
 }
 
 }  // namespace portcullis::guide

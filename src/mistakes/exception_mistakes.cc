@@ -13,6 +13,7 @@
 #include "cel/syntax/parser.h"
 #include "doc/accessors.h"
 #include "mistakes/matched_objects.h"
+#include "mistakes/replaced_false.h"
 #include "mistakes/undefined_names.h"
 #include "mistakes/unknown_members.h"
 #include "model/exception.h"
@@ -209,7 +210,9 @@ base::ErrorList FindExceptionMistakes(const input::Document& exception,
       object = Members::Either(object, ObjectOfRule(rule.rule, types));
   }
   base::ErrorList out = FindUnknownMembersOfConditions(exception, object, types);
-  for (base::Error& warning : FindUndefinedNamesOfConditions(exception, named))
+  for (base::Error& warning : FindUndefinedNamesOfConditions(exception, named, object))
+    out.push_back(std::move(warning));
+  for (base::Error& warning : FindReplacedFalse(exception, {"spec"}, object))
     out.push_back(std::move(warning));
   return out;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/join.h"
 #include "guide/cel_trees.h"
 
 namespace portcullis::mistakes {
@@ -20,6 +21,20 @@ std::optional<std::uint32_t> NullObjectReads::Find(std::string_view source) cons
   const Known known = OfSource(source);
   if (known.is != Known::Is::kFailure) return std::nullopt;
   return known.position;
+}
+
+NullObjectReads::Guarded NullObjectReads::Guard(const cel::Ast& ast) const {
+  const auto with_guard = [&](cel::ExprId id) {
+    return "request.operation == '" + std::string(operation_) + "' || (" +
+           guide::OneLineOf(ast, id) + ")";
+  };
+  const auto fails = [&](cel::ExprId id) { return Of(ast, id).is == Known::Is::kFailure; };
+  const std::vector<cel::ExprId> operands = guide::OperandsOf(ast, ast.root, "_&&_");
+  if (std::ranges::all_of(operands, fails)) return {with_guard(ast.root)};
+  const auto text_of = [&](cel::ExprId id) {
+    return "(" + (fails(id) ? with_guard(id) : guide::OneLineOf(ast, id)) + ")";
+  };
+  return {base::Join(operands, " && ", text_of), /*is_whole=*/false};
 }
 
 NullObjectReads::Known NullObjectReads::OfSource(std::string_view source) const {

@@ -28,6 +28,14 @@ class NullObjectReads {
   // The position, in code points, at which the expression may fail for the absent object.
   std::optional<std::uint32_t> Find(std::string_view source) const;
 
+  struct Guarded {
+    std::string source;
+    bool is_whole = true;  // false if a part of the validation still checks this operation
+  };
+  // Returns the validation with a guard that skips this operation. In `a && b`, only the operands
+  // that read the absent object get the guard, so the others still check such requests.
+  Guarded Guard(const cel::Ast& ast) const;
+
  private:
   struct Known {
     enum class Is : std::uint8_t {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <set>
 #include <string>
 #include <utility>
@@ -23,6 +24,7 @@
 #include "mistakes/look_up_arguments.h"
 #include "mistakes/matched_objects.h"
 #include "mistakes/null_objects.h"
+#include "mistakes/replaced_false.h"
 #include "mistakes/replaced_values.h"
 #include "mistakes/undefined_names.h"
 #include "model/field_names.h"
@@ -125,11 +127,13 @@ class MistakeFinder {
   void ClassicPolicy() {
     const autogen::ComputedRules computed = autogen::ClassicRules(document_.root, arena_);
     for (const std::string& warning : computed.warnings) Add({}, warning, {});
-    for (base::Error& warning : FindUndefinedNames(document_)) found_.push_back(std::move(warning));
+    // A cleanup policy has its `context` and its conditions in `spec` itself.
+    if (computed.rules.empty()) Variables({"spec"});
     for (const autogen::ComputedRule& rule : computed.rules) {
       if (rule.generated) continue;
-      const std::vector<PolicyText> texts =
-          TextsAt({"spec", "rules", static_cast<std::int64_t>(rule.source)});
+      const doc::Path path = {"spec", "rules", static_cast<std::int64_t>(rule.source)};
+      Variables(path);
+      const std::vector<PolicyText> texts = TextsAt(path);
       const bool is_moved = std::ranges::any_of(computed.rules, [&](const auto& other) {
         return other.generated && other.source == rule.source;
       });
@@ -302,12 +306,12 @@ class MistakeFinder {
     const cel::ExprId id = guide::FindPath(ast, "namespaceObject");
     if (id == cel::kNoExpr) return;
     const cel::ExprId name = guide::FindPath(ast, "namespaceObject.metadata.name");
-    Add(text,
-        {{"`namespaceObject` is always null in a match condition",
-          name != cel::kNoExpr ? "write `" + guide::Corrected(ast, name, "request.namespace") + "`"
-                               : "use a namespaceSelector, or start each validation with `!(" +
-                                     guide::OneLineOf(ast, ast.root) + ") ||`",
-          ast.node(id).position}});
+    Add(text, {{"`namespaceObject` is always null in a match condition",
+                name != cel::kNoExpr
+                    ? "write `" + guide::Corrected(ast, name, "request.namespace") + "`"
+                    : "replace it with a namespaceSelector, or move it into each validation: `!(" +
+                          guide::OneLineOf(ast, ast.root) + ") || (VALIDATION)`",
+                ast.node(id).position}});
   }
 
   void NullObject(const CelPart& part, Operation operation, std::string_view absent) {
@@ -334,8 +338,8 @@ class MistakeFinder {
       if (!position || !guide::ParseAnyCel(text.text, ast)) continue;
       std::string hint = "match only `operations: [" + base::Join(others) + "]`";
       if (text.IsBelow("validations") || text.IsBelow("expressions")) {
-        hint += ", or write `request.operation == '" + name + "' || (" +
-                guide::OneLineOf(ast, ast.root) + ")`";
+        const NullObjectReads::Guarded guarded = reads.Guard(ast);
+        hint = (guarded.is_whole ? hint + ", or " : "") + "write `" + guarded.source + "`";
       }
       // The first correction repairs the other expressions, too.
       return Add(text, {{"the policy matches " + name + ", where `" + std::string(absent) +
@@ -394,6 +398,12 @@ class MistakeFinder {
   }
 
   // ---- classic rules ----------------------------------------------------------------------------
+
+  void Variables(const doc::Path& rule) {
+    const Members object = ObjectOfRule(doc::ValueAt(document_.root, rule), types_);
+    std::ranges::move(FindUndefinedNames(document_, rule, object), std::back_inserter(found_));
+    std::ranges::move(FindReplacedFalse(document_, rule, object), std::back_inserter(found_));
+  }
 
   void CelRule(const Value& rule, const std::vector<PolicyText>& texts) {
     CelPart part{.texts = texts, .object = ObjectOfRule(rule, types_)};

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "doc/accessors.h"
+#include "guide/jmespath_defaults.h"
 #include "guide/variable_help.h"
 #include "jmespath/jmespath.h"
 #include "model/field_names.h"
@@ -26,8 +27,9 @@ namespace classic = policy::kyverno::classic;
 // Checks one rule, or one other part that has its own variables.
 class UndefinedNameFinder {
  public:
-  UndefinedNameFinder(const input::Document& document, base::ErrorList& out)
-      : document_(document), out_(out) {}
+  UndefinedNameFinder(const input::Document& document, const guide::Members& object,
+                      base::ErrorList& out)
+      : document_(document), object_(object), out_(out) {}
 
   void Define(const Value& rule) {
     // An entry named `a.b` defines a member of `a`.
@@ -82,12 +84,15 @@ class UndefinedNameFinder {
       base::Error& warning =
           out_.emplace_back(base::ErrorCode::kUnknownField,
                             "nothing defines the name \"" + name + "\", so it has no value", path);
-      warning.hint = guide::HelpForUndefinedName(expression.text(), name, defined_);
+      warning.hint = guide::HelpForUndefinedName(
+          expression.text(), name, defined_,
+          guide::VariablesAt(document_.root, doc::ParsePath(path).value_or({}), object_));
       warning.span = world::LocateError(document_, warning);
     }
   }
 
   const input::Document& document_;
+  const guide::Members& object_;
   base::ErrorList& out_;
   std::vector<std::string> defined_ = {
       "request", "images", "image", "target", "serviceAccountName", "serviceAccountNamespace"};
@@ -95,25 +100,21 @@ class UndefinedNameFinder {
 
 }  // namespace
 
-base::ErrorList FindUndefinedNames(const input::Document& policy) {
+base::ErrorList FindUndefinedNames(const input::Document& policy, const doc::Path& part,
+                                   const guide::Members& object) {
   base::ErrorList out;
-  const auto check = [&](const Value& part, const std::string& path) {
-    UndefinedNameFinder finder(policy, out);
-    finder.Define(part);
-    finder.Check(part, path);
-  };
-  const Value spec = doc::MapAt(policy.root, "spec");
-  const std::span<const Value> rules = doc::Items(spec, "rules");
-  for (std::size_t i = 0; i < rules.size(); ++i) check(rules[i], policy::Index("spec.rules", i));
-  // A cleanup policy has its `context` and its conditions in `spec` itself.
-  if (rules.empty()) check(spec, "spec");
+  const Value rule = doc::ValueAt(policy.root, part);
+  UndefinedNameFinder finder(policy, object, out);
+  finder.Define(rule);
+  finder.Check(rule, doc::RenderPath(part));
   return out;
 }
 
 base::ErrorList FindUndefinedNamesOfConditions(const input::Document& exception,
-                                               std::span<const Value> policies) {
+                                               std::span<const Value> policies,
+                                               const guide::Members& object) {
   base::ErrorList out;
-  UndefinedNameFinder finder(exception, out);
+  UndefinedNameFinder finder(exception, object, out);
   for (const Value& policy : policies) {
     const Value spec = doc::MapAt(policy, "spec");
     for (const Value& rule : doc::Items(spec, "rules")) finder.Define(rule);

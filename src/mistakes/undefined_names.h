@@ -8,16 +8,22 @@
 #include <span>
 
 #include "base/error.h"
+#include "doc/path.h"
 #include "doc/value.h"
+#include "guide/members.h"
 #include "input/document.h"
 
 namespace portcullis::mistakes {
 
-// For a ClusterPolicy, a Policy or a cleanup policy.
-base::ErrorList FindUndefinedNames(const input::Document& policy);
-// For the conditions of a classic exception, which can read the `context` of its `policies`.
+// Returns the warnings for the rule at the path `part`, or for the spec of a cleanup policy.
+// `object` describes the objects that it matches.
+base::ErrorList FindUndefinedNames(const input::Document& policy, const doc::Path& part,
+                                   const guide::Members& object);
+// Returns the warnings for the conditions of a classic exception, which can read the `context` of
+// its `policies`.
 base::ErrorList FindUndefinedNamesOfConditions(const input::Document& exception,
-                                               std::span<const doc::Value> policies);
+                                               std::span<const doc::Value> policies,
+                                               const guide::Members& object);
 
 }  // namespace portcullis::mistakes
 

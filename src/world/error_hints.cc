@@ -1,11 +1,15 @@
 #include "world/error_hints.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "doc/accessors.h"
 #include "guide/error_help.h"
+#include "guide/jmespath_defaults.h"
 #include "guide/variable_help.h"
 #include "policy/common/family.h"
+#include "policy/kyverno/classic/policy_checks.h"
+#include "variables/template.h"
 
 namespace portcullis::world {
 namespace {
@@ -25,12 +29,54 @@ bool HasNullParams(const policy::ResultRow& row, const PolicySources& sources) {
   });
 }
 
+// Returns true if `evaluated` is the variable `written`, or what autogen makes of it for a
+// workload.
+bool IsFormOfVariable(std::string_view evaluated, std::string_view written) {
+  for (const std::string_view object : {"request.object.", "request.oldObject."}) {
+    if (written.starts_with(object) && evaluated.starts_with(object))
+      return evaluated.ends_with(written.substr(object.size() - 1));
+  }
+  return evaluated == written;
+}
+
+// Returns the help for the variable as its author wrote it. The error has the form that autogen
+// has made for a workload, and copying that form into a rule for Pods would break the rule.
+std::string HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& policy,
+                                   doc::Path path, std::string_view rule_name,
+                                   const schema::Kind* kind) {
+  const bool is_in_rule = path.size() >= 3 && path[2].is_index();
+  path = is_in_rule ? doc::Path(path.begin(), path.begin() + 3) : doc::Path{"spec"};
+  const doc::Value rule = doc::ValueAt(policy, path);
+  const bool is_generated = is_in_rule && rule.StringAt("name") != rule_name;
+  base::Arena arena;
+  const variables::Template compiled = variables::Template::Compile(rule, {}, arena);
+  for (const variables::Hole& hole : compiled.holes()) {
+    if (hole.expression == nullptr) continue;
+    const std::string& written = hole.expression->text();
+    if (is_generated ? !IsFormOfVariable(absent.source, written) : absent.source != written)
+      continue;
+    absent.source = written;
+    if (is_generated) kind = schema::TypeTable::Builtin().FindKind("v1", "Pod");
+    const doc::Path below =
+        doc::ParsePath(policy::kyverno::classic::FieldPath(rule, hole.path)).value_or({});
+    path.insert(path.end(), below.begin(), below.end());
+    break;
+  }
+  return guide::HelpForAbsentKey(
+      absent, guide::VariablesAt(policy, path, guide::Members::OfObject({&kind, 1})));
+}
+
 }  // namespace
 
 std::string HintForError(const policy::ResultRow& row, const schema::Kind* kind,
                          const PolicySources& sources) {
-  if (row.policy->type != nullptr && row.policy->type->has_rules) {
-    if (std::string help = guide::HelpForAbsentKey(row.message, kind); !help.empty()) return help;
+  const PolicySource* source = sources.FindPolicy(*row.policy);
+  const doc::Value policy = source == nullptr ? doc::Value() : source->document.root;
+  const doc::Path path = doc::ParsePath(row.policy_path).value_or({});
+  const std::optional<guide::AbsentKey> absent = guide::AbsentKeyIn(row.message);
+  if (absent && row.policy->type != nullptr && row.policy->type->has_rules) {
+    std::string help = HelpForWrittenVariable(*absent, policy, path, row.rule, kind);
+    if (!help.empty()) return help;
   }
   return guide::HelpForEvaluation(row.message, row.expression, row.path, row.value,
                                   HasNullParams(row, sources));

@@ -1,0 +1,145 @@
+#include "guide/jmespath_defaults.h"
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "base/arena.h"
+#include "base/join.h"
+#include "doc/accessors.h"
+#include "go/text.h"
+#include "jmespath/jmespath.h"
+#include "jmespath/syntax.h"
+
+namespace portcullis::guide {
+namespace {
+
+Members ValueOfJmespath(std::string_view source, const KnownVariables& variables) {
+  Members value;
+  UnknownMembersOfJmespath(source, variables, &value);
+  return value;
+}
+
+// Returns true if the path shows that its value is no boolean, whatever the object's kind is.
+bool IsPathOfNoBoolean(const jmespath::KeyPath& path) {
+  const auto is = [&](std::size_t at, std::initializer_list<std::string_view> names) {
+    return at < path.size() && std::ranges::count(names, path[at]) != 0;
+  };
+  if (is(0, {"images", "image", "serviceAccountName", "serviceAccountNamespace"})) return true;
+  if (is(0, {"request"}) && !is(1, {"object", "oldObject", "options", "dryRun"})) return true;
+  const auto metadata = std::ranges::find(path, "metadata");
+  return is(static_cast<std::size_t>(metadata - path.begin()) + 1,
+            {"name", "namespace", "generateName", "labels", "annotations", "finalizers"});
+}
+
+// Returns true if `operand` reads one value of a document, and that value may be `false`. The
+// result of a function or a comparison is no such value, because it is never absent.
+bool IsFieldThatMayBeFalse(std::string_view operand, const KnownVariables& variables) {
+  using jmespath::syntax::Kind;
+  const auto tree = jmespath::syntax::Parse(operand);
+  const auto parsed = jmespath::Expression::Parse(operand);
+  if (!tree.ok() || !parsed.ok()) return false;
+  const Kind kind = (*tree)->root().kind;
+  if (kind != Kind::kField && kind != Kind::kSubexpression && kind != Kind::kIndexExpression &&
+      kind != Kind::kPipe)
+    return false;
+  if (parsed->SelectsOnlyFields() && std::ranges::any_of(parsed->root_paths(), IsPathOfNoBoolean))
+    return false;
+  return ValueOfJmespath(operand, variables).MayBeBoolean();
+}
+
+void AddConfigMapVariables(const doc::Value& scope, KnownVariables& variables) {
+  for (const doc::Value& entry : doc::Items(scope, "context")) {
+    if (!doc::FieldAt(entry, "configMap").is_map()) continue;
+    const schema::Kind* kinds[] = {schema::TypeTable::Builtin().FindKind("v1", "ConfigMap")};
+    variables[std::string(entry.StringAt("name"))] = Members::OfObject(kinds);
+  }
+}
+
+}  // namespace
+
+KnownVariables VariablesAt(const doc::Value& policy, doc::PathView path, const Members& object) {
+  KnownVariables variables = {{"request.object", object}, {"request.oldObject", object}};
+  for (std::size_t depth = 0; depth < path.size(); ++depth) {
+    const doc::Value scope = doc::ValueAt(policy, path.first(depth));
+    if (!scope.is_map()) continue;
+    AddConfigMapVariables(scope, variables);
+    const bool is_loop = depth >= 2 && path[depth - 2].key == "foreach";
+    if (is_loop && path[depth].key != "list")
+      variables["element"] = ValueOfJmespath(scope.StringAt("list"), variables).Item();
+  }
+  return variables;
+}
+
+std::string WithNeutralDefault(std::string_view field, const KnownVariables& variables) {
+  using schema::NodeKind;
+  const Members value = ValueOfJmespath(field, variables);
+  const std::string text(field);
+  if (IsFieldThatMayBeFalse(field, variables))
+    return "not_null(" + text + (value.omits_zero() ? ", `false`)" : ", '')");
+  if (value.is_list()) return text + " || `[]`";
+  if (value.Is(NodeKind::kMap) || value.Is(NodeKind::kObject)) return text + " || `{}`";
+  return text + (value.Is(NodeKind::kInteger) && value.omits_zero() ? " || `0`" : " || ''");
+}
+
+std::vector<std::string_view> OrOperandsAt(std::string_view source, std::size_t offset) {
+  using enum jmespath::syntax::TokenType;
+  base::Arena arena;
+  const auto tokens = jmespath::syntax::Tokenize(source, {}, arena);
+  if (!tokens.ok()) return {};
+  // There is one level for the whole expression, and one for each open bracket.
+  struct Level {
+    std::size_t operand_begin = 0;
+    std::vector<std::string_view> operands = {};
+    bool has_offset = false;
+  };
+  std::vector<Level> levels(1);
+  for (const jmespath::syntax::Token& token : *tokens) {
+    Level& level = levels.back();
+    const auto type = token.type;
+    level.has_offset = level.has_offset || token.offset == offset;
+    if (type == kLparen || type == kLbracket || type == kLbrace || type == kFilter) {
+      levels.push_back({token.offset + (type == kFilter ? 2U : 1U)});
+      continue;
+    }
+    const bool closes = type == kRparen || type == kRbracket || type == kRbrace || type == kEOF;
+    if (!closes && type != kOr && type != kPipe && type != kComma && type != kColon &&
+        type != kExpref)
+      continue;
+    level.operands.push_back(
+        go::TrimSpace(source.substr(level.operand_begin, token.offset - level.operand_begin)));
+    if (type == kOr) {
+      level.operand_begin = token.offset + 2U;
+      continue;
+    }
+    if (level.has_offset) return level.operands;
+    level = {token.offset + 1U};
+    if (closes && levels.size() > 1) levels.pop_back();
+  }
+  return {};
+}
+
+std::string AdviceToKeepFalse(std::span<const std::string_view> fields, std::string_view fallback,
+                              const KnownVariables& variables) {
+  const auto may_be_false = [&](std::string_view field) {
+    return IsFieldThatMayBeFalse(field, variables);
+  };
+  if (std::ranges::none_of(fields, may_be_false)) return {};
+  const auto call = [&](std::string_view last) {
+    return "`not_null(" + base::Join(fields) + ", " + std::string(last) + ")`";
+  };
+  // Between two boolean fields, `||` may be meant as a logical OR.
+  if (fields.size() > 1) {
+    return "write " + call(fallback) + " for the first field that is set, or `" +
+           base::Join(fields, " || ") + " || `false`` to test whether any is true";
+  }
+  const Members value = ValueOfJmespath(fields.front(), variables);
+  if (value.omits_zero())
+    return "write " + call("`false`") + ", because the API server omits this field if it is false";
+  const bool may_be_string = !value.Is(schema::NodeKind::kBoolean);
+  if (!may_be_string || fallback == "''" || fallback.starts_with('`'))
+    return "write " + call(fallback);
+  return "write " + call(fallback) + ", or `" + std::string(fields.front()) + " || " +
+         std::string(fallback) + "` if the field is a string";
+}
+
+}  // namespace portcullis::guide

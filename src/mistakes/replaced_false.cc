@@ -1,0 +1,149 @@
+#include "mistakes/replaced_false.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/arena.h"
+#include "doc/accessors.h"
+#include "guide/jmespath_defaults.h"
+#include "jmespath/syntax.h"
+#include "model/field_names.h"
+#include "pattern/operators.h"
+#include "variables/template.h"
+#include "world/policy_sources.h"
+
+namespace portcullis::mistakes {
+namespace {
+
+class ReplacedFalseFinder {
+ public:
+  ReplacedFalseFinder(const input::Document& document, doc::Path part, const guide::Members& object)
+      : document_(document), path_(std::move(part)), object_(object) {}
+
+  base::ErrorList Find() {
+    Visit(doc::ValueAt(document_.root, path_));
+    return std::move(found_);
+  }
+
+ private:
+  using Value = doc::Value;
+  using Node = jmespath::syntax::Node;
+  using Kind = jmespath::syntax::Kind;
+
+  // Follows only the fields that lead to conditions, because a patch or a generated object can also
+  // have a `key` and an `operator`. The readers of documents limit the depth of the recursion.
+  void Visit(const Value& value) {
+    constexpr std::string_view kFields[] = {"preconditions",
+                                            "validate",
+                                            "mutate",
+                                            "generate",
+                                            "deny",
+                                            "conditions",
+                                            "attestations",
+                                            "any",
+                                            "all",
+                                            model::field::kForeach,
+                                            model::field::kTargets,
+                                            model::field::kVerifyImages};
+    const auto visit = [this](doc::PathStep step, const Value& child) {
+      path_.push_back(std::move(step));
+      Visit(child);
+      path_.pop_back();
+    };
+    for (std::size_t i = 0; value.is_list() && i < value.size(); ++i)
+      visit(static_cast<std::int64_t>(i), value.as_list()[i]);
+    if (!value.is_map()) return;
+    for (const std::string_view field : kFields)
+      visit(std::string(field), doc::FieldAt(value, field));
+    if (const auto operation = pattern::ParseOperator(value.StringAt("operator"))) {
+      CheckSide(value, *operation, /*is_key=*/true);
+      CheckSide(value, *operation, /*is_key=*/false);
+    }
+  }
+
+  void CheckSide(const Value& condition, pattern::Operator operation, bool is_key) {
+    const char* field = is_key ? "key" : "value";
+    const Value side = doc::FieldAt(condition, field);
+    const Value other = doc::FieldAt(condition, is_key ? "value" : "key");
+    const auto holds_for = [&](const Value& own) {
+      return pattern::Compare(operation, is_key ? own : other, is_key ? other : own, arena_);
+    };
+    const variables::Template compiled = variables::Template::Compile(side, {}, arena_);
+    for (const variables::Hole& hole : compiled.holes()) {
+      if (hole.expression == nullptr) continue;
+      const std::string& source = hole.expression->text();
+      const auto tree = jmespath::syntax::Parse(source);
+      if (!tree.ok()) continue;
+      const Node* fallback = ConstantDefaultOf((*tree)->root());
+      if (fallback != nullptr && side.is_string() && !hole.is_embedded && HasBoolean(other) &&
+          holds_for(fallback->literal) != holds_for(Value::Bool(false)))
+        Warn(field, source, *fallback);
+      CheckComparisons((*tree)->root(), field, source);
+    }
+  }
+
+  // Checks the comparisons inside an expression, such as (a || `true`) == `true`.
+  void CheckComparisons(const Node& node, const char* field, std::string_view source) {
+    using enum jmespath::syntax::TokenType;
+    for (const Node* child : node.children) CheckComparisons(*child, field, source);
+    if (node.kind != Kind::kComparator || (node.comparison != kEQ && node.comparison != kNE))
+      return;
+    for (std::size_t side = 0; side < 2; ++side) {
+      const Node* fallback = ConstantDefaultOf(*node.children[side]);
+      const Node& other = *node.children[1 - side];
+      if (fallback == nullptr || other.kind != Kind::kLiteral || !other.literal.is_bool()) continue;
+      if (doc::DataEqual(fallback->literal, other.literal) != !other.literal.as_bool())
+        Warn(field, source, *fallback);
+    }
+  }
+
+  // Returns the literal at the end of `a || LITERAL` or `a | b || LITERAL`, or null.
+  static const Node* ConstantDefaultOf(const Node& node) {
+    if (node.kind == Kind::kPipe) return ConstantDefaultOf(*node.children[1]);
+    const bool has_default =
+        node.kind == Kind::kOrExpression && node.children[1]->kind == Kind::kLiteral;
+    return has_default ? node.children[1] : nullptr;
+  }
+
+  static bool HasBoolean(const Value& value) {
+    return value.is_bool() ||
+           (value.is_list() && std::ranges::any_of(value.as_list(), &Value::is_bool));
+  }
+
+  void Warn(const char* field, std::string_view source, const Node& fallback) {
+    const std::vector<std::string_view> operands = guide::OrOperandsAt(source, fallback.offset);
+    if (operands.size() < 2) return;
+    doc::Path path = path_;
+    path.emplace_back(field);
+    std::string advice =
+        guide::AdviceToKeepFalse(std::span(operands).first(operands.size() - 1), operands.back(),
+                                 guide::VariablesAt(document_.root, path, object_));
+    if (advice.empty()) return;
+    base::Error& warning =
+        found_.emplace_back(base::ErrorCode::kInvalid,
+                            "`||` also replaces `false` with the default", doc::RenderPath(path));
+    warning.hint = std::move(advice);
+    warning.span = world::LocateError(document_, warning);
+  }
+
+  const input::Document& document_;
+  doc::Path path_;  // of the value that is being visited
+  const guide::Members& object_;
+  base::Arena arena_;
+  base::ErrorList found_;
+};
+
+}  // namespace
+
+base::ErrorList FindReplacedFalse(const input::Document& document, const doc::Path& part,
+                                  const guide::Members& object) {
+  return ReplacedFalseFinder(document, part, object).Find();
+}
+
+}  // namespace portcullis::mistakes

@@ -1,0 +1,488 @@
+"""Follows each hint that proposes an edit of a policy, on the values that people forget.
+
+Each row of TABLE has a policy with a mistake, and edits its text as the hint says. The edited policy must pass `check --strict`,
+deny the row's bad objects, and admit its good ones. An error is neither, so it fails the row. The objects have the field missing,
+null, false, zero, empty and wrong, as far as its type allows. The hints of `test --gaps` and the manual's advice have rows too.
+"""
+
+import dataclasses
+import json
+import re
+import subprocess
+from collections.abc import Callable
+
+
+import yaml
+from registries import review_of
+from scenario import BINARY, POD_RULES, ROOT, Scenario, classic, deployment, native, obj, pod, validating
+
+MISSING = object()
+(PODS,) = POD_RULES["resourceRules"]
+
+# ---- objects -------------------------------------------------------------------------------------
+
+
+def put(made, path, value):
+    """Sets the field at a path such as `spec/containers/0/tty`. For MISSING, only its parents are added."""
+    *parents, last = [int(step) if step.isdigit() else step.replace("~1", "/") for step in path.split("/")]
+    holder = made
+    for step in parents:
+        holder = holder[step] if isinstance(step, int) else holder.setdefault(step, {})
+    if value is not MISSING:
+        holder[last] = value
+    return made
+
+
+def widget():
+    return obj("example.com/v1", "Widget", "web", spec={})
+
+
+def having(path, make=pod):
+    return lambda *values: [put(make(), path, value) for value in values]
+
+
+def as_deployments(pods):
+    made = [put(deployment(), "spec/template/spec", one["spec"]) for one in pods]
+    for workload, one in zip(made, pods, strict=True):
+        workload["spec"]["template"]["metadata"]["labels"] |= one["metadata"].get("labels") or {}
+    return made
+
+
+NON_ROOT = having("spec/containers/0/securityContext/runAsNonRoot")
+ESCALATES = having("spec/containers/0/securityContext/allowPrivilegeEscalation")
+USER = having("spec/containers/0/securityContext/runAsUser")
+ADDED = having("spec/containers/0/securityContext/capabilities/add")
+MEMORY = having("spec/containers/0/resources/limits/memory")
+DIRECTORY = having("spec/containers/0/workingDir")
+TEAM = having("metadata/labels/team")
+CENTER = having("metadata/labels/cost-center")
+ISSUER = having("metadata/labels/example.com~1issuer")
+HOST_PID = having("spec/hostPID")
+PRIORITY = having("spec/priority")
+INIT = having("spec/initContainers")
+SELECTOR = having("spec/nodeSelector")
+TOLERATIONS = having("spec/tolerations")
+READY = having("spec/minReadySeconds", deployment)
+REPLICAS = having("spec/replicas", deployment)
+SETTING = having("spec/setting", widget)
+BARE = [pod()]  # lacks the parents of each field, too
+OURS, THEIRS = ([{"name": "more", "image": image}] for image in ("app:1", "other:1"))
+
+
+@dataclasses.dataclass
+class Request:
+    """A request other than a creation."""
+
+    operation: str
+    new: dict | None
+    old: dict | None
+    subresource: str = ""
+
+    def review(self):
+        review = json.loads(review_of(self.old or self.new))
+        request = review["request"]
+        request |= {"operation": self.operation, "object": self.new, "oldObject": self.old}
+        request["subResource"] = self.subresource
+        if self.subresource == "scale":
+            request["kind"] = {"group": "autoscaling", "version": "v1", "kind": "Scale"}
+            request["resource"] = {"group": "apps", "version": "v1", "resource": "deployments"}
+        return json.dumps(review)
+
+
+def deleting(objects):
+    return [Request("DELETE", None, one) for one in objects]
+
+
+def updating(old, objects, subresource=""):
+    return [Request("UPDATE", one, old, subresource) for one in objects]
+
+
+def debugging(*lists):
+    return updating(pod(), having("spec/ephemeralContainers")(*lists), "ephemeralcontainers")
+
+
+def scaling(*numbers):
+    scales = having("spec/replicas", lambda: obj("autoscaling/v1", "Scale", "web"))
+    return updating(*scales(1), scales(*numbers), "scale")
+
+
+def resizing(*sizes):
+    return updating(*MEMORY("1Gi"), MEMORY(*sizes), "resize")
+
+
+# ---- policies: each builder turns the text that is edited into documents -------------------------
+
+
+def denies(operator, value, kind="Pod", in_loop=False):
+    def build(key):
+        deny = {"deny": {"conditions": {"any": [{"key": "{{ " + key + " }}", "operator": operator, "value": value}]}}}
+        loop = {"foreach": [{"list": "request.object.spec.containers"} | deny]}
+        return [classic("p", kind, validate=loop if in_loop else deny)]
+
+    return build
+
+
+def denies_container(operator, value):
+    return denies(operator, value, in_loop=True)
+
+
+def cel(*operations, resources=("pods",), group="", name="p", **spec):
+    def build(expression):
+        rule = PODS | {"operations": operations or ["CREATE"], "resources": resources, "apiGroups": [group]}
+        made = validating(name, expression)
+        made["spec"] |= {"matchConstraints": {"resourceRules": [rule]}} | spec
+        return [made]
+
+    return build
+
+
+def vap(expression):
+    return native("p", expression)
+
+
+def patched(build, path):
+    """The text is YAML, and becomes the field at `path` of the first document."""
+    return lambda text: [put(json.loads(json.dumps(build[0])), path, yaml.safe_load(text)), *build[1:]]
+
+
+def mutates(result):
+    """A second policy checks the `result` of the mutation."""
+
+    def build(expression):
+        kind, field = ("JSONPatch", "jsonPatch")
+        if expression.startswith("Object"):
+            kind, field = "ApplyConfiguration", "applyConfiguration"
+        spec = {"matchConstraints": POD_RULES, "mutations": [{"patchType": kind, field: {"expression": expression}}]}
+        return [obj("policies.kyverno.io/v1", "MutatingPolicy", "p", spec=spec), validating("result", result)]
+
+    return build
+
+
+def rule(text, kind="Pod", name="p"):
+    return [classic(name, kind, **yaml.safe_load(text))]
+
+
+def and_second(first, build):
+    """The text is empty until the hint has added a second policy."""
+    return lambda text: first + (build(text) if text else [])
+
+
+def second_classic(spec):
+    def build(text):
+        kind, setting = text.split(" ", 1)
+        (made,) = rule(f"validate: {{pattern: {{spec: {spec}}}}}", kind, "second")
+        del made["spec"]["background"]
+        made["spec"] |= yaml.safe_load(setting)
+        return [made]
+
+    return build
+
+
+WIDGETS = cel(resources=["widgets"], group="example.com")
+DEPLOYMENTS = cel(resources=["deployments"], group="apps")
+DEBUGGED = cel("CREATE", "UPDATE", resources=["pods", "pods/ephemeralcontainers"])
+
+# ---- the table -----------------------------------------------------------------------------------
+
+
+@dataclasses.dataclass
+class Edit:
+    """Finds `hint`, and replaces `old` in the policy's text with `new`, in which \\1 is the hint's first group."""
+
+    hint: str
+    old: str | None = None  # None is the whole text
+    new: str = r"\1"
+    fill: dict = dataclasses.field(default_factory=dict)  # what the author writes for the hint's placeholders
+
+
+@dataclasses.dataclass
+class Row:
+    build: Callable[[str], list]
+    text: str
+    edits: list[Edit]
+    bad: list
+    good: list
+    source: str = "check or apply"  # of the hint: also `gaps`, or a page of the manual
+
+
+WRITE = Edit(r"write `(.*)`$")
+KEEP_FALSE = Edit(r"also replaces `false`.*write `(not_null\(.*?\))`")
+DEFAULT = Edit(r"give it a default: `\{\{ (.*) \}\}`")
+CONTEXT = "element.securityContext."
+LABELS = "request.object.metadata.labels."
+EACH = "object.spec.containers.all(c, {})".format
+ARE_OURS = ".all(c, c.image == 'app:1')"
+IMAGES = "[{image: 'app:1'}]"
+SMALL = "[{resources: {limits: {memory: '<2Gi'}}}]"
+SMALL_CEL = EACH("quantity(c.resources.limits.memory).isLessThan(quantity('2Gi'))")
+FEW = "object.spec.?replicas.orValue(0) < 5"
+SAME_TEAM = "object.metadata.?labels.team == oldObject.metadata.?labels.team"
+NOT_KEPT = "oldObject.metadata.?labels.team.orValue('') != 'kept'"
+LOOP = "{{list: request.object.spec.{}, pattern: {{image: 'app:1'}}}}".format
+
+
+def or_value(old, default):
+    return Edit(r"give it a default: `(.*)`", old, fill={"DEFAULT": default})
+
+
+def spelled(wrong, hint, old, new=r"\1", **fill):
+    """A row for an expression that does not compile. It is meant to deny the team `x`."""
+    variables = [{"name": "team", "expression": "object.metadata.?labels.team.orValue('')"}]
+    edits = [Edit(hint, old, new, fill)]
+    return Row(cel(variables=variables), wrong, edits, TEAM("x"), TEAM(MISSING, None, "", "a") + BARE)
+
+
+# fmt: off
+TABLE = {
+    # JMESPath: a key is absent.
+    "absent boolean": Row(denies_container("Equals", False), CONTEXT + "runAsNonRoot", [DEFAULT], NON_ROOT(False), NON_ROOT(True, MISSING, None) + BARE),
+    "absent boolean that must be false": Row(denies_container("NotEquals", False), CONTEXT + "allowPrivilegeEscalation", [DEFAULT], ESCALATES(True, MISSING, None) + BARE, ESCALATES(False)),
+    "absent boolean that the server omits": Row(denies("NotEquals", False), "request.object.spec.hostPID", [DEFAULT], HOST_PID(True), HOST_PID(False, MISSING, None)),
+    "absent field without a schema": Row(denies("AnyIn", [False, 0], "Widget"), "request.object.spec.setting", [DEFAULT], SETTING(False, 0), SETTING(True, MISSING, None, "", 1)),
+    "absent number": Row(denies_container("Equals", 0), CONTEXT + "runAsUser", [DEFAULT], USER(0), USER(1, MISSING, None) + BARE),
+    "absent number that the server omits": Row(denies("LessThan", 5, "Deployment"), "request.object.spec.minReadySeconds", [DEFAULT], READY(1, 0, MISSING, None), READY(5)),
+    "absent list": Row(denies_container("AnyNotIn", ["CHOWN"]), CONTEXT + "capabilities.add", [DEFAULT], ADDED(["KILL"]), ADDED(["CHOWN"], [], MISSING, None) + BARE),
+    "absent map": Row(denies("NotEquals", {}), "request.object.spec.nodeSelector", [DEFAULT], SELECTOR({"a": ""}), SELECTOR({}, MISSING, None)),
+    "absent label": Row(denies("Equals", ""), LABELS + "team", [Edit(r"`\{\{ (\S+ \|\| '') \}\}`")], TEAM("", MISSING, None) + BARE, TEAM("a", "false", "0")),
+    "absent string of an element": Row(denies_container("NotEquals", "/a"), "element.workingDir", [Edit(r"`\{\{ (\S+ \|\| '') \}\}`")], DIRECTORY("/b", "", MISSING, None), DIRECTORY("/a")),
+    "absent label, found on a workload": Row(denies("Equals", "x"), LABELS + "team", [DEFAULT], as_deployments(TEAM("x")) + updating(pod(), TEAM("x")), as_deployments(TEAM("a", MISSING))),
+    "absent key in a longer expression": Row(denies_container("Equals", False), f"element.name && {CONTEXT}runAsNonRoot", [Edit(r"write `(.*?)` for the path", CONTEXT + "runAsNonRoot", fill={"PATH": CONTEXT + "runAsNonRoot"})], NON_ROOT(False), NON_ROOT(True, MISSING, None)),
+    # JMESPath: a name is undefined, or a default replaces `false`.
+    "bare true": Row(denies_container("Equals", True), CONTEXT + "allowPrivilegeEscalation || true", [KEEP_FALSE], ESCALATES(True, MISSING, None) + BARE, ESCALATES(False)),
+    "bare true, compared with false": Row(denies_container("Equals", False), CONTEXT + "runAsNonRoot || true", [KEEP_FALSE], NON_ROOT(False), NON_ROOT(True, MISSING, None) + BARE),
+    "bare false": Row(denies_container("Equals", False), CONTEXT + "runAsNonRoot || false", [KEEP_FALSE], NON_ROOT(False, MISSING, None) + BARE, NON_ROOT(True)),
+    "bare true in a comparison": Row(denies_container("Equals", True), CONTEXT + "runAsNonRoot != true", [Edit("in backticks: (`true`)", "true")], NON_ROOT(False, MISSING, None) + BARE, NON_ROOT(True)),
+    "bare false after a logical OR": Row(denies("Equals", True), "request.object.spec.hostIPC || request.object.spec.hostPID || false", [Edit(r"or `(.*)` to test whether any")], HOST_PID(True), HOST_PID(False, MISSING, None)),
+    "boolean with a default in double quotes": Row(denies_container("Equals", False), CONTEXT + 'runAsNonRoot || ""', [KEEP_FALSE], NON_ROOT(False), NON_ROOT(True, MISSING, None) + BARE),
+    "boolean with a default without quotes": Row(denies_container("Equals", False), CONTEXT + "runAsNonRoot || unset", [KEEP_FALSE], NON_ROOT(False), NON_ROOT(True, MISSING, None) + BARE),
+    "label with a default in double quotes": Row(denies("Equals", "none"), LABELS + 'team || "none"', [Edit("for a string, write `(.*)`", '"none"')], TEAM("", MISSING, None) + BARE, TEAM("a", "false")),
+    "label with a default without quotes": Row(denies("Equals", "none"), LABELS + "team || none", [Edit("for a string write `(.*)`", "none")], TEAM("", MISSING, None) + BARE, TEAM("a", "false")),
+    "string without a schema": Row(denies("Equals", "none", "Widget"), 'request.object.spec.setting || "none"', [Edit("or `(.*)` if the field is a string")], SETTING("", MISSING, None), SETTING("a")),
+    "default true": Row(denies_container("Equals", True), CONTEXT + "allowPrivilegeEscalation || `true`", [KEEP_FALSE], ESCALATES(True, MISSING, None) + BARE, ESCALATES(False)),
+    "empty default": Row(denies_container("Equals", False), CONTEXT + "runAsNonRoot || ''", [KEEP_FALSE], NON_ROOT(False), NON_ROOT(True, MISSING, None) + BARE),
+    "empty default of a boolean that the server omits": Row(denies("NotEquals", False), "request.object.spec.hostPID || ''", [KEEP_FALSE], HOST_PID(True), HOST_PID(False, MISSING, None)),
+    "default inside a comparison": Row(denies_container("Equals", True), f"({CONTEXT}runAsNonRoot || `true`) == `false`", [Edit(KEEP_FALSE.hint, CONTEXT + "runAsNonRoot || `true`")], NON_ROOT(False), NON_ROOT(True, MISSING, None) + BARE),
+    "default after two fields": Row(denies_container("Equals", False), CONTEXT + "runAsNonRoot || request.object.spec.securityContext.runAsNonRoot || `true`", [KEEP_FALSE], [put(*NON_ROOT(False), "spec/securityContext/runAsNonRoot", True), put(pod(), "spec/securityContext/runAsNonRoot", False)], [put(*NON_ROOT(True), "spec/securityContext/runAsNonRoot", False), *NON_ROOT(MISSING, None)]),
+    # JMESPath: spelling.
+    "misspelt root": Row(denies("Equals", "x"), "reqest.object.metadata.labels.team || request.name", [Edit("did you mean `(.*)`", "reqest")], TEAM("x"), TEAM("a", "", MISSING, None)),
+    "object without request": Row(denies("Equals", "x"), "object.metadata.labels.team || ''", [Edit(WRITE.hint, "object")], TEAM("x"), TEAM("a", "", MISSING, None)),
+    "misspelt field of a variable": Row(denies_container("Equals", False), f"not_null({CONTEXT}runAsNonroot, '')", [Edit("did you mean `(.*)`", "runAsNonroot")], NON_ROOT(False), NON_ROOT(True, MISSING, None)),
+    "key with a hyphen": Row(denies("Equals", ""), LABELS + "cost-center", [Edit(WRITE.hint, ".cost-center"), DEFAULT], CENTER("", MISSING, None), CENTER("0")),
+    "key with a slash": Row(denies("Equals", ""), LABELS + "example.com/issuer", [Edit(WRITE.hint, ".example.com/issuer"), DEFAULT], ISSUER("", MISSING, None), ISSUER("a")),
+    # Classic rules.
+    "name of a Pod template": Row(denies("Equals", "x"), "request.object.metadata.name", [Edit(r'write `key: "\{\{ (.*) \}\}"`')], [pod("x"), deployment("x")], [pod(), deployment()]),
+    "name in a pattern": Row(rule, "validate: {pattern: {metadata: {name: '!x'}}}", [Edit("compare `(.*?)`", new=r"validate: {deny: {conditions: {any: [{\1, operator: Equals, value: x}]}}}")], [pod("x"), deployment("x")], [pod(), deployment()]),
+    "current value in a list": Row(lambda text: [*rule(text), validating("result", EACH("c.image.endsWith(c.name + ':1')"))], "mutate: {patchStrategicMerge: {spec: {containers: [{(name): '*', image: '{{@}}:1'}]}}}", [Edit("with `(list: .*?)`, and write `(.*)`", new=r"mutate: {foreach: [{\1, patchStrategicMerge: {spec: {containers: [{name: '{{ element.name }}', \2}]}}}]}")], [pod(image="other")], [pod(containers=[{"name": name, "image": name} for name in "ab"])]),
+    "slash in a classic patch": Row(lambda text: [classic("p", mutate={"patchesJson6902": f"- {{op: add, {text}, value: a}}"}), validating("result", "object.metadata.labels['example.com/issuer'] == 'a'")], "path: /metadata/labels/example.com/issuer", [WRITE], [], ISSUER("", "b") + TEAM("a") + BARE),
+    "weekday in a classic rule": Row(denies("Equals", "0s"), "split(time_to_cron(request.object.metadata.annotations.t), ' ')[4]", [Edit("for a time t, `(.*?)`", fill={"(t,": "(request.object.metadata.annotations.t,"})], having("metadata/annotations/t")("2027-03-29T00:00:00Z", "2027-03-29T23:59:59Z"), having("metadata/annotations/t")("2027-03-28T23:59:59Z", "2027-03-30T00:00:00Z")),
+    # CEL: errors during evaluation.
+    "CEL: absent boolean": Row(cel(), "!object.spec.hostPID", [or_value("object.spec.hostPID", "false")], HOST_PID(True), HOST_PID(False, MISSING, None)),
+    "CEL: absent boolean and !=": Row(vap, EACH("c.securityContext.runAsNonRoot != false"), [or_value("c.securityContext.runAsNonRoot", "true")], NON_ROOT(False), NON_ROOT(True, MISSING, None) + BARE),
+    "CEL: absent parent": Row(cel(), EACH("c.securityContext.runAsUser != 0"), [or_value("c.securityContext.runAsUser", "0")], BARE + USER(0, MISSING, None), USER(1)),
+    "CEL: absent label": Row(vap, "object.metadata.labels['team'] != ''", [or_value("object.metadata.labels['team']", "''")], TEAM("", MISSING, None) + BARE, TEAM("a")),
+    "CEL: absent label, found on a workload": Row(cel("CREATE", "UPDATE"), "object.metadata.labels.team != 'x'", [or_value("object.metadata.labels.team", "''")], as_deployments(TEAM("x")) + updating(pod(), TEAM("x")), as_deployments(TEAM("a", MISSING))),
+    "CEL: absent list": Row(cel(), "object.spec.initContainers" + ARE_OURS, [or_value("object.spec.initContainers", "[]")], INIT(THEIRS), INIT(OURS, [], MISSING, None)),
+    "CEL: absent parent in has": Row(cel(), EACH("!has(c.securityContext.runAsUser)"), [Edit(WRITE.hint, "has(c.securityContext.runAsUser)")], USER(0, 1), USER(MISSING, None) + BARE),
+    "CEL: absent parent of an optional": Row(cel(), "object.metadata.labels.?team.orValue('') != 'x'", [Edit("optional too: `(.*)`", "object.metadata.labels")], TEAM("x"), TEAM("", MISSING, None) + BARE),
+    "CEL: absent computed key": Row(cel(), "object.metadata.?labels.orValue({})['te' + 'am'] != 'x'", [Edit("give it a default: `MAP(.*)`", "['te' + 'am']", fill={"DEFAULT": "''"})], TEAM("x"), TEAM("", MISSING, None) + BARE),
+    "CEL: empty list": Row(WIDGETS, "object.spec.setting[0] != 0", [Edit("give it a default: `LIST(.*)`", "[0]", fill={"DEFAULT": "1"})], SETTING([0]), SETTING([], [1])),
+    "CEL: null list": Row(WIDGETS, "object.spec.?setting.orValue([]).all(n, n != 0)", [Edit("read it as `(.*)`", "object.spec.?setting.orValue([])", fill={"LIST": "object.spec.?setting.orValue([])"})], SETTING([0]), SETTING(None, MISSING, [], [1])),
+    "CEL: division by zero": Row(cel(), "10 / object.spec.?priority.orValue(0) > 1", [Edit(r"`(n != 0 .*?)` denies zero", fill={"n ": "object.spec.?priority.orValue(0) ", "...": "10 / object.spec.priority > 1"})], PRIORITY(0, MISSING, None, 10), PRIORITY(1)),
+    "CEL: number compared with a string": Row(DEPLOYMENTS, "object.spec.replicas < '5'", [Edit("write the number without quotes", "'5'", "5")], REPLICAS(5, 10), REPLICAS(0, 4, MISSING, None)),
+    "CEL: string compared with a number": Row(cel(), "object.metadata.labels.team < 5", [Edit(r"convert it, `(.*)`", "object.metadata.labels.team", fill={"...": "object.metadata.labels.team"}), or_value("object.metadata.labels.team", "'0'")], TEAM("5", "10"), TEAM("0", "4", MISSING)),
+    "CEL: null oldObject": Row(cel("CREATE", "UPDATE", "DELETE"), "oldObject.metadata.name != 'kept'", [Edit("on CREATE: write `(.*)`", fill={"...": "oldObject.metadata.name != 'kept'"})], deleting([pod("kept")]), [pod("kept"), *deleting(BARE)]),
+    # CEL: warnings of `check`.
+    "CEL: oldObject on CREATE": Row(cel("CREATE", "UPDATE"), SAME_TEAM, [WRITE], updating(*TEAM("a"), TEAM("b", "", MISSING)), TEAM("a", MISSING) + updating(*TEAM("a"), TEAM("a"))),
+    "CEL: oldObject in one operand": Row(cel("CREATE", "UPDATE"), f"!has(object.spec.hostPID) && {NOT_KEPT}", [WRITE], HOST_PID(True) + updating(*TEAM("kept"), BARE), HOST_PID(False, MISSING, None) + updating(pod(), BARE)),
+    "CEL: fewer operations": Row(lambda text: cel(*yaml.safe_load(text))(NOT_KEPT), "[CREATE, DELETE]", [Edit("match only `operations: (.*?)`")], deleting(TEAM("kept")), deleting(TEAM("", MISSING) + BARE)),
+    "CEL: quantities": Row(cel(), EACH("c.?resources.limits.memory.orValue('') <= '4Gi'"), [WRITE], MEMORY("16Gi"), MEMORY("512Mi", "0", 0, MISSING) + BARE),
+    "CEL: misspelt field": Row(cel(), "!object.spec.?hostPid.orValue(false)", [Edit("did you mean `(.*)`", "hostPid")], HOST_PID(True), HOST_PID(False, MISSING, None)),
+    "CEL: braces in a message": Row(patched([validating("p", "object.metadata.?labels.team.orValue('') != ''")], "spec/validations/0"), json.dumps({"expression": "object.metadata.?labels.team.orValue('') != ''", "message": '{{ request.object.metadata.labels."a/b" || \'nobody\' }} in {{ request.namespace }}'}), [Edit(WRITE.hint, new="{expression: \"object.metadata.?labels.team.orValue('') != ''\", \\1}")], TEAM("", MISSING, None) + BARE, TEAM("a")),
+    "CEL: Namespace's name in a condition": Row(patched(vap("!has(object.spec.hostPID)"), "spec/matchConditions"), "[{name: a, expression: \"namespaceObject.metadata.name != 'x'\"}]", [Edit(WRITE.hint, "namespaceObject.metadata.name != 'x'")], HOST_PID(True), [put(*HOST_PID(True), "metadata/namespace", "x"), *HOST_PID(False, MISSING)]),
+    "CEL: Namespace in a condition": Row(lambda text: [put(vap("true")[0], "spec", {"matchConstraints": POD_RULES} | yaml.safe_load(text)), vap("true")[1]], "{matchConditions: [{name: a, expression: \"namespaceObject.metadata.labels['kubernetes.io/metadata.name'] != 'x'\"}], validations: [{expression: 'true'}]}", [Edit("into each validation: `(.*)`", new="validations:\n- expression: |-\n    \\1", fill={"VALIDATION": "has(object.spec.hostPID) ? false : true"})], HOST_PID(True), [put(*HOST_PID(True), "metadata/namespace", "x"), *HOST_PID(False, MISSING)]),
+    "CEL: classic annotation": Row(patched([put(validating("p", "!has(object.spec.hostPID)"), "metadata/annotations/pod-policies.kyverno.io~1autogen-controllers", "none")], "spec/autogen"), "{}", [Edit("write `autogen: (.*)`")], HOST_PID(True), HOST_PID(False, MISSING) + as_deployments(HOST_PID(True))),
+    "CEL: unseen debug containers": Row(lambda text: cel("CREATE", "UPDATE", **yaml.safe_load(text))("object.spec.?ephemeralContainers.orValue([])" + ARE_OURS), "resources: [pods]", [WRITE], debugging(THEIRS), debugging(OURS, [], MISSING) + BARE),
+    "CEL: unseen scaling": Row(and_second(cel("CREATE", "UPDATE", resources=["deployments"], group="apps")(FEW), lambda text: cel("UPDATE", resources=[text.split()[0]], group="apps", name="second")(text.split()[1] + " < 5")), "", [Edit(r"also match (\S+),.* read `(.*)`", new=r"\1 \2")], scaling(5) + REPLICAS(5), scaling(4, MISSING) + REPLICAS(0, MISSING, None)),
+    "CEL: weekday": Row(cel(), "object.spec.?priority.orValue(0) < 7 + int(time.toCron(time.now()).split(' ')[4])", [Edit("use `(.*)`", "int(time.toCron(time.now()).split(' ')[4])")], PRIORITY(13), PRIORITY(6, 0, MISSING, None)),
+    # CEL: mutations.
+    "atomic list": Row(mutates("object.spec.tolerations.map(t, t.key) == (has(object.spec.hostname) ? ['own', 'spot'] : ['spot'])"), "Object{spec: Object.spec{tolerations: [Object.spec.tolerations{key: 'spot', operator: 'Exists'}]}}", [Edit("JSONPatch, with `(.*)`")], [], [pod(hostname="a", tolerations=[{"key": "own", "operator": "Exists"}]), *TOLERATIONS([], MISSING, None)]),
+    "atomic map": Row(mutates("object.spec.nodeSelector['a/b'] == 'c' && !('forbidden' in object.spec.nodeSelector)"), "Object{spec: Object.spec{nodeSelector: {'a/b': 'c'}}}", [Edit("JSONPatch, with `(.*)`")], SELECTOR({"forbidden": ""}), SELECTOR({}, MISSING, None, {"a/b": "wrong"})),
+    "atomic list without its parent": Row(mutates("object.spec.securityContext.supplementalGroups == [7] && object.spec.?securityContext.runAsUser.orValue(1) != 0"), "Object{spec: Object.spec{securityContext: Object.spec.securityContext{supplementalGroups: [7]}}}", [Edit("JSONPatch, with `(.*)`")], [pod(securityContext={"runAsUser": 0})], having("spec/securityContext")({}, MISSING, None)),
+    "atomic list without two parents": Row(mutates("size(object.spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution) == 1"), "Object{spec: Object.spec{affinity: Object.spec.affinity{nodeAffinity: Object.spec.affinity.nodeAffinity{preferredDuringSchedulingIgnoredDuringExecution: [{'weight': 1}]}}}}", [Edit("JSONPatch, with `(.*)`")], [], having("spec/affinity")({"nodeAffinity": {}}, {}, MISSING, None)),
+    "untyped item": Row(mutates("object.spec.volumes.exists(v, v.name == 'a')"), "Object{spec: Object.spec{volumes: [{'name': 'a'}]}}", [Edit(WRITE.hint, "volumes: [{'name': 'a'}]")], [], having("spec/volumes")([{"name": "b"}], [], MISSING, None)),
+    "slash in a patch, and a missing parent": Row(mutates("object.metadata.labels['example.com/issuer'] == 'a'"), "[JSONPatch{op: 'add', path: '/metadata/labels/example.com/issuer', value: 'a'}]", [WRITE, Edit("add the parent first if it is missing", "[JSONPatch", "(has(object.metadata.labels) ? [] : [JSONPatch{op: 'add', path: '/metadata/labels', value: {}}]) + [JSONPatch")], [], ISSUER("", "wrong", MISSING) + BARE),
+    # CEL: expressions that do not compile.
+    "CEL: key with a hyphen": Row(vap, "object.metadata.labels.cost-center != ''", [Edit("read it with `map(.*?)`", ".cost-center"), or_value("object.metadata.labels['cost-center']", "''")], CENTER("", MISSING, None) + BARE, CENTER("0")),
+    "CEL: has with a key": Row(vap, "has(object.metadata.labels['team'])", [Edit("for a key write `(.*)`", fill={"'a'": "'team'", "map": "object.metadata.labels"}), or_value("object.metadata.labels", "{}")], TEAM(MISSING) + BARE, TEAM("", "a")),
+    "CEL: get": Row(cel(), "object.metadata.?labels.orValue({}).get('team') != 'x'", [Edit("write `map(.*)`", ".get('team')", fill={"key": "'team'"})], TEAM("x"), TEAM("", MISSING, None) + BARE),
+    "CEL: string in an ordering": Row(cel(), "string(object.metadata.?labels.team.orValue('0')) < 5", [Edit(r"convert the string with `(\w+)", "string")], TEAM("5", "10"), TEAM("0", "4", MISSING) + BARE),
+    "CEL: number in quotes": Row(cel(), "size(object.spec.?initContainers.orValue([])) < '1'", [Edit(r"write (\d+) without quotes", "'1'")], INIT(OURS), INIT([], MISSING, None)),
+    "CEL: bare quantity": Row(cel(), EACH("quantity(c.?resources.limits.memory.orValue('0')).isLessThan(4Gi)"), [Edit(WRITE.hint, "4Gi")], MEMORY("16Gi"), MEMORY("512Mi", 0, MISSING) + BARE),
+    "CEL: !==": spelled("variables.team !== 'x'", WRITE.hint, "!=="),
+    "CEL: =": spelled("!(variables.team = 'x')", "write `(.*)` to compare", "="),
+    "CEL: and": spelled("true and variables.team != 'x'", "is written `(.*)`", "and"),
+    "CEL: not in": spelled("variables.team not in ['x']", "is written `(.*)`", None, **{"a in b": "variables.team in ['x']"}),
+    "CEL: ?.": spelled("variables.team != 'x' && object.metadata?.labels.orValue({}).size() >= 0", "is written `a(.*)b`", "?."),
+    "CEL: variable without its prefix": spelled("team != 'x'", "did you mean `(.*)`", "team"),
+    "CEL: misspelt function": spelled("!variables.team.startswith('x')", "did you mean `(.*)`", "startswith"),
+    "CEL: function of another language": spelled("variables.team.toLowerCase() != 'x'", r"write `x\.(.*)`", "toLowerCase()"),
+    # Gaps.
+    "gap: init containers in a pattern": Row(rule, f"validate: {{pattern: {{spec: {{containers: {IMAGES}}}}}}}", [Edit("check initContainers too, as `(.*?)`", "containers:", rf"\1: {IMAGES}, containers:")], [pod(image="other:1"), *INIT(THEIRS)], INIT(MISSING, None, [], OURS), "gaps"),
+    "gap: debug containers in a pattern": Row(rule, f"validate: {{pattern: {{spec: {{containers: {IMAGES}}}}}}}", [Edit("check ephemeralContainers too, as `(.*?)`", "containers:", rf"\1: {IMAGES}, containers:")], [pod(image="other:1"), *debugging(THEIRS)], BARE + debugging(OURS), "gaps"),
+    "gap: init containers in a loop": Row(rule, f"validate: {{foreach: [{LOOP('containers')}]}}", [Edit("check (initContainers) too, in another entry of `foreach`", "[{", "[" + LOOP(r"\1") + ", {")], [pod(image="other:1"), *INIT(THEIRS)], INIT(MISSING, None, [], OURS), "gaps"),
+    "gap: init containers in CEL": Row(vap, "object.spec.containers" + ARE_OURS, [Edit("check initContainers too, as `(.*?)`", "object.spec.containers", r"(object.spec.containers + object.spec\1)")], [pod(image="other:1"), *INIT(THEIRS)], INIT(MISSING, None, [], OURS), "gaps"),
+    "gap: debug containers in CEL": Row(DEBUGGED, "object.spec.containers" + ARE_OURS, [Edit("check ephemeralContainers too, as `(.*?)`", "object.spec.containers", r"(object.spec.containers + object.spec\1)")], [pod(image="other:1"), *debugging(THEIRS)], BARE + debugging(OURS, []), "gaps"),
+    "gap: security context": Row(vap, EACH("c.?securityContext.runAsUser.orValue(1) != 0"), [Edit("check the field both in the Pod and in each container", "orValue(1)", "orValue(object.spec.?securityContext.runAsUser.orValue(1))")], [*USER(0), pod(securityContext={"runAsUser": 0})], USER(1, MISSING, None) + BARE, "gaps"),
+    "gap: scaling, classic": Row(and_second(rule("validate: {pattern: {spec: {replicas: '<5'}}}", "Deployment"), second_classic("{=(replicas): '<5'}")), "", [Edit(r"UPDATE of (\S+), with `(.*?)`.*omits zero", new=r"\1 \2")], REPLICAS(5) + scaling(5), REPLICAS(4, 0, MISSING) + scaling(4, MISSING), "gaps"),
+    "gap: scaling, CEL": Row(and_second(DEPLOYMENTS(FEW), lambda text: cel("UPDATE", resources=[text], group="apps", name="second")(FEW)), "", [Edit(r"UPDATE of (\S+/scale) and")], REPLICAS(5) + scaling(5), REPLICAS(4, 0, MISSING) + scaling(4, MISSING), "gaps"),
+    "gap: resizing, classic": Row(and_second(rule(f"validate: {{pattern: {{spec: {{containers: {SMALL}}}}}}}"), second_classic(f"{{containers: {SMALL}}}")), "", [Edit(r"UPDATE of (\S+), with `(.*?)`", new=r"\1 \2")], MEMORY("8Gi") + resizing("8Gi"), MEMORY("1Gi") + resizing("512Mi", "0"), "gaps"),
+    "gap: resizing, CEL": Row(and_second(cel()(SMALL_CEL), lambda text: cel("UPDATE", resources=[text], name="second")(SMALL_CEL)), "", [Edit(r"UPDATE of (\S+/resize) and")], MEMORY("8Gi") + resizing("8Gi"), MEMORY("1Gi") + resizing("512Mi", "0"), "gaps"),
+    # The manual's advice on defaults.
+    "manual: string": Row(denies("Equals", "nobody"), "", [Edit(r"\{\{ (\S+labels.team \|\| 'nobody') \}\}")], TEAM("", MISSING, None) + BARE, TEAM("a", "false", "0"), "variables.md"),
+    "manual: boolean": Row(denies_container("Equals", True), "", [Edit(r"\{\{ (not_null\(element.*?) \}\}")], ESCALATES(True, MISSING, None) + BARE, ESCALATES(False), "variables.md"),
+    "manual: unknown key": Row(denies("Equals", ""), "", [Edit(r"Unknown key.*?\{\{ (.*?) \}\}")], TEAM("", MISSING, None) + BARE, TEAM("a", "false"), "troubleshooting.md"),
+    "manual: CEL": Row(cel(), "", [Edit(r'cel eval "(\S*orValue\S*)"', new=r"!\1")], having("spec/hostNetwork")(True), having("spec/hostNetwork")(False, MISSING, None), "troubleshooting.md"),
+}
+# fmt: on
+
+
+class FollowedHints(Scenario):
+    def write_objects(self, cases):
+        """Writes the creations among the cases to r.yaml, and returns their names."""
+        objects = [json.loads(json.dumps(one)) for one in cases if not isinstance(one, Request)]
+        for number, one in enumerate(objects):
+            if one["metadata"]["name"] == "web":
+                one["metadata"]["name"] = f"case-{number}"
+        self.write("r.yaml", *objects)
+        return [(one["kind"], one["metadata"]["name"]) for one in objects]
+
+    def hints(self, row):
+        if row.source.endswith(".md"):
+            return (ROOT / "docs" / row.source).read_text()
+        if row.source == "gaps":
+            return self.gaps(row)
+        self.write_objects(row.bad + row.good)
+        checked = json.loads(self.run_any("check p.yaml -o json"))["diagnostics"]
+        applied = re.findall("help: .*", self.run_any("apply p.yaml -r r.yaml"))
+        return "\n".join([one.get("hint", "") for one in checked] + applied)
+
+    def gaps(self, row):
+        """Returns the help of each gap. The test has the row's first bad and first good object."""
+        (kind, bad), (_, good) = self.write_objects([row.bad[0], row.good[0]])
+        policy = next(yaml.safe_load_all(self.read("p.yaml")))
+        named = {"policy": "p", "kind": kind} | ({"rule": "main"} if policy["kind"] == "ClusterPolicy" else {})
+        results = [named | {"resources": [bad], "result": "fail"}, named | {"resources": [good], "result": "pass"}]
+        test = obj("cli.kyverno.io/v1alpha1", "Test", "t", policies=["p.yaml"], resources=["r.yaml"], results=results)
+        self.write("kyverno-test.yaml", test)
+        return "\n".join(re.findall("help: .*", self.cli("test . --gaps", 0)))
+
+    def run_any(self, command):
+        return subprocess.run([BINARY, *command.split()], cwd=self.root, capture_output=True, text=True, check=False).stdout
+
+    def expect(self, cases, are_denied):
+        if names := self.write_objects(cases):
+            results = json.loads(self.cli("apply p.yaml -r r.yaml --show-passes -o json", int(are_denied)))["results"]
+            self.assertEqual([row for row in results if row["result"] == "error"], [])
+            denied = {(row["resource"]["kind"], row["resource"]["name"]) for row in results if row["result"] == "fail"}
+            self.assertEqual(denied, set(names) if are_denied else set())
+        for request in (one for one in cases if isinstance(one, Request)):
+            answer = self.cli("review p.yaml --request -", int(are_denied), stdin=request.review())
+            self.assertNotRegex(answer, "no such key|Unknown key|resulted in error")
+
+    def follow(self, row):
+        text = row.text
+        for edit in row.edits:
+            self.write("p.yaml", *row.build(text))
+            hints = self.hints(row)
+            found = re.search(edit.hint, hints, re.MULTILINE)
+            self.assertIsNotNone(found, hints)
+            new = found.expand(edit.new)
+            for placeholder, filled in edit.fill.items():
+                new = new.replace(placeholder, filled)
+            self.assertIn(edit.old or "", text)
+            text = new if edit.old is None else text.replace(edit.old, new)
+        self.write("p.yaml", *row.build(text))
+        self.cli("check p.yaml --strict", 0)
+        self.expect(row.bad, are_denied=True)
+        self.expect(row.good, are_denied=False)
+        if row.source == "gaps":
+            self.assertNotRegex(self.gaps(row), row.edits[0].hint)
+
+    def test_the_edited_policy_installs_and_separates_the_objects(self):
+        for name, row in TABLE.items():
+            with self.subTest(name):
+                self.follow(row)
+
+
+class ReplacedFalse(Scenario):
+    WARNING = "`||` also replaces `false` with the default"
+    FIELD = "request.object.spec.automountServiceAccountToken"
+
+    def warns(self, *documents):
+        self.write("p.yaml", *documents)
+        return self.WARNING in self.cli("check p.yaml -o json", 0)
+
+    def test_it_warns_exactly_if_not_null_gives_another_verdict_for_false(self):
+        self.write("r.yaml", pod(automountServiceAccountToken=False))
+        comparisons = [(operator, value) for operator in ("Equals", "NotEquals") for value in (True, False)]
+        comparisons += [("AnyIn", [False]), ("AnyIn", [True]), ("AllNotIn", [False, ""])]
+        outcomes = set()
+        for default in "`true`", "`false`", "''", "'false'", "`0`", "`null`":
+            for comparison in comparisons:
+                verdicts = []
+                for key in f"not_null({self.FIELD}, {default})", f"{self.FIELD} || {default}":
+                    warns = self.warns(*denies(*comparison)(key))
+                    verdicts.append(self.verdicts("apply p.yaml -r r.yaml --show-passes"))
+                self.assertEqual(warns, verdicts[0] != verdicts[1], (default, comparison))
+                outcomes.add(warns)
+        self.assertEqual(outcomes, {True, False})
+
+    def test_it_finds_each_place_of_a_condition(self):
+        condition = {"key": "{{ " + self.FIELD + " || `true` }}", "operator": "Equals", "value": True}
+        swapped = {"key": True, "operator": "Equals", "value": condition["key"]}
+        patch = {"patchStrategicMerge": {"metadata": {"labels": {"a": "b"}}}}
+        match = {"any": [{"resources": {"kinds": ["Pod"]}}]}
+        loop = {"list": "request.object.spec.containers", "preconditions": {"all": [condition]}} | patch
+        of_target = condition | {"key": "{{ target.spec.automountServiceAccountToken || `true` }}"}
+        cleanup = {"schedule": "0 * * * *", "match": match, "conditions": {"all": [of_target]}}
+        names = [{"policyName": "p", "ruleNames": ["main"]}]
+        excused = {"exceptions": names, "match": match, "conditions": {"all": [condition]}}
+        for documents in (
+            [classic("p", preconditions={"any": [condition]}, mutate=patch)],
+            [classic("p", validate={"deny": {"conditions": [condition]}})],
+            [classic("p", validate={"deny": {"conditions": {"all": [swapped]}}})],
+            [classic("p", mutate={"foreach": [loop]})],
+            [obj("kyverno.io/v2", "ClusterCleanupPolicy", "c", spec=cleanup)],
+            [
+                classic("p", mutate=patch),
+                obj("kyverno.io/v2", "PolicyException", "e", metadata={"namespace": "a"}, spec=excused),
+            ],
+        ):
+            self.assertTrue(self.warns(*documents), documents)
+        self.cli("check p.yaml --strict", 1, "spec.conditions.all[0].key", "1 warning")
+
+    def test_it_spares_what_cannot_be_false(self):
+        for key in LABELS + "team || ''", "element.workingDir || `true`", "contains(element.name, 'a') || `true`":
+            self.assertFalse(self.warns(*denies_container("Equals", False)(key)), key)
+        self.assertFalse(self.warns(*denies("Equals", False, "Widget")(LABELS + "team || ''")))
+        toleration = {"key": "{{ " + self.FIELD + " || `true` }}", "operator": "Equal", "value": True}
+        self.assertFalse(self.warns(classic("p", mutate={"patchStrategicMerge": {"spec": {"tolerations": [toleration]}}})))
+
+
+class Examples(Scenario):
+    def test_each_native_policy_of_the_examples_and_the_manual_denies_as_forbidden(self):
+        """After the default reason, Invalid, a forced apply deletes the object."""
+        texts = [(path, path.read_text()) for path in ROOT.glob("examples/**/*.yaml")]
+        for path in [ROOT / "README.md", *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/**/*.cc")]:
+            blocks = re.findall(r'(?:^```yaml|R"yaml\()\n?(.*?)^(?:```|\)yaml")', path.read_text(), re.MULTILINE | re.DOTALL)
+            texts += [(path, block) for block in blocks]
+        reasons = [
+            (str(path.relative_to(ROOT)), validation.get("reason"))
+            for path, text in texts
+            if "kind: ValidatingAdmissionPolicy\n" in text
+            for document in yaml.safe_load_all(text)
+            if document and document.get("kind") == "ValidatingAdmissionPolicy"
+            for validation in document["spec"].get("validations", [])
+        ]
+        self.assertEqual({path.split("/")[0] for path, _ in reasons}, {"docs", "examples"})
+        self.assertEqual([path for path, reason in reasons if reason != "Forbidden"], [])
