@@ -48,7 +48,7 @@ Value Admission::Stored(const Value& object) {
   return apiserver::AsStored(object, {}, *snapshot_.types, arena_);
 }
 
-// A Scale has no labels, and leaves out zero replicas.
+// Returns the Scale object of a workload. A Scale has no labels, and omits zero replicas.
 Value Admission::ScaleOf(const Value& workload) {
   Value scale = doc::MapWithAll(arena_, {{"apiVersion", Value::String("autoscaling/v1")},
                                          {"kind", Value::String("Scale")},
@@ -88,7 +88,8 @@ MutatedRequest Admission::Update(const Value& stored, const Value& changed,
 
 engine::Answer Admission::Evaluate(const match::AdmissionRequest& request,
                                    engine::Options options) {
-  // The objects of an update are complete already.
+  // Only a new object needs the fields that the API server sets. In an update, both objects already
+  // have them.
   const apiserver::ServerFacts server = ServerFactsOf(request, *providers_.clock, arena_);
   if (request.operation == match::Operation::kCreate) options.server = &server;
   options.providers = &providers_;
@@ -150,7 +151,7 @@ std::string Admission::WhyInvalid(const Value& object) {
     if (std::string error = apiserver::StrictDecodeError(*kind->schema, object); !error.empty())
       return error;
   } else if (!IsPod(object) && !PodSpecPath(object).empty()) {
-    // The schema of a custom workload does not have the rules for its Pods.
+    // A custom workload's schema lacks the API server's rules for Pods, so validate its Pod too.
     if (std::string error = WhyInvalid(PodOf(object, arena_)); !error.empty()) return error;
   }
   const MutatedRequest created = CreateUnchanged(object);

@@ -76,7 +76,8 @@ class Mover {
       const Suspect::Place in_pod = SetInPod(field);
       const Suspect::Place in_containers = SetInContainers(field);
       const auto add = [&](Suspect suspect) {
-        // This base keeps what the violation needs to be valid, such as `hostNetwork`.
+        // This base replaces only the one field. So it keeps other fields that the violation needs
+        // to be valid, such as `hostNetwork`.
         const Value repaired =
             in_containers(in_pod(AsNewObject(failing_, arena_), value_in(PodSpecOf(passing_))),
                           value_in(AllContainers(passing_).front()));
@@ -173,7 +174,8 @@ class Mover {
     return !AllContainers(failing_).empty() && !AllContainers(passing_).empty();
   }
 
-  // The failing object with the containers of the passing one, and then the passing object itself.
+  // Returns two bases: the failing object with the containers of the passing object, and the
+  // passing object itself.
   std::vector<Value> BasesWithGoodContainers(bool as_pods) const {
     const Value good = PodSpecOf(passing_);
     const Value bad = PodSpecOf(failing_);
@@ -188,7 +190,8 @@ class Mover {
     return out;
   }
 
-  // The container without the fields that an init container or a debug container may not have.
+  // Returns the container without the fields that an init container or a debug container may not
+  // have.
   Value Movable(const Value& container, bool debugs) const {
     doc::MapBuilder out(container);
     for (const char* field :
@@ -209,7 +212,8 @@ class Mover {
     return out.Build(arena_);
   }
 
-  // A container keeps its name if it can, because policies and exceptions may read it.
+  // Renames the container only if its name is taken, because policies and exceptions may read the
+  // name.
   Value WithUnusedName(const Value& container) const {
     const std::vector<Value> taken = AllContainers(passing_);
     std::string name(container.StringAt("name"));
@@ -233,7 +237,8 @@ class Mover {
     };
   }
 
-  // All containers get the value, because they must agree on `hostProcess`.
+  // Returns a function that sets the field in all containers, because the API server requires them
+  // to agree on `hostProcess`.
   Suspect::Place SetInContainers(const char* field) const {
     return [field, &arena = arena_](const Value& object, const Value& value) {
       const Value spec = PodSpecOf(object);
@@ -249,7 +254,8 @@ class Mover {
     };
   }
 
-  // A missing request gets the limit's value, as it does when the container is created.
+  // Returns the container's CPU and memory limits and requests. A missing request gets the limit's
+  // value, as it does when the container is created.
   static Value CpuAndMemoryOf(const Value& container, base::Arena& arena) {
     Value out = Value::EmptyMap();
     for (const char* resource : {"cpu", "memory"}) {
@@ -261,7 +267,8 @@ class Mover {
     return out;
   }
 
-  // It sets the given values and keeps all others, because a resize cannot remove one.
+  // Returns a function that sets the given limits and requests of the named container. It keeps all
+  // others, because a resize cannot remove one.
   Suspect::Place Resize(std::string_view name) const {
     return [name, &arena = arena_](const Value& pod, const Value& resources) {
       const Value spec = PodSpecOf(pod);

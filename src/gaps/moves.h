@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_GAPS_MOVES_H_
 #define PORTCULLIS_GAPS_MOVES_H_
 
-// The five moves: how each repairs a failing object, and where it then puts the violation
-// (docs/reference/test-files.md, "Gaps"). They only build objects, and evaluate nothing. Pure
-// functions; results live in the arena.
+// Builds the objects for the five moves of `test --gaps` (docs/reference/test-files.md, "Gaps"). A
+// move repairs a failing object, and then puts its violation into another place, such as an init
+// container. The functions are pure and evaluate no policy. Their results live in the arena.
 
 #include <functional>
 #include <string>
@@ -22,29 +22,34 @@ using testfile::Move;
 
 // One part of a failing object that may be its violation, such as a container.
 struct Suspect {
-  // Returns `object` with `part` in some place.
+  // A function that returns a copy of `object` with `part` in one particular place.
   using Place = std::function<doc::Value(const doc::Value& object, const doc::Value& part)>;
 
   doc::Value part;
-  // The objects that may serve as the base, in the order in which to try them.
+  // Candidates for the base, which is an object without the violation. They are tried in this
+  // order.
   std::vector<doc::Value> bases;
   Place in_tested_place;
   Place in_new_place;
-  // Reads the part back from the object of the variant's request, which a mutation may change.
+  // Reads the moved part back from the request's object, in which a mutation may have changed it.
   std::function<doc::Value(const doc::Value& variant)> read;
-  // A good container without the fields that the new place forbids. Null for other parts.
+  // A container of the passing object, without the fields that the new place forbids. It is null if
+  // `part` is not a container.
   doc::Value good_part = {};
-  // Of the request that puts the part into its new place. Empty if that is a creation.
+  // The subresource of the request that puts the part into its new place. It is empty for a CREATE
+  // request.
   std::string_view subresource = {};
-  std::string name = {};   // "the container"
-  std::string place = {};  // "as an init container"
+  std::string name = {};   // the part in messages, such as "the container"
+  std::string place = {};  // the new place in messages, such as "as an init container"
 };
 
-// What `move` can take from `failing`, given an object that passes.
+// Returns the parts of `failing` that `move` can put elsewhere. `passing` supplies the parts that
+// repair the object.
 std::vector<Suspect> SuspectsOf(Move move, const doc::Value& failing, const doc::Value& passing,
                                 const schema::TypeTable& types, base::Arena& arena);
 
-// Where an object with the subresource `scale` has its number of replicas. Otherwise empty.
+// Returns the path of the object's number of replicas. It is empty if the kind has no subresource
+// `scale`.
 doc::Path ReplicasPath(const doc::Value& object, const schema::TypeTable& types);
 
 }  // namespace portcullis::gaps

@@ -26,7 +26,7 @@ using enum Decision::Kind;
 constexpr std::size_t kMostFailingCases = 7;
 constexpr std::size_t kMostPassingCases = 2;
 
-// What the search needs to know of the policies, apart from their decisions.
+// Sorts the test's policies into the groups that the search treats differently.
 struct TestedPolicies {
   explicit TestedPolicies(const LoadedTest& test) {
     for (const engine::PolicySet::Member& family : test.snapshot.policies->families()) {
@@ -49,10 +49,11 @@ struct TestedPolicies {
   }
 
   std::vector<const PolicyInfo*> validating;
-  std::set<const PolicyInfo*> callers;  // of a registry or a service
+  std::set<const PolicyInfo*> callers;  // the policies that call a registry or a service
 };
 
-// Tests repeat one Pod spec in several kinds of workloads, so those with another spec come first.
+// Returns at most `limit` objects, and prefers those whose Pod specs or replicas differ. Tests
+// often repeat one Pod spec in several kinds of workloads.
 std::vector<Value> MostVaried(const std::vector<Value>& objects, std::size_t limit) {
   std::vector<Value> out;
   std::vector<Value> repeated;
@@ -151,7 +152,8 @@ class PolicySearch {
       out_.not_tried = obstacle_.empty() ? "no move applies to its failing cases" : obstacle_;
   }
 
-  // Returns why there is nothing to try, or nothing.
+  // Chooses the failing and passing cases to try. Returns why the policy cannot be tried, or an
+  // empty string.
   std::string ChooseCases() {
     if (policies_.callers.contains(&policy_)) return "it calls a registry or a service";
     for (const TestCase& one : test_.cases) {
@@ -196,7 +198,7 @@ class PolicySearch {
     }
   }
 
-  // Stops at the first gap.
+  // Tries the move on each pair of a failing and a passing case, and stops at the first gap.
   void Try(Move move) {
     undecided_.clear();
     for (const Value& failing : failing_) {
@@ -244,11 +246,13 @@ class PolicySearch {
   // Returns true if the suspect is admitted in its new place. The control must have failed.
   bool IsGap(const Suspect& suspect, const Value& base) {
     const Value control = suspect.in_tested_place(base, suspect.part);
-    // Otherwise nobody could comply in the new place, as with a probe in an init container.
+    // A good container must pass without the fields that the new place forbids. Otherwise no
+    // container could comply there, as with a policy that requires a probe in an init container.
     if (!suspect.good_part.is_null() &&
         DecideOnCreation(suspect.in_tested_place(base, suspect.good_part)).kind != kAdmitted)
       return false;
-    // No creation may have a debug container, so it is validated as the regular one of the control.
+    // A new Pod may not have a debug container, and a resize or scaling is no creation either. So
+    // for a subresource, validate the control, which has the same part in its tested place.
     const bool is_creation = suspect.subresource.empty();
     if (!IsValid(is_creation ? suspect.in_new_place(base, suspect.part) : control)) return false;
     const MutatedRequest created = admission_.Create(base);
@@ -266,7 +270,8 @@ class PolicySearch {
     return decision.kind == kAdmitted && !IsRepaired(suspect, created, *variant);
   }
 
-  // Nothing if the API server would refuse the change.
+  // Returns the UPDATE request that puts the suspect into its new place, or nothing if the API
+  // server would refuse that change.
   std::optional<MutatedRequest> UpdateOf(const Suspect& suspect, const Value& created) {
     const Value stored = admission_.Stored(created);
     if (suspect.subresource == "resize") {
@@ -280,8 +285,9 @@ class PolicySearch {
                              suspect.subresource);
   }
 
-  // Another policy counts only if it admits the base. Test objects violate unrelated policies, and
-  // those would hide every gap.
+  // Returns what the test's other policies decide about the variant. A policy counts only if it
+  // admits the base, because test objects often violate unrelated policies, which would hide every
+  // gap.
   Decision DecisionOfOthers(const MutatedRequest& base, const MutatedRequest& variant) {
     Decision out;
     for (const PolicyInfo* other : policies_.validating) {
@@ -294,7 +300,7 @@ class PolicySearch {
     return out;
   }
 
-  // Whether a mutation has changed the moved part so that it violates the policy no longer.
+  // Returns true if a mutation has changed the moved part so that it no longer violates the policy.
   bool IsRepaired(const Suspect& suspect, const MutatedRequest& base,
                   const MutatedRequest& variant) {
     if (!variant.is_changed) return false;
@@ -330,7 +336,7 @@ class PolicySearch {
   base::Arena arena_;  // for suspects and their objects
   std::vector<Value> failing_;
   std::vector<Value> passing_;
-  std::vector<std::pair<Value, bool>> known_bases_;  // with whether each is usable
+  std::vector<std::pair<Value, bool>> known_bases_;  // each checked base, and whether it is usable
   std::string obstacle_;                             // the first problem with a base or a control
   std::string undecided_;     // the first problem with a variant of the current move
   std::string dropped_case_;  // names the first passing case that has an error

@@ -1,14 +1,15 @@
 #ifndef PORTCULLIS_GAPS_SEARCH_H_
 #define PORTCULLIS_GAPS_SEARCH_H_
 
-// Finds what a policy omits, for `test --gaps` (docs/reference/test-files.md, "Gaps"). It moves a
-// violation from the policy's own tests to another place. A gap takes three runs:
+// Finds what a policy omits, for `test --gaps` (docs/reference/test-files.md, "Gaps"). The search
+// moves a violation from the policy's own tests to another place, such as an init container. It
+// reports a gap if three objects get these results:
 //
 //   the base      a failing object, repaired with parts of a passing one   is admitted
 //   the control   the base with the violation in its tested place          fails
 //   the variant   the base with the violation in its new place             is admitted
 //
-// It contacts nothing. One thread.
+// The search contacts no server, and runs on one thread.
 
 #include <span>
 #include <string>
@@ -40,7 +41,7 @@ struct LoadedTest {
 
 struct Gap {
   testfile::Move move = testfile::Move::kInitContainer;
-  std::string from;  // the failing case: "Pod/web"
+  std::string from;  // the name of the failing case, such as "Pod/web"
   std::string message;
   // The rule that the violation fails in its tested place, and the message of that failure. A CEL
   // policy has no named rules, so `rule` is then a path such as "spec.validations[1]".
@@ -48,21 +49,23 @@ struct Gap {
   std::string rule_message;
   std::string help;
   doc::Value object;
-  // If the request is an update: the object before it, and the subresource.
+  // The stored object and the subresource of an UPDATE request. Both are empty for a CREATE
+  // request.
   doc::Value old_object;
   std::string_view subresource;
-  doc::Value replicas;  // that a request to `scale` asks for
+  doc::Value replicas;  // the number of replicas in a request to `scale`
 };
 
 struct PolicyGaps {
   const policy::PolicyInfo* policy = nullptr;
   std::vector<Gap> gaps;  // at most one for each move
-  bool is_tried = false;  // the policy has decided on some variant
-  // Why it was not tried, or why one of its moves was not. Empty if there is nothing to say.
+  bool is_tried = false;  // True if the policy has admitted or denied at least one moved violation.
+  // Says why the policy, one of its moves or one of its cases was not tried. It is empty if nothing
+  // was left out.
   std::string not_tried;
 };
 
-// One entry for each validating policy. The objects live in `arena`.
+// Returns one entry for each validating policy of the test. The objects live in `arena`.
 std::vector<PolicyGaps> FindGaps(const LoadedTest& test, base::Arena& arena);
 
 }  // namespace portcullis::gaps

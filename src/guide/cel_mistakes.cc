@@ -37,7 +37,7 @@ class QuantityComparisons {
     std::string text;
     if (IsOrdering(node.name)) {
       if (!IsField(left) && !IsField(right) && !HasUnit(left) && !HasUnit(right)) return {};
-      // Every other amount sorts behind it.
+      // A comparison with '0' is right as text too, because every other amount sorts after it.
       if (TextOfNode(ast_, left) == "0" || TextOfNode(ast_, right) == "0") return {};
       text = "quantities are compared as text here, so '16Gi' is less than '4Gi'";
     } else if (op == "==" || op == "!=") {
@@ -63,7 +63,8 @@ class QuantityComparisons {
     return text.size() > 1 && base::IsDigit(text.front()) && !base::IsDigit(text.back()) &&
            schema::Quantity::IsValid(text);
   }
-  // A constant that no stored quantity is spelt like.
+  // Returns true for a constant such as '0.5', which the API server would store with another
+  // spelling.
   bool IsRewritten(ExprId id) const {
     const std::string_view text = TextOfNode(ast_, id).value_or("");
     schema::Quantity quantity;
@@ -71,7 +72,8 @@ class QuantityComparisons {
   }
   std::string Parsed(ExprId id) const {
     const Expr& node = ast_.node(id);
-    // The empty string is no quantity. As text it is less than all others, like zero.
+    // The empty string is not a valid quantity. Zero replaces it, because both sort before all
+    // other amounts.
     if (node.kind == ExprKind::kCall && node.name == "orValue" && node.count == 1 &&
         TextOfNode(ast_, ast_.children(node)[0].expr) == "")
       return "quantity(" + OneLineOf(ast_, node.target) + ".orValue('0'))";
@@ -90,14 +92,14 @@ std::string AddOperation(const std::string& pointer, const std::string& value) {
   return "JSONPatch{op: 'add', path: " + CelString(pointer) + ", value: " + value + "}";
 }
 
-// A place in the object, as a JSON Patch and an expression name it.
+// A field of the object, with its JSON pointer and the CEL expression that reads it.
 struct PatchPlace {
   Members members;
   std::string pointer;
   std::string read = "object";
   bool may_be_absent = false;
   bool is_in_list = false;
-  // The start of a patch, which adds the parents of this place if the object lacks them.
+  // CEL text to put before a patch. It adds the parents of this field if the object lacks them.
   std::string add_parents = {};
 
   std::string AddIfAbsent() const {
@@ -164,7 +166,8 @@ void FindAtomicFields(const cel::Ast& ast, const Expr& literal, const PatchPlace
 
 // ---- JSON Patches -------------------------------------------------------------------------------
 
-// Where the key of a flat map begins in a pointer; the size of the pointer if it has none.
+// Returns the offset in `pointer` at which the key of a map of strings, such as a label's name,
+// begins. Returns the pointer's size if it has no such key.
 std::size_t StartOfKey(std::string_view pointer, Members at) {
   std::string_view previous;
   for (std::size_t slash = 0; slash < pointer.size() && pointer[slash] == '/';) {
@@ -172,7 +175,7 @@ std::size_t StartOfKey(std::string_view pointer, Members at) {
     const std::string_view token = pointer.substr(slash + 1, end - slash - 1);
     std::vector<UnknownMember> unknown;
     at = at.is_list() ? at.Item() : at.Member(token, unknown);
-    // Every kind has these two.
+    // Every kind has labels and annotations, so they count even without a schema.
     const bool is_common = previous == "metadata" && (token == "labels" || token == "annotations");
     if (is_common || at.is_flat_map()) return std::min(end + 1, pointer.size());
     previous = token;
@@ -191,7 +194,7 @@ std::string EscapedFrom(std::string_view text, std::size_t start) {
 
 std::optional<Mistake> UnescapedPath(const cel::Ast& ast, ExprId path, const Members& object) {
   const std::vector<ExprId> pieces = OperandsOf(ast, path, "_+_");
-  // What is computed counts as one token.
+  // A computed piece of the path is taken for one step without a slash.
   const auto text_of = [&](ExprId piece) { return TextOfNode(ast, piece).value_or("0"); };
   const std::string pointer = base::Join(pieces, "", text_of);
   std::size_t start = StartOfKey(pointer, object);
@@ -301,7 +304,8 @@ std::vector<Mistake> AtomicFields(std::string_view source, const KnownVariables&
   for (ExprId id = 1; id < ast.size(); ++id) {
     const Expr& node = ast.node(id);
     if (node.kind != ExprKind::kStruct || !node.name.starts_with(kObject)) continue;
-    // The name of the type is the path of the value. The outermost atomic field is enough.
+    // A type name such as `Object.spec.affinity` gives the path of the value. Only the outermost
+    // atomic field is reported.
     PatchPlace at{ObjectOf(variables), ""};
     bool is_inside_atomic = false;
     for (std::string_view rest = node.name.substr(kObject.size()); !rest.empty();) {

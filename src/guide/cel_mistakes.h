@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_GUIDE_CEL_MISTAKES_H_
 #define PORTCULLIS_GUIDE_CEL_MISTAKES_H_
 
-// Expressions that compile, and do not do what their author meant. Each finding has the corrected
-// text. An expression that does not parse has none. Pure functions, thread-safe.
+// Finds CEL expressions that compile, but do not do what their author meant. The hint of each
+// finding has the corrected text. An expression that does not parse has no findings. The functions
+// are pure and thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -21,19 +22,22 @@ struct Mistake {
   std::uint32_t position = 0;  // in the expression, in code points
 };
 
-// `limits.memory <= '4Gi'`.
+// Finds quantities that are compared as strings, as in `limits.memory <= '4Gi'`.
 std::vector<Mistake> QuantitiesAsText(std::string_view source, const KnownVariables& variables);
 
-// An apply configuration that sets a field which cannot be merged, such as `tolerations`.
+// Finds fields that an apply configuration sets but cannot merge, such as `tolerations`.
 std::vector<Mistake> AtomicFields(std::string_view source, const KnownVariables& variables);
 
-// `JSONPatch{path: '/metadata/labels/corp.example/spot'}`.
+// Finds JSON Patch paths whose key has an unescaped slash, as in `JSONPatch{path:
+// '/metadata/labels/corp.example/spot'}`.
 std::vector<Mistake> UnescapedPatchPaths(std::string_view source, const KnownVariables& variables);
-// The same for a pointer into `object`: the pointer with `~1`, if it lacks that.
+// Returns the JSON pointer into `object` with each slash of its map key written as `~1`. Returns
+// nothing if the key has no slash.
 std::optional<std::string> EscapedPointer(std::string_view pointer, const Members& object);
 
-// A `messageExpression` for a message with these `{{ }}` variables. `validation` is the expression
-// that the message belongs to, whose loop variables the message may name.
+// Returns a `messageExpression` that replaces a message with the `{{ }}` variables in `holes`.
+// `validation` is the expression that the message belongs to. The message may name its loop
+// variables.
 std::string MessageExpressionFor(std::string_view message, std::span<const std::string> holes,
                                  std::string_view validation);
 

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_GUIDE_CEL_TREES_H_
 #define PORTCULLIS_GUIDE_CEL_TREES_H_
 
-// What the hints for CEL ask of a syntax tree. Pure functions, thread-safe.
+// Helpers that read and rewrite CEL syntax trees for the hints. They are pure and thread-safe.
 
 #include <cstddef>
 #include <optional>
@@ -14,16 +14,16 @@
 
 namespace portcullis::guide {
 
-// Parses with the macros of all environments.
+// Parses a CEL expression with the macros of all environments enabled.
 bool ParseAnyCel(std::string_view source, cel::Ast& ast);
 
-// "object.metadata.name" for a chain of selections on a variable, optional ones too. Otherwise
-// empty.
+// Returns a path such as "object.metadata.name" if the node is a chain of plain or optional
+// selections on a variable. Otherwise it returns an empty string.
 std::string PathOfNode(const cel::Ast& ast, cel::ExprId id);
-// The first node with this path, or kNoExpr.
+// Returns the first node whose PathOfNode is `path`, or kNoExpr.
 cel::ExprId FindPath(const cel::Ast& ast, std::string_view path);
 
-// The text of a string constant.
+// Returns the text of a string constant, or nothing for any other node.
 std::optional<std::string_view> TextOfNode(const cel::Ast& ast, cel::ExprId id);
 
 // Returns the operands of a chain of one operator, such as the `_+_` of `a + b + c`. Any other node
@@ -35,12 +35,13 @@ std::vector<cel::ExprId> OperandsOf(const cel::Ast& ast, cel::ExprId id, std::st
 // is the first step which objects usually can lack, but no later one than `steps[latest]`.
 std::string OptionalRead(std::string root, std::span<const std::string> steps, std::size_t latest);
 
-// A string as CEL source, in single quotes.
+// Returns the text as a CEL string literal, in single quotes.
 std::string CelString(std::string_view text);
 
-// The expression on one line, with `text` in place of a node. Only `text` if that gets too long.
+// Returns the whole expression on one line, with `text` in place of the node `id`. Returns only
+// `text` if the result would be too long or would not parse.
 std::string Corrected(const cel::Ast& ast, cel::ExprId id, const std::string& text);
-// The source of a node on one line.
+// Returns the source of a node on one line.
 std::string OneLineOf(const cel::Ast& ast, cel::ExprId id);
 
 }  // namespace portcullis::guide

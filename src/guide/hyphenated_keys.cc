@@ -7,7 +7,7 @@
 namespace portcullis::guide {
 namespace {
 
-// All that follows each dot outside of quotes, as views into `source`.
+// Returns the rest of `source` after each dot that is not inside quotes.
 std::vector<std::string_view> TextsAfterDots(std::string_view source) {
   std::vector<std::string_view> out;
   char quote = '\0';
@@ -25,7 +25,7 @@ std::vector<std::string_view> TextsAfterDots(std::string_view source) {
   return out;
 }
 
-// The letters, digits and `others` at the start of a text.
+// Returns the start of `text` that consists of letters, digits and the characters in `others`.
 std::string_view LeadingKey(std::string_view text, std::string_view others) {
   const auto is_of_key = [&](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.find(c) != others.npos;
@@ -33,7 +33,7 @@ std::string_view LeadingKey(std::string_view text, std::string_view others) {
   return {text.begin(), std::ranges::find_if_not(text, is_of_key)};
 }
 
-// The names with a hyphen that follow a dot outside of quotes, as views into `source`.
+// Returns the names that follow an unquoted dot and contain a hyphen, as views into `source`.
 std::vector<std::string_view> HyphenatedKeys(std::string_view source) {
   std::vector<std::string_view> keys;
   for (std::string_view rest : TextsAfterDots(source)) {
@@ -44,7 +44,8 @@ std::vector<std::string_view> HyphenatedKeys(std::string_view source) {
   return keys;
 }
 
-// The values of these maps are strings, so all that follows their name is one key.
+// Returns a key with a dot or a slash that follows a map such as `labels`. The values of those maps
+// are strings, so all the text after the map's name must be one key.
 std::string_view DottedKeyOfFlatMap(std::string_view source) {
   for (const std::string_view rest : TextsAfterDots(source)) {
     for (const std::string_view map :

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_GUIDE_HYPHENATED_KEYS_H_
 #define PORTCULLIS_GUIDE_HYPHENATED_KEYS_H_
 
-// Help for a key such as `cost-center` behind a dot, where CEL and JMESPath take the hyphen for a
-// minus sign. The functions are for expressions that do not compile, and return an empty string if
-// there is no such key. Pure.
+// Gives help for a key such as `cost-center` after a dot, where CEL and JMESPath take the hyphen
+// for a minus sign. The functions are pure, and are meant for expressions that fail. They return an
+// empty string if there is no such key.
 
 #include <cstddef>
 #include <string>
@@ -11,9 +11,11 @@
 
 namespace portcullis::guide {
 
-// `position` is that of the compiler's error, which must lie in the key.
+// Returns the help for a CEL expression, if the `position` of the compiler's error lies in such a
+// key.
 std::string HelpForHyphenInCel(std::string_view source, std::size_t position);
-// Also for a key with dots or a slash, such as `labels.app.kubernetes.io/name`.
+// Returns the help for a JMESPath expression. It also covers a key with dots or a slash, such as
+// `labels.app.kubernetes.io/name`.
 std::string HelpForUnquotedKey(std::string_view source);
 
 }  // namespace portcullis::guide

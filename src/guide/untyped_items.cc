@@ -11,13 +11,14 @@
 namespace portcullis::guide {
 namespace {
 
-// Writes the value of a field again, with typed objects in the place of maps. The parser bounds how
-// deep trees are.
+// Rewrites the value of a field with typed objects in place of maps. The recursion is safe, because
+// the parser limits the depth of trees.
 class TypedForm {
  public:
   explicit TypedForm(const cel::Ast& ast) : ast_(ast) {}
 
-  // `type` is named after the path of the value, as in "Object.spec.volumes".
+  // Returns the typed form of the node. `type` is the CEL type name for its path, such as
+  // "Object.spec.volumes".
   std::string Of(cel::ExprId id, const std::string& type, bool is_item = false) {
     const cel::Expr& node = ast_.node(id);
     const auto parts = ast_.children(node);
@@ -47,11 +48,12 @@ class TypedForm {
     return type + "{" + base::Join(fields) + "}";
   }
 
-  // The types that Of has given to items of lists.
+  // Returns the type names that Of() has given to list items so far.
   const std::vector<std::string>& item_types() const { return item_types_; }
 
  private:
-  // `map()` becomes a loop whose step appends a list of one item, perhaps under a condition.
+  // Returns the typed form of a `map()` call. The parser expands that macro into a loop whose step
+  // appends a list of one item, perhaps under a condition.
   std::string OfLoop(cel::ExprId id, const std::string& type) {
     const cel::Expr& loop = ast_.node(id);
     const cel::Expr* step = &ast_.node(ast_.comprehension(loop).step);
@@ -67,7 +69,8 @@ class TypedForm {
     return text.replace(at, written.size(), Of(item, type, /*is_item=*/true));
   }
 
-  // A map of scalars, such as labels, is merged as it is.
+  // Returns true if the map contains a map or a list. A map of scalars, such as labels, needs no
+  // type.
   bool HoldsLiteral(const cel::Expr& map) const {
     return std::ranges::any_of(ast_.children(map), [this](const cel::Child& child) {
       const cel::ExprKind kind = ast_.node(child.expr).kind;

@@ -2,7 +2,8 @@
 #define PORTCULLIS_GUIDE_UNTYPED_ITEMS_H_
 
 // Finds a map in a list of an apply configuration, as in `volumes: [{'name': 'scratch'}]`. The API
-// server and Kyverno merge only typed items, such as `Object.spec.volumes{name: 'scratch'}`. Pure.
+// server and Kyverno merge only typed items, such as `Object.spec.volumes{name: 'scratch'}`. The
+// function is pure.
 
 #include <string_view>
 #include <vector>
@@ -12,9 +13,9 @@
 
 namespace portcullis::guide {
 
-// One finding for each outermost field with such items. Its hint has the typed form. With an
-// `object`, only the lists count that its schema has. Atomic ones count only with
-// `merges_atomics`, because otherwise the typed form fails too.
+// Returns one finding for each outermost field with untyped items. Its hint has the typed form. If
+// `object` is given, only the lists in its schema are reported. An atomic list is then reported
+// only if `merges_atomics` is set, because otherwise the typed form fails too.
 std::vector<Mistake> UntypedListItems(std::string_view source, const Members* object,
                                       bool merges_atomics = false);
 

@@ -47,7 +47,8 @@ std::string JmespathString(std::string_view text) {
   return out + "'";
 }
 
-// What stands between the last `before` and the next `after`. Empty if either is missing.
+// Returns the text between the last `before` and the next `after`, or an empty string if either is
+// missing.
 std::string_view TextBetween(std::string_view text, std::string_view before,
                              std::string_view after) {
   const std::size_t start = text.rfind(before);
@@ -109,7 +110,8 @@ std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& vari
   const auto parsed = jmespath::Expression::Parse(source);
   const auto tree = jmespath::syntax::Parse(source);
   if (!parsed.ok() || !tree.ok()) return {};
-  // A default would hide each of these mistakes, and the rule would then check nothing.
+  // Look for mistakes in the expression before advising a default. A default would hide them, and
+  // the rule would then check nothing.
   if (std::ranges::count(parsed->root_members(), key) != 0)
     return HelpForUndefinedName(source, key, {}, variables);
   if (std::string help = HelpForUnquotedKey(source); !help.empty()) return help;

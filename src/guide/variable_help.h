@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_GUIDE_VARIABLE_HELP_H_
 #define PORTCULLIS_GUIDE_VARIABLE_HELP_H_
 
-// Remedies for the usual mistakes in the `{{ }}` variables of classic policies
-// (docs/variables.md). Each function returns an empty string if it has none. Pure.
+// Gives help for the usual mistakes in the `{{ }}` variables of classic policies
+// (docs/variables.md). The functions are pure, and return an empty string if they have no help.
 
 #include <optional>
 #include <span>
@@ -13,7 +13,8 @@
 
 namespace portcullis::guide {
 
-// For an expression that a policy may not have: a key that lacks its quotes, or CEL's `object`.
+// Returns the help for a variable that the loader has rejected, because a key lacks its quotes or
+// because it reads CEL's `object`.
 std::string HelpForRefusedVariable(std::string_view source);
 
 // Returns the help for a `name` at the root of an expression that is not among the `defined` ones.
@@ -21,7 +22,7 @@ std::string HelpForUndefinedName(std::string_view source, std::string_view name,
                                  std::span<const std::string> defined,
                                  const KnownVariables& variables);
 
-// What the error of a variable says about an absent key. Both members are views into the error.
+// The absent key and the expression that a variable's error names. Both are views into the error.
 struct AbsentKey {
   std::string_view key;
   std::string_view source;  // the variable's expression

@@ -26,7 +26,8 @@ namespace {
 
 using doc::Value;
 
-// Why a JMESPath expression cannot be evaluated; empty if it can. `stand_in` may name any function.
+// Returns why a JMESPath expression cannot be evaluated, or an empty string if it can. An unknown
+// function is accepted if its name contains the placeholder `stand_in`.
 std::string ProblemOfQuery(std::string_view text, std::string_view stand_in = {}) {
   const auto parsed = jmespath::Expression::Parse(text);
   if (!parsed.ok()) return parsed.error().message;
@@ -37,8 +38,9 @@ std::string ProblemOfQuery(std::string_view text, std::string_view stand_in = {}
   return {};
 }
 
-// The same for an expression with `{{ }}` variables in it. Each may give a name, a number, an
-// operator or nothing, so the expression is broken only if no such choice repairs it.
+// Works like ProblemOfQuery for an expression that contains `{{ }}` variables. Each variable may
+// give a name, a number, an operator or nothing, so the expression is broken only if no such choice
+// repairs it.
 std::string ProblemAroundVariables(std::span<const variables::Piece> pieces) {
   constexpr std::string_view kStandIns[] = {"VARIABLE", "0", "==", ""};
   constexpr std::size_t kMostChoices = 4096;  // enough for six variables
@@ -59,7 +61,8 @@ std::string ProblemAroundVariables(std::span<const variables::Piece> pieces) {
   return {};
 }
 
-// In a classic policy these fields hold data, in which a key such as `list` has no meaning.
+// Returns true for the fields of a classic policy that hold plain data. A key such as `list` has no
+// special meaning inside them.
 bool HoldsClassicData(std::string_view field) {
   constexpr std::string_view kFields[] = {"additionalExtensions",
                                           "assert",
@@ -73,7 +76,7 @@ bool HoldsClassicData(std::string_view field) {
   return std::ranges::count(kFields, field) != 0;
 }
 
-// In every kind, the author chooses the keys of these maps.
+// Returns true for maps whose keys the author chooses freely, in every kind of policy.
 bool HasFreeKeys(std::string_view field) {
   return field == "matchLabels" || field == "annotations" || field == "properties" ||
          field == "reportProperties";
@@ -125,7 +128,8 @@ class BrokenExpressionFinder {
     }
   }
 
-  // Readers bound how deep documents are.
+  // Checks each expression below `value`. The recursion is safe, because the YAML and JSON readers
+  // limit the depth of documents.
   void CheckFields(const Value& value, std::string_view field, const std::string& path) {
     if (HasFreeKeys(field) || (is_classic_ && HoldsClassicData(field))) return;
     const auto below = [&](const doc::PathStep& step) {

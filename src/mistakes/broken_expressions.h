@@ -3,7 +3,8 @@
 
 // Finds the expressions of a policy or exception that do not compile
 // (docs/reference/checking-files.md). A loader rejects only what Kyverno rejects, and may stop at
-// the first. The others would fail when a request reaches them. Pure.
+// the first error. The remaining broken expressions would fail when a request reaches them. The
+// function is pure.
 
 #include "base/error.h"
 #include "input/document.h"
@@ -11,8 +12,8 @@
 
 namespace portcullis::mistakes {
 
-// Errors with a path and a place. `report` is from loading the document; what it says already is
-// left out.
+// Returns errors with a field path and a source location. `report` is the result of loading the
+// document, and fields that it already reports are left out.
 base::ErrorList FindBrokenExpressions(const input::Document& document,
                                       const policy::LoadReport& report);
 

@@ -26,7 +26,7 @@ bool AnyHoleReadsFifthItem(std::span<const variables::Piece> pieces) {
     const auto& inner = piece.hole.front().pieces;
     std::string expression;
     for (const variables::Piece& part : inner) {
-      // A name can stand wherever a nested variable does.
+      // Replace each nested variable with a name, so that the expression parses.
       expression += part.hole.empty() ? std::string_view(part.text) : "nested";
     }
     return JmesPathReadsFifthItem(expression) || AnyHoleReadsFifthItem(inner);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MISTAKES_CRON_WEEKDAY_H_
 #define PORTCULLIS_MISTAKES_CRON_WEEKDAY_H_
 
-// Finds where a policy reads the weekday out of the result of `time_to_cron` or `time.toCron`,
-// which is always `*`. Pure.
+// Finds where a policy reads the weekday from the result of `time_to_cron` or `time.toCron`. That
+// field of the schedule is always `*`. The functions are pure.
 
 #include <string_view>
 
@@ -10,13 +10,14 @@
 
 namespace portcullis::mistakes {
 
-// Whether the rule both makes a cron schedule and splits a string.
+// Returns true if the rule both makes a cron schedule and splits a string.
 bool MaySplitSchedule(const analysis::Rule& rule);
 
-// Whether the expression takes the fifth or the last item of a list.
+// These two return true if the expression takes the fifth or the last item of a list.
 bool CelReadsFifthItem(std::string_view expression);
 bool JmesPathReadsFifthItem(std::string_view expression);
-// The same for the `{{ }}` variables in a text of a classic policy.
+// Returns true if a `{{ }}` variable in this text of a classic policy takes the fifth or the last
+// item of a list.
 bool VariableReadsFifthItem(std::string_view text);
 
 }  // namespace portcullis::mistakes

@@ -29,7 +29,8 @@ bool SelectsEphemeralImages(const Value& entry) {
 }
 
 bool ChecksEphemeralContainers(const analysis::Rule& rule) {
-  // The analysis takes any use of `images` for a read of all lists of containers.
+  // `rule.reads` counts any use of `images` as a read of all lists of containers. So for an image
+  // policy, look at the expressions instead.
   if (rule.type == analysis::Type::kVerifyImages) {
     return std::ranges::any_of(doc::Items(rule.spec, "variables"), SelectsEphemeralImages) ||
            std::ranges::any_of(doc::Items(rule.spec, "validations"), SelectsEphemeralImages);
@@ -62,7 +63,7 @@ std::optional<base::Error> FindUnseenDebugContainers(const Value& policy) {
         "[pods/ephemeralcontainers]}`";
     return warning;
   }
-  // A second rule would end autogen.
+  // The hint extends the existing resource rule, because a second rule would switch autogen off.
   warning.hint = "in its rule, write `resources: [pods, pods/ephemeralcontainers]`";
   if (!MatchesPods(spec, Operation::kUpdate, "")) warning.hint += " and add the operation UPDATE";
   if (kind->verb == policy::Verb::kMutate)

@@ -25,7 +25,8 @@ namespace {
 using doc::Value;
 using guide::Members;
 
-// Empty if one of them is missing, because that one may match any kind.
+// Returns the policies that the exception names. Returns none if one is missing, because the
+// missing policy may match any kind.
 std::vector<Value> PoliciesOfException(const Value& exception,
                                        const world::PolicySources& policies) {
   std::vector<Value> out;
@@ -67,7 +68,8 @@ class CelExceptionCheck {
       AddVariablesOf(spec, object);
       const autogen::Generated generated = autogen::Generate(policy, arena);
       for (const autogen::Variant& variant : generated.variants) {
-        if (variant.group == autogen::Group::kExtract) continue;  // it sees a Pod
+        // This variant is evaluated on a Pod.
+        if (variant.group == autogen::Group::kExtract) continue;
         Members& known = controllers_.try_emplace(variant.group, Members::Nothing()).first->second;
         known = Members::Either(known, ObjectOfConstraints(variant.spec, types));
       }
@@ -88,7 +90,8 @@ class CelExceptionCheck {
         }
       }
     }
-    // The loader warns of an annotation that is unusable with any policy.
+    // Only an annotation that can take effect is checked here. The loader warns of one that is
+    // unusable with every policy.
     if (author_ == autogen::Author::kPolicy) CheckPodMetadata();
     return std::move(found_);
   }
@@ -117,7 +120,8 @@ class CelExceptionCheck {
            0;
   }
 
-  // A field is a mistake if it is missing in each form in which the expression is evaluated.
+  // Warns of a field only if it is unknown both in the expression as written and in each form that
+  // autogen makes of it for Pod controllers.
   void CheckFields(std::string_view text, const std::string& path) {
     Members as_written = matched_;
     Members all = matched_;
@@ -186,8 +190,8 @@ class CelExceptionCheck {
   std::vector<Value> policies_;
   const schema::TypeTable& types_;
   autogen::Author author_;
-  Members matched_ = Members::Nothing();           // by the policies as they are written
-  std::map<autogen::Group, Members> controllers_;  // by the rules that autogen makes of them
+  Members matched_ = Members::Nothing();           // the objects that the policies match as written
+  std::map<autogen::Group, Members> controllers_;  // the objects that autogen's rules match
   guide::KnownVariables policy_variables_;
   bool reads_pod_metadata_ = false;
   base::ErrorList found_;

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_MISTAKES_EXCEPTION_MISTAKES_H_
 #define PORTCULLIS_MISTAKES_EXCEPTION_MISTAKES_H_
 
-// Mistakes in a PolicyException that show only beside the policies that it names: a field that none
-// of their kinds has, and an annotation `portcullis/pod-metadata` without effect. Pure.
+// Finds mistakes in a PolicyException that show only together with the policies that it names.
+// Examples are a field that none of their kinds has, and an annotation `portcullis/pod-metadata`
+// that has no effect. The function is pure.
 
 #include "base/error.h"
 #include "input/document.h"
@@ -11,7 +12,8 @@
 
 namespace portcullis::mistakes {
 
-// Warnings with path, place and help. There are none unless `policies` has each named policy.
+// Returns warnings with a field path, a source location and a hint. It returns none unless
+// `policies` has every policy that the exception names.
 base::ErrorList FindExceptionMistakes(const input::Document& exception,
                                       const world::PolicySources& policies,
                                       const schema::TypeTable& types);

@@ -10,8 +10,8 @@
 namespace portcullis::mistakes {
 namespace {
 
-// The type that a call on `resource` needs as an argument. Null if a string will do, or if the call
-// has no overload, which the compiler reports.
+// Returns the type that a call on `resource` needs for the argument at `index`. Returns null if a
+// string is accepted, or if the call has no overload, which the compiler reports.
 const cel::Type* TypeInsteadOfString(const cel::Env& env, const cel::Expr& call,
                                      std::size_t index) {
   const cel::FunctionDecl* function = env.FindFunction(call.name);
@@ -34,7 +34,7 @@ std::vector<guide::Mistake> MisplacedStrings(std::string_view source,
                                              bool is_namespaced) {
   cel::Ast ast;
   if (!guide::ParseAnyCel(source, ast)) return {};
-  // All kinds of policy have the same `resource`.
+  // Any kind of policy will do here, because all declare the same `resource` functions.
   const auto env = cel::KyvernoEnvironment(cel::KyvernoPolicyKind::kValidating, is_namespaced);
   const std::vector<guide::Members> members = guide::MembersOfNodes(ast, variables);
   const std::string hint =

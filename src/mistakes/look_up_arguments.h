@@ -2,7 +2,8 @@
 #define PORTCULLIS_MISTAKES_LOOK_UP_ARGUMENTS_H_
 
 // Checks the arguments of Kyverno's `resource` functions against the schemas of the matched kinds.
-// The compiler cannot, because `object` has no type there. Pure function, thread-safe.
+// The CEL compiler cannot do that, because `object` has no static type in Kyverno's policies. The
+// function is pure and thread-safe.
 
 #include <string_view>
 #include <vector>
@@ -11,7 +12,7 @@
 
 namespace portcullis::mistakes {
 
-// String fields that are passed where no overload takes a string. An example is
+// Finds string fields that are passed where no overload takes a string. An example is
 // `resource.List('v1', 'pods', object.metadata.namespace)` in a namespaced policy, where the third
 // argument is a map of labels.
 std::vector<guide::Mistake> MisplacedStrings(std::string_view source,

@@ -16,7 +16,8 @@ using doc::Value;
 using guide::Members;
 using Kinds = std::vector<const schema::Kind*>;
 
-// The kind that requests to a resource, or to a part of it, hold: `pods`, `pods/exec`.
+// Returns the kind of the object in a request to a resource such as `pods`, or to a subresource
+// such as `pods/exec`. Returns null if it is unknown.
 const schema::Kind* KindOf(std::string_view group, std::string_view version,
                            std::string_view resource, const schema::TypeTable& types) {
   const std::size_t slash = resource.find('/');

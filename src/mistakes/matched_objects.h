@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MISTAKES_MATCHED_OBJECTS_H_
 #define PORTCULLIS_MISTAKES_MATCHED_OBJECTS_H_
 
-// The schemas of the objects that a policy matches. If `types` lacks one of the kinds, nothing is
-// known. Pure functions.
+// Finds the schemas of the objects that a policy matches. If `types` lacks one of the kinds, the
+// result allows any field. The functions are pure.
 
 #include <string_view>
 #include <vector>
@@ -14,23 +14,25 @@
 
 namespace portcullis::mistakes {
 
-// The kinds that the `matchConstraints` of a spec name. Null stands for one that is not known.
+// Returns the kinds that the spec's `matchConstraints` name. An unknown kind is a null pointer.
 std::vector<const schema::Kind*> KindsOfConstraints(const doc::Value& spec,
                                                     const schema::TypeTable& types);
-// Whether one of their `resourceRules` matches such a request in a namespace.
+// Returns true if one of the spec's `resourceRules` matches this operation on a namespaced
+// resource.
 bool MatchesRequest(const doc::Value& spec, match::Operation operation,
                     const match::GroupVersionResource& resource, std::string_view subresource = {});
-// False for a CEL policy in which `object` is a payload, or an existing object that it changes.
+// Returns false for a CEL policy whose `object` is not that of a request, but a JSON payload or an
+// existing object that the policy changes.
 bool IsAboutRequests(const doc::Value& spec);
-// The CEL variables that hold the object of a request, and its Namespace.
+// Returns the CEL variables that hold a request's object and its Namespace.
 guide::KnownVariables VariablesOfRequest(const guide::Members& object,
                                          const schema::TypeTable& types);
 
-// By the `matchConstraints` of a spec.
+// Describes the objects that the spec's `matchConstraints` match.
 guide::Members ObjectOfConstraints(const doc::Value& spec, const schema::TypeTable& types);
-// By the `match` of a classic rule.
+// Describes the objects that the `match` of a classic rule matches.
 guide::Members ObjectOfRule(const doc::Value& rule, const schema::TypeTable& types);
-// By the `apiVersion` and `kind` of a reference.
+// Describes the objects of the kind that `object` names with its `apiVersion` and `kind`.
 guide::Members ObjectNamed(const doc::Value& object, const schema::TypeTable& types);
 
 }  // namespace portcullis::mistakes

@@ -42,7 +42,7 @@ NullObjectReads::Known NullObjectReads::OfSource(std::string_view source) const 
   return guide::ParseAnyCel(source, ast) ? Of(ast, ast.root) : Known();
 }
 
-// Of something that needs both values.
+// Returns what is known of an expression that needs both `a` and `b`. It fails if either fails.
 NullObjectReads::Known NullObjectReads::Both(Known a, Known b) {
   using enum Known::Is;
   if (a.is == kFailure) return a;
@@ -50,7 +50,8 @@ NullObjectReads::Known NullObjectReads::Both(Known a, Known b) {
   return {a.is == kAnything && b.is == kAnything ? kAnything : kGuard};
 }
 
-// The parser bounds the depth of trees.
+// Evaluates the node as far as possible. The recursion is safe, because the parser limits the depth
+// of trees.
 NullObjectReads::Known NullObjectReads::Of(const cel::Ast& ast, cel::ExprId id) const {
   using enum Known::Is;
   const cel::Expr& node = ast.node(id);
@@ -82,7 +83,8 @@ NullObjectReads::Known NullObjectReads::OfSelection(const cel::Ast& ast, cel::Ex
   return node.test_only ? Known{kFalse} : Known{kFailure, node.position};
 }
 
-// Whether the node `b` equals what is known of `a`.
+// Returns whether the null object or the operation in `a` equals the constant `b`. Returns nothing
+// if that cannot be decided.
 std::optional<bool> NullObjectReads::Equal(const cel::Ast& ast, Known::Is a, cel::ExprId b) const {
   const cel::Expr& constant = ast.node(b);
   if (constant.kind != cel::ExprKind::kConst) return std::nullopt;

@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_MISTAKES_NULL_OBJECTS_H_
 #define PORTCULLIS_MISTAKES_NULL_OBJECTS_H_
 
-// `oldObject` is null on CREATE, and `object` on DELETE. Follows the expressions of one policy as
-// far as the operation alone decides them, to find where they select a field of null. Any test of
-// the operation or of that object that it cannot decide counts as a guard. Used by one thread.
+// Finds where a policy's expressions read a field of `oldObject` on CREATE, or of `object` on
+// DELETE. Those objects are null then. The class evaluates each expression as far as the operation
+// alone decides it. If it cannot decide a test of the operation or of the null object, it assumes
+// that the test guards the read. It is not thread-safe.
 
 #include <cstdint>
 #include <map>
@@ -17,15 +18,17 @@ namespace portcullis::mistakes {
 
 class NullObjectReads {
  public:
-  // `absent` is null on `operation`. Both must outlive this.
+  // `absent` names the variable that is null on `operation`. Both strings must outlive this object.
   NullObjectReads(std::string_view operation, std::string_view absent)
       : operation_(operation), absent_(absent) {}
 
-  // Variables are declared in their order, before the expressions that read them.
+  // Declares a variable of the policy. Call it for the variables in their order, before checking
+  // the expressions that read them.
   void Declare(std::string_view name, std::string_view source);
-  // Whether a match condition may keep such requests from the policy.
+  // Returns true if this match condition may keep requests with this operation from the policy.
   bool MayExclude(std::string_view source) const;
-  // The position, in code points, at which the expression may fail for the absent object.
+  // Returns the position, in code points, at which the expression may fail because the object is
+  // null. Returns nothing if there is no such read.
   std::optional<std::uint32_t> Find(std::string_view source) const;
 
   struct Guarded {
@@ -39,8 +42,8 @@ class NullObjectReads {
  private:
   struct Known {
     enum class Is : std::uint8_t {
-      kAnything,  // does not depend on the operation
-      kGuard,     // depends on it in an unknown way
+      kAnything,  // the value does not depend on the operation
+      kGuard,     // the value depends on the operation in an unknown way
       kTrue,
       kFalse,
       kAbsent,
@@ -48,7 +51,7 @@ class NullObjectReads {
       kFailure,
     };
     Is is = Is::kAnything;
-    std::uint32_t position = 0;  // of kFailure
+    std::uint32_t position = 0;  // where the expression fails, if `is` is kFailure
   };
 
   Known OfSource(std::string_view source) const;
@@ -60,7 +63,7 @@ class NullObjectReads {
 
   std::string_view operation_;
   std::string_view absent_;
-  std::map<std::string, Known, std::less<>> variables_;  // by "variables.NAME"
+  std::map<std::string, Known, std::less<>> variables_;  // keyed by "variables.NAME"
 };
 
 }  // namespace portcullis::mistakes

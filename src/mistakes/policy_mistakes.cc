@@ -46,7 +46,7 @@ using guide::KnownVariables;
 using guide::Members;
 using match::Operation;
 
-// A string somewhere in a policy.
+// A string value of a policy, with its path.
 struct PolicyText {
   doc::Path path;
   std::string_view text;
@@ -63,7 +63,7 @@ doc::Path Extended(doc::Path path, std::initializer_list<doc::PathStep> steps) {
   return path;
 }
 
-// Readers bound how deep documents are.
+// Appends each string below `value`. The YAML and JSON readers limit the depth of the recursion.
 void AddTexts(const Value& value, const doc::Path& path, std::vector<PolicyText>& out) {
   if (value.is_string()) out.push_back({path, value.as_string()});
   for (std::size_t i = 0; value.is_list() && i < value.size(); ++i)
@@ -79,7 +79,8 @@ void AddTexts(const Value& value, const doc::Path& path, std::vector<PolicyText>
 struct CelPart {
   std::vector<PolicyText> texts;
   Members object;
-  std::uint8_t operations = 0;  // for which a null object is a mistake, one bit each
+  // One bit for each operation in which reading a null object is a mistake.
+  std::uint8_t operations = 0;
   bool has_native_conditions = false;
   bool merges_atomics = false;
 };
@@ -100,7 +101,8 @@ class MistakeFinder {
       part.object = ObjectOfConstraints(spec, types_);
       for (const match::Rule& rule : match::MatchResources::FromValue(*constraints).rules)
         part.operations |= rule.operations;
-      // Other kinds are not evaluated on DELETE, or get the deleted object as `object`.
+      // Only validating policies get a null `object` on DELETE. The other kinds are not evaluated
+      // then, or get the deleted object.
       if (kind.verb != policy::Verb::kValidate) part.operations &= BitOf(Operation::kCreate);
     }
     part.has_native_conditions = kind.family == policy::Family::kNative;
@@ -149,7 +151,7 @@ class MistakeFinder {
     }
   }
 
-  // Lookups of a resource that no server has, such as `ConfigMap` for `configmaps`.
+  // Warns of lookups of a resource that no API server has, such as `ConfigMap` for `configmaps`.
   void UnknownLookUps() {
     world::RuleChecker checker(types_);
     std::int64_t number = 0;
@@ -214,7 +216,7 @@ class MistakeFinder {
     }
   }
 
-  // Another member of the object that holds a text.
+  // Returns the string field `name` of the map that contains `text`.
   std::string_view Beside(const PolicyText& text, std::string_view name) const {
     const doc::PathView parent(text.path.data(), text.path.size() - 1);
     return doc::ValueAt(document_.root, parent).StringAt(name);
@@ -331,7 +333,8 @@ class MistakeFinder {
     }
     if (others.empty()) others.emplace_back("UPDATE");
     for (const PolicyText& text : part.texts) {
-      // A variable fails where it is read, and a message only after its validation.
+      // Skip variables, which fail only where they are read, and messages, which are evaluated only
+      // after their validation has failed.
       if (!text.is_cel() || IsVariable(text) || text.name() == "messageExpression") continue;
       const std::optional<std::uint32_t> position = reads.Find(text.text);
       cel::Ast ast;
@@ -341,7 +344,7 @@ class MistakeFinder {
         const NullObjectReads::Guarded guarded = reads.Guard(ast);
         hint = (guarded.is_whole ? hint + ", or " : "") + "write `" + guarded.source + "`";
       }
-      // The first correction repairs the other expressions, too.
+      // Report only the first expression, because matching fewer operations repairs the others too.
       return Add(text, {{"the policy matches " + name + ", where `" + std::string(absent) +
                              "` is null and this expression fails",
                          hint, *position}});
@@ -372,7 +375,8 @@ class MistakeFinder {
         "in spec, write `autogen: {podControllers: {controllers: [" + base::Join(named) + "]}}`");
   }
 
-  // `resource.List('v1', 'namespaces')` in a namespaced policy.
+  // Warns if a namespaced policy lists cluster-scoped objects, as in `resource.List('v1',
+  // 'namespaces')`.
   void ClusterLookUps(const PolicyText& text) {
     cel::Ast ast;
     if (!guide::ParseAnyCel(text.text, ast)) return;
@@ -421,14 +425,15 @@ class MistakeFinder {
     for (const auto& filter : match.filters()) {
       std::uint8_t named = filter.operations.empty() ? kEvery : 0;
       for (const Operation operation : filter.operations) named |= BitOf(operation);
-      // Requests for a subresource never delete.
+      // A request to a subresource is never a DELETE.
       if (!filter.kinds.empty() && std::ranges::none_of(filter.kinds, [](const auto& kind) {
             return kind.subresource.empty();
           }))
         named &= static_cast<std::uint8_t>(~BitOf(Operation::kDelete));
       part.operations = needs_all ? part.operations & named : part.operations | named;
     }
-    // Either may keep an operation from the rule.
+    // Preconditions or `exclude` may keep an operation from the rule, so do not warn of null
+    // objects.
     if (doc::Member(rule, "preconditions") != nullptr ||
         std::ranges::any_of(exclude.filters(),
                             [](const auto& one) { return !one.operations.empty(); }))
@@ -436,7 +441,8 @@ class MistakeFinder {
     Expressions(part);
   }
 
-  // Autogen turns `metadata` into that of the Pod template, which has no name and no namespace.
+  // Warns of a read of the object's name or namespace. On a Pod controller, autogen makes it read
+  // the Pod template's metadata, which has neither.
   void MovedName(const PolicyText& text, bool has_cel) {
     if (text.name().starts_with("message") || text.IsBelow("reportProperties")) return;
     for (const std::string name : {"namespace", "name"}) {
@@ -481,7 +487,8 @@ class MistakeFinder {
     });
   }
 
-  // Where the part of the path begins that has the shape of the object; the end if none has.
+  // Returns the index of the path's first step inside a pattern or merge patch, or the path's size
+  // if the text is in neither.
   static std::size_t StartOfShape(const PolicyText& text) {
     for (std::size_t i = 0; i < text.path.size(); ++i) {
       const std::string& key = text.path[i].key;
@@ -499,7 +506,7 @@ class MistakeFinder {
            pattern::ReadAnchor(text.name()).key == name;
   }
 
-  // `{{@}}` reads the object at its own place in the policy, with the policy's list indices.
+  // Warns of `{{@}}` in a list. It reads the object at the list index that it has in the policy.
   void CurrentValue(const PolicyText& text) {
     std::string list = "request.object";
     std::string element;
@@ -524,7 +531,7 @@ class MistakeFinder {
   }
 
   void ClassicPatch(const PolicyText& text, const Members& object) {
-    // A variable counts as one token.
+    // Replace each variable with a plain word, so that the patch parses as YAML.
     std::string plain(text.text);
     for (const std::string& hole : HolesOf(text.text)) plain = Replaced(plain, hole, "INDEX");
     const base::Result<Value> patch = yaml::Parse(arena_.CopyString(plain), arena_);
@@ -549,7 +556,7 @@ class MistakeFinder {
     return out.append(text);
   }
 
-  // The line of a text, with another value.
+  // Returns the YAML line of `text` with `value` in place of its string.
   static std::string LineOf(const PolicyText& text, const std::string& value) {
     return (text.name().empty() ? "- " : std::string(text.name()) + ": ") +
            json::ToString(Value::String(value));

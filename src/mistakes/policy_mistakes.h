@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MISTAKES_POLICY_MISTAKES_H_
 #define PORTCULLIS_MISTAKES_POLICY_MISTAKES_H_
 
-// Common mistakes in a policy that every server accepts (docs/reference/checking-files.md). The
-// hint of each is the corrected line.
+// Finds common mistakes in a policy that a cluster accepts (docs/reference/checking-files.md). The
+// hint of each warning shows the correction.
 
 #include <vector>
 
@@ -12,7 +12,8 @@
 
 namespace portcullis::mistakes {
 
-// Errors with path, place and help. The policy was accepted. Pure.
+// Returns warnings with a field path, a source location and a hint. The policy must have loaded.
+// The function is pure.
 std::vector<base::Error> FindMistakes(const input::Document& policy,
                                       const schema::TypeTable& types);
 

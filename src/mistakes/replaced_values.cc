@@ -27,7 +27,7 @@ bool IsSynchronizedRule(const analysis::Rule& rule) {
                              : doc::BoolAt(rule.spec, {"evaluation", "synchronize", "enabled"});
 }
 
-// "spec.rules[2]", or "spec" for a CEL policy.
+// Returns the rule's path, such as "spec.rules[2]", or "spec" for a CEL policy.
 std::string PathOfRule(const analysis::Rule& rule) {
   if (!IsClassicRule(rule)) return "spec";
   const auto rules = doc::Items(doc::MapAt(rule.document, "spec"), "rules");
@@ -46,7 +46,8 @@ base::Error ValueWarning(std::string path, std::string message, std::string hint
   return out;
 }
 
-// The kinds in which a rule can have random values. A kind that it computes counts as both.
+// Says whether a rule can generate random values in Secrets, and in other kinds. If the rule
+// computes the kind, both are true.
 struct KindsWithValues {
   bool secrets = false;
   bool others = false;
@@ -63,7 +64,7 @@ struct KindsWithValues {
   }
 };
 
-// Whether the text is one variable that gives the name of a Namespace which is the trigger.
+// Returns true if the text is a single variable that gives the name of the triggering Namespace.
 bool IsNameOfTrigger(std::string_view text) {
   base::Arena arena;
   const auto compiled = variables::Template::Compile(doc::Value::String(text), {}, arena);
@@ -76,8 +77,8 @@ bool IsNameOfTrigger(std::string_view text) {
          std::ranges::count(names, hole.expression->root_paths().front()) != 0;
 }
 
-// Whether a classic rule generates only in the Namespace that triggers it, so that Kubernetes
-// deletes its objects with their trigger.
+// Returns true if a classic rule generates only in the Namespace that triggers it. Kubernetes then
+// deletes the generated objects together with their trigger.
 bool GeneratesInsideTrigger(const analysis::Rule& rule) {
   namespace classic = policy::kyverno::classic;
   const classic::Block match = classic::Block::Compile(doc::MapAt(rule.spec, "match"));
@@ -170,7 +171,8 @@ std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before,
     };
     const KindsWithValues had = KindsWithValues::Of(*old);
     if (!changes(analysis::PartsBehindValues)) {
-      // Only a replica that has loaded both versions can tell that they generate the same.
+      // The edit does not change what the rule generates. But only a replica of Portcullis that has
+      // loaded both versions can know that.
       if (had.others && changes(analysis::WithoutSyncSettings))
         warn(
             "this edit keeps random values outside Secrets only if the controllers are running "

@@ -2,8 +2,8 @@
 #define PORTCULLIS_MISTAKES_REPLACED_VALUES_H_
 
 // Finds out when a synchronized generate rule would replace a password, or the user in a binding,
-// although its author may not expect that (docs/controllers.md, "Claims and
-// passwords"). The warnings have a path and a hint, but no place. Pure.
+// although its author may not expect that (docs/controllers.md, "Claims and passwords"). The
+// warnings have a field path and a hint, but no source location. The functions are pure.
 
 #include <optional>
 #include <vector>
@@ -14,15 +14,17 @@
 
 namespace portcullis::mistakes {
 
-// A warning for each rule that generates a random value or the requester and also matches UPDATE.
+// Returns a warning for each synchronized rule that matches UPDATE, and generates a random value or
+// the name of the requesting user.
 std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy);
 
-// A warning if the rule reads the requester of more than a CREATE. Without --client-ca, a stranger
-// can pass for that user. Call it only for a rule that can generate RBAC objects.
+// Returns a warning if the rule reads the requesting user, and matches more than CREATE. Without
+// --client-ca, any client that reaches the webhook can impersonate that user. Call it only for a
+// rule that can generate RBAC objects.
 std::optional<base::Error> FindClaimableRequester(const analysis::Rule& rule);
 
-// Warnings that say which random values stay, and which can be replaced, when `before` is edited
-// into `after`. There is none if they are different policies.
+// Returns warnings that say which random values stay, and which can be replaced, when `before` is
+// edited into `after`. It returns none if the two are different policies.
 std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before,
                                                   const doc::Value& after);
 

@@ -17,7 +17,7 @@ namespace {
 
 using doc::Value;
 
-// The objects of these subresources have no metadata at all.
+// Returns true for the subresources that open a connection. Their objects have no metadata at all.
 bool IsConnection(std::string_view subresource) {
   return subresource == "exec" || subresource == "attach" || subresource == "portforward" ||
          subresource == "proxy";
@@ -67,7 +67,8 @@ void CheckObjectSelector(const Value& constraints, const std::string& path,
   WarnOfSelector(path + ".objectSelector", missed, lookup, out);
 }
 
-// The kinds of classic filters that are such subresources.
+// Returns the kinds in these classic filters that name a subresource without its parent's labels,
+// such as `Pod/exec`.
 std::set<std::string> KindsWithoutLabels(std::span<const Value> filters) {
   std::set<std::string> out;
   for (const Value& filter : filters) {
@@ -80,7 +81,7 @@ std::set<std::string> KindsWithoutLabels(std::span<const Value> filters) {
   return out;
 }
 
-// `part` is a classic rule, or the spec of a classic exception.
+// Checks the selectors of `part`, which is a classic rule or the spec of a classic exception.
 void CheckClassicSelectors(const Value& part, const std::string& path, base::ErrorList& out) {
   const Value match = doc::MapAt(part, "match");
   std::set<std::string> matched = KindsWithoutLabels({&match, 1});

@@ -50,7 +50,8 @@ class TemplateReadFinder {
     return std::ranges::any_of(data_.as_map(), is_template, &doc::MapEntry::value);
   }
 
-  // `read.way` says how a plain `ENTRY.data.KEY` is read at this place.
+  // Records `read` if the expression may read a template. Pass in `read.way` how a plain
+  // `ENTRY.data.KEY` would be read at this place.
   void Add(const std::vector<variables::Piece>& pieces, TemplateRead read) {
     std::string text;
     bool is_computed = false;
@@ -78,18 +79,21 @@ class TemplateReadFinder {
       Add(variables::ScanText(query).pieces, {Way::kExpression, std::string(query), {}});
   }
 
-  // `alone` says how `part` reads a variable that has no text around it.
+  // Records the reads of the variables in `part`. `alone` is the way of reading for a variable that
+  // has no text around it.
   void AddVariables(const Value& part, Way alone) {
     base::Arena arena;
     const auto compiled = variables::Template::Compile(part, {}, arena);
     for (const variables::Hole& hole : compiled.holes()) {
-      // The search of the whole rule has found the other variables of a `variable` entry.
+      // The pass over the whole rule has already recorded the embedded variables of a `variable`
+      // entry.
       if (alone == Way::kCopied && hole.is_embedded) continue;
       const variables::ScannedText scanned = variables::ScanText(hole.text);
       for (const variables::Piece& piece : scanned.pieces) {
         if (piece.hole.empty()) continue;
         const variables::ScannedHole& variable = piece.hole.front();
-        if (variable.pieces.size() == 1 && variable.pieces[0].text == "@") continue;  // the object
+        // `@` is a field of the object.
+        if (variable.pieces.size() == 1 && variable.pieces[0].text == "@") continue;
         const Way way = variable.is_shallow ? Way::kShallow
                         : hole.is_embedded  ? Way::kFilled
                                             : alone;
@@ -113,7 +117,7 @@ base::Error UnfilledTemplateWarning(std::string message, std::string path, std::
   return warning;
 }
 
-// The warnings about one name in the annotation.
+// Returns the warnings about one context entry that `portcullis/templates` names.
 base::ErrorList UnfilledTemplatesOf(std::string_view name, std::span<const Value> rules,
                                     const ConfigMapData& data_of) {
   using Way = TemplateRead::Way;
@@ -127,7 +131,8 @@ base::ErrorList UnfilledTemplatesOf(std::string_view name, std::span<const Value
           has_effect || std::ranges::count(of_any_key, Way::kFilled, &TemplateRead::way) != 0;
       const Value source = doc::MapAt(entry, "configMap");
       const Value data = data_of(source.StringAt("namespace"), source.StringAt("name"));
-      // Only the ConfigMap tells its templates from its plain values, which may be read in any way.
+      // Without the ConfigMap, its templates cannot be told from its plain values, which may be
+      // read in any way.
       if (!data.is_map()) continue;
       for (const TemplateRead& read : TemplateReadsOf(rules[i], name, data)) {
         if (read.way != Way::kWholeValue && read.way != Way::kExpression) continue;
@@ -156,7 +161,7 @@ std::vector<TemplateRead> TemplateReadsOf(const Value& rule, std::string_view en
 base::ErrorList FindUnfilledTemplates(const Value& policy, const ConfigMapData& data_of) {
   base::ErrorList out;
   const std::span<const Value> rules = doc::Items(doc::MapAt(policy, "spec"), "rules");
-  if (rules.empty()) return out;  // the loaders of other kinds warn of the annotation
+  if (rules.empty()) return out;  // For kinds without rules, the loader warns of the annotation.
   for (const std::string_view name : model::TemplateEntryNames(policy)) {
     for (base::Error& warning : UnfilledTemplatesOf(name, rules, data_of))
       out.push_back(std::move(warning));

@@ -24,7 +24,7 @@ namespace {
 using doc::Value;
 namespace classic = policy::kyverno::classic;
 
-// Checks one rule, or one other part that has its own variables.
+// Checks one rule, or the spec of a cleanup policy or an exception.
 class UndefinedNameFinder {
  public:
   UndefinedNameFinder(const input::Document& document, const guide::Members& object,
@@ -32,7 +32,7 @@ class UndefinedNameFinder {
       : document_(document), object_(object), out_(out) {}
 
   void Define(const Value& rule) {
-    // An entry named `a.b` defines a member of `a`.
+    // A context entry named `a.b` defines a member of `a`, so `a` is defined too.
     for (const std::string_view name : classic::NamesDefinedBy(model::DecodeRule(rule)))
       defined_.emplace_back(name.substr(0, name.find('.')));
   }
@@ -48,7 +48,8 @@ class UndefinedNameFinder {
   }
 
  private:
-  // The list of a loop, and the `jmesPath` of a variable that has no `value` to apply it to.
+  // Checks the expressions that are written without `{{ }}`: the `list` of a loop, and the
+  // `jmesPath` of a context variable that has no `value`.
   void CheckWithoutBraces(const Value& scope, const std::string& path) {
     CheckText(scope.StringAt("list"), policy::Child(path, "list"));
     const std::span<const Value> entries = doc::Items(scope, "context");
@@ -70,7 +71,7 @@ class UndefinedNameFinder {
   }
 
   void CheckText(std::string_view text, const std::string& path) {
-    // What fills a variable inside the text decides which names it has.
+    // Skip a text that contains a variable, because its names depend on the variable's value.
     if (text.empty() || text.find("{{") != std::string_view::npos) return;
     if (const auto parsed = jmespath::Expression::Parse(text); parsed.ok())
       CheckExpression(*parsed, path);
@@ -78,7 +79,8 @@ class UndefinedNameFinder {
 
   void CheckExpression(const jmespath::Expression& expression, const std::string& path) {
     for (const std::string& name : expression.root_members()) {
-      // A name without a value is what the author of `x == null` means.
+      // JMESPath reads the `null` of `x == null` as a name without a value, which is what the
+      // author means.
       if (name == "null" || classic::IsOfElement(name) || std::ranges::count(defined_, name) != 0)
         continue;
       base::Error& warning =

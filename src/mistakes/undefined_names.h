@@ -2,8 +2,8 @@
 #define PORTCULLIS_MISTAKES_UNDEFINED_NAMES_H_
 
 // Finds names in the JMESPath expressions of classic policies that nothing defines, such as the
-// default in `{{ request.namespace || "none" }}`. They have no value, so a condition that reads one
-// can silently never hold. Pure functions.
+// default in `{{ request.namespace || "none" }}`. Such a name has no value, so a condition that
+// reads it can silently never hold. The functions are pure.
 
 #include <span>
 

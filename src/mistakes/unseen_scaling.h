@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_MISTAKES_UNSEEN_SCALING_H_
 #define PORTCULLIS_MISTAKES_UNSEEN_SCALING_H_
 
-// A CEL policy that limits `spec.replicas` in updates, but does not match the subresource `scale`,
-// through which `kubectl scale` and autoscalers change that field. Pure.
+// Finds a CEL policy that limits `spec.replicas` in updates, but does not match the subresource
+// `scale`. `kubectl scale` and autoscalers change that field through the subresource. The function
+// is pure.
 
 #include "base/error.h"
 #include "doc/value.h"
@@ -11,7 +12,8 @@
 
 namespace portcullis::mistakes {
 
-// At most one warning, with its path. There is none if one of `policies` validates the subresource.
+// Returns at most one warning, with its field path. It returns none if one of `policies` validates
+// the subresource.
 base::ErrorList FindUnseenScaling(const doc::Value& policy, const world::PolicySources& policies,
                                   const schema::TypeTable& types);
 
