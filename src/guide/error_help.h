@@ -30,6 +30,9 @@ std::string HelpForEvaluation(std::string_view error, std::string_view source,
                               std::string_view path, std::string_view value,
                               bool has_null_params = false);
 
+// Returns true if `error` is about an absent key, and the expression reads a key of that name.
+bool MayHaveReadAbsentKey(std::string_view error, std::string_view source);
+
 // One error in the text of an API server: `ERROR: <input>:2:26: undefined field 'limits'`.
 struct ExpressionError {
   std::uint32_t line = 0;  // in the expression, from 1

@@ -1,6 +1,7 @@
 // Help for errors that expressions meet while they are evaluated.
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -83,6 +84,23 @@ bool IsArgumentOfHas(const cel::Ast& ast, cel::ExprId id) {
          ast.node(id + 1).target == ast.node(id).target;
 }
 
+// Returns the first node that fails if `key` is absent, or kNoExpr.
+cel::ExprId FindReadOfKey(const cel::Ast& ast, std::string_view key) {
+  for (cel::ExprId id = 1; id < ast.size(); ++id) {
+    if (ReadsKey(ast, id, key) && !ast.node(id).test_only && !IsArgumentOfHas(ast, id)) return id;
+  }
+  return cel::kNoExpr;
+}
+
+// Returns the key that an error `no such key: KEY` names, or nothing for another error.
+std::optional<std::string_view> KeyOfCelError(std::string_view error) {
+  constexpr std::string_view kNoKey = "no such key: ";
+  const std::size_t at = error.rfind(kNoKey);
+  if (at == std::string_view::npos) return std::nullopt;
+  const std::string_view key = error.substr(at + kNoKey.size());
+  return key.substr(0, key.find_first_of(" \n,)]\"'"));
+}
+
 // Returns the variable at the start of a chain of selections and indexes, or an empty string.
 std::string_view RootVariableOf(const cel::Ast& ast, cel::ExprId id) {
   const cel::Expr& node = ast.node(id);
@@ -147,10 +165,8 @@ std::string HelpForKey(const cel::Ast& ast, std::string_view key, bool has_null_
   if (key == "metadata" || key == "spec") {
     if (std::string help = HelpForNullObject(ast, key); !help.empty()) return help;
   }
-  for (cel::ExprId id = 1; id < ast.size(); ++id) {
-    if (ReadsKey(ast, id, key) && !ast.node(id).test_only && !IsArgumentOfHas(ast, id))
-      return HelpForAbsentField(ast, id);
-  }
+  if (const cel::ExprId id = FindReadOfKey(ast, key); id != cel::kNoExpr)
+    return HelpForAbsentField(ast, id);
   return "give it a default: `MAP[?" + CelString(key) + "].orValue(DEFAULT)`";
 }
 
@@ -193,18 +209,21 @@ std::string HelpForTypes(const cel::Ast& ast, std::string_view path, std::string
 
 }  // namespace
 
+bool MayHaveReadAbsentKey(std::string_view error, std::string_view source) {
+  const std::optional<std::string_view> key = KeyOfCelError(error);
+  cel::Ast ast;
+  return key && ParseAnyCel(source, ast) && FindReadOfKey(ast, *key) != cel::kNoExpr;
+}
+
 std::string HelpForEvaluation(std::string_view error, std::string_view source,
                               std::string_view path, std::string_view value, bool has_null_params) {
-  constexpr std::string_view kNoKey = "no such key: ";
-  const std::size_t key_at = error.rfind(kNoKey);
+  const std::optional<std::string_view> key = KeyOfCelError(error);
   const bool is_overload = error.find("no such overload") != std::string_view::npos;
-  if (key_at != std::string_view::npos || is_overload) {
+  if (key || is_overload) {
     cel::Ast ast;
     if (!ParseAnyCel(source, ast)) return {};
     if (is_overload) return HelpForTypes(ast, path, value);
-    std::string_view key = error.substr(key_at + kNoKey.size());
-    key = key.substr(0, key.find_first_of(" \n,)]\"'"));
-    return HelpForKey(ast, key, has_null_params);
+    return HelpForKey(ast, *key, has_null_params);
   }
   if (error.find("may not have non-map elements") != std::string_view::npos ||
       error.find("]: expected map, got &{map[") != std::string_view::npos) {

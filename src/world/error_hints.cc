@@ -66,6 +66,22 @@ std::string HelpForWrittenVariable(guide::AbsentKey absent, const doc::Value& po
       absent, guide::VariablesAt(policy, path, guide::Members::OfObject({&kind, 1})));
 }
 
+// Returns the failed CEL expression as its author wrote it, and not as autogen has rewritten it. If
+// a variable of the policy has read the absent key, it returns that variable's expression.
+std::string_view WrittenExpression(const policy::ResultRow& row, const doc::Value& policy,
+                                   const doc::Path& path) {
+  if (row.expression.empty()) return {};
+  const doc::Value place = doc::ValueAt(policy, path);
+  const std::string_view written =
+      place.is_string() ? place.as_string() : place.StringAt("expression", row.expression);
+  if (guide::MayHaveReadAbsentKey(row.message, written)) return written;
+  for (const doc::Value& variable : doc::Items(doc::MapAt(policy, "spec"), "variables")) {
+    const std::string_view expression = variable.StringAt("expression");
+    if (guide::MayHaveReadAbsentKey(row.message, expression)) return expression;
+  }
+  return written;
+}
+
 }  // namespace
 
 std::string HintForError(const policy::ResultRow& row, const schema::Kind* kind,
@@ -78,8 +94,8 @@ std::string HintForError(const policy::ResultRow& row, const schema::Kind* kind,
     std::string help = HelpForWrittenVariable(*absent, policy, path, row.rule, kind);
     if (!help.empty()) return help;
   }
-  return guide::HelpForEvaluation(row.message, row.expression, row.path, row.value,
-                                  HasNullParams(row, sources));
+  return guide::HelpForEvaluation(row.message, WrittenExpression(row, policy, path), row.path,
+                                  row.value, HasNullParams(row, sources));
 }
 
 }  // namespace portcullis::world

@@ -281,6 +281,7 @@ TABLE = {
     "CEL: absent parent": Row(cel(), EACH("c.securityContext.runAsUser != 0"), [or_value("c.securityContext.runAsUser", "0")], BARE + USER(0, MISSING, None), USER(1)),
     "CEL: absent label": Row(vap, "object.metadata.labels['team'] != ''", [or_value("object.metadata.labels['team']", "''")], TEAM("", MISSING, None) + BARE, TEAM("a")),
     "CEL: absent label, found on a workload": Row(cel("CREATE", "UPDATE"), "object.metadata.labels.team != 'x'", [or_value("object.metadata.labels.team", "''")], as_deployments(TEAM("x")) + updating(pod(), TEAM("x")), as_deployments(TEAM("a", MISSING))),
+    "CEL: absent label in a variable": Row(lambda text: cel(variables=[{"name": "team", "expression": text}])("variables.team != 'x'"), "object.metadata.labels.team", [or_value(None, "''")], TEAM("x"), TEAM("", MISSING, None) + BARE),
     "CEL: absent list": Row(cel(), "object.spec.initContainers" + ARE_OURS, [or_value("object.spec.initContainers", "[]")], INIT(THEIRS), INIT(OURS, [], MISSING, None)),
     "CEL: absent parent in has": Row(cel(), EACH("!has(c.securityContext.runAsUser)"), [Edit(WRITE.hint, "has(c.securityContext.runAsUser)")], USER(0, 1), USER(MISSING, None) + BARE),
     "CEL: absent parent of an optional": Row(cel(), "object.metadata.labels.?team.orValue('') != 'x'", [Edit("optional too: `(.*)`", "object.metadata.labels")], TEAM("x"), TEAM("", MISSING, None) + BARE),
@@ -408,10 +409,9 @@ class FollowedHints(Scenario):
         if row.source == "gaps":
             self.assertNotRegex(self.gaps(row), row.edits[0].hint)
 
-    def test_the_edited_policy_installs_and_separates_the_objects(self):
-        for name, row in TABLE.items():
-            with self.subTest(name):
-                self.follow(row)
+
+for title, table_row in TABLE.items():
+    setattr(FollowedHints, "test " + title, lambda self, row=table_row: self.follow(row))
 
 
 class ReplacedFalse(Scenario):
