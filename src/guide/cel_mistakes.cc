@@ -74,9 +74,9 @@ class QuantityComparisons {
     const Expr& node = ast_.node(id);
     // The empty string is not a valid quantity. Zero replaces it, because both sort before all
     // other amounts.
-    if (node.kind == ExprKind::kCall && node.name == "orValue" && node.count == 1 &&
-        TextOfNode(ast_, ast_.children(node)[0].expr) == "")
-      return "quantity(" + OneLineOf(ast_, node.target) + ".orValue('0'))";
+    if (node.kind == ExprKind::kCall && node.name == "__orValueCompat__" &&
+        TextOfNode(ast_, ast_.children(node)[1].expr) == "")
+      return "quantity(" + OneLineOf(ast_, ast_.children(node)[0].expr) + ".orValue('0'))";
     const bool is_number = node.kind == ExprKind::kConst && !TextOfNode(ast_, id);
     const std::string source = OneLineOf(ast_, id);
     return "quantity(" + (is_number ? CelString(source) : source) + ")";

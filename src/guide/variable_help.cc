@@ -117,6 +117,8 @@ std::string HelpForAbsentKey(const AbsentKey& absent, const KnownVariables& vari
   if (std::string help = HelpForUnquotedKey(source); !help.empty()) return help;
   const std::vector<UnknownMember> unknown = UnknownMembersOfJmespath(source, variables, nullptr);
   if (!unknown.empty()) return "error in the policy: " + unknown.front().Sentence();
+  if (key == "name" && parsed->Reads("request", key))
+    return R"(background scans have no `request.name`: write `request.object."metadata".name`)";
   if (parsed->Reads("request", key))
     return "the request has no `" + std::string(key) + "`: check the spelling";
   const Kind kind = (*tree)->root().kind;

@@ -449,6 +449,10 @@ class MistakeFinder {
       const std::string problem =
           "on Pod controllers this reads the " + name + " of the Pod template, which has none";
       const std::string meant = "request." + name;
+      // A background scan has no `request.name`. Autogen does not move a key in quotes.
+      const std::string variable = name == "name" ? R"(request.object."metadata".name)" : meant;
+      const std::string corrected =
+          Replaced(text.text, "request.object.metadata." + name, variable);
       if (has_cel && text.is_cel()) {
         cel::Ast ast;
         if (!guide::ParseAnyCel(text.text, ast)) return;
@@ -459,14 +463,12 @@ class MistakeFinder {
                                  : node.test_only                  ? "has(" + meant + ")"
                                                                    : meant;
         Add(text, {{problem, "write `" + guide::Corrected(ast, id, part) + "`", node.position}});
-      } else if (!has_cel && ReadsMetadata(text, name)) {
-        Add(text.path, problem,
-            "write `" +
-                LineOf(text, Replaced(text.text, "request.object.metadata." + name, meant)) + "`");
+      } else if (!has_cel && corrected != text.text && ReadsMetadata(text, name)) {
+        Add(text.path, problem, "write `" + LineOf(text, corrected) + "`");
       } else if (IsMetadataPattern(text, name)) {
         Add(text.path, problem,
-            "compare `key: \"{{ " + meant +
-                " }}\"` in preconditions or `deny`, or set the annotation "
+            "compare `key: '{{ " + variable +
+                " }}'` in preconditions or `deny`, or set the annotation "
                 "`pod-policies.kyverno.io/autogen-controllers: none`");
       }
     }

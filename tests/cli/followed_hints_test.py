@@ -1,8 +1,11 @@
 """Follows each hint that proposes an edit of a policy, on the values that people forget.
 
-Each row of TABLE has a policy with a mistake, and edits its text as the hint says. The edited policy must pass `check --strict`,
+Each row of TABLE has a policy with a mistake, and edits its text as the hint says. The edited policy must pass `check` without a warning,
 deny the row's bad objects, and admit its good ones. An error is neither, so it fails the row. The objects have the field missing,
 null, false, zero, empty and wrong, as far as its type allows. The hints of `test --gaps` and the manual's advice have rows too.
+
+Hints about parameters, lookups, exceptions, templates and generate rules need more inputs than one object. They are followed in
+remedies_test.py, author_mistakes_test.py and the tests of those features.
 """
 
 import dataclasses
@@ -203,10 +206,11 @@ class Row:
     bad: list
     good: list
     source: str = "check or apply"  # of the hint: also `gaps`, or a page of the manual
+    warning: str = ""  # one that Kyverno gives for the first policy alone, so a second policy cannot end it
 
 
 WRITE = Edit(r"write `(.*)`$")
-KEEP_FALSE = Edit(r"also replaces `false`.*write `(not_null\(.*?\))`")
+KEEP_FALSE = Edit(r"write `(not_null\(.*?\))`")
 DEFAULT = Edit(r"give it a default: `\{\{ (.*) \}\}`")
 CONTEXT = "element.securityContext."
 LABELS = "request.object.metadata.labels."
@@ -270,7 +274,8 @@ TABLE = {
     "key with a hyphen": Row(denies("Equals", ""), LABELS + "cost-center", [Edit(WRITE.hint, ".cost-center"), DEFAULT], CENTER("", MISSING, None), CENTER("0")),
     "key with a slash": Row(denies("Equals", ""), LABELS + "example.com/issuer", [Edit(WRITE.hint, ".example.com/issuer"), DEFAULT], ISSUER("", MISSING, None), ISSUER("a")),
     # Classic rules.
-    "name of a Pod template": Row(denies("Equals", "x"), "request.object.metadata.name", [Edit(r'write `key: "\{\{ (.*) \}\}"`')], [pod("x"), deployment("x")], [pod(), deployment()]),
+    "name of a Pod template": Row(denies("Equals", "x"), "request.object.metadata.name", [Edit(r'write `key: "\{\{ (.*) \}\}"`', fill={'\\"': '"'})], [pod("x"), deployment("x"), *updating(pod("x"), [pod("x")])], [pod(), deployment()]),
+    "name of the request": Row(denies("Equals", "x"), "request.name", [WRITE], [pod("x"), deployment("x")], [pod(), deployment()]),
     "name in a pattern": Row(rule, "validate: {pattern: {metadata: {name: '!x'}}}", [Edit("compare `(.*?)`", new=r"validate: {deny: {conditions: {any: [{\1, operator: Equals, value: x}]}}}")], [pod("x"), deployment("x")], [pod(), deployment()]),
     "current value in a list": Row(lambda text: [*rule(text), validating("result", EACH("c.image.endsWith(c.name + ':1')"))], "mutate: {patchStrategicMerge: {spec: {containers: [{(name): '*', image: '{{@}}:1'}]}}}", [Edit("with `(list: .*?)`, and write `(.*)`", new=r"mutate: {foreach: [{\1, patchStrategicMerge: {spec: {containers: [{name: '{{ element.name }}', \2}]}}}]}")], [pod(image="other")], [pod(containers=[{"name": name, "image": name} for name in "ab"])]),
     "slash in a classic patch": Row(lambda text: [classic("p", mutate={"patchesJson6902": f"- {{op: add, {text}, value: a}}"}), validating("result", "object.metadata.labels['example.com/issuer'] == 'a'")], "path: /metadata/labels/example.com/issuer", [WRITE], [], ISSUER("", "b") + TEAM("a") + BARE),
@@ -303,10 +308,14 @@ TABLE = {
     "CEL: Namespace in a condition": Row(lambda text: [put(vap("true")[0], "spec", {"matchConstraints": POD_RULES} | yaml.safe_load(text)), vap("true")[1]], "{matchConditions: [{name: a, expression: \"namespaceObject.metadata.labels['kubernetes.io/metadata.name'] != 'x'\"}], validations: [{expression: 'true'}]}", [Edit("into each validation: `(.*)`", new="validations:\n- expression: |-\n    \\1", fill={"VALIDATION": "has(object.spec.hostPID) ? false : true"})], HOST_PID(True), [put(*HOST_PID(True), "metadata/namespace", "x"), *HOST_PID(False, MISSING)]),
     "CEL: classic annotation": Row(patched([put(validating("p", "!has(object.spec.hostPID)"), "metadata/annotations/pod-policies.kyverno.io~1autogen-controllers", "none")], "spec/autogen"), "{}", [Edit("write `autogen: (.*)`")], HOST_PID(True), HOST_PID(False, MISSING) + as_deployments(HOST_PID(True))),
     "CEL: unseen debug containers": Row(lambda text: cel("CREATE", "UPDATE", **yaml.safe_load(text))("object.spec.?ephemeralContainers.orValue([])" + ARE_OURS), "resources: [pods]", [WRITE], debugging(THEIRS), debugging(OURS, [], MISSING) + BARE),
+    "CEL: unseen debug containers, native": Row(patched(vap("object.spec.?ephemeralContainers.orValue([])" + ARE_OURS), "spec/matchConstraints/resourceRules"), json.dumps([PODS]), [Edit("add the rule `(.*)`", "[{", r"[\1, {")], debugging(THEIRS), debugging(OURS, [], MISSING) + BARE),
+    "CEL: object on DELETE": Row(cel("CREATE", "DELETE"), "object.spec.?hostPID.orValue(false) ? false : true", [WRITE], HOST_PID(True), HOST_PID(False, MISSING, None) + deleting(HOST_PID(True))),
+    "CEL: name of a Pod template": Row(lambda text: [put(classic("p", validate={"cel": {"expressions": [{"expression": text}]}}), "spec/rules/0/match/any/0/resources/operations", ["CREATE"])], "object.metadata.name != 'x'", [WRITE], [pod("x"), deployment("x")], [pod(), deployment()]),
+    "CEL: selector on a subresource": Row(lambda text: [put(cel("UPDATE", resources=["deployments/scale"], group="apps")(FEW)[0], "spec/matchConstraints/" + text, {"matchLabels": {"kubernetes.io/metadata.name": "default"}})], "objectSelector", [Edit("use a (namespaceSelector)")], scaling(5), scaling(4, MISSING)),
     "CEL: unseen scaling": Row(and_second(cel("CREATE", "UPDATE", resources=["deployments"], group="apps")(FEW), lambda text: cel("UPDATE", resources=[text.split()[0]], group="apps", name="second")(text.split()[1] + " < 5")), "", [Edit(r"also match (\S+),.* read `(.*)`", new=r"\1 \2")], scaling(5) + REPLICAS(5), scaling(4, MISSING) + REPLICAS(0, MISSING, None)),
     "CEL: weekday": Row(cel(), "object.spec.?priority.orValue(0) < 7 + int(time.toCron(time.now()).split(' ')[4])", [Edit("use `(.*)`", "int(time.toCron(time.now()).split(' ')[4])")], PRIORITY(13), PRIORITY(6, 0, MISSING, None)),
     # CEL: mutations.
-    "atomic list": Row(mutates("object.spec.tolerations.map(t, t.key) == (has(object.spec.hostname) ? ['own', 'spot'] : ['spot'])"), "Object{spec: Object.spec{tolerations: [Object.spec.tolerations{key: 'spot', operator: 'Exists'}]}}", [Edit("JSONPatch, with `(.*)`")], [], [pod(hostname="a", tolerations=[{"key": "own", "operator": "Exists"}]), *TOLERATIONS([], MISSING, None)]),
+    "atomic list": Row(mutates("object.spec.tolerations.map(t, t.key).filter(key, !key.startsWith('node.')) == (has(object.spec.hostname) ? ['own', 'spot'] : ['spot'])"), "Object{spec: Object.spec{tolerations: [Object.spec.tolerations{key: 'spot', operator: 'Exists'}]}}", [Edit("JSONPatch, with `(.*)`")], [], [pod(hostname="a", tolerations=[{"key": "own", "operator": "Exists"}]), *TOLERATIONS([], MISSING, None)]),
     "atomic map": Row(mutates("object.spec.nodeSelector['a/b'] == 'c' && !('forbidden' in object.spec.nodeSelector)"), "Object{spec: Object.spec{nodeSelector: {'a/b': 'c'}}}", [Edit("JSONPatch, with `(.*)`")], SELECTOR({"forbidden": ""}), SELECTOR({}, MISSING, None, {"a/b": "wrong"})),
     "atomic list without its parent": Row(mutates("object.spec.securityContext.supplementalGroups == [7] && object.spec.?securityContext.runAsUser.orValue(1) != 0"), "Object{spec: Object.spec{securityContext: Object.spec.securityContext{supplementalGroups: [7]}}}", [Edit("JSONPatch, with `(.*)`")], [pod(securityContext={"runAsUser": 0})], having("spec/securityContext")({}, MISSING, None)),
     "atomic list without two parents": Row(mutates("size(object.spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution) == 1"), "Object{spec: Object.spec{affinity: Object.spec.affinity{nodeAffinity: Object.spec.affinity.nodeAffinity{preferredDuringSchedulingIgnoredDuringExecution: [{'weight': 1}]}}}}", [Edit("JSONPatch, with `(.*)`")], [], having("spec/affinity")({"nodeAffinity": {}}, {}, MISSING, None)),
@@ -315,7 +324,7 @@ TABLE = {
     # CEL: expressions that do not compile.
     "CEL: key with a hyphen": Row(vap, "object.metadata.labels.cost-center != ''", [Edit("read it with `map(.*?)`", ".cost-center"), or_value("object.metadata.labels['cost-center']", "''")], CENTER("", MISSING, None) + BARE, CENTER("0")),
     "CEL: has with a key": Row(vap, "has(object.metadata.labels['team'])", [Edit("for a key write `(.*)`", fill={"'a'": "'team'", "map": "object.metadata.labels"}), or_value("object.metadata.labels", "{}")], TEAM(MISSING) + BARE, TEAM("", "a")),
-    "CEL: get": Row(cel(), "object.metadata.?labels.orValue({}).get('team') != 'x'", [Edit("write `map(.*)`", ".get('team')", fill={"key": "'team'"})], TEAM("x"), TEAM("", MISSING, None) + BARE),
+    "CEL: get": Row(vap, "object.metadata.?labels.orValue({}).get('team') != 'x'", [Edit("write `map(.*)`", ".get('team')", fill={"key": "'team'"})], TEAM("x"), TEAM("", MISSING, None) + BARE),
     "CEL: string in an ordering": Row(cel(), "string(object.metadata.?labels.team.orValue('0')) < 5", [Edit(r"convert the string with `(\w+)", "string")], TEAM("5", "10"), TEAM("0", "4", MISSING) + BARE),
     "CEL: number in quotes": Row(cel(), "size(object.spec.?initContainers.orValue([])) < '1'", [Edit(r"write (\d+) without quotes", "'1'")], INIT(OURS), INIT([], MISSING, None)),
     "CEL: bare quantity": Row(cel(), EACH("quantity(c.?resources.limits.memory.orValue('0')).isLessThan(4Gi)"), [Edit(WRITE.hint, "4Gi")], MEMORY("16Gi"), MEMORY("512Mi", 0, MISSING) + BARE),
@@ -331,10 +340,10 @@ TABLE = {
     "gap: init containers in a pattern": Row(rule, f"validate: {{pattern: {{spec: {{containers: {IMAGES}}}}}}}", [Edit("check initContainers too, as `(.*?)`", "containers:", rf"\1: {IMAGES}, containers:")], [pod(image="other:1"), *INIT(THEIRS)], INIT(MISSING, None, [], OURS), "gaps"),
     "gap: debug containers in a pattern": Row(rule, f"validate: {{pattern: {{spec: {{containers: {IMAGES}}}}}}}", [Edit("check ephemeralContainers too, as `(.*?)`", "containers:", rf"\1: {IMAGES}, containers:")], [pod(image="other:1"), *debugging(THEIRS)], BARE + debugging(OURS), "gaps"),
     "gap: init containers in a loop": Row(rule, f"validate: {{foreach: [{LOOP('containers')}]}}", [Edit("check (initContainers) too, in another entry of `foreach`", "[{", "[" + LOOP(r"\1") + ", {")], [pod(image="other:1"), *INIT(THEIRS)], INIT(MISSING, None, [], OURS), "gaps"),
-    "gap: init containers in CEL": Row(vap, "object.spec.containers" + ARE_OURS, [Edit("check initContainers too, as `(.*?)`", "object.spec.containers", r"(object.spec.containers + object.spec\1)")], [pod(image="other:1"), *INIT(THEIRS)], INIT(MISSING, None, [], OURS), "gaps"),
+    "gap: init containers in CEL": Row(vap, "object.spec.containers" + ARE_OURS, [Edit("check initContainers too, as `(.*?)`", "object.spec.containers", rf"object.spec\1{ARE_OURS} && object.spec.containers")], [pod(image="other:1"), *INIT(THEIRS)], INIT(MISSING, None, [], OURS), "gaps"),
     "gap: debug containers in CEL": Row(DEBUGGED, "object.spec.containers" + ARE_OURS, [Edit("check ephemeralContainers too, as `(.*?)`", "object.spec.containers", r"(object.spec.containers + object.spec\1)")], [pod(image="other:1"), *debugging(THEIRS)], BARE + debugging(OURS, []), "gaps"),
     "gap: security context": Row(vap, EACH("c.?securityContext.runAsUser.orValue(1) != 0"), [Edit("check the field both in the Pod and in each container", "orValue(1)", "orValue(object.spec.?securityContext.runAsUser.orValue(1))")], [*USER(0), pod(securityContext={"runAsUser": 0})], USER(1, MISSING, None) + BARE, "gaps"),
-    "gap: scaling, classic": Row(and_second(rule("validate: {pattern: {spec: {replicas: '<5'}}}", "Deployment"), second_classic("{=(replicas): '<5'}")), "", [Edit(r"UPDATE of (\S+), with `(.*?)`.*omits zero", new=r"\1 \2")], REPLICAS(5) + scaling(5), REPLICAS(4, 0, MISSING) + scaling(4, MISSING), "gaps"),
+    "gap: scaling, classic": Row(and_second(rule("validate: {pattern: {spec: {replicas: '<5'}}}", "Deployment"), second_classic("{=(replicas): '<5'}")), "", [Edit(r"UPDATE of (\S+), with `(.*?)`.*omits zero", new=r"\1 \2")], REPLICAS(5) + scaling(5), REPLICAS(4, 0, MISSING) + scaling(4, MISSING), "gaps", "not including the scale subresource"),
     "gap: scaling, CEL": Row(and_second(DEPLOYMENTS(FEW), lambda text: cel("UPDATE", resources=[text], group="apps", name="second")(FEW)), "", [Edit(r"UPDATE of (\S+/scale) and")], REPLICAS(5) + scaling(5), REPLICAS(4, 0, MISSING) + scaling(4, MISSING), "gaps"),
     "gap: resizing, classic": Row(and_second(rule(f"validate: {{pattern: {{spec: {{containers: {SMALL}}}}}}}"), second_classic(f"{{containers: {SMALL}}}")), "", [Edit(r"UPDATE of (\S+), with `(.*?)`", new=r"\1 \2")], MEMORY("8Gi") + resizing("8Gi"), MEMORY("1Gi") + resizing("512Mi", "0"), "gaps"),
     "gap: resizing, CEL": Row(and_second(cel()(SMALL_CEL), lambda text: cel("UPDATE", resources=[text], name="second")(SMALL_CEL)), "", [Edit(r"UPDATE of (\S+/resize) and")], MEMORY("8Gi") + resizing("8Gi"), MEMORY("1Gi") + resizing("512Mi", "0"), "gaps"),
@@ -403,7 +412,7 @@ class FollowedHints(Scenario):
             self.assertIn(edit.old or "", text)
             text = new if edit.old is None else text.replace(edit.old, new)
         self.write("p.yaml", *row.build(text))
-        self.cli("check p.yaml --strict", 0)
+        self.cli("check p.yaml", 0, row.warning, f"0 errors, {int(bool(row.warning))} warning")
         self.expect(row.bad, are_denied=True)
         self.expect(row.good, are_denied=False)
         if row.source == "gaps":

@@ -119,7 +119,7 @@ class Gaps(Scenario):
         two_rules["spec"]["rules"].insert(0, main | named)
         two_validations = matching(validating("p", "true", REGULAR + OURS))
         two_validations["spec"]["validations"][1]["message"] = "use our registry"
-        for policy, rule in (two_rules, "main"), (two_validations, "spec.validations[1]"):
+        for policy, rule in (two_rules, "main"), (two_validations, "spec.validations[1].expression"):
             for gap in self.finds(BOTH, [policy]).values():
                 self.assertEqual((gap["rule"], "use our registry" in gap["ruleMessage"]), (rule, True))
             for name in "text", "markdown", "junit":
@@ -232,7 +232,7 @@ class Gaps(Scenario):
         broken = REGULAR + OURS + " && object.spec.?initContainers.orValue([]).all(c, c.workingDir != '')"
         for policies in cel("p", broken), vap("p", broken):
             policies[0]["spec"]["failurePolicy"] = "Ignore"
-            self.assertIn("init-container: p ends in an error", self.not_tried(policies))
+            self.assertIn("init-container: p ends in an error", self.not_tried(policies, intended="debug-container"))
 
     def test_variants_make_no_calls(self):
         calls = []
@@ -297,7 +297,7 @@ class Gaps(Scenario):
         self.write("s.yaml", obj("v1", "Secret", "login", stringData={"password": password}))
         bad = pod_with("bad", BAD, args=[password, "```\n::error::<b>\x1b[2J"])
         policies = cel("p", REGULAR + OURS)
-        policies[0]["spec"]["validations"][0]["messageExpression"] = "string(object.spec.containers[1].args[0])"
+        policies[0]["spec"]["validations"][0]["messageExpression"] = REGULAR + ".filter(c, has(c.args))[0].args[0] + '!'"
         self.arrange(policies, [bad], resources=["r.yaml", "s.yaml"])
         for name in "text", "json", "yaml", "markdown", "junit":
             shown = self.cli(f"test . --gaps -o {name}", 0, "init-container", "debug-container", "***", absent=password)
@@ -338,6 +338,9 @@ class Gaps(Scenario):
         files = [*(ROOT / "deploy/server/policies").iterdir(), ROOT / "examples/policies/memory-limits.yaml"]
         documents = [document for path in files for document in yaml.safe_load_all(path.read_text())]
         test = obj("cli.kyverno.io/v1alpha1", "Test", "t", policies=["p.yaml"], resources=["r.yaml"])
+        # A debug container often has no tag, and must write files.
+        spared = "images/debug-container, read-only-root/debug-container"
+        test["metadata"]["annotations"] = {"portcullis/intended-gaps": spared}
         # One test for each policy, so that none closes the gap of another.
         for name in "images", "resources", "read-only-root", "pod-security", "memory-limits":
             self.write("p.yaml", *(d for d in documents if d["metadata"]["name"] == name))

@@ -1,4 +1,5 @@
 # On trial: nothing is refused. docs/deploy.md says how they come to refuse.
+# These policies do not check the containers that `kubectl debug` adds.
 apiVersion: policies.kyverno.io/v1
 kind: ValidatingPolicy
 metadata: {name: images}

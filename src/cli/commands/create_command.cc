@@ -394,8 +394,8 @@ base::Result<void> CheckReplaceable(const std::string& path, const Value& docume
 
 // Returns the first error for which `check` would reject the exception.
 base::Result<void> CheckNewException(const Value& exception) {
-  input::DocumentStream stream({input::TextInput("", yaml::ToString(exception))},
-                               {.keep_limit = input::kKeepAll});
+  const std::string text = yaml::ToString(exception);
+  input::DocumentStream stream({input::TextInput("", text)}, {.keep_limit = input::kKeepAll});
   world::Builder builder;
   for (input::Document one; stream.Next(&one);) builder.Add(one, world::Given::kPolicy);
   const auto snapshot = builder.Build();
