@@ -459,9 +459,8 @@ class MistakeFinder {
         const cel::ExprId id = guide::FindPath(ast, "object.metadata." + name);
         if (id == cel::kNoExpr) continue;
         const cel::Expr& node = ast.node(id);
-        const std::string part = node.kind == cel::ExprKind::kCall ? "optional.of(" + meant + ")"
-                                 : node.test_only                  ? "has(" + meant + ")"
-                                                                   : meant;
+        std::string part = node.test_only ? "has(" + meant + ")" : meant;
+        if (node.kind == cel::ExprKind::kCall) part = "optional.of(" + meant + ")";
         Add(text, {{problem, "write `" + guide::Corrected(ast, id, part) + "`", node.position}});
       } else if (!has_cel && corrected != text.text && ReadsMetadata(text, name)) {
         Add(text.path, problem, "write `" + LineOf(text, corrected) + "`");

@@ -94,9 +94,8 @@ class TemplateReadFinder {
         const variables::ScannedHole& variable = piece.hole.front();
         // `@` is a field of the object.
         if (variable.pieces.size() == 1 && variable.pieces[0].text == "@") continue;
-        const Way way = variable.is_shallow ? Way::kShallow
-                        : hole.is_embedded  ? Way::kFilled
-                                            : alone;
+        Way way = hole.is_embedded ? Way::kFilled : alone;
+        if (variable.is_shallow) way = Way::kShallow;
         Add(variable.pieces,
             {way, hole.text,
              alone == Way::kWholeValue ? policy::kyverno::classic::FieldPath(part, hole.path)
