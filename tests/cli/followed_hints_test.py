@@ -387,7 +387,9 @@ class FollowedHints(Scenario):
         return "\n".join(re.findall("help: .*", self.cli("test . --gaps", 0)))
 
     def run_any(self, command):
-        return subprocess.run([BINARY, *command.split()], cwd=self.root, capture_output=True, text=True, check=False).stdout
+        return subprocess.run(
+            [BINARY, *command.split()], cwd=self.root, capture_output=True, text=True, check=False
+        ).stdout
 
     def expect(self, cases, are_denied):
         if names := self.write_objects(cases):
@@ -475,7 +477,9 @@ class ReplacedFalse(Scenario):
             self.assertFalse(self.warns(*denies_container("Equals", False)(key)), key)
         self.assertFalse(self.warns(*denies("Equals", False, "Widget")(LABELS + "team || ''")))
         toleration = {"key": "{{ " + self.FIELD + " || `true` }}", "operator": "Equal", "value": True}
-        self.assertFalse(self.warns(classic("p", mutate={"patchStrategicMerge": {"spec": {"tolerations": [toleration]}}})))
+        self.assertFalse(
+            self.warns(classic("p", mutate={"patchStrategicMerge": {"spec": {"tolerations": [toleration]}}}))
+        )
 
 
 class Examples(Scenario):
@@ -483,7 +487,9 @@ class Examples(Scenario):
         """After the default reason, Invalid, a forced apply deletes the object."""
         texts = [(path, path.read_text()) for path in ROOT.glob("examples/**/*.yaml")]
         for path in [ROOT / "README.md", *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/**/*.cc")]:
-            blocks = re.findall(r'(?:^```yaml|R"yaml\()\n?(.*?)^(?:```|\)yaml")', path.read_text(), re.MULTILINE | re.DOTALL)
+            blocks = re.findall(
+                r'(?:^```yaml|R"yaml\()\n?(.*?)^(?:```|\)yaml")', path.read_text(), re.MULTILINE | re.DOTALL
+            )
             texts += [(path, block) for block in blocks]
         reasons = [
             (str(path.relative_to(ROOT)), validation.get("reason"))

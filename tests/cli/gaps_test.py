@@ -297,7 +297,9 @@ class Gaps(Scenario):
         self.write("s.yaml", obj("v1", "Secret", "login", stringData={"password": password}))
         bad = pod_with("bad", BAD, args=[password, "```\n::error::<b>\x1b[2J"])
         policies = cel("p", REGULAR + OURS)
-        policies[0]["spec"]["validations"][0]["messageExpression"] = REGULAR + ".filter(c, has(c.args))[0].args[0] + '!'"
+        policies[0]["spec"]["validations"][0]["messageExpression"] = (
+            REGULAR + ".filter(c, has(c.args))[0].args[0] + '!'"
+        )
         self.arrange(policies, [bad], resources=["r.yaml", "s.yaml"])
         for name in "text", "json", "yaml", "markdown", "junit":
             shown = self.cli(f"test . --gaps -o {name}", 0, "init-container", "debug-container", "***", absent=password)
