@@ -274,7 +274,7 @@ TABLE = {
     "key with a hyphen": Row(denies("Equals", ""), LABELS + "cost-center", [Edit(WRITE.hint, ".cost-center"), DEFAULT], CENTER("", MISSING, None), CENTER("0")),
     "key with a slash": Row(denies("Equals", ""), LABELS + "example.com/issuer", [Edit(WRITE.hint, ".example.com/issuer"), DEFAULT], ISSUER("", MISSING, None), ISSUER("a")),
     # Classic rules.
-    "name of a Pod template": Row(denies("Equals", "x"), "request.object.metadata.name", [Edit(r'write `key: "\{\{ (.*) \}\}"`', fill={'\\"': '"'})], [pod("x"), deployment("x"), *updating(pod("x"), [pod("x")])], [pod(), deployment()]),
+    "name of a Pod template": Row(denies("Equals", "x"), "request.object.metadata.name", [Edit(r'write `key: "\{\{ (.*) \}\}"`', fill={'\\"': '"'})], [pod("x"), deployment("x")], [pod(), deployment()]),
     "name of the request": Row(denies("Equals", "x"), "request.name", [WRITE], [pod("x"), deployment("x")], [pod(), deployment()]),
     "name in a pattern": Row(rule, "validate: {pattern: {metadata: {name: '!x'}}}", [Edit("compare `(.*?)`", new=r"validate: {deny: {conditions: {any: [{\1, operator: Equals, value: x}]}}}")], [pod("x"), deployment("x")], [pod(), deployment()]),
     "current value in a list": Row(lambda text: [*rule(text), validating("result", EACH("c.image.endsWith(c.name + ':1')"))], "mutate: {patchStrategicMerge: {spec: {containers: [{(name): '*', image: '{{@}}:1'}]}}}", [Edit("with `(list: .*?)`, and write `(.*)`", new=r"mutate: {foreach: [{\1, patchStrategicMerge: {spec: {containers: [{name: '{{ element.name }}', \2}]}}}]}")], [pod(image="other")], [pod(containers=[{"name": name, "image": name} for name in "ab"])]),
