@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/join.h"
 #include "guide/cel_trees.h"
 
 namespace portcullis::mistakes {
@@ -22,12 +23,26 @@ std::optional<std::uint32_t> NullObjectReads::Find(std::string_view source) cons
   return known.position;
 }
 
+NullObjectReads::Guarded NullObjectReads::Guard(const cel::Ast& ast) const {
+  const auto with_guard = [&](cel::ExprId id) {
+    return "request.operation == '" + std::string(operation_) + "' || (" +
+           guide::OneLineOf(ast, id) + ")";
+  };
+  const auto fails = [&](cel::ExprId id) { return Of(ast, id).is == Known::Is::kFailure; };
+  const std::vector<cel::ExprId> operands = guide::OperandsOf(ast, ast.root, "_&&_");
+  if (std::ranges::all_of(operands, fails)) return {with_guard(ast.root)};
+  const auto text_of = [&](cel::ExprId id) {
+    return "(" + (fails(id) ? with_guard(id) : guide::OneLineOf(ast, id)) + ")";
+  };
+  return {base::Join(operands, " && ", text_of), /*is_whole=*/false};
+}
+
 NullObjectReads::Known NullObjectReads::OfSource(std::string_view source) const {
   cel::Ast ast;
   return guide::ParseAnyCel(source, ast) ? Of(ast, ast.root) : Known();
 }
 
-// Of something that needs both values.
+// Returns what is known of an expression that needs both `a` and `b`. It fails if either fails.
 NullObjectReads::Known NullObjectReads::Both(Known a, Known b) {
   using enum Known::Is;
   if (a.is == kFailure) return a;
@@ -35,7 +50,8 @@ NullObjectReads::Known NullObjectReads::Both(Known a, Known b) {
   return {a.is == kAnything && b.is == kAnything ? kAnything : kGuard};
 }
 
-// The parser bounds the depth of trees.
+// Evaluates the node as far as possible. The recursion is safe, because the parser limits the depth
+// of trees.
 NullObjectReads::Known NullObjectReads::Of(const cel::Ast& ast, cel::ExprId id) const {
   using enum Known::Is;
   const cel::Expr& node = ast.node(id);
@@ -67,7 +83,8 @@ NullObjectReads::Known NullObjectReads::OfSelection(const cel::Ast& ast, cel::Ex
   return node.test_only ? Known{kFalse} : Known{kFailure, node.position};
 }
 
-// Whether the node `b` equals what is known of `a`.
+// Returns whether the null object or the operation in `a` equals the constant `b`. Returns nothing
+// if that cannot be decided.
 std::optional<bool> NullObjectReads::Equal(const cel::Ast& ast, Known::Is a, cel::ExprId b) const {
   const cel::Expr& constant = ast.node(b);
   if (constant.kind != cel::ExprKind::kConst) return std::nullopt;

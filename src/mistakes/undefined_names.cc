@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "doc/accessors.h"
+#include "guide/jmespath_defaults.h"
 #include "guide/variable_help.h"
 #include "jmespath/jmespath.h"
 #include "model/field_names.h"
@@ -23,14 +24,15 @@ namespace {
 using doc::Value;
 namespace classic = policy::kyverno::classic;
 
-// Checks one rule, or one other part that has its own variables.
+// Checks one rule, or the spec of a cleanup policy or an exception.
 class UndefinedNameFinder {
  public:
-  UndefinedNameFinder(const input::Document& document, base::ErrorList& out)
-      : document_(document), out_(out) {}
+  UndefinedNameFinder(const input::Document& document, const guide::Members& object,
+                      base::ErrorList& out)
+      : document_(document), object_(object), out_(out) {}
 
   void Define(const Value& rule) {
-    // An entry named `a.b` defines a member of `a`.
+    // A context entry named `a.b` defines a member of `a`, so `a` is defined too.
     for (const std::string_view name : classic::NamesDefinedBy(model::DecodeRule(rule)))
       defined_.emplace_back(name.substr(0, name.find('.')));
   }
@@ -46,7 +48,8 @@ class UndefinedNameFinder {
   }
 
  private:
-  // The list of a loop, and the `jmesPath` of a variable that has no `value` to apply it to.
+  // Checks the expressions that are written without `{{ }}`: the `list` of a loop, and the
+  // `jmesPath` of a context variable that has no `value`.
   void CheckWithoutBraces(const Value& scope, const std::string& path) {
     CheckText(scope.StringAt("list"), policy::Child(path, "list"));
     const std::span<const Value> entries = doc::Items(scope, "context");
@@ -68,7 +71,7 @@ class UndefinedNameFinder {
   }
 
   void CheckText(std::string_view text, const std::string& path) {
-    // What fills a variable inside the text decides which names it has.
+    // Skip a text that contains a variable, because its names depend on the variable's value.
     if (text.empty() || text.find("{{") != std::string_view::npos) return;
     if (const auto parsed = jmespath::Expression::Parse(text); parsed.ok())
       CheckExpression(*parsed, path);
@@ -76,18 +79,22 @@ class UndefinedNameFinder {
 
   void CheckExpression(const jmespath::Expression& expression, const std::string& path) {
     for (const std::string& name : expression.root_members()) {
-      // A name without a value is what the author of `x == null` means.
+      // JMESPath reads the `null` of `x == null` as a name without a value, which is what the
+      // author means.
       if (name == "null" || classic::IsOfElement(name) || std::ranges::count(defined_, name) != 0)
         continue;
       base::Error& warning =
           out_.emplace_back(base::ErrorCode::kUnknownField,
                             "nothing defines the name \"" + name + "\", so it has no value", path);
-      warning.hint = guide::HelpForUndefinedName(expression.text(), name, defined_);
+      warning.hint = guide::HelpForUndefinedName(
+          expression.text(), name, defined_,
+          guide::VariablesAt(document_.root, doc::ParsePath(path).value_or({}), object_));
       warning.span = world::LocateError(document_, warning);
     }
   }
 
   const input::Document& document_;
+  const guide::Members& object_;
   base::ErrorList& out_;
   std::vector<std::string> defined_ = {
       "request", "images", "image", "target", "serviceAccountName", "serviceAccountNamespace"};
@@ -95,25 +102,21 @@ class UndefinedNameFinder {
 
 }  // namespace
 
-base::ErrorList FindUndefinedNames(const input::Document& policy) {
+base::ErrorList FindUndefinedNames(const input::Document& policy, const doc::Path& part,
+                                   const guide::Members& object) {
   base::ErrorList out;
-  const auto check = [&](const Value& part, const std::string& path) {
-    UndefinedNameFinder finder(policy, out);
-    finder.Define(part);
-    finder.Check(part, path);
-  };
-  const Value spec = doc::MapAt(policy.root, "spec");
-  const std::span<const Value> rules = doc::Items(spec, "rules");
-  for (std::size_t i = 0; i < rules.size(); ++i) check(rules[i], policy::Index("spec.rules", i));
-  // A cleanup policy has its `context` and its conditions in `spec` itself.
-  if (rules.empty()) check(spec, "spec");
+  const Value rule = doc::ValueAt(policy.root, part);
+  UndefinedNameFinder finder(policy, object, out);
+  finder.Define(rule);
+  finder.Check(rule, doc::RenderPath(part));
   return out;
 }
 
 base::ErrorList FindUndefinedNamesOfConditions(const input::Document& exception,
-                                               std::span<const Value> policies) {
+                                               std::span<const Value> policies,
+                                               const guide::Members& object) {
   base::ErrorList out;
-  UndefinedNameFinder finder(exception, out);
+  UndefinedNameFinder finder(exception, object, out);
   for (const Value& policy : policies) {
     const Value spec = doc::MapAt(policy, "spec");
     for (const Value& rule : doc::Items(spec, "rules")) finder.Define(rule);
