@@ -142,8 +142,8 @@ src/telemetry:
 src/world:
   tests: [recorded/apiserver, recorded/kyverno-chainsaw, recorded/kyverno-golden, cli/advice_test, cli/apply_test, cli/classic_test, cli/context_test,
           cli/documents_test, cli/exception_scope_test, cli/kyverno_apply_test, cli/messages_test, cli/mistakes_test, cli/secrets_test, cli/silence_test,
-          cli/stored_test]
-  slow: [cli/every_command_test, extra/environments_test]
+          cli/limits_test, cli/stored_test]
+  slow: [cli/every_command_test, cli/limits_random_test, extra/environments_test]
 src/webhooks:
   tests: [unit/pc_controllers_test, unit/pc_server_test, ctest/chain, ctest/hollow_replay, ctest/review_replay, ctest/webhooks_replay,
           recorded/apiserver-webhooks, recorded/kyverno-admission, cli/accepted_by_kubernetes_test, cli/compatibility_test, cli/denied_fields_test,
@@ -214,7 +214,7 @@ src/project/findings:
   tests: [cli/baseline_test, cli/ignore_scope_test]
 src/project/git:
   tests: [cli/github_action_test, cli/kyverno_pipelines_test, extra/changed_since_test]
-  slow: [extra/diff_since_test]
+  slow: [extra/diff_agreement_test, extra/diff_since_test]
 src/project/gitops:
   tests: [extra/deployed_objects_test, extra/gitops_test, extra/unchecked_inputs_test]
   slow: [extra/gitops_random_test, extra/gitops_releases_test]
@@ -274,7 +274,8 @@ src/pipeline/inputs:
   tests: [cli/context_test, cli/exception_expiry_test, cli/input_paths_test, cli/validate_kinds_test, cli/validate_repository_test]
   slow: [extra/input_accounting_test]
 src/pipeline/session:
-  tests: [cli/exceptions_test, cli/predicted_pods_test, cli/rollouts_test, cli/stored_test, cli/validate_*, cli/why_test, extra/environments_test]
+  tests: [cli/exceptions_test, cli/generated_limits_test, cli/predicted_pods_test, cli/rollouts_test, cli/stored_test, cli/validate_*, cli/why_test,
+          extra/environments_test]
   slow: [cli/explanations_test, extra/deployed_objects_test, extra/unchecked_inputs_test]
   e2e: [rollouts]
 src/cli:

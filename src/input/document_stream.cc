@@ -109,12 +109,6 @@ void DocumentStream::Rewind() {
 }
 
 bool DocumentStream::Next(Document* out, const HeadFilter& filter) {
-  if (!NextAsRead(out, filter)) return false;
-  if (rewrite_) rewrite_(*out, *arena_);
-  return true;
-}
-
-bool DocumentStream::NextAsRead(Document* out, const HeadFilter& filter) {
   if (!keep_) return Produce(out, filter);
   for (;;) {
     if (replay_ == kept_.size()) {

@@ -116,10 +116,6 @@ class DocumentStream {
   // that calls Next: their memory is used again. Null if documents are kept anyway.
   std::shared_ptr<const void> Hold() const { return keep_ ? nullptr : memory_; }
 
-  // Called for each document before Next returns it. The arena lives as long as the document.
-  using Rewrite = std::function<void(Document&, base::Arena&)>;
-  void set_rewrite(Rewrite rewrite) { rewrite_ = std::move(rewrite); }
-
   // Starts again at the first document.
   void Rewind();
 
@@ -156,7 +152,6 @@ class DocumentStream {
   bool NextItem(Document* out);
   bool NextRoot(const HeadFilter& filter);
   bool OpenFile(const HeadFilter& filter);
-  bool NextAsRead(Document* out, const HeadFilter& filter);
   void FinishFile();
   void CloseFile();
   Step ReadJson();
@@ -181,7 +176,6 @@ class DocumentStream {
 
   std::vector<InputFile> files_;
   Shape shape_;
-  Rewrite rewrite_;
   const InputFile* root_file_ = nullptr;  // of the current root
   bool root_is_json_ = false;
   bool keep_;

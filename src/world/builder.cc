@@ -26,16 +26,6 @@ bool IsGivenAsPolicy(Given given) {
   return given == Given::kPolicy || given == Given::kPolicyFolder || given == Given::kPolicyBundle;
 }
 
-// Documents that mean something whatever policies there are.
-bool DefinesSomething(DocumentRole role) {
-  return role == DocumentRole::kCrd || role == DocumentRole::kNamespace ||
-         role == DocumentRole::kRbac;
-}
-
-bool IsGlobalContextEntry(std::string_view api_version, std::string_view kind) {
-  return kind == "GlobalContextEntry" && api_version.starts_with("kyverno.io/");
-}
-
 std::string KindAndName(const Document& document) {
   return std::string(document.kind) + " " + std::string(document.name());
 }
@@ -149,25 +139,11 @@ void Builder::AddObject(const Value& object, Given given) {
   Add(document, given);
 }
 
-void Builder::AddResources(input::DocumentStream& stream) {
-  const auto matters = [this](std::string_view api_version, std::string_view kind) {
-    const DocumentRole role = input::RoleOf(api_version, kind);
-    return DefinesSomething(role) || role == DocumentRole::kException || IsReadByPlugins(kind);
-  };
-  Document document;
-  while (stream.Next(&document, matters)) {
-    if (document.role == DocumentRole::kException) {
-      AddException(document, stream.is_kept());
-    } else if (IsReadByPlugins(document.kind)) {
-      if (IsWanted(document, Given::kResource)) {
-        state_->params.Add(Stored(document.root), SpanOf(document));
-      }
-    } else {
-      Define(document, Given::kResource);
-    }
-  }
-  stream.Rewind();
-  streams_.push_back(&stream);
+void Builder::AddParam(const Document& document) {
+  // Kyverno's command line does not tell directories apart.
+  if (IsLimitKind(document.api_version, document.kind) && !options_.lenient)
+    objects_.AddLimit(document.file);
+  state_->params.Add(Stored(document.root), SpanOf(document));
 }
 
 void Builder::AssumeNamespace(std::string_view name) {
@@ -461,12 +437,12 @@ bool Builder::Keeps(const Document& document) const {
 bool Builder::Keep(const Document& document, Given given) {
   bool used = DefinesSomething(document.role);
   if ((IsReadByPlugins(document.kind) || IsKyvernoConfig(document)) && given != Given::kResource) {
-    state_->params.Add(Stored(document.root), SpanOf(document));
+    AddParam(document);
     used = true;
   } else if (reads_.IsParam(document.api_version, document.kind)) {
     used = true;
     if (given == Given::kObject || IsKeptAsParam(document)) {
-      if (IsWanted(document, given)) state_->params.Add(Stored(document.root), SpanOf(document));
+      if (IsWanted(document, given)) AddParam(document);
     }
   }
   if (IsGlobalContextEntry(document.api_version, document.kind)) {
@@ -548,15 +524,8 @@ std::shared_ptr<const engine::Snapshot> Builder::Build() {
       ReportAt(document, Severity::kWarning, std::move(note));
     }
   }
-  const auto is_read = [this](std::string_view api_version, std::string_view kind) {
-    return reads_.looks_up_objects() || reads_.IsParam(api_version, kind);
-  };
-  for (input::DocumentStream* stream : streams_) {
-    if (!reads_.looks_up_objects() && !reads_.has_params()) break;
-    Document document;
-    while (stream->Next(&document, is_read)) Keep(document, Given::kResource);
-    stream->Rewind();
-  }
+  KeepResourcesThatPoliciesRead();
+  objects_.Finish();
   ReportCollected();
   CheckRules(*out->policies);
   out->cluster_resources = ClusterResources(*out->policies);
@@ -577,9 +546,9 @@ std::shared_ptr<const engine::Snapshot> Builder::Build() {
 }
 
 std::unique_ptr<View> Builder::ViewFrom(std::string_view file) const {
-  if (!objects_.depends_on_viewer()) return nullptr;
-  return MakeView(file, objects_.environments(), state_->namespaces, state_->params,
-                  state_->kyverno);
+  if (!objects_.depends_on_viewer() && !objects_.has_placed_limits()) return nullptr;
+  return MakeView(file, objects_.depends_on_viewer() ? &objects_.environments() : nullptr,
+                  state_->namespaces, state_->params, state_->kyverno);
 }
 
 }  // namespace portcullis::world

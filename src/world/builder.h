@@ -38,6 +38,7 @@
 #include "schema/schema.h"
 #include "world/crd_definitions.h"
 #include "world/environments.h"
+#include "world/flux_variants.h"
 #include "world/policy_reads.h"
 #include "world/policy_sources.h"
 #include "world/view.h"
@@ -114,8 +115,8 @@ class Builder {
   void AddObject(const doc::Value& object, Given given = Given::kObject);
   // Takes the objects under test from an input of any size. Only what policies may look up is
   // copied, so the stream is read now and, if policies look objects up, again by Build(). After
-  // both it stands at its start.
-  void AddResources(input::DocumentStream& stream);
+  // both it stands at its start. `variants` is called in both passes.
+  void AddResources(input::DocumentStream& stream, VariantSource variants);
   // A namespace that nobody described exists, without labels of its own.
   void AssumeNamespace(std::string_view name);
 
@@ -175,6 +176,7 @@ class Builder {
   // What a document means to everything else, whatever policies there are.
   void Define(const input::Document& document, Given given);
   bool IsWanted(const input::Document& document, Given given);
+  void AddParam(const input::Document& document);
   void AddContextDocument(const input::Document& document);
   void AddGlobalEntry(const input::Document& document);
   void AddException(const input::Document& document, bool is_kept);
@@ -187,8 +189,16 @@ class Builder {
   void ReportNotes(const engine::PolicySet& set);
   void CheckRules(const engine::PolicySet& set);
 
+  // Calls `take` for each Flux variant of an object under test. `is_repeated` is true if an earlier
+  // variant has the same name. If such a variant matters without a lookup, this warns instead.
+  using TakeVariant = std::function<void(const input::Document&, bool is_repeated)>;
+  void ForEachVariant(const input::Document& document, const TakeVariant& take);
+  void KeepResourcesThatPoliciesRead();
+
   // Keeps the object for look-ups. False: no policy reads it.
   bool Keep(const input::Document& document, Given given);
+  static bool DefinesSomething(input::DocumentRole role);
+  static bool IsGlobalContextEntry(std::string_view api_version, std::string_view kind);
   bool IsReadByPlugins(std::string_view kind) const;
   // These two say where Keep puts an object under test.
   bool IsKeptAsParam(const input::Document& document) const;
@@ -204,6 +214,8 @@ class Builder {
   input::Diagnostics diagnostics_;
   std::vector<Entry> entries_;  // in the order of Add
   std::vector<input::DocumentStream*> streams_;
+  VariantSource variants_;
+  bool has_repeated_namespaces_ = false;  // some Namespace has several Flux variants of one name
   base::Arena arena_;  // policies with filled-in members, objects without a document
 
   CrdDefinitions crds_;

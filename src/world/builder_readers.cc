@@ -6,6 +6,16 @@
 
 namespace portcullis::world {
 
+// Documents of these roles mean something whatever policies there are.
+bool Builder::DefinesSomething(input::DocumentRole role) {
+  return role == input::DocumentRole::kCrd || role == input::DocumentRole::kNamespace ||
+         role == input::DocumentRole::kRbac;
+}
+
+bool Builder::IsGlobalContextEntry(std::string_view api_version, std::string_view kind) {
+  return kind == "GlobalContextEntry" && api_version.starts_with("kyverno.io/");
+}
+
 // The API server's own admission plug-ins look these objects up, whatever policies there are.
 bool Builder::IsReadByPlugins(std::string_view kind) const {
   return kind == "PriorityClass" || kind == "RuntimeClass" || kind == "LimitRange" ||

@@ -3,22 +3,52 @@
 #include <algorithm>
 
 #include "world/content_hash.h"
+#include "world/places.h"
 
 namespace portcullis::world {
 namespace {
 
-// What people call the folders and files of their environments.
-constexpr std::string_view kNames[] = {"dev",  "develop",    "development", "test",  "testing",
-                                       "qa",   "uat",        "int",         "stage", "staging",
-                                       "stg",  "preprod",    "prd",         "prod",  "sandbox",
-                                       "live", "production", "integration"};
+// What people call the folders and files of their environments, each with its usual name.
+constexpr std::pair<std::string_view, std::string_view> kNames[] = {
+    {"dev", "dev"},         {"develop", "dev"},     {"development", "dev"}, {"test", "test"},
+    {"testing", "test"},    {"qa", "qa"},           {"uat", "uat"},         {"int", "int"},
+    {"integration", "int"}, {"stage", "staging"},   {"staging", "staging"}, {"stg", "staging"},
+    {"preprod", "preprod"}, {"sandbox", "sandbox"}, {"prd", "prod"},        {"prod", "prod"},
+    {"production", "prod"}, {"live", "prod"}};
+
+// Returns the environment that the whole word names, or an empty string.
+std::string_view EnvironmentNamed(std::string_view word) {
+  for (const auto& [name, usual] : kNames) {
+    if (name == word) return usual;
+  }
+  return {};
+}
+
+// Returns the environment that the first directory of a relative path names, or an empty string.
+std::string_view EnvironmentOfFirstDirectory(std::string_view path) {
+  const std::size_t slash = path.find('/');
+  return slash == std::string_view::npos ? "" : EnvironmentNamed(path.substr(0, slash));
+}
+
+// Returns the environment of the innermost directory that names one, or an empty string.
+std::string_view EnvironmentOfAnyDirectory(std::string_view path) {
+  std::string_view found;
+  for (; path.find('/') != std::string_view::npos; path.remove_prefix(path.find('/') + 1)) {
+    if (const auto name = EnvironmentOfFirstDirectory(path); !name.empty()) found = name;
+  }
+  return found;
+}
+
+bool AreOtherEnvironments(std::string_view one, std::string_view other) {
+  return !one.empty() && !other.empty() && one != other;
+}
 
 // `shop-prod.yaml` is about `prod`; empty for others.
 std::string_view EnvironmentOf(std::string_view name) {
   while (!name.empty()) {
     const std::size_t end = name.find_first_of("-_. ");
     const std::string_view word = name.substr(0, end);
-    if (std::ranges::find(kNames, word) != std::end(kNames)) return word;
+    if (!EnvironmentNamed(word).empty()) return word;
     name = end == std::string_view::npos ? std::string_view() : name.substr(end + 1);
   }
   return {};
@@ -36,54 +66,94 @@ std::string EnvironmentOfPath(std::string_view path) {
   return std::string(found.empty() ? EnvironmentOf(path) : found);
 }
 
+// Returns the environments that two absolute paths name after they divide.
+std::pair<std::string, std::string> EnvironmentsBelowFork(std::string_view a, std::string_view b) {
+  const std::size_t shared = SharedDirectoryLength(a, b);
+  return {EnvironmentOfPath(PartBelow(a, shared)), EnvironmentOfPath(PartBelow(b, shared))};
+}
+
 }  // namespace
 
-void Environments::AddFile(std::string_view file) {
-  while (!file.empty()) {
-    const std::size_t slash = file.find('/');
-    const std::string_view name = EnvironmentOf(file.substr(0, slash));
-    if (!name.empty() && !names_.contains(name)) names_.emplace(name);
-    file = slash == std::string_view::npos ? std::string_view() : file.substr(slash + 1);
-  }
+LimitPlacement PlacementOfLimit(std::string_view pod_file, std::string_view limit_file) {
+  if (limit_file.empty() || limit_file == pod_file) return LimitPlacement::kShared;
+  const std::string pod = AbsoluteSource(pod_file);
+  const std::string limit = AbsoluteSource(limit_file);
+  const std::size_t shared = SharedDirectoryLength(pod, limit);
+  if (AreOtherEnvironments(EnvironmentOfFirstDirectory(std::string_view(pod).substr(shared)),
+                           EnvironmentOfFirstDirectory(std::string_view(limit).substr(shared))))
+    return LimitPlacement::kOtherCluster;
+  return AreOtherEnvironments(EnvironmentOfAnyDirectory(PartBelow(pod, shared)),
+                              EnvironmentOfAnyDirectory(PartBelow(limit, shared)))
+             ? LimitPlacement::kDoubtful
+             : LimitPlacement::kShared;
+}
+
+bool MayShareEnvironment(std::string_view a, std::string_view b) {
+  const auto [one, other] = EnvironmentsBelowFork(a, b);
+  return !AreOtherEnvironments(one, other);
 }
 
 std::pair<std::string_view, std::string_view> Environments::Fork(std::string_view a,
                                                                  std::string_view b) {
-  std::size_t shared = 0;  // the folders that both are in
-  for (std::size_t i = 0; i < std::min(a.size(), b.size()) && a[i] == b[i]; ++i) {
-    if (a[i] == '/') shared = i + 1;
-  }
+  const std::size_t shared = SharedDirectoryLength(a, b);
   const std::string_view first = a.substr(0, a.find('/', shared));
   const std::string_view second = b.substr(0, b.find('/', shared));
   return std::minmax(first, second);
 }
 
-void Environments::AddClaim(std::string_view file, const std::string& key) {
-  for (const std::string& name :
-       {EnvironmentOfPath(file), EnvironmentOfPath(file.substr(file.rfind('/') + 1))}) {
-    if (name.empty() || !claims_[key].insert(name).second) continue;
-    for (const std::string& other : claims_[key]) conflicts_.emplace(std::minmax(name, other));
+void Environments::AddClaim(std::string_view file, std::string_view key) {
+  auto known = claims_.find(file);
+  if (known == claims_.end()) known = claims_.try_emplace(std::string(file)).first;
+  if (!known->second.contains(key)) known->second.emplace(key);
+}
+
+void Environments::Finish() {
+  if (claims_.empty()) return;
+  // The directories that all files share, such as ~/dev, say nothing about any of them.
+  const std::string first = AbsoluteName(claims_.begin()->first);
+  std::size_t shared = first.size();
+  for (const auto& [file, keys] : claims_)
+    shared = std::min(shared, SharedDirectoryLength(first, AbsoluteName(file)));
+  std::map<std::string_view, std::set<std::string>> names_by_key;
+  for (const auto& [file, keys] : claims_) {
+    const std::string absolute = AbsoluteName(file);
+    const std::string_view path = PartBelow(absolute, shared);
+    for (std::string_view rest = path; !rest.empty();) {
+      const std::size_t slash = std::min(rest.find('/'), rest.size() - 1);
+      const std::string_view name = EnvironmentOf(rest.substr(0, rest.find('/')));
+      if (!name.empty()) names_.emplace(name);
+      rest.remove_prefix(slash + 1);
+    }
+    for (const std::string& name :
+         {EnvironmentOfPath(path), EnvironmentOfPath(path.substr(path.rfind('/') + 1))}) {
+      if (name.empty()) continue;
+      for (const std::string& key : keys) {
+        if (!names_by_key[key].insert(name).second) continue;
+        for (const std::string& other : names_by_key[key])
+          conflicts_.emplace(std::minmax(name, other));
+      }
+    }
   }
+  claims_.clear();
 }
 
 Environments::Relation Environments::Between(std::string_view viewer, std::string_view file) const {
   if (viewer == file) return Relation::kOne;
-  const std::size_t shared = Fork(viewer, file).first.rfind('/') + 1;
-  const std::string one = EnvironmentOfPath(viewer.substr(shared));
-  const std::string other = EnvironmentOfPath(file.substr(shared));
-  if (one.empty() || other.empty() || one == other) return Relation::kOne;
+  const auto [one, other] = EnvironmentsBelowFork(AbsoluteName(viewer), AbsoluteName(file));
+  if (!AreOtherEnvironments(one, other)) return Relation::kOne;
   return conflicts_.contains(std::minmax(one, other)) ? Relation::kOther : Relation::kDoubtful;
+}
+
+void NamedObjects::AddLimit(std::string_view file) {
+  has_placed_limits_ =
+      has_placed_limits_ || !EnvironmentOfAnyDirectory(AbsoluteSource(file)).empty();
 }
 
 NamedObjects::Standing NamedObjects::Add(const input::Document& document, std::string key,
                                          bool under_test, bool has_nearest) {
-  if (last_file_ != document.file) {
-    last_file_ = document.file;
-    if (under_test) environments_.AddFile(document.file);
-  }
   if (under_test) {
     const std::string_view ns = document.namespace_name();
-    environments_.AddClaim(document.file, ns.empty() ? key : std::string(ns));
+    environments_.AddClaim(document.file, ns.empty() ? std::string_view(key) : ns);
   }
   ContentHash content;
   content.Add(document.root);

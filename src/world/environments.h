@@ -8,6 +8,8 @@
 // clusters, and a list for an object of `prod` leaves out `dev`. Otherwise they may be namespaces
 // of one cluster: nothing is left out, and a warning says so.
 //
+// The LimitRanges and ResourceQuotas that a Pod meets follow a stricter rule: PlacementOfLimit.
+//
 // Filled while a world is built; then reading is thread-safe.
 
 #include <cstdint>
@@ -22,14 +24,35 @@
 
 namespace portcullis::world {
 
+// Returns true for a LimitRange or a ResourceQuota, which are both called limits here.
+inline bool IsLimitKind(std::string_view api_version, std::string_view kind) {
+  return (kind == "LimitRange" || kind == "ResourceQuota") && api_version == "v1";
+}
+
+// Says whether a limit belongs to the cluster of a Pod. Only directories whose whole name is an
+// environment count, so `live-chat` does not. `prod` and `production` are the same environment.
+enum class LimitPlacement : std::uint8_t {
+  // The limit applies to the Pod.
+  kShared,
+  // The limit applies, but the paths name different environments after they have divided, as
+  // apps/prod and infra/dev do.
+  kDoubtful,
+  // The paths divide at the directories of different environments, so the limit is left out.
+  kOtherCluster,
+};
+LimitPlacement PlacementOfLimit(std::string_view pod_file, std::string_view limit_file);
+
+// Returns true if the two absolute paths do not name different environments after they divide.
+bool MayShareEnvironment(std::string_view a, std::string_view b);
+
 class Environments {
  public:
   enum class Relation : std::uint8_t { kOne, kDoubtful, kOther };
 
-  // A file with objects that lists may hold.
-  void AddFile(std::string_view file);
   // The file uses a namespace, or declares a cluster-scoped object, with this key.
-  void AddClaim(std::string_view file, const std::string& key);
+  void AddClaim(std::string_view file, std::string_view key);
+  // Works out the environments. Call it after the last AddClaim, and before the functions below.
+  void Finish();
 
   // Whether files of more than one environment were added.
   bool several() const { return names_.size() > 1; }
@@ -41,7 +64,8 @@ class Environments {
  private:
   std::set<std::string, std::less<>> names_;                 // of environments, as in paths
   std::set<std::pair<std::string, std::string>> conflicts_;  // names of separate clusters
-  std::map<std::string, std::set<std::string>> claims_;      // environment names by key
+  // The keys that each file claims. Finish empties it.
+  std::map<std::string, std::set<std::string, std::less<>>, std::less<>> claims_;
 };
 
 // The objects that look-ups may find, by their names.
@@ -59,6 +83,13 @@ class NamedObjects {
   // apart.
   Standing Add(const input::Document& document, std::string key, bool under_test, bool has_nearest);
 
+  // Records the file of a LimitRange or ResourceQuota.
+  void AddLimit(std::string_view file);
+  // Call it when all objects were added.
+  void Finish() { environments_.Finish(); }
+
+  // Returns true if some limit lies in the directory of an environment.
+  bool has_placed_limits() const { return has_placed_limits_; }
   // Several objects under test have one name, or belong to several environments.
   bool depends_on_viewer() const { return has_variants_ || environments_.several(); }
   const Environments& environments() const { return environments_; }
@@ -73,9 +104,9 @@ class NamedObjects {
   };
 
   std::map<std::string, First> objects_;
-  std::string last_file_;
   Environments environments_;
   bool has_variants_ = false;
+  bool has_placed_limits_ = false;
 };
 
 }  // namespace portcullis::world

@@ -4,45 +4,49 @@
 #include <string>
 
 #include "apiserver/stored.h"
-#include "input/files.h"
-#include "input/source_names.h"
+#include "world/places.h"
 
 namespace portcullis::world {
-namespace {
-
-// The folder of a file with its slash; empty for a file of the current folder.
-std::string_view FolderOf(std::string_view file) {
-  const std::size_t slash = file.rfind('/');
-  return slash == std::string_view::npos ? std::string_view() : file.substr(0, slash + 1);
-}
-
-std::string PlaceOfText(std::string_view name) {
-  const std::string source(input::RenderedSource(name));
-  if (source.size() == name.size() || input::HasManifestExtension(source)) return source;
-  return source == "." ? "" : source + "/";
-}
-
-}  // namespace
 
 Nearness NearnessOf(std::string_view viewer, std::string_view file) {
-  const std::string from = PlaceOfText(viewer);
-  const std::string to = PlaceOfText(file);
-  const std::string_view here = FolderOf(from);
-  const std::string_view there = FolderOf(to);
-  std::size_t shared = 0;
-  for (std::size_t i = 0; i < std::min(here.size(), there.size()) && here[i] == there[i]; ++i) {
-    if (here[i] == '/') shared = i + 1;
-  }
-  const bool is_same_environment = Environments().Between(from, to) == Environments::Relation::kOne;
-  return {viewer == file, is_same_environment, shared, shared == there.size()};
+  const std::string from = AbsoluteSource(viewer);
+  const std::string to = AbsoluteSource(file);
+  const std::size_t shared = SharedDirectoryLength(from, to);
+  return {viewer == file, MayShareEnvironment(from, to), shared, shared == to.rfind('/') + 1};
 }
 
 const HeldObject& Viewpoint::Nearest(const HeldChain& chain) {
   const HeldObject& first = *chain.first;
   if (first.next == nullptr || first.file.empty()) return first;
+  std::vector<const HeldObject*> all;
+  for (const HeldObject* held = &first; held != nullptr; held = held->next) all.push_back(held);
+  return NearestOf(all);
+}
+
+const HeldObject* Viewpoint::NearestLimit(const HeldChain& chain) {
+  if (chain.first->file.empty()) return chain.first;
+  std::vector<const HeldObject*> candidates;
+  for (const HeldObject* held = chain.first; held != nullptr; held = held->next) {
+    if (PlacementOf(*held) != LimitPlacement::kOtherCluster) candidates.push_back(held);
+  }
+  if (candidates.empty()) return nullptr;
+  const HeldObject* limit = candidates.size() == 1 ? candidates.front() : &NearestOf(candidates);
+  if (PlacementOf(*limit) == LimitPlacement::kDoubtful &&
+      std::ranges::count(doubtful_limits_, limit) == 0)
+    doubtful_limits_.push_back(limit);
+  return limit;
+}
+
+LimitPlacement Viewpoint::PlacementOf(const HeldObject& limit) {
+  const auto [known, is_new] = placements_.try_emplace(limit.file);
+  if (is_new) known->second = PlacementOfLimit(file_, limit.file);
+  return known->second;
+}
+
+const HeldObject& Viewpoint::NearestOf(std::span<const HeldObject* const> candidates) {
   std::vector<const HeldObject*> nearest;
-  Nearness nearness = NearnessOf(file_, first.file);
-  for (const HeldObject* held = &first; held != nullptr; held = held->next) {
+  Nearness nearness{};
+  for (const HeldObject* held : candidates) {
     const Nearness found = NearnessOf(file_, held->file);
     if (found > nearness) nearest.clear();
     if (found >= nearness) nearest.push_back(held);
@@ -59,7 +63,8 @@ const HeldObject& Viewpoint::Nearest(const HeldChain& chain) {
   bool has_rivals = false;
   for (const HeldObject* held : nearest) {
     if (held == best || doc::DataEqual(best->written, held->written)) continue;
-    if (held->file == best->file) add(doubtful_, held);
+    const bool is_flux_variant = held->line == best->line && held->column == best->column;
+    if (held->file == best->file) add(is_flux_variant ? unused_variants_ : doubtful_, held);
     has_rivals = has_rivals || held->file != best->file;
   }
   if (has_rivals) {
@@ -70,9 +75,9 @@ const HeldObject& Viewpoint::Nearest(const HeldChain& chain) {
 
 bool Viewpoint::Lists(const HeldObject& held) {
   using Relation = Environments::Relation;
-  if (held.file.empty()) return true;
+  if (held.file.empty() || environments_ == nullptr) return true;
   const auto [known, is_new] = relations_.try_emplace(held.file, Relation::kOne);
-  if (is_new) known->second = environments_.Between(file_, held.file);
+  if (is_new) known->second = environments_->Between(file_, held.file);
   if (known->second == Relation::kDoubtful && mixed_file_.empty()) mixed_file_ = held.file;
   return known->second != Relation::kOther;
 }

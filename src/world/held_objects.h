@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -68,13 +69,16 @@ Nearness NearnessOf(std::string_view viewer, std::string_view file);
 // The file of an object under test. Remembers where it could not tell which object is meant.
 class Viewpoint {
  public:
-  // `environments` is borrowed.
-  Viewpoint(std::string_view file, const Environments& environments)
+  // `environments` is borrowed. If it is null, lists leave out nothing but limits.
+  Viewpoint(std::string_view file, const Environments* environments)
       : file_(file), environments_(environments) {}
 
   // The object of the chain that is meant here. Of equally near ones, that which is nearest to the
   // preferred file counts, and else the first.
   const HeldObject& Nearest(const HeldChain& chain);
+  // Like Nearest, for a LimitRange or ResourceQuota. Returns null if all objects of the chain
+  // belong to other clusters.
+  const HeldObject* NearestLimit(const HeldChain& chain);
   // `file` is borrowed; empty: none.
   void Prefer(std::string_view file) { preferred_ = file; }
   // The equally near objects of several files, if they differ, since the last call.
@@ -87,10 +91,24 @@ class Viewpoint {
   std::string_view mixed_file() const { return mixed_file_; }
   // Objects that differ from an earlier one of their name in the same file; each once.
   const std::vector<const HeldObject*>& doubtful() const { return doubtful_; }
+  // Returns the Flux variants that lookups have passed over since the last call.
+  std::vector<const HeldObject*> TakeUnusedVariants() {
+    return std::exchange(unused_variants_, {});
+  }
+  // Returns the limits that were used since the last call, but may belong to another cluster.
+  std::vector<const HeldObject*> TakeDoubtfulLimits() {
+    return std::exchange(doubtful_limits_, {});
+  }
 
  private:
+  const HeldObject& NearestOf(std::span<const HeldObject* const> candidates);
+  LimitPlacement PlacementOf(const HeldObject& limit);
+
   std::string_view file_;
-  const Environments& environments_;
+  const Environments* environments_;
+  std::map<std::string_view, LimitPlacement> placements_;  // by the file of the limit
+  std::vector<const HeldObject*> unused_variants_;
+  std::vector<const HeldObject*> doubtful_limits_;
   std::map<std::string_view, Environments::Relation> relations_;  // of files that were asked for
   std::string_view preferred_;
   std::vector<const HeldObject*> rivals_;

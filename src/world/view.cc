@@ -2,7 +2,9 @@
 
 #include <string>
 
+#include "doc/accessors.h"
 #include "doc/path.h"
+#include "world/flux_variants.h"
 
 namespace portcullis::world {
 namespace {
@@ -26,9 +28,20 @@ base::Error GivenBefore(const HeldObject& held) {
   return note;
 }
 
+base::Error DoubtfulLimitWarning(const HeldObject& limit) {
+  base::Error warning(base::ErrorCode::kDuplicate,
+                      std::string(limit.written.StringAt("kind"))
+                          .append(" ")
+                          .append(doc::MapAt(limit.written, "metadata").StringAt("name"))
+                          .append(" was applied to Pods in the directory of another environment"));
+  warning.span = limit.span();
+  warning.hint = kOneAtATime;
+  return warning;
+}
+
 class StateView final : public View {
  public:
-  StateView(std::string_view file, const Environments& environments,
+  StateView(std::string_view file, const Environments* environments,
             const DocumentNamespaces& namespaces, const DocumentParams& params,
             const DocumentKyvernoContext& kyverno)
       : file_(file),
@@ -55,6 +68,10 @@ class StateView final : public View {
     std::vector<base::Error> out;
     for (; told_ < viewpoint_.doubtful().size(); ++told_)
       out.push_back(GivenBefore(*viewpoint_.doubtful()[told_]));
+    for (const HeldObject* variant : viewpoint_.TakeUnusedVariants())
+      out.push_back(FirstVariantWarning(variant->span()));
+    for (const HeldObject* limit : viewpoint_.TakeDoubtfulLimits())
+      out.push_back(DoubtfulLimitWarning(*limit));
     if (const auto rivals = viewpoint_.TakeRivals(); !rivals.empty())
       out.push_back(GivenBefore(*rivals.back()));
     if (const std::string_view mixed = viewpoint_.mixed_file(); !mixed.empty()) {
@@ -81,7 +98,7 @@ class StateView final : public View {
 
 }  // namespace
 
-std::unique_ptr<View> MakeView(std::string_view file, const Environments& environments,
+std::unique_ptr<View> MakeView(std::string_view file, const Environments* environments,
                                const DocumentNamespaces& namespaces, const DocumentParams& params,
                                const DocumentKyvernoContext& kyverno) {
   return std::make_unique<StateView>(file, environments, namespaces, params, kyverno);

@@ -31,8 +31,8 @@ class View {
   virtual std::vector<base::Error> TakeDoubts() = 0;
 };
 
-// All is borrowed.
-std::unique_ptr<View> MakeView(std::string_view file, const Environments& environments,
+// All is borrowed. `environments` may be null, as for a Viewpoint.
+std::unique_ptr<View> MakeView(std::string_view file, const Environments* environments,
                                const DocumentNamespaces& namespaces, const DocumentParams& params,
                                const DocumentKyvernoContext& kyverno);
 

@@ -47,6 +47,13 @@ world::Options WithFiles(world::Options options,
   return options;
 }
 
+std::vector<Value> ObjectsOf(const std::vector<project::Substituted>& variants) {
+  std::vector<Value> objects;
+  objects.reserve(variants.size());
+  for (const project::Substituted& variant : variants) objects.push_back(variant.object);
+  return objects;
+}
+
 project::SearchOptions WithDefaultNamespace(project::SearchOptions search) {
   search.default_namespace = world::DefaultNamespace();
   return search;
@@ -180,50 +187,61 @@ void Inputs::ReportFound(bool lists, bool enforces_policies) {
   for (const base::Error& error : record().Close()) sink_.Error(error);
 }
 
-// Policies and lookup data exist once in a run, so they take the first variant.
-void Inputs::SubstituteOnce(input::Document& document, base::Arena& arena, bool warns) {
-  const std::vector<project::Substituted> variants = reader_.Variants(document, arena);
-  if (variants.empty()) return;
-  document.root = variants.front().object;
-  substituted_files_.insert(project::SourcePath(document.input));
-  for (const project::Substituted& variant : variants)
+std::vector<project::Substituted> Inputs::VariantsForLookups(const input::Document& document,
+                                                             base::Arena& arena) {
+  std::vector<project::Substituted> variants = reader_.Variants(document, arena);
+  if (!variants.empty()) substituted_files_.insert(project::SourcePath(document.input));
+  for (project::Substituted& variant : variants) {
     substituted_files_.insert(variant.scope->files.begin(), variant.scope->files.end());
-  // A placeholder must not become a bound that rejects Pods.
-  if (checks_pods_ && document.kind == "LimitRange") {
-    for (const project::UnknownField& field : variants.front().unknown)
-      document.root = doc::RemoveAt(arena, document.root, field.path).value_or(document.root);
+    if (!checks_pods_ || document.kind != "LimitRange") continue;
+    // A placeholder must not become a bound that rejects Pods.
+    for (const project::UnknownField& field : variant.unknown)
+      variant.object = doc::RemoveAt(arena, variant.object, field.path).value_or(variant.object);
   }
+  return variants;
+}
+
+std::vector<Value> Inputs::Substitute(const input::Document& document, base::Arena& arena,
+                                      InputUse use) {
+  const std::vector<project::Substituted> variants = VariantsForLookups(document, arena);
+  if (variants.empty()) return {document.root};
+  const std::vector<Value> all = ObjectsOf(variants);
   // Test manifests beside the policies may have placeholders that are not Flux's.
-  if (!warns || (variants.front().scope->mode == project::VariableScope::Mode::kTypedFields &&
-                 !input::IsPolicyRole(document.role)))
-    return;
-  const auto warn = [&](const std::string& message, doc::PathView path) {
-    base::Error warning(base::ErrorCode::kNotFound, message);
-    warning.span = document.Locate(path);
-    warning.hint = "pass --flux-var NAME=VALUE";
-    sink_.Warning(warning);
-  };
-  if (variants.size() > 1)
-    warn("Flux Kustomizations substitute different values here; the first is used", {});
-  for (const project::UnresolvedVariable& variable : variants.front().unresolved)
-    warn(variable.reason, variable.path);
+  const bool warns = document.role != DocumentRole::kCrd &&
+                     document.role != DocumentRole::kToolConfig &&
+                     (variants.front().scope->mode != project::VariableScope::Mode::kTypedFields ||
+                      input::IsPolicyRole(document.role));
+  std::vector<Value> kept;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (i != 0 && (use != InputUse::kLookups || world::EarlierNamesake(all, all[i]) != nullptr)) {
+      if (warns) sink_.Warning(world::FirstVariantWarning(document.Locate({})));
+      continue;
+    }
+    kept.push_back(all[i]);
+    if (!warns) continue;
+    for (const project::UnresolvedVariable& variable : variants[i].unresolved) {
+      base::Error warning(base::ErrorCode::kNotFound, variable.reason);
+      warning.span = document.Locate(variable.path);
+      warning.hint = "pass --flux-var NAME=VALUE";
+      sink_.Warning(warning);
+    }
+  }
+  return kept;
 }
 
 std::vector<input::Document> Inputs::ReadAs(std::span<const std::string> paths, InputUse use) {
   // All but the objects under test are few, and results and messages point into them.
   auto stream = std::make_unique<input::DocumentStream>(Expand(paths, use),
                                                         input::StreamOptions{input::kKeepAll});
-  stream->set_rewrite([this](input::Document& document, base::Arena& arena) {
-    SubstituteOnce(
-        document, arena,
-        document.role != DocumentRole::kCrd && document.role != DocumentRole::kToolConfig);
-  });
   std::vector<input::Document> out;
   input::Document document;
   while (stream->Next(&document)) {
-    out.push_back(document);
-    given_namespaces_.emplace(
-        document.role == DocumentRole::kNamespace ? document.name() : document.namespace_name());
+    for (const Value& variant : Substitute(document, variant_arena_, use)) {
+      document.root = variant;
+      out.push_back(document);
+      given_namespaces_.emplace(
+          document.role == DocumentRole::kNamespace ? document.name() : document.namespace_name());
+    }
     if (document.role != DocumentRole::kCrd) continue;
     const Value spec = doc::FieldAt(document.root, {"spec"});
     given_crds_.try_emplace({std::string(spec.StringAt("group")),
@@ -396,22 +414,20 @@ input::DocumentStream& Inputs::AddResources(std::span<const std::string> paths,
       std::move(files), input::StreamOptions{keeps ? input::kKeepAll : 0}));
   input::DocumentStream& stream = *streams_.back();
   resources_ = &stream;
-  stream.set_rewrite([this](input::Document& document, base::Arena& arena) {
+  builder_.AddResources(stream, [this](const input::Document& document, base::Arena& arena) {
+    std::vector<Value> variants = ObjectsOf(VariantsForLookups(document, arena));
     if (document.role == DocumentRole::kNamespace) {
-      const std::vector<project::Substituted> variants = reader_.Variants(document, arena);
       if (variants.empty()) privileged_.Add(document.file, document.root);
-      for (const project::Substituted& one : variants) privileged_.Add(document.file, one.object);
+      for (const Value& variant : variants) privileged_.Add(document.file, variant);
     }
-    SubstituteOnce(document, arena, false);
+    return variants;
   });
-  builder_.AddResources(stream);
   Report();
   return stream;
 }
 
 std::shared_ptr<const engine::Snapshot> Inputs::Build() {
   world_ = builder_.Build();
-  if (resources_ != nullptr) resources_->set_rewrite({});  // evaluation takes every variant
   Report();
   RecordPolicies();
   outlook_.emplace(builder_, world_, sink_.secrets(), remote_.get());

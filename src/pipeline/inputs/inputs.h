@@ -177,13 +177,20 @@ class Inputs {
   ObjectKey KeyOf(const input::Document& document) const;
   std::vector<input::InputFile> Expand(std::span<const std::string> paths, project::InputUse use);
   std::vector<input::Document> ReadAs(std::span<const std::string> paths, project::InputUse use);
-  void SubstituteOnce(input::Document& document, base::Arena& arena, bool warns);
+  // Returns the document's Flux variants, and records the files that they depend on.
+  std::vector<project::Substituted> VariantsForLookups(const input::Document& document,
+                                                       base::Arena& arena);
+  // Returns the objects that a document beside the resources stands for. Lookup data has one for
+  // each name that Flux gives it, and a policy has only its first variant. Warns of the others.
+  std::vector<doc::Value> Substitute(const input::Document& document, base::Arena& arena,
+                                     project::InputUse use);
   void RecordPolicies();
   input::DocumentStream& OpenText(std::string name, std::string text);
   void AddAll(std::span<const std::string> paths, input::DocumentRole role, std::string_view name);
 
   DiagnosticSink& sink_;
   std::vector<std::unique_ptr<const std::string>> texts_;  // under streams
+  base::Arena variant_arena_;  // holds the Flux variants of policies and lookup data
   project::RepositoryReader reader_;
   bool keeps_exceptions_;
   bool checks_pods_;

@@ -1,5 +1,9 @@
 #include "pipeline/session/mutated_namespaces.h"
 
+#include <functional>
+#include <utility>
+#include <vector>
+
 #include "apiserver/stored.h"
 #include "doc/accessors.h"
 #include "doc/edit.h"
@@ -12,8 +16,16 @@ namespace {
 // Has the mocks and GlobalContextEntries of `documents`, but reads objects from `objects`.
 class WithOtherObjects final : public world::DocumentKyvernoContext {
  public:
-  WithOtherObjects(const DocumentKyvernoContext& documents, const KyvernoContext& objects)
-      : DocumentKyvernoContext(documents, nullptr), objects_(objects) {}
+  // `has_more` returns true for a resource of which `objects` has some that `documents` lacks.
+  WithOtherObjects(const DocumentKyvernoContext& documents, const KyvernoContext& objects,
+                   std::function<bool(const provider::ResourceName&)> has_more)
+      : DocumentKyvernoContext(documents, nullptr),
+        objects_(objects),
+        has_more_(std::move(has_more)) {}
+
+  bool HasAll(const provider::ResourceName& resource) const override {
+    return has_more_(resource) || DocumentKyvernoContext::HasAll(resource);
+  }
 
   provider::Lookup GetResource(const provider::ResourceName& resource, std::string_view ns,
                                std::string_view name, base::Arena& arena) const override {
@@ -26,6 +38,7 @@ class WithOtherObjects final : public world::DocumentKyvernoContext {
 
  private:
   const KyvernoContext& objects_;
+  std::function<bool(const provider::ResourceName&)> has_more_;
 };
 
 }  // namespace
@@ -49,11 +62,32 @@ const doc::Value* MutatedNamespaces::Of(const doc::Value& found) const {
 }
 
 NamespaceOverlay::NamespaceOverlay(const MutatedNamespaces& mutated,
-                                   const provider::Providers& providers)
+                                   const provider::Providers& providers,
+                                   const input::Document& viewer,
+                                   std::span<const GeneratedLimit* const> hidden)
     : mutated_(mutated), given_(providers), own_(providers) {
-  if (mutated.empty()) return;
+  // A Namespace is admitted before anything is generated for it.
+  if (!mutated.limits().empty() && viewer.role != input::DocumentRole::kNamespace)
+    own_.params = &limits_.emplace(mutated.limits(), given_, LimitViewer{viewer.file, hidden});
+  if (mutated.empty() && !limits_) return;
   own_.namespaces = this;
   own_.kyverno = this;
+}
+
+std::string_view NamespaceOverlay::GeneratedKindOf(const ResourceName& resource) const {
+  if (!limits_ || !resource.group.empty() || resource.version != "v1") return {};
+  const schema::Kind* kind = schema::TypeTable::Builtin().FindByName(resource.resource);
+  if (kind == nullptr || kind->plural != resource.resource) return {};
+  return mutated_.limits().HasKind(kind->kind) ? kind->kind : std::string_view();
+}
+
+provider::Lookup NamespaceOverlay::GetResource(const ResourceName& resource, std::string_view ns,
+                                               std::string_view name, base::Arena& arena) const {
+  if (const std::string_view kind = GeneratedKindOf(resource); !kind.empty()) {
+    if (const doc::Value limit = limits_->Generated(kind, ns, name); limit.is_map())
+      return Lookup::Found(limit);
+  }
+  return Mutated(given_.kyverno->GetResource(resource, ns, name, arena));
 }
 
 provider::Lookup NamespaceOverlay::Mutated(Lookup answer) const {
@@ -67,6 +101,17 @@ provider::Lookup NamespaceOverlay::Mutated(Lookup answer) const {
 provider::Lookup NamespaceOverlay::ListResources(const ResourceName& resource, std::string_view ns,
                                                  const doc::Value& labels,
                                                  base::Arena& arena) const {
+  if (const std::string_view kind = GeneratedKindOf(resource); !kind.empty()) {
+    // The given providers fail if no object of the kind is written.
+    const Lookup written = given_.kyverno->ListResources(resource, ns, labels, arena);
+    const std::span<const doc::Value> given = doc::Items(written.object, "items");
+    std::vector<doc::Value> limits(given.begin(), given.end());
+    for (const doc::Value& limit : limits_->Generated(kind, ns)) {
+      if (world::HasLabels(limit, labels)) limits.push_back(limit);
+    }
+    if (!written.found()) ++uses_;
+    return Lookup::Found(world::ListOf(limits, arena));
+  }
   if (!resource.group.empty() || resource.resource != "namespaces")
     return given_.kyverno->ListResources(resource, ns, labels, arena);
   // A mutation may have set the labels by which the policy selects.
@@ -81,19 +126,27 @@ provider::Lookup NamespaceOverlay::ListResources(const ResourceName& resource, s
   return answer;
 }
 
+template <class Ask>
+provider::Lookup NamespaceOverlay::AskWithOwnObjects(const Ask& ask) const {
+  const auto is_generated = [this](const ResourceName& resource) {
+    return !GeneratedKindOf(resource).empty();
+  };
+  const std::size_t earlier = Uses();
+  Lookup own = ask(WithOtherObjects(mutated_.documents(), *this, is_generated));
+  return Uses() != earlier ? own : ask(*given_.kyverno);
+}
+
 provider::Lookup NamespaceOverlay::ApiPath(std::string_view url_path, base::Arena& arena) const {
-  const std::size_t earlier = uses_;
-  Lookup own = WithOtherObjects(mutated_.documents(), *this).ApiPath(url_path, arena);
-  return uses_ != earlier ? own : given_.kyverno->ApiPath(url_path, arena);
+  return AskWithOwnObjects(
+      [&](const provider::KyvernoContext& context) { return context.ApiPath(url_path, arena); });
 }
 
 provider::Lookup NamespaceOverlay::GlobalReference(std::string_view name,
                                                    std::string_view projection,
                                                    base::Arena& arena) const {
-  const std::size_t earlier = uses_;
-  Lookup own =
-      WithOtherObjects(mutated_.documents(), *this).GlobalReference(name, projection, arena);
-  return uses_ != earlier ? own : given_.kyverno->GlobalReference(name, projection, arena);
+  return AskWithOwnObjects([&](const provider::KyvernoContext& context) {
+    return context.GlobalReference(name, projection, arena);
+  });
 }
 
 }  // namespace portcullis::pipeline

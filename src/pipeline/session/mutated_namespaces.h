@@ -2,17 +2,19 @@
 #define PORTCULLIS_PIPELINE_SESSION_MUTATED_NAMESPACES_H_
 
 // With --check-pods, policies see a Namespace among the manifests as a cluster would store it, with
-// its mutations (docs/workloads.md).
+// its mutations, and with the limits that it generates (docs/workloads.md).
 
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "base/arena.h"
 #include "doc/value.h"
+#include "pipeline/session/generated_limits.h"
 #include "provider/providers.h"
 
 namespace portcullis::world {
@@ -32,39 +34,50 @@ class MutatedNamespaces {
   // The mutated form of an object that a lookup has found; null if it has none.
   const doc::Value* Of(const doc::Value& found) const;
   bool empty() const { return forms_.empty(); }
+  GeneratedLimits& limits() { return limits_; }
+  const GeneratedLimits& limits() const { return limits_; }
 
  private:
   const world::DocumentKyvernoContext* documents_ = nullptr;
+  GeneratedLimits limits_;
   base::Arena arena_;
   // By name, as they are stored without and with the mutations. Each environment may have its own.
   std::multimap<std::string, std::pair<doc::Value, doc::Value>, std::less<>> forms_;
 };
 
-// Answers as the given providers do, but with the mutated Namespaces. It borrows both. One thread.
+// Answers as the given providers do, but with the mutated Namespaces and their generated limits. It
+// borrows its arguments, and belongs to one thread.
 class NamespaceOverlay final : private provider::Namespaces, private provider::KyvernoContext {
  public:
-  NamespaceOverlay(const MutatedNamespaces& mutated, const provider::Providers& providers);
+  // `viewer` is the manifest that is evaluated. The `hidden` limits are left out.
+  NamespaceOverlay(const MutatedNamespaces& mutated, const provider::Providers& providers,
+                   const input::Document& viewer,
+                   std::span<const GeneratedLimit* const> hidden = {});
   NamespaceOverlay(const NamespaceOverlay&) = delete;
   NamespaceOverlay& operator=(const NamespaceOverlay&) = delete;
   ~NamespaceOverlay() override = default;
 
   const provider::Providers& providers() const { return own_; }
   // Whether some answer has differed from that of the given providers.
-  bool was_used() const { return uses_ != 0; }
+  bool was_used() const { return Uses() != 0; }
 
  private:
   using Lookup = provider::Lookup;
   using ResourceName = provider::ResourceName;
 
   Lookup Mutated(Lookup answer) const;
+  std::size_t Uses() const { return uses_ + (limits_ ? limits_->uses() : 0); }
+  // Returns the kind that the resource serves if limits of that kind are generated, or else "".
+  std::string_view GeneratedKindOf(const ResourceName& resource) const;
+  // Calls `ask` with a context that reads its objects through this overlay.
+  template <class Ask>
+  Lookup AskWithOwnObjects(const Ask& ask) const;
 
   Lookup Find(std::string_view name) const override {
     return Mutated(given_.namespaces->Find(name));
   }
   Lookup GetResource(const ResourceName& resource, std::string_view ns, std::string_view name,
-                     base::Arena& arena) const override {
-    return Mutated(given_.kyverno->GetResource(resource, ns, name, arena));
-  }
+                     base::Arena& arena) const override;
   Lookup ListResources(const ResourceName& resource, std::string_view ns, const doc::Value& labels,
                        base::Arena& arena) const override;
   // These two select and project what they read, so the mutations must come first.
@@ -97,6 +110,7 @@ class NamespaceOverlay final : private provider::Namespaces, private provider::K
   const MutatedNamespaces& mutated_;
   const provider::Providers& given_;
   provider::Providers own_;
+  std::optional<LimitOverlay> limits_;
   mutable std::size_t uses_ = 0;
 };
 

@@ -193,7 +193,7 @@ void Session::Load() {
     narrowing_ = Narrowing::Of(options_, inputs_, *stream_, sink_);
   values_.WarnUnknownPolicies(set(), sink_);
   inputs_.LoadOldObjects(options_.old_file);
-  if (options_.check_pods) MutateNamespaces();
+  if (options_.check_pods) EvaluateNamespaces();
   if (!options_.old_file.empty() && options_.values_file.empty() &&
       options_.operation == "CREATE" && !options_.evaluation.old_means_update) {
     base::Error unused(base::ErrorCode::kInvalid, "--old: a CREATE has no old object");
@@ -218,9 +218,10 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
   const bool is_watched = observer != nullptr;
   const Work evaluate = [&](Visit& visit, Worker& worker) {
     engine::ManifestOptions options = OptionsFor(&visit.server_warnings);
-    options.observer = observer;
-    options.silences = silences;
-    if (silences != nullptr && !is_watched) {
+    const bool is_reported = visit.hidden_limits.empty();
+    options.observer = is_reported ? observer : nullptr;
+    options.silences = is_reported ? silences : nullptr;
+    if (options.silences != nullptr && !is_watched) {
       visit.silences.Start(worker.known, set());
       options.silences = &visit.silences;
     }
@@ -249,7 +250,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     visit.has_outage = std::ranges::any_of(outages.unanswered(), &lookup::Unanswered::is_remote);
     ValidateWithCatalog(visit, old_object, std::move(options));
     for (const policy::ResultRow& row : visit.result->answer.rows) {
-      if (!PolicyUses::IsAboutOthers(row)) worker.known.NoteResult(*row.policy);
+      if (is_reported && !PolicyUses::IsAboutOthers(row)) worker.known.NoteResult(*row.policy);
     }
   };
   const auto tell = [&](Visit& visit) {
@@ -313,6 +314,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         if (Check(visit, worker)) work(visit, worker);
         AddValidation(visit, worker);
         AddRollout(visit, worker);
+        NameGeneratingPolicies(visit, worker, work);
         if (checks_rivals) CheckWithRivals(visit, worker, work);
         for (base::Error& doubt : worker.outlook.TakeDoubts())
           visit.doubts.push_back(std::move(doubt));

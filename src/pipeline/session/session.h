@@ -203,6 +203,8 @@ class Session {
     std::string_view definitions;
     std::vector<std::string_view> rivals;
     std::vector<std::unique_ptr<Visit>> others;
+    // The generated limits that this visit leaves out. Such a visit is only compared with another.
+    std::vector<const GeneratedLimit*> hidden_limits;
 
     // A policy among the resources is listed at the end of the run.
     bool IsOrdinary() const {
@@ -234,20 +236,26 @@ class Session {
   input::Diagnostics ReadResources(std::size_t threads, const TakeDocument& take);
   // Whether the document is a usable object under test.
   bool Check(Visit& visit, Worker& worker) const;
+  // Evaluates the document of `visit` into the new visit `other`, with the `definitions` of a file.
+  void EvaluateAgain(const Visit& visit, std::string_view definitions, Visit& other, Worker& worker,
+                     const Work& work) const;
   void CheckWithRivals(Visit& visit, Worker& worker, const Work& work) const;
   static void MergeOthers(Visit& visit);
   void AddDocumentErrors(Visit& visit) const;
   void AddValidation(Visit& visit, const Worker& worker) const;
   // Evaluates a manifest. With --check-pods, the verdict is about the object that a cluster makes.
-  base::Result<engine::ManifestResult> Judge(const engine::Snapshot& snapshot,
-                                             const input::Document& document,
-                                             const doc::Value& old_object,
-                                             const engine::ManifestOptions& options,
-                                             base::Arena& arena) const;
+  base::Result<engine::ManifestResult> Judge(
+      const engine::Snapshot& snapshot, const input::Document& document,
+      const doc::Value& old_object, const engine::ManifestOptions& options, base::Arena& arena,
+      std::span<const GeneratedLimit* const> hidden_limits = {}) const;
   // The same, but a CRD that an earlier run has found valid is not validated again.
   base::Result<engine::ManifestResult> JudgeOnce(Visit& visit, const doc::Value& old_object,
                                                  const engine::ManifestOptions& options) const;
-  void MutateNamespaces();
+  // Returns false for a policy that only validates.
+  static bool MayMutate(const policy::PolicyInfo& policy);
+  void EvaluateNamespaces();
+  // Adds the name of the generating policy to each finding that rests on a generated limit.
+  void NameGeneratingPolicies(Visit& visit, Worker& worker, const Work& work) const;
   // Where the manifest describes a Pod that --check-pods judges; nothing if it has none.
   std::optional<doc::Path> CheckedPodPath(Visit& visit) const;
   void AddRefusalsOfPod(Visit& visit, const provider::Providers& providers) const;

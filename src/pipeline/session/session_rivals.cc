@@ -42,6 +42,17 @@ ResultRow WithDefinitions(ResultRow row, std::string_view file, base::Arena& are
 
 }  // namespace
 
+void Session::EvaluateAgain(const Visit& visit, std::string_view definitions, Visit& other,
+                            Worker& worker, const Work& work) const {
+  other.document = visit.document;
+  other.variables = visit.variables;
+  other.is_server_side = visit.is_server_side;
+  other.definitions = definitions;
+  if (Check(other, worker)) work(other, worker);
+  AddValidation(other, worker);
+  if (options_.check_pods) AddRollout(other, worker);
+}
+
 void Session::CheckWithRivals(Visit& visit, Worker& worker, const Work& work) const {
   const auto add_rivals = [&](std::vector<std::string_view> files) {
     for (const std::string_view file : worker.outlook.TakeRivals()) files.push_back(file);
@@ -53,13 +64,8 @@ void Session::CheckWithRivals(Visit& visit, Worker& worker, const Work& work) co
   // The visit itself has used the first. Other definitions may lead to further lookups.
   for (std::size_t i = 1; i < visit.rivals.size() && visit.result; ++i) {
     Visit& other = *visit.others.emplace_back(std::make_unique<Visit>());
-    other.document = visit.document;
-    other.variables = visit.variables;
-    other.is_server_side = visit.is_server_side;
-    other.definitions = visit.rivals[i];
-    if (Check(other, worker)) work(other, worker);
-    AddValidation(other, worker);
-    if (options_.check_pods) AddRollout(other, worker);
+    EvaluateAgain(visit, visit.rivals[i], other, worker, work);
+    NameGeneratingPolicies(other, worker, work);
     add_rivals(other.rivals);
   }
   if (!visit.others.empty()) MergeOthers(visit);

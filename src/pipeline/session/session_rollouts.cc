@@ -36,42 +36,18 @@ bool IsPod(const input::Document& document) {
   return document.kind == "Pod" && document.api_version == "v1";
 }
 
-bool MayMutate(const policy::PolicyInfo& policy) {
+}  // namespace
+
+bool Session::MayMutate(const policy::PolicyInfo& policy) {
   return policy.type == nullptr || policy.type->verb != policy::Verb::kValidate;
 }
 
-}  // namespace
-
-void Session::MutateNamespaces() {
-  const auto is_namespace = [](std::string_view api_version, std::string_view kind) {
-    return api_version == "v1" && kind == "Namespace";
-  };
-  engine::ManifestOptions options = OptionsFor(nullptr);
-  options.only = MayMutate;
-  namespaces_.set_documents(inputs_.builder().context());
-  base::Arena arena;
-  for (input::Document document; stream_->Next(&document, is_namespace); arena.Reset()) {
-    // Lookups find the first variant.
-    const std::vector<project::Substituted> variants = inputs_.reader().Variants(document, arena);
-    if (!variants.empty()) document.root = variants.front().object;
-    input::Diagnostics told_later;
-    if (!world::CheckObject(document, *snapshot_, told_later)) continue;
-    Outlook outlook = inputs_.NewOutlook(sink_.secrets());
-    options.providers = &outlook.From(document);
-    const auto result =
-        values_.Evaluate(*snapshot_, document, OldObject(document, told_later), arena, options);
-    if (result.ok() && result->changed) namespaces_.Add(document.root, result->object);
-  }
-  stream_->Rewind();
-}
-
-base::Result<engine::ManifestResult> Session::Judge(const engine::Snapshot& snapshot,
-                                                    const input::Document& document,
-                                                    const doc::Value& old_object,
-                                                    const engine::ManifestOptions& options,
-                                                    base::Arena& arena) const {
+base::Result<engine::ManifestResult> Session::Judge(
+    const engine::Snapshot& snapshot, const input::Document& document, const doc::Value& old_object,
+    const engine::ManifestOptions& options, base::Arena& arena,
+    std::span<const GeneratedLimit* const> hidden_limits) const {
   if (!options_.check_pods) return values_.Evaluate(snapshot, document, old_object, arena, options);
-  const NamespaceOverlay overlay(namespaces_, *options.providers);
+  const NamespaceOverlay overlay(namespaces_, *options.providers, document, hidden_limits);
   engine::ManifestOptions in_cluster = options;
   in_cluster.providers = &overlay.providers();
   in_cluster.reinvokes_for_plugins = IsPod(document);
@@ -146,8 +122,11 @@ void Session::AddRollout(Visit& visit, Worker& worker) const {
   visit.creations.clear();
   if (!options_.evaluation.warns_of_pods || !visit.result) return;
   engine::Answer& answer = visit.result->answer;
-  if (options_.check_pods && IsPod(visit.document) && CheckedPodPath(visit))
-    return AddRefusalsOfPod(visit, worker.outlook.providers());
+  if (options_.check_pods && IsPod(visit.document) && CheckedPodPath(visit)) {
+    const NamespaceOverlay overlay(namespaces_, worker.outlook.providers(), visit.document,
+                                   visit.hidden_limits);
+    return AddRefusalsOfPod(visit, overlay.providers());
+  }
   if (!StartsRollout(visit, answer)) return;
   RolloutOptions options;
   options.is_advice = !options_.check_pods;
@@ -169,7 +148,8 @@ void Session::AddRollout(Visit& visit, Worker& worker) const {
     worker.offline.TakeRivals();
     return;
   }
-  const NamespaceOverlay overlay(namespaces_, worker.outlook.providers());
+  const NamespaceOverlay overlay(namespaces_, worker.outlook.providers(), visit.document,
+                                 visit.hidden_limits);
   options.engine.providers = &overlay.providers();
   options.engine.silences = visit.silences.is_started() ? &visit.silences : nullptr;
   options.runner = worker.outlook.runner();
@@ -209,7 +189,7 @@ void Session::FollowWorkload(const engine::ManifestResult& result, engine::Optio
     return;
   Outlook outlook = options_.check_pods ? inputs_.NewOutlook(sink_.secrets())
                                         : inputs_.NewOfflineOutlook(sink_.secrets());
-  const NamespaceOverlay overlay(namespaces_, outlook.From(current_->document));
+  const NamespaceOverlay overlay(namespaces_, outlook.From(current_->document), current_->document);
   chosen.providers = &overlay.providers();
   const RolloutOptions options{.engine = std::move(chosen),
                                .is_advice = !options_.check_pods,
@@ -234,7 +214,7 @@ std::span<const ResultRow> Session::TryRollout(const input::Document& document,
                                                const provider::Providers& providers,
                                                base::Arena& arena) const {
   RolloutOptions options;
-  const NamespaceOverlay overlay(namespaces_, providers);
+  const NamespaceOverlay overlay(namespaces_, providers, document);
   options.engine.providers = &overlay.providers();
   options.engine.only = trial.only;
   options.engine.first_validation = trial.first_validation;

@@ -89,7 +89,7 @@ base::Result<engine::ManifestResult> Session::JudgeOnce(
   if (options_.valid_crds == nullptr || document.role != input::DocumentRole::kCrd ||
       !options.validate || !options.defaulting || has_user() ||
       options.facts.operation != match::Operation::kCreate)
-    return Judge(*visit.snapshot, document, old_object, options, visit.arena);
+    return Judge(*visit.snapshot, document, old_object, options, visit.arena, visit.hidden_limits);
   std::string key = ValidCrds::KeyOf(document.root);
   if (options_.valid_crds->Contains(key)) {
     engine::ManifestOptions without_validation = options;

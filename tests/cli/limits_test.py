@@ -1,0 +1,133 @@
+"""Which LimitRanges, quotas and Namespaces a Pod meets, in a repository with tenants or several environments."""
+
+import shutil
+
+from limit_samples import ANY_POD, NEEDS_LIMIT, LimitScenario, app, at_most, defaults, flux, namespace, placed, quota
+from policy_samples import deny, with_spec
+from scenario import classic, native, obj, validating
+
+FIRST_IS_USED = "substitute different values here"
+RUN = "policy.yaml -r repo --check-pods"
+
+
+class Directories(LimitScenario):
+    def setUp(self):
+        super().setUp()
+        self.write("policy.yaml", *NEEDS_LIMIT)
+
+    def test_only_sibling_environments_are_separated(self):
+        # A case has the file of the Pod, the file of the limit, and whether the limit applies.
+        cases = [
+            ("prod/web", "dev/limit", False),
+            ("apps/prod/eu/web", "apps/staging/base/limit", False),
+            ("prod/dev/web", "dev/prod/limit", False),
+            ("prod/web", "prod/limit", True),
+            ("prod/web", "common/limit", True),
+            ("prod/web", "limit", True),
+            ("prod/web", "production/limit", True),
+            ("stg/web", "staging/limit", True),
+            ("dev/web", "live-chat/limit", True),
+            ("eu-prod/web", "us-dev/limit", True),
+            ("east/web", "west/limit", True),
+            ("prod", "dev", True),
+            ("prod/web", "dev", True),
+        ]
+        for pod_file, limit_file, applies in cases:
+            for kind, flags in ("Deployment", "--check-pods"), ("Pod", "--check-pods"), ("Pod", ""):
+                with self.subTest(pod=pod_file, limit=limit_file, kind=kind, flags=flags):
+                    shutil.rmtree(self.root / "repo", ignore_errors=True)
+                    self.write(f"repo/{pod_file}.yaml", app(kind=kind))
+                    self.write(f"repo/{limit_file}.yaml", defaults())
+                    self.cli(f"apply policy.yaml -r repo --strict {flags}", 0 if applies else 1)
+
+    def test_a_lookup_elsewhere_does_not_loosen_the_rule(self):
+        context = [{"name": "all", "apiCall": {"urlPath": "/api/v1/limitranges"}}]
+        self.write("policy.yaml", *ANY_POD, classic("lists", "Secret", context=context, validate={"deny": {}}))
+        self.write("repo/prod/web.yaml", app())
+        self.write("repo/live-chat/quota.yaml", quota())
+        self.assert_fails(RUN, "web")
+
+    def test_a_limit_below_another_environment_elsewhere_applies_with_a_warning(self):
+        self.write("repo/apps/prod/web.yaml", app())
+        self.write("repo/infra/dev/limit.yaml", defaults())
+        self.cli(f"apply {RUN} --strict", 3, "LimitRange defaults was applied to Pods", "environments")
+        self.write("repo/infra/prod/limit.yaml", defaults(memory="1Gi"))
+        self.cli(f"apply {RUN} --strict", 0)
+
+    def test_the_working_directory_may_be_one_of_the_environments(self):
+        self.write("repo/prod/web.yaml", app())
+        self.write("repo/dev/limit.yaml", defaults())
+        self.root /= "repo/prod"
+        self.assert_fails("../../policy.yaml -r . -r ../dev --check-pods", "web")
+
+    def test_a_linked_limit_belongs_to_the_directory_of_the_link(self):
+        self.write("repo/prod/web.yaml", app())
+        self.write("store/dev/limit.yaml", defaults())
+        (self.root / "repo/prod/limit.yaml").symlink_to("../../store/dev/limit.yaml")
+        self.cli(f"apply {RUN} --strict", 0)
+
+
+class Variants(LimitScenario):
+    def setUp(self):
+        super().setUp()
+        self.write("policy.yaml", *ANY_POD)
+        self.write("repo/flux.yaml", *(flux(name, "./repo/tenant", NAME=name) for name in ("billing", "shop")))
+        self.write("repo/apps.yaml", *(app(name, name, "1Gi", "Pod", hostPID=True) for name in ("billing", "shop")))
+        self.git("init -q")
+
+    def test_each_tenant_has_its_limits_and_its_namespace(self):
+        baseline = namespace("${NAME}", labels={"pod-security.kubernetes.io/enforce": "baseline"})
+        for one in at_most("512Mi", namespace="${NAME}"), baseline:
+            self.write("repo/tenant/all.yaml", one)
+            self.assert_fails(RUN + " --validate strict", "billing", "shop")
+            self.cli(f"apply {RUN}", None, absent=FIRST_IS_USED)
+
+    def test_each_tenant_has_its_parameter(self):
+        policy, binding = native("owned", "params.data.owner == request.namespace")
+        reference = {"name": "owner", "parameterNotFoundAction": "Deny"}
+        kind = {"apiVersion": "v1", "kind": "ConfigMap"}
+        self.write("policy.yaml", with_spec(policy, paramKind=kind), with_spec(binding, paramRef=reference))
+        self.write("repo/tenant/all.yaml", placed("${NAME}", obj("v1", "ConfigMap", "owner", data={"owner": "${NAME}"})))
+        self.cli(f"apply {RUN} --strict", 0)
+        self.cli("apply policy.yaml -r repo/apps.yaml --params repo/tenant --strict", 0)
+
+    def test_each_tenant_has_its_exception(self):
+        spec = {
+            "policyRefs": [{"name": "no-pid", "kind": "ValidatingPolicy"}],
+            "matchConditions": [{"name": "own", "expression": "object.metadata.name == '${NAME}'"}],
+        }
+        exception = obj("policies.kyverno.io/v1", "PolicyException", "own", spec=spec)
+        self.write("policy.yaml", validating("no-pid", "!object.spec.hostPID"))
+        self.write("repo/tenant/all.yaml", placed("${NAME}", exception))
+        self.assert_fails(RUN + " --exceptions-within-resources")
+        self.write("repo/tenant/all.yaml", placed("shop", exception))
+        self.cli(f"apply {RUN} --exceptions-within-resources", 1, FIRST_IS_USED)
+
+    def test_variants_of_one_name_warn_if_they_matter(self):
+        def noted(one):
+            return one | {"metadata": one["metadata"] | {"annotations": {"owner": "${NAME}"}}}
+
+        def reading(name):
+            context = [{"name": "map", "configMap": {"name": name, "namespace": "shop"}}]
+            return [classic("reads", context=context, validate=deny("{{ map.metadata.name }}", "Equals", "none"))]
+
+        maps = [noted(placed("shop", obj("v1", "ConfigMap", "own"))), placed("shop", obj("v1", "ConfigMap", "same"))]
+        counted = placed("shop", obj("v1", "ResourceQuota", "q", spec={"hard": {"count/${NAME}.example.com": "1"}}))
+        harmless = [noted(namespace()), noted(defaults()), noted(quota()), noted(placed("shop", obj("v1", "ServiceAccount", "default")))]
+        annotated = "request.namespace != 'shop' || namespaceObject.metadata.annotations.owner != ''"
+        # A case has the objects, the policies, and whether the run warns.
+        cases = [
+            ([*harmless, *maps], ANY_POD, False),
+            ([*harmless, *maps], reading("same"), False),
+            (maps, reading("own"), True),
+            ([noted(namespace()), namespace("billing")], native("annotated", annotated), True),
+            ([namespace(labels={"owner": "${NAME}"})], ANY_POD, True),
+            ([counted], ANY_POD, True),
+        ]
+        for number, (objects, policies, warns) in enumerate(cases):
+            with self.subTest(case=number):
+                self.write("policy.yaml", *policies)
+                self.write("repo/tenant/all.yaml", *objects)
+                messages = [one["message"] for one in self.report(RUN)["diagnostics"]]
+                self.assertEqual(sum(FIRST_IS_USED in message for message in messages), warns, messages)
+                self.cli(f"apply {RUN} --strict", 3 if warns else 0)
