@@ -2,11 +2,12 @@
 
 import json
 import os
+import shlex
 import shutil
 from unittest import mock
 
 from policy_samples import deny, with_spec
-from scenario import PINNED, ROUNDS, Scenario, classic, deployment, native, obj, pod, validating
+from scenario import PINNED, ROUNDS, Scenario, classic, deployment, dump, native, obj, pod, validating
 
 FLUX = "kustomize.toolkit.fluxcd.io/v1"
 ALLOW_FILES = "-c protocol.file.allow=always"
@@ -24,9 +25,9 @@ def team(name, tier):
     return obj("v1", "Namespace", name, metadata={"labels": {"tier": tier}})
 
 
-def limits(**default):
+def limits(namespace="sized", **default):
     return in_namespace(
-        "sized", obj("v1", "LimitRange", "l", spec={"limits": [{"type": "Container", "default": default}]})
+        namespace, obj("v1", "LimitRange", "l", spec={"limits": [{"type": "Container", "default": default}]})
     )
 
 
@@ -60,10 +61,17 @@ def with_parameter():
     )
 
 
+# A LimitRange gives the Pods of these namespaces the limit that a policy demands.
+SIZED = ("sized", "repeated", "filtered")
+ROT13 = "tr A-Za-z N-ZA-Mn-za-m"
 POLICIES = [
     PINNED,
     validating("no-pid", "!object.spec.?hostPID.orValue(false)"),
-    *only_in("sized", "object.spec.containers.all(c, c.resources.?limits.memory.hasValue())"),
+    *(
+        one
+        for name in SIZED
+        for one in only_in(name, "object.spec.containers.all(c, c.resources.?limits.memory.hasValue())")
+    ),
     *only_in("tokens", "!has(object.spec.volumes)"),
     *native("tiers", "!request.namespace.startsWith('team') || namespaceObject.metadata.labels.tier == 'open'"),
     *with_parameter(),
@@ -106,10 +114,24 @@ class Branch(Scenario):
         self.write("apps/old.yaml", pod("old", "app:latest"))
         self.write("apps/edited.yaml", pod("edited"), in_namespace("default", obj("v1", "ServiceAccount", "edited")))
         self.write("apps/assumed.yaml", pod("assumed"))
-        dependants = [in_namespace(name, deployment(name)) for name in ("sized", "tokens", "params")]
+        self.write("apps/commented.yaml", pod("commented"))
+        dependants = [in_namespace(name, deployment(name)) for name in (*SIZED, "tokens", "params")]
         dependants += [in_namespace(f"team-{name}", pod(f"in-{name}")) for name in TEAMS]
         self.write("apps/dependants.yaml", *dependants, pod("exempt", hostPID=True))
         self.write("apps/limits.yaml", limits(memory="1Gi"))
+        repeated = dump(limits("repeated", memory="1Gi")).replace("  name: l\n", "  name: l\n" * 2)
+        self.write("apps/repeated.yaml", repeated, pod("repeated"))
+        self.write("apps/filtered.yaml", limits("filtered", memory="1Gi"), pod("filtered"))
+        self.write(".gitattributes", "filtered*.yaml filter=hide\n")
+        self.write("apps/exempt.yaml", pod("exempt-by-link", hostPID=True), pod("exempt-by-name", hostPID=True))
+        self.write("shared/keep.yaml", exception("another"))
+        self.write("shared/pid.yaml", exception("exempt-by-link"))
+        self.link("policies/shared", "../shared")
+        self.write("expanded/keep.yaml", exception("third"))
+        self.write("expanded/pid.json", json.dumps(exception("exempt-by-name")))
+        self.link("expanded/link.yaml", "../spare/exception.yaml")
+        self.write("spare/exception.yaml", exception("exempt-by-named-link"))
+        self.write("apps/exempt-too.yaml", pod("exempt-by-named-link", hostPID=True))
         self.write("apps/account.yaml", account(automountServiceAccountToken=False))
         self.write("apps/word.yaml", settings("word", word="yes"))
         self.write("apps/switch.yaml", settings("switch", closed="none"))
@@ -132,6 +154,8 @@ class Branch(Scenario):
         self.write("apps/teams/team.yaml", team("team-substituted", "${TIER}"))
         self.write("policies/tags.yaml", *native("tags", "!object.spec.containers[0].image.endsWith(':v2')"))
         self.git_in(".", "init -q -b main", "submodule -q add ../upstream vendor")
+        # The filter stands for git-crypt: Git stores another text than the working tree has.
+        self.git_in(".", f"config filter.hide.clean '{ROT13}'", f"config filter.hide.smudge '{ROT13}'")
         self.commit_in(".")
         self.options = (
             "policies vendor/policies -e 'exceptions/*.yaml' --namespaces teams -r apps,vendor/apps --check-pods"
@@ -141,7 +165,9 @@ class Branch(Scenario):
         super().write(str(self.root / path), *documents)
 
     def findings(self, flags=""):
-        results = json.loads(self.cli(f"apply {self.options} {flags} -o json", None))["results"]
+        # These are the words that a shell makes of `expanded/*`.
+        expanded = shlex.join(f"expanded/{file.name}" for file in (self.root / "expanded").iterdir())
+        results = json.loads(self.cli(f"apply {expanded} {self.options} {flags} -o json", None))["results"]
         return {(row["policy"], row["resource"]["name"]) for row in results if row["result"] in ("fail", "error")}
 
     def add_submodule(self):
@@ -176,6 +202,13 @@ class Branch(Scenario):
             "namespace": lambda: self.write("apps/team.yaml", team("team-plain", "locked")),
             "deleted lookup": lambda: self.remove("teams/listed.yaml"),
             "deleted exception": lambda: self.remove("exceptions/pid.yaml"),
+            "deleted from an expanded pattern": lambda: self.remove("expanded/pid.json"),
+            "link deleted from an expanded pattern": lambda: self.remove("expanded/link.yaml"),
+            "deleted behind a link": lambda: self.remove("shared/pid.yaml"),
+            "edited beside a repeated key": lambda: self.write("apps/repeated.yaml", pod("repeated")),
+            "deleted with a repeated key": lambda: self.remove("apps/repeated.yaml"),
+            "edited behind a filter": lambda: self.write("apps/filtered.yaml", pod("filtered")),
+            "deleted behind a filter": lambda: self.remove("apps/filtered.yaml"),
             "new link": lambda: self.link("apps/new.yaml", "../spare/bad/pod.yaml"),
             "moved link": lambda: self.link("apps/linked", "../spare/bad"),
             "deleted link": lambda: self.remove("apps/linked-team.yaml"),
@@ -206,8 +239,8 @@ class Branch(Scenario):
             before = self.findings()
             self.git("checkout -q -b change")
             self.edits()[name]()
-            # A run in which some manifest has changed gives no warning.
-            self.write("apps/harmless.yaml", pod("harmless"))
+            # A run in which some manifest has changed gives no warning. A comment changes no kept object.
+            self.write("apps/commented.yaml", pod("commented"), "# a comment\n")
             for directory in ("vendor", ".")[: self.random.randrange(3)]:
                 self.commit_in(directory)
             added = self.findings() - before
@@ -224,6 +257,60 @@ class Branch(Scenario):
         self.write("README.md", "text")
         for flags in "", " --render":
             self.cli(f"apply {self.options} --changed-since main{flags}", 0, absent="does not track")
+
+    def test_which_deletions_and_edits_cost_the_shortcut(self):
+        workloads = [pod("gone"), deployment("gone")]
+        broken = "kind: Pod\napiVersion: v1\nmetadata: [\n"
+        # A case has a path, the old text, the new text or None, and whether everything is evaluated.
+        cases = [
+            ("apps/a.yaml", dump(*workloads), None, False),
+            ("apps/filtered-too.yaml", dump(*workloads), None, False),
+            ("apps/filtered-too.yaml", dump(*workloads), dump(pod("gone")), False),
+            ("apps/notes.txt", "text", None, False),
+            ("apps/package.json", '{"name": "a"}', '{"name": "b"}', False),
+            ("elsewhere/a.yaml", broken, dump(pod()), False),
+            ("apps/a.yaml", dump(*workloads, settings("gone")), None, True),
+            ("apps/a.yaml", dump(*workloads, broken), None, True),
+            ("apps/a.yaml", dump(obj("example.com/v1", "Deployment", "gone")), None, True),
+            ("apps/a.yaml", broken, dump(pod()), True),
+            ("apps/package.json", '{"name": "a"}', None, True),
+            ("elsewhere/a.yml", dump(*workloads), None, True),
+            ("elsewhere/Kustomization", "resources: []\n", None, True),
+        ]
+        for path, old, new, is_whole in cases:
+            with self.subTest(path=path, old=old, new=new):
+                self.write(path, old)
+                self.commit_in(".")
+                self.remove(path) if new is None else self.write(path, new)
+                self.write("apps/harmless.yaml", pod("harmless"))
+                self.assertEqual(("pinned", "old") in self.findings("--changed-since HEAD"), is_whole)
+                self.remove("apps/harmless.yaml")
+
+    def test_a_deleted_workload_counts_if_a_policy_may_look_it_up(self):
+        self.write("policies/looks-up.yaml", LOOKS_UP)
+        self.commit_in(".")
+        self.remove("apps/assumed.yaml")
+        self.assertIn(("pinned", "old"), self.findings("--changed-since HEAD"))
+
+    def test_a_deleted_submodule_costs_the_shortcut(self):
+        self.git_in(".", "submodule -q add ../upstream elsewhere")
+        self.commit_in(".")
+        self.git("rm -q elsewhere")
+        self.assertIn(("pinned", "old"), self.findings("--changed-since HEAD"))
+
+    def test_a_deleted_overlay_no_longer_completes_its_base(self):
+        self.write("apps/base/kustomization.yaml", {"resources": ["pod.yaml"]})
+        self.write("apps/base/pod.yaml", pod("incomplete", image=None))
+        patch = {"patch": dump(pod("incomplete"))}
+        self.write("overlay/kustomization.yaml", {"resources": ["../apps/base"], "patches": [patch]})
+        self.commit_in(".")
+        self.options += " --validate strict"
+        before = self.findings()
+        self.remove("overlay/kustomization.yaml")
+        self.write("apps/harmless.yaml", pod("harmless"))
+        added = self.findings() - before
+        self.assertEqual({name for _, name in added}, {"incomplete"})
+        self.assertLessEqual(added, self.findings("--changed-since HEAD"))
 
     def test_an_untracked_policy_counts_as_unchanged_and_is_named_once(self):
         self.write("ignored.yaml", *native("a", "false"))

@@ -9,8 +9,11 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "json/json.h"
+#include "pipeline/cluster/workloads.h"
 #include "pipeline/session/graph_findings.h"
 #include "project/coverage/affected_files.h"
+#include "project/files/file_kind.h"
+#include "project/graph/kustomization.h"
 
 namespace portcullis::pipeline {
 namespace {
@@ -90,20 +93,73 @@ class OldManifests {
   explicit OldManifests(const ChangedFiles& changed) : files_(changed.Before()) {
     std::vector<input::InputFile> texts;
     for (const ChangedFiles::OldFile& file : files_) {
-      if (file.text) texts.push_back(input::TextInput(file.path, *file.text));
+      if (file.text)
+        texts.emplace_back(input::TextInput(file.path, *file.text)).may_repeat_keys = true;
     }
     stream_.emplace(std::move(texts), input::StreamOptions{input::kKeepAll});
     for (input::Document document; stream_->Next(&document);) documents_.push_back(document);
+    for (const input::Diagnostic& problem : stream_->diagnostics())
+      with_diagnostics_.insert(problem.error.span.file);
   }
 
   const std::vector<ChangedFiles::OldFile>& files() const { return files_; }
   const std::vector<input::Document>& documents() const { return documents_; }
+  // Returns true if documents() certainly has all that the file held.
+  bool IsReadCleanly(const ChangedFiles::OldFile& file) const {
+    return file.text && !with_diagnostics_.contains(file.path);
+  }
 
  private:
   std::vector<ChangedFiles::OldFile> files_;
   std::optional<input::DocumentStream> stream_;
   std::vector<input::Document> documents_;
+  project::PathSet with_diagnostics_;
 };
+
+// Returns true if the branch has deleted something that may have decided about other manifests.
+// Today's inputs cannot tell that: a shell may have expanded a pattern, or a link may have led to
+// the file. So the only harmless file lay below the resources, and had nothing but workloads.
+bool HasDeletedInput(const project::PathSet& places, const world::Builder& builder,
+                     const ChangedFiles& changed, const OldManifests& old) {
+  const auto may_matter = [&](const ChangedFiles::OldFile& file) {
+    const auto holds = [&](const std::string& place) {
+      return project::IsAtOrBelow(file.path, place);
+    };
+    return changed.deleted().contains(file.path) &&
+           (!old.IsReadCleanly(file) || std::ranges::none_of(places, holds));
+  };
+  const auto may_be_read = [&](const input::Document& document) {
+    const bool is_pod = document.api_version == "v1" && document.kind == "Pod";
+    return changed.deleted().contains(document.input) &&
+           (!(is_pod || IsWorkload(document.root)) || builder.Keeps(document));
+  };
+  const auto is_kustomization = [](const std::string& file) {
+    return project::IsKustomizationName(file);  // `Kustomization` has no extension
+  };
+  return std::ranges::any_of(old.files(), may_matter) ||
+         std::ranges::any_of(old.documents(), may_be_read) ||
+         std::ranges::any_of(changed.deleted(), is_kustomization);
+}
+
+// Returns true if the old text of an edited manifest gives a diagnostic, so that it may have had
+// objects that `old` lacks. The file of another tool, such as a workflow, is no manifest.
+bool HasUnreadableOldManifest(const input::DocumentStream& resources, const OldManifests& old) {
+  project::PathSet suspects;
+  for (const ChangedFiles::OldFile& file : old.files()) {
+    const auto may_be_manifest = [&file](std::string_view text) {
+      return project::HoldsNothing(text) ||
+             project::KindOfFile(file.path, text, /*is_broken=*/true).role !=
+                 project::FileKind::Role::kOther;
+    };
+    if (!old.IsReadCleanly(file) &&
+        (may_be_manifest(file.text.value_or("")) || may_be_manifest(project::FileText(file.path))))
+      suspects.insert(file.path);
+  }
+  return !suspects.empty() &&
+         std::ranges::any_of(resources.files(), [&](const input::InputFile& file) {
+           return suspects.contains(project::SourcePath(file.path));
+         });
+}
 
 // Whether the objects that the run keeps for lookups differ in some file that is not proven to be
 // unchanged. Rendered objects are not compared.
@@ -157,6 +213,10 @@ std::optional<Narrowing> Narrowing::Of(const Options& options, Inputs& inputs,
   ChangedFiles& changed = out.changed_;
   if (HaveSharedInputsChanged(options, inputs, changed)) return std::nullopt;
   const OldManifests old(changed);
+  const project::PathSet places = PlacesOfResources(options, resources);
+  if (HasDeletedInput(places, inputs.builder(), changed, old) ||
+      HasUnreadableOldManifest(resources, old))
+    return std::nullopt;
   std::vector<input::Document> old_releases;
   for (const input::Document& document : old.documents()) {
     if (project::IsRelease(document.api_version, document.kind)) old_releases.push_back(document);
@@ -165,8 +225,7 @@ std::optional<Narrowing> Narrowing::Of(const Options& options, Inputs& inputs,
   if (reader.renders() &&
       (!old_releases.empty() || MayRenderOtherObjects(inputs, resources, changed)))
     return std::nullopt;
-  if (HaveKeptObjectsChanged(PlacesOfResources(options, resources), inputs.builder(), resources,
-                             changed, old))
+  if (HaveKeptObjectsChanged(places, inputs.builder(), resources, changed, old))
     return std::nullopt;
   out.redeployed_ =
       project::AddIncludedFiles(changed, old_releases, reader.index(), reader.variables());

@@ -199,8 +199,11 @@ std::vector<ChangedFiles::OldFile> ChangedFiles::Before() const {
     if (!entry.blob.empty() && !input::HasManifestExtension(path)) continue;
     out.push_back({path, std::nullopt});
     if (entry.blob.empty()) continue;
-    if (auto text = RunGit(entry.repository, {"cat-file", "blob", entry.blob}); text.ok())
-      out.back().text = std::move(text).value();
+    // Git LFS and git-crypt store other bytes than the working tree has.
+    auto text = RunGit(entry.repository,
+                       {"cat-file", "--filters",
+                        "--path=" + path.substr(entry.repository.size() + 1), entry.blob});
+    if (text.ok()) out.back().text = std::move(text).value();
   }
   return out;
 }

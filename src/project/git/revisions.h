@@ -42,7 +42,8 @@ class ChangedFiles {
   // A changed or deleted file as it was.
   struct OldFile {
     std::string path;  // absolute
-    // Nothing if it was a link or a submodule, or if Git does not give it.
+    // The text as a checkout would write it, after Git's filters. It is missing for a link or a
+    // submodule, and if Git fails.
     std::optional<std::string> text;
   };
   // Those that may have had manifests.
