@@ -1,9 +1,12 @@
 """`diff --since` agrees with a run of `apply` on each side (docs/internals/shortcuts.md)."""
 
+import hashlib
 import json
+import os
 import shutil
 import subprocess
 import tarfile
+from unittest import mock
 
 from policy_samples import merging
 from scenario import BINARY, PINNED, ROUNDS, Scenario, classic, obj, pod
@@ -150,6 +153,78 @@ class Sides(Scenario):
         self.git("sparse-checkout set --no-cone /* !/apps/hidden/")
         self.assertFalse((self.root / "apps/hidden").exists())
         self.cli("diff --since HEAD", 0, "no decision changes")
+
+    def test_a_partial_clone_downloads_nothing_that_it_omits(self):
+        for name in "kept.bin", "deleted.bin", "gone/with-its-directory.bin":
+            self.write(f"media/{name}", name)
+        self.write("apps/removed.yaml", pod("removed"))
+        self.write("apps/[odd] name.yaml", pod("odd"))
+        self.commit()
+        self.git("rm -q -r media/deleted.bin media/gone apps/removed.yaml")
+        self.write("apps/[odd] name.yaml", pod("odd", "app:latest"))
+        self.commit()
+        self.git("config uploadpack.allowFilter true")
+        self.git(f"clone -q --filter=blob:none --sparse file://{self.root} ../sparse")
+        self.root = self.directory / "sparse"
+        for patterns in "apps", "--no-cone /*.yaml /apps/", "--cone --sparse-index apps":
+            self.git(f"sparse-checkout set {patterns}")
+            before = {file: file.read_bytes() for file in (self.root / ".git").glob("[ci]*") if file.is_file()}
+            command = "diff --since HEAD~ --no-config policy.yaml -r apps/*.yaml"
+            self.cli(command, 1, "Pod/default/odd  now denied")
+            self.assertEqual({file: file.read_bytes() for file in before}, before)
+            listing = ["git", "rev-list", "--objects", "--all", "--missing=print"]
+            objects = subprocess.run(listing, cwd=self.root, capture_output=True, text=True, check=True).stdout
+            for name in "kept.bin", "deleted.bin", "gone/with-its-directory.bin":
+                blob = hashlib.sha1(f"blob {len(name)}\0{name}".encode()).hexdigest()
+                self.assertIn(f"?{blob}", objects, (patterns, name))
+
+    def test_the_old_side_has_a_file_that_the_branch_deleted_in_a_sparse_checkout(self):
+        self.write("rules/pinned.yaml", PINNED)
+        self.write("rules/other.txt", "text")
+        self.write("apps/plain.yaml", pod("plain", "app:latest"))
+        self.write("policy.yaml", merging("harmless", {}))
+        self.commit()
+        self.git("sparse-checkout set --no-cone *.yaml")
+        self.git("rm -q rules/pinned.yaml")
+        self.cli("diff --since HEAD --no-config policy.yaml rules -r apps/plain.yaml", 1, "now admitted")
+
+    def test_git_lfs_can_be_told_to_download_nothing(self):
+        self.write(".gitattributes", "*.bin filter=media\n")
+        self.write("film.bin", "pointer")
+        self.commit()
+        # Like Git LFS without a login, this filter fails unless it may skip the download.
+        self.git("config filter.media.smudge 'printenv GIT_LFS_SKIP_SMUDGE >/dev/null && cat'")
+        self.git("config filter.media.clean cat")
+        self.git("config filter.media.required true")
+        for environment, status in ({}, 2), ({"GIT_LFS_SKIP_SMUDGE": "1"}, 0):
+            with mock.patch.dict(os.environ):
+                os.environ.pop("GIT_LFS_SKIP_SMUDGE", None)
+                os.environ.update(environment)
+                self.cli("diff --since HEAD", status)
+
+    def test_fail_on_fails_a_changed_input_of_its_class(self):
+        queue = obj("example.com/v1", "Queue", "jobs", size=1)
+        self.write("schemas/queue.json", '{"type": "object"}')
+        self.write("apps/custom.yaml", queue)
+        self.commit()
+        self.write("portcullis.yaml", CONFIG | {"failOn": ["remote-charts", "missing-schemas"]})
+        self.cli("diff --since HEAD", 0)
+        self.write("apps/queue.yaml", application(size=2))
+        self.write("apps/custom.yaml", queue | {"size": 2})
+        cases = [
+            ({"failOn": ["remote-charts"]}, 3),
+            ({"failOn": ["remote-charts"], "strict": True}, 3),
+            ({"failOn": ["remote-charts"], "accept": ["remote-charts"]}, 0),
+            ({"failOn": ["templates"]}, 0),
+            ({"failOn": ["missing-schemas"]}, 3),
+            ({"failOn": ["missing-schemas"], "schemas": ["schemas/{{.ResourceKind}}.json"]}, 0),
+        ]
+        for settings, status in cases:
+            with self.subTest(settings=settings):
+                self.write("portcullis.yaml", CONFIG | settings)
+                self.cli("diff --since HEAD", status, *["`failOn` fails on 1 changed input"][:status])
+        self.write("portcullis.yaml", CONFIG | {"failOn": ["charts"]})
+        self.cli("diff --since HEAD", 2, "portcullis.yaml:", "failOn")
 
     def test_a_crd_is_validated_again_if_it_or_its_mutation_changes(self):
         self.write("apps/crd.yaml", definition())

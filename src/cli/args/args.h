@@ -114,6 +114,12 @@ struct DiffArgs {
   std::size_t max_objects = 0;  // 0: the default of the search
   // The values of the flags whose effect the search cannot show. Those of files are not among them.
   std::vector<std::string> beyond_search;
+  // With --since: the keys of today's portcullis.yaml for which `diff` has no flag, such as
+  // `strict` and `failOn`, as the flags of `apply` parse them.
+  std::shared_ptr<const Args> of_apply;
+  // With --since: the paths that the command line gives in place of a key, by the key's name. It
+  // has only the keys that are not taken from the revision, such as `schemas`.
+  std::map<std::string, std::vector<std::string>> given_paths;
   // Parses the same command line again, with the checkout's portcullis.yaml. Paths in the result
   // still name files of the working tree. Returns nullopt after printing an error.
   std::function<std::optional<Args>(const project::Checkout&)> parse_at_revision;

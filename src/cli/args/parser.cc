@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <iterator>
+#include <map>
 #include <memory>
 #include <set>
 #include <type_traits>
@@ -323,15 +324,15 @@ std::string SettleWords(const Command& command, Parsed& parsed) {
 }
 
 // The command line alone was accepted, so an error lies in the configuration. It is printed.
-bool ParseWithProject(const std::vector<std::string>& words, const ProjectWords& project,
-                      Declare declare, Parsed& parsed) {
+bool ParseWithProject(const std::vector<std::string>& words, const SettingWords& project,
+                      const std::string& file, Declare declare, Parsed& parsed) {
   Reading whole(declare);
   if (whole.Read(words, project.words) == Reading::End::kRun) {
     parsed = std::move(whole.parsed);
     return true;
   }
   base::Error error(base::ErrorCode::kInvalid, whole.problem);
-  error.span.file = project.file;
+  error.span.file = file;
   for (const auto& [option, place] : project.options) {
     Reading one(declare);
     if (one.Read(words, option) == Reading::End::kRun) continue;
@@ -344,6 +345,19 @@ bool ParseWithProject(const std::vector<std::string>& words, const ProjectWords&
   report::PrintText(
       report::DiagnosticText(report::Printable({input::Severity::kError, error}), false), stderr);
   return false;
+}
+
+// Returns the value of DiffArgs::given_paths for a command that has been parsed.
+std::map<std::string, std::vector<std::string>> GivenPathsOfThisRun(const Command& command,
+                                                                    const Settings& settings) {
+  std::map<std::string, std::vector<std::string>> paths;
+  for (const project::ConfigKey& key : settings.keys()) {
+    const Flag* flag = command.Find(key.flag);
+    if (flag != nullptr && flag->is_given && flag->is_list() &&
+        key.type == project::ConfigType::kPaths && !settings.IsFromRevision(key))
+      paths.emplace(key.name, *std::get<std::vector<std::string>*>(flag->target));
+  }
+  return paths;
 }
 
 // `revision` is null, except for the old side of `diff --since`.
@@ -368,7 +382,8 @@ Args ParseWords(const std::vector<std::string>& words, bool verbose, Declare dec
       reads_config ? ReadProjectWords(command, given.parsed, *settings, revision) : ProjectWords();
   const auto complete = [&](const ProjectWords& added, Args& out) {
     Parsed whole = given.parsed;
-    if (!added.words.empty() && !ParseWithProject(words, added, declare, whole)) return false;
+    if (!added.own.words.empty() && !ParseWithProject(words, added.own, added.file, declare, whole))
+      return false;
     if (added.kubernetes != 0) {
       whole.args.kubernetes = added.kubernetes;
       whole.args.diff.beyond_search.push_back(schema::KubernetesName(added.kubernetes));
@@ -394,6 +409,13 @@ Args ParseWords(const std::vector<std::string>& words, bool verbose, Declare dec
   if (!project.ok || !complete(project, args)) return nothing;
   for (const ProjectWords& environment : project.environments) {
     if (!complete(environment, args.environments.emplace_back())) return nothing;
+  }
+  if (!args.diff.since.empty() && revision == nullptr) {
+    Parsed of_apply;
+    if (!ParseWithProject({"apply"}, project.foreign, project.file, declare, of_apply))
+      return nothing;
+    args.diff.of_apply = std::make_shared<const Args>(std::move(of_apply.args));
+    args.diff.given_paths = GivenPathsOfThisRun(command, *settings);
   }
   return args;
 }

@@ -29,6 +29,13 @@ std::string CompletionScript(const Command& program, const std::string& shell);
 
 // The parts of the parser.
 
+// Settings of portcullis.yaml as the words of a command line.
+struct SettingWords {
+  std::vector<std::string> words;
+  // Each option by itself, with the place in the file that an error in it gets.
+  std::vector<std::pair<std::vector<std::string>, base::Error>> options;
+};
+
 // What the project's configuration adds to a command line that was parsed: the words of all options
 // that it does not have.
 struct ProjectWords {
@@ -36,10 +43,9 @@ struct ProjectWords {
   std::string file;
   std::string folder;  // to which its patterns are relative
   bool has_excludes = false;
-  int kubernetes = 0;  // the target, unless the command line names one
-  std::vector<std::string> words;
-  // Each option by itself, with the place in the file that an error in it gets.
-  std::vector<std::pair<std::vector<std::string>, base::Error>> options;
+  int kubernetes = 0;    // the target, unless the command line names one
+  SettingWords own;      // for the flags of the command
+  SettingWords foreign;  // for the flags that the command does not have
   std::string environment;
   std::vector<ProjectWords> environments;  // that are to be checked, each whole
   bool ignores_environments = false;

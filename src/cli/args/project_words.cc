@@ -44,6 +44,19 @@ std::vector<Setting> WithSettings(std::vector<Setting> shared, const std::vector
   return shared;
 }
 
+void AddSetting(const Setting& setting, SettingWords& out) {
+  const std::string& option = setting.key->option;
+  auto& [words, place] = out.options.emplace_back();
+  place.span = setting.place;
+  place.path = setting.key->name;
+  if (setting.values.empty()) words.push_back(option);
+  for (const std::string& value : setting.values) {
+    if (!option.empty()) words.push_back(option);
+    words.push_back(OneValue(value));
+  }
+  out.words.insert(out.words.end(), words.begin(), words.end());
+}
+
 void AddWords(const Command& command, const Parsed& parsed, const std::vector<Setting>& settings,
               ProjectWords& out) {
   const auto is_given = [&command](const std::string& name) {
@@ -51,8 +64,8 @@ void AddWords(const Command& command, const Parsed& parsed, const std::vector<Se
     return command.Find(name) == nullptr || command.IsGiven(name);
   };
   for (const Setting& setting : settings) {
-    const std::string& option = setting.key->option;
     const std::string& name = setting.key->flag;
+    if (command.Find(name) == nullptr) AddSetting(setting, out.foreign);
     // Both give values, and only one of them can.
     const bool is_values = name == "--set" || name == "--values-file";
     const bool has_form = parsed.table || is_given("--table") || is_given("--policy-report");
@@ -67,15 +80,7 @@ void AddWords(const Command& command, const Parsed& parsed, const std::vector<Se
     const Flag* flag = command.Find(name);
     if (flag != nullptr && flag->needs == "--since" && !command.IsGiven("--since")) continue;
     if (name == "--exclude") out.has_excludes = true;
-    auto& [words, place] = out.options.emplace_back();
-    place.span = setting.place;
-    place.path = setting.key->name;
-    if (setting.values.empty()) words.push_back(option);
-    for (const std::string& value : setting.values) {
-      if (!option.empty()) words.push_back(option);
-      words.push_back(OneValue(value));
-    }
-    out.words.insert(out.words.end(), words.begin(), words.end());
+    AddSetting(setting, out.own);
   }
 }
 

@@ -160,7 +160,7 @@ class DiffRun {
     diff.uncompared_settings = inputs_.settings().changed;
     UncheckedChanges unchecked = CompareUncheckedInputs();
     diff.unchecked_inputs = std::move(unchecked.names);
-    if (inputs_.settings().has_excuses && diff.decisions.empty() && diff.has_lasting_violations) {
+    if (inputs_.settings().has_excuses() && diff.decisions.empty() && diff.has_lasting_violations) {
       after.sink().Advice({base::ErrorCode::kUnsupported,
                            "some objects have violations on both sides; only `apply` shows whether "
                            "the baseline or an ignore covers them"});

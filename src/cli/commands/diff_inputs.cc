@@ -146,7 +146,11 @@ bool DiffInputs::ReadEnvironments(const Args& args) {
   before_ = old->environments.empty() ? std::vector{*old} : old->environments;
   after_ = args.environments.empty() ? std::vector{args} : args.environments;
   for (std::vector<Args>* sides : {&before_, &after_}) {
-    for (Args& side : *sides) side.strict = settings_.strict;
+    for (Args& side : *sides) {
+      side.strict = args.diff.of_apply->strict;
+      side.apply.fail_on = settings_.of_apply.fail_on;
+      if (!NeedsSchemas(side)) side.apply.schemas.clear();  // they are not worth a download
+    }
   }
   // A change may add the first manifests to the configuration, or remove the last.
   const auto has_manifests = [](const Args& side) { return !side.resources.empty(); };

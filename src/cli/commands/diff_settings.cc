@@ -1,13 +1,14 @@
 #include "cli/commands/diff_settings.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <map>
 #include <set>
-#include <span>
 #include <string_view>
 
 #include "cli/args/settings.h"
 #include "project/config/config.h"
+#include "project/files/input_record.h"
 #include "project/system/paths.h"
 
 namespace portcullis::cli {
@@ -23,18 +24,6 @@ void AddFileContents(std::string path, std::set<std::string>& contents) {
   contents.insert(project::FileText(path));
   for (const std::string& file : project::VisibleFilesBelow(path))
     contents.insert(std::string(project::FileNameOf(file)) + "\n" + project::FileText(file));
-}
-
-// These are the locations of this run, so they include those that a flag names.
-bool HaveSchemasChanged(std::span<const std::string> locations, const project::Checkout& revision) {
-  return std::ranges::any_of(locations, [&](const std::string& location) {
-    const std::string path = project::JoinPath(project::AbsolutePath("."), location);
-    std::set<std::string> before;
-    std::set<std::string> after;
-    AddFileContents(revision.PathOf(path).value_or(""), before);
-    AddFileContents(path, after);
-    return before != after;
-  });
 }
 
 // `revision` is null for the new side.
@@ -71,21 +60,29 @@ UncomparedSettings CompareSettings(const Args& args, const std::string& old_file
   const std::string& new_file = args.config_file;
   SettingContents before = ReadUncomparedSettings(settings, old_file, &revision);
   SettingContents after = ReadUncomparedSettings(settings, new_file, nullptr);
-  UncomparedSettings out;
-  out.has_excuses = after.contains("baseline") || after.contains("allowIgnores");
-  const project::Config config =
-      new_file.empty() ? project::Config() : project::ReadConfig(settings.keys(), new_file);
-  for (const project::Setting& setting : config.settings) {
-    if (setting.key->name == "strict") out.strict = true;
-    if (setting.key->name == "baseline") out.baseline = setting.values.front();
-    if (setting.key->name == "accept") out.accept = setting.values;
+  for (const auto& [key, paths] : args.diff.given_paths) {
+    for (const std::string& given : paths) {
+      const std::string path = project::JoinPath(project::AbsolutePath("."), given);
+      AddFileContents(revision.PathOf(path).value_or(""), before[key]);
+      AddFileContents(path, after[key]);
+    }
   }
+  UncomparedSettings out;
+  out.of_apply = args.diff.of_apply->apply;
   for (const project::ConfigKey& key : settings.keys()) {
-    if (before[key.name] != after[key.name] ||
-        (key.name == "schemas" && HaveSchemasChanged(args.apply.schemas, revision)))
-      out.changed.emplace_back(key.name);
+    if (before[key.name] != after[key.name]) out.changed.emplace_back(key.name);
   }
   return out;
+}
+
+bool NeedsSchemas(const Args& side) {
+  using project::Gap;
+  const auto is_named = [&side](Gap gap) {
+    const std::string_view name = project::kGapNames.at(static_cast<std::size_t>(gap));
+    return std::ranges::count(side.apply.fail_on, name) != 0;
+  };
+  return side.apply.validate == pipeline::ValidateMode::kStrict || is_named(Gap::kSchema) ||
+         is_named(Gap::kRules) || is_named(Gap::kEncrypted);
 }
 
 }  // namespace portcullis::cli

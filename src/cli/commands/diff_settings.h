@@ -16,17 +16,19 @@ namespace portcullis::cli {
 struct UncomparedSettings {
   // The keys whose values differ, or whose files do.
   std::vector<std::string> changed;
-  // True if the new side has a baseline or allows inline ignores.
-  bool has_excuses = false;
-  // Today's values of the keys that decide whether an unchecked input fails the run.
-  bool strict = false;
-  std::string baseline;
-  std::vector<std::string> accept;
+  // Today's values of those keys, such as the baseline.
+  pipeline::ApplyOptions of_apply;
+
+  // Returns true if the new side has a baseline or allows inline ignores.
+  bool has_excuses() const { return !of_apply.baseline.empty() || of_apply.allow_ignores; }
 };
 
 // `old_file` is the configuration of the revision, or empty if it has none.
 UncomparedSettings CompareSettings(const Args& args, const std::string& old_file,
                                    const project::Checkout& revision);
+
+// Returns true if it can change the exit status of `diff` which schema an object has.
+bool NeedsSchemas(const Args& side);
 
 }  // namespace portcullis::cli
 

@@ -178,7 +178,7 @@ void DiffSide::EvaluateManifests(DiffSide* old_side) {
   session_.EvaluateAll([&](const input::Document& document, const engine::ManifestResult& all) {
     arena.Reset();
     const engine::ManifestResult& first = filter.Start(document, all, /*has_excuses=*/false);
-    if (args_.apply.validate == pipeline::ValidateMode::kStrict)
+    if (NeedsSchemas(args_))
       validation.AddGap(document, first, !session_.variables().unknown.empty());
     engine::ManifestResult result = trial.only ? session_.Try(document, trial, arena) : first;
     std::vector<policy::ResultRow> rows;

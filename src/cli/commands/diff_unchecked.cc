@@ -20,8 +20,8 @@ namespace portcullis::cli {
 namespace {
 
 Args WithBaseline(Args args, const UncomparedSettings& settings) {
-  args.apply.baseline = settings.baseline;
-  args.apply.accept = settings.accept;
+  args.apply.baseline = settings.of_apply.baseline;
+  args.apply.accept = settings.of_apply.accept;
   return args;
 }
 
@@ -100,20 +100,21 @@ std::string NameOfPart(const UncheckedPart& part) {
 
 std::vector<report::Cause> CausesFor(const std::vector<const UncheckedPart*>& parts) {
   constexpr std::size_t kMostListed = 3;
-  std::map<std::string, report::Cause> by_class;
+  std::map<std::pair<std::string, std::string_view>, report::Cause> by_class;
   std::set<decltype(InputOf(*parts.front()))> counted;
   for (const UncheckedPart* part : parts) {
-    if (!part->fails_strict || !counted.insert(InputOf(*part)).second) continue;
-    report::Cause& cause = by_class[part->gap];
+    if (part->failing_key.empty() || !counted.insert(InputOf(*part)).second) continue;
+    report::Cause& cause = by_class[{part->gap, part->failing_key}];
     if (++cause.count <= kMostListed)
       cause.examples.push_back(pipeline::ExampleLine(part->description, /*is_whole=*/false));
   }
   std::vector<report::Cause> causes;
-  for (auto& [gap, cause] : by_class) {
+  for (auto& [reason, cause] : by_class) {
+    const auto& [gap, key] = reason;
     cause.status = pipeline::kExitNothing;
     cause.name = gap;
     cause.text =
-        "`strict` fails on " +
+        "`" + std::string(key) + "` fails on " +
         base::CountText(cause.count, "changed input that was", "changed inputs that were") +
         " not checked: " + gap;
     causes.push_back(std::move(cause));
@@ -171,8 +172,12 @@ bool UncheckedWatch::AddUnchecked(const project::UncheckedInput& unchecked) {
   part.content = ContentOf(unchecked);
   part.description.message = (part.object.empty() ? "" : part.object + ": ") + reason.text;
   secrets().Mask(&part.description.message);
-  part.fails_strict = args_.strict && !reason.error && gate_.LooksFor(part.gap);
-  if (part.fails_strict || reason.error)
+  if (!reason.error && gate_.IsNamed(reason.gap) && !gate_.IsAccepted(reason.gap)) {
+    part.failing_key = "failOn";
+  } else if (!reason.error && args_.strict && gate_.LooksFor(part.gap)) {
+    part.failing_key = "strict";
+  }
+  if (!part.failing_key.empty() || reason.error)
     part.digest = baseline::IdentityOfUnchecked(unchecked, Files()).digest;
   if (!reason.error) {
     parts_.push_back(std::move(part));

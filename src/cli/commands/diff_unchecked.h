@@ -7,6 +7,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "baseline/excuses.h"
@@ -27,7 +28,8 @@ struct UncheckedPart {
   std::string content;  // a hash of all that the reason and the object hold
   std::string digest;   // as in a baseline; left empty unless it can decide
   bool has_changed_files = false;
-  bool fails_strict = false;
+  // The key of portcullis.yaml that fails the run if this part is new; empty if none does.
+  std::string_view failing_key;
   std::string gap;                     // the name of its class
   base::Error description;             // with its place
   std::optional<base::Error> failure;  // of a build

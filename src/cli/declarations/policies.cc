@@ -182,8 +182,6 @@ void DeclareDiff(Command& program, Parsed& parsed) {
       args.apply.validate = parsed.validate == "strict" ? pipeline::ValidateMode::kStrict
                                                         : pipeline::ValidateMode::kWarn;
     }
-    // In the other modes they change no decision, and are not worth a download.
-    if (args.apply.validate != pipeline::ValidateMode::kStrict) args.apply.schemas.clear();
     if (args.scan.enabled && args.operation != "CREATE" && args.operation != "UPDATE")
       parsed.refused = "--operation must be CREATE or UPDATE with --cluster";
     if (args.diff.search && args.operation == "CONNECT")

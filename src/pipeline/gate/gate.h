@@ -52,6 +52,9 @@ class Gate {
   bool Excuses(const input::Diagnostic& problem, const input::Document* object);
   // Whether the run looks for unchecked inputs of this class of a baseline.
   bool LooksFor(std::string_view gap) const;
+  // These return true if --accept, or --fail-on, names this class of unchecked input.
+  bool IsAccepted(project::Gap gap) const;
+  bool IsNamed(project::Gap gap) const;
   // Whether an earlier environment had this finding.
   bool IsRepeated(const report::ResourceId& resource, const report::Result& result);
   // Comes after the object has been reported as unchecked, if it is. `is_workload`: it is a Pod or
@@ -84,8 +87,6 @@ class Gate {
   void FailOn(const project::UncheckedInput& unchecked, baseline::Match match);
   void ShowExcused(base::Error error, bool is_error);
   bool IsRecorded(const input::Diagnostic& problem, const input::Document* object);
-  bool IsAccepted(project::Gap gap) const;
-  bool IsNamed(project::Gap gap) const;
   const report::Summary& Judge();
 
   const Options& options_;

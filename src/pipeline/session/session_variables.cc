@@ -79,8 +79,9 @@ bool Session::MayBeRead(Visit& visit) {
 }
 
 std::string Session::ReadBySkippedRules(Visit& visit) {
-  // A strict `diff` compares the digest without a baseline too.
-  if (options_.apply.baseline.empty() && !options_.strict) return {};
+  // With `strict` or `failOn`, `diff` compares the digest without a baseline too.
+  if (options_.apply.baseline.empty() && !options_.strict && options_.apply.fail_on.empty())
+    return {};
   const project::VariableScope* scope = visit.variables.scope;
   const doc::Value object = baseline::WithoutSecretValues(
       scope == nullptr || scope->secrets.empty()

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <string_view>
 #include <system_error>
+#include <utility>
 
 #include "absl/strings/str_replace.h"
 #include "base/output_file.h"
@@ -17,8 +18,10 @@ namespace {
 namespace fs = std::filesystem;
 
 // Makes `tree` a second working tree of the repository, with an index of its own. Unlike
-// `git worktree add`, this leaves no trace in the repository.
-base::Result<void> WriteGitDirectory(const std::string& repository, const std::string& tree) {
+// `git worktree add`, this leaves no trace in the repository. Returns the Git directory of the
+// repository's own working tree.
+base::Result<std::string> WriteGitDirectory(const std::string& repository,
+                                            const std::string& tree) {
   PC_ASSIGN(const std::string output,
             RunGit(repository, {"rev-parse", "--git-dir", "--git-common-dir"}));
   const std::vector<std::string_view> directories = Split(output, '\n');
@@ -26,9 +29,72 @@ base::Result<void> WriteGitDirectory(const std::string& repository, const std::s
     return base::OutputError(repository, "cannot find the repository's .git directory");
   std::error_code reported_by_write;
   fs::create_directories(tree + "/.git/info", reported_by_write);
-  PC_TRY(base::WriteWhole(tree + "/.git/HEAD",
-                          FileText(JoinPath(repository, directories[0]) + "/HEAD")));
-  return base::WriteWhole(tree + "/.git/commondir", JoinPath(repository, directories[1]));
+  const std::string git_directory = JoinPath(repository, directories[0]);
+  PC_TRY(base::WriteWhole(tree + "/.git/HEAD", FileText(git_directory + "/HEAD")));
+  PC_TRY(base::WriteWhole(tree + "/.git/commondir", JoinPath(repository, directories[1])));
+  return git_directory;
+}
+
+// Returns the relative paths that the index marks as absent from the working tree.
+base::Result<PathSet> SkippedEntriesOf(const std::string& tree,
+                                       std::vector<std::string> environment) {
+  constexpr std::string_view kSkipped = "S ";
+  PC_ASSIGN(const std::string entries,
+            RunGit(tree, {"ls-files", "-t", "-z"}, std::move(environment)));
+  PathSet names;
+  for (const std::string_view entry : Split(entries, '\0')) {
+    if (entry.starts_with(kSkipped)) names.emplace(entry.substr(kSkipped.size()));
+  }
+  return names;
+}
+
+// Returns the relative paths in the index of the empty `tree` that the repository's sparse patterns
+// leave out. Today's index lacks those that the branch has deleted. If Git cannot apply the
+// patterns, the result is empty, and those files are only written needlessly.
+PathSet EntriesOutsideSparsePatterns(const std::string& repository,
+                                     const std::string& git_directory, const std::string& tree) {
+  const std::string patterns = git_directory + "/info/sparse-checkout";
+  if (!IsFile(patterns) ||
+      RunGit(repository, {"config", "--bool", "core.sparseCheckout"}).value_or("") != "true\n")
+    return {};
+  const std::string own_patterns = tree + "/.git/info/sparse-checkout";
+  const std::string index = tree + "/.git/sparse-index";
+  const std::vector<std::string> environment = {"GIT_INDEX_FILE=" + index, "GIT_WORK_TREE=" + tree};
+  std::error_code error;
+  const bool is_applied = fs::copy_file(patterns, own_patterns, error) &&
+                          fs::copy_file(tree + "/.git/index", index, error) &&
+                          RunGit(tree,
+                                 {"-c", "core.sparseCheckout=true", "-c", "core.splitIndex=false",
+                                  "-c", "index.sparse=false", "sparse-checkout", "reapply"},
+                                 environment)
+                              .ok();
+  fs::remove(own_patterns, error);
+  return is_applied ? SkippedEntriesOf(tree, environment).value_or({}) : PathSet();
+}
+
+// Writes the files of the tree's index, except the `omitted` ones. `index` is the variable that
+// selects that index. Git runs in the repository, where its filters find their keys.
+base::Result<void> WriteEntries(const std::string& repository, const std::string& tree,
+                                const std::string& index, const PathSet& omitted) {
+  constexpr std::size_t kMostArgumentBytes = std::size_t{64} << 10;
+  const auto write = [&](std::vector<std::string> words) -> base::Result<void> {
+    words.insert(words.begin(), {"checkout-index", "--prefix=" + tree + "/"});
+    PC_TRY(RunGit(repository, std::move(words), {index}));
+    return {};
+  };
+  if (omitted.empty()) return write({"--all"});
+  PC_ASSIGN(const std::string names, RunGit(repository, {"ls-files", "-z"}, {index}));
+  std::vector<std::string> batch = {"--"};
+  std::size_t bytes = 0;
+  for (const std::string_view name : Split(names, '\0')) {
+    if (omitted.contains(name)) continue;
+    batch.emplace_back(name);
+    bytes += name.size();
+    if (bytes < kMostArgumentBytes) continue;
+    PC_TRY(write(std::exchange(batch, {"--"})));
+    bytes = 0;
+  }
+  return write(std::move(batch));
 }
 
 bool IsCheapToCopy(const std::string& path) {
@@ -98,29 +164,19 @@ base::Result<void> Checkout::Open(const std::string& revision, const std::string
 
 base::Result<void> Checkout::Export(const std::string& repository, const std::string& commit) {
   const std::string tree = prefix_ + repository;
-  PC_TRY(WriteGitDirectory(repository, tree));
+  PC_ASSIGN(const std::string git_directory, WriteGitDirectory(repository, tree));
   const std::string index = "GIT_INDEX_FILE=" + tree + "/.git/index";
-  PC_TRY(RunGit(repository, {"-c", "core.splitIndex=false", "read-tree", commit}, {index}));
-  PC_TRY(RunGit(repository, {"checkout-index", "--all", "--prefix=" + tree + "/"}, {index}));
+  PC_TRY(RunGit(repository,
+                {"-c", "core.splitIndex=false", "-c", "index.sparse=false", "read-tree", commit},
+                {index}));
+  // `git checkout REVISION` would leave out what a sparse checkout leaves out today. Git must not
+  // be asked for those files, because a partial clone would download each of them.
+  PC_ASSIGN(PathSet omitted, SkippedEntriesOf(repository, {}));
+  omitted.merge(EntriesOutsideSparsePatterns(repository, git_directory, tree));
+  std::erase_if(omitted, [&](const std::string& name) { return Exists(repository + "/" + name); });
+  PC_TRY(WriteEntries(repository, tree, index, omitted));
   exported_.push_back(repository);
-  PC_TRY(CompleteLinksAndSubmodules(repository));
-  return RemoveSparseFiles(repository);
-}
-
-// `git checkout REVISION` would leave out what a sparse checkout leaves out today.
-base::Result<void> Checkout::RemoveSparseFiles(const std::string& repository) const {
-  constexpr std::string_view kSkipped = "S ";
-  PC_ASSIGN(const std::string entries, RunGit(repository, {"ls-files", "-t", "-z"}));
-  for (const std::string_view entry : Split(entries, '\0')) {
-    if (!entry.starts_with(kSkipped)) continue;
-    fs::path path = repository + "/" + std::string(entry.substr(kSkipped.size()));
-    std::error_code error;
-    // In the revision, the way to the file may be a link to the user's own files.
-    const fs::path directory = prefix_ + path.parent_path().native();
-    if (fs::weakly_canonical(directory, error) != directory) continue;
-    while (!Exists(path) && fs::remove(prefix_ + path.native(), error)) path = path.parent_path();
-  }
-  return {};
+  return CompleteLinksAndSubmodules(repository);
 }
 
 base::Result<void> Checkout::CompleteLinksAndSubmodules(const std::string& repository) {

@@ -49,7 +49,6 @@ class Checkout {
   base::Result<void> CompleteLinksAndSubmodules(const std::string& repository);
   base::Result<void> ShareUnversionedFiles(const std::string& repository,
                                            const PathSet& withheld) const;
-  base::Result<void> RemoveSparseFiles(const std::string& repository) const;
 
   std::string revision_;
   std::string commit_;

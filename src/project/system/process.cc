@@ -50,25 +50,27 @@ std::string LastLine(std::string text) {
 // Such variables select a repository, an index, a namespace or a cluster, or change the output.
 constexpr std::string_view kToolVariables[] = {"GIT_", "HELM_", "KUBE", "KUSTOMIZE_ENABLE_",
                                                "POD_NAMESPACE="};
-constexpr std::string_view kLoginVariables[] = {"GIT_ASKPASS=",
-                                                "GIT_SSH",
-                                                "GIT_SSL_",
-                                                "GIT_PROXY_",
-                                                "GIT_HTTP_",
-                                                "GIT_CONFIG_",
-                                                "GIT_EXEC_PATH=",
-                                                "GIT_ALLOW_PROTOCOL=",
-                                                "GIT_TERMINAL_PROMPT=",
-                                                "HELM_REGISTRY_CONFIG=",
-                                                "HELM_REPOSITORY_",
-                                                "HELM_CONFIG_HOME=",
-                                                "HELM_CACHE_HOME=",
-                                                "HELM_DATA_HOME="};
+// These variables are passed on all the same. They control logins, proxies and downloads.
+constexpr std::string_view kPassedVariables[] = {"GIT_ASKPASS=",
+                                                 "GIT_SSH",
+                                                 "GIT_SSL_",
+                                                 "GIT_PROXY_",
+                                                 "GIT_HTTP_",
+                                                 "GIT_CONFIG_",
+                                                 "GIT_EXEC_PATH=",
+                                                 "GIT_ALLOW_PROTOCOL=",
+                                                 "GIT_TERMINAL_PROMPT=",
+                                                 "GIT_LFS_SKIP_SMUDGE=",
+                                                 "HELM_REGISTRY_CONFIG=",
+                                                 "HELM_REPOSITORY_",
+                                                 "HELM_CONFIG_HOME=",
+                                                 "HELM_CACHE_HOME=",
+                                                 "HELM_DATA_HOME="};
 
 bool IsForTools(std::string_view variable) {
   const auto starts = [variable](std::string_view start) { return variable.starts_with(start); };
   return std::ranges::none_of(kToolVariables, starts) ||
-         std::ranges::any_of(kLoginVariables, starts);
+         std::ranges::any_of(kPassedVariables, starts);
 }
 
 }  // namespace
