@@ -141,7 +141,8 @@ void Session::AddDocumentErrors(Visit& visit) const {
 void Session::AddValidation(Visit& visit, const Worker& worker) const {
   if (options_.evaluation.judges_documents) AddDocumentErrors(visit);
   if (!visit.result) return;
-  const NamespaceOverlay overlay(namespaces_, worker.outlook.providers());
+  const NamespaceOverlay overlay(namespaces_, worker.outlook.providers(), visit.document,
+                                 visit.hidden_limits);
   const std::optional<doc::Path> pod_path = CheckedPodPath(visit);
   const Deployment deployment{visit.document,
                               types(),
