@@ -1,6 +1,18 @@
 """With --check-pods, the LimitRanges and quotas that a Namespace generates count like written ones."""
 
-from limit_samples import ANY_POD, NEEDS_LIMIT, LimitScenario, app, at_most, defaults, flux, generating, namespace, placed, quota
+from limit_samples import (
+    ANY_POD,
+    NEEDS_LIMIT,
+    LimitScenario,
+    app,
+    at_most,
+    defaults,
+    flux,
+    generating,
+    namespace,
+    placed,
+    quota,
+)
 from policy_samples import deny, merging
 from scenario import classic, native, obj
 
@@ -75,14 +87,18 @@ class Generated(LimitScenario):
         self.assert_fails("policy.yaml -r repo/apps.yaml --namespaces repo/namespace.yaml --check-pods")
 
     def test_printed_objects_lack_the_generated_defaults(self):
-        self.write("policy.yaml", merging("label", {"metadata": {"labels": {"a": "b"}}}), generating("sizes", defaults()))
+        self.write(
+            "policy.yaml", merging("label", {"metadata": {"labels": {"a": "b"}}}), generating("sizes", defaults())
+        )
         self.assertEqual(self.cli(f"apply {RUN} --stdin", 0), self.cli("apply policy.yaml -r repo --stdin", 0))
 
     def test_lookups_find_them(self):
         self.write("repo/apps.yaml", app("single", memory="1Gi", kind="Pod"))
         for path, query in ("", "items | length(@)"), ("/budget", "spec.hard | length(@)"):
             call = {"urlPath": "/api/v1/namespaces/{{ request.namespace }}/resourcequotas" + path, "jmesPath": query}
-            counts = classic("counts", context=[{"name": "count", "apiCall": call}], validate=deny("{{ count }}", "NotEquals", 1))
+            counts = classic(
+                "counts", context=[{"name": "count", "apiCall": call}], validate=deny("{{ count }}", "NotEquals", 1)
+            )
             self.write("policy.yaml", counts, generating("budgets", quota()))
             self.assert_fails(RUN)
             self.assert_fails("policy.yaml -r repo", "single")
@@ -99,8 +115,16 @@ class Generated(LimitScenario):
 
     def test_each_flux_variant_of_a_namespace_generates_its_own(self):
         self.git("init -q")
-        self.write("repo/flux.yaml", flux("a", "./repo/tenant", NAME="a", MOST="2Gi"), flux("b", "./repo/tenant", NAME="b", MOST="512Mi"))
-        self.write("policy.yaml", *ANY_POD, generating("sizes", at_most("{{ request.object.metadata.annotations.most || '4Gi' }}")))
+        self.write(
+            "repo/flux.yaml",
+            flux("a", "./repo/tenant", NAME="a", MOST="2Gi"),
+            flux("b", "./repo/tenant", NAME="b", MOST="512Mi"),
+        )
+        self.write(
+            "policy.yaml",
+            *ANY_POD,
+            generating("sizes", at_most("{{ request.object.metadata.annotations.most || '4Gi' }}")),
+        )
         self.write("repo/apps.yaml", app("a", "a", "1Gi"), app("b", "b", "1Gi"))
         self.write("repo/tenant/namespace.yaml", namespace("${NAME}", annotations={"most": "${MOST}"}))
         self.assert_fails(RUN, "b")

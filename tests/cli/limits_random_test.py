@@ -11,7 +11,12 @@ from scenario import ROUNDS, obj, validating
 
 DRAWS = 6 * ROUNDS
 PODS_OF_BASELINE = {"pod-security.kubernetes.io/enforce": "baseline"}
-INGRESSES = {"apiGroups": ["networking.k8s.io"], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["ingresses"]}
+INGRESSES = {
+    "apiGroups": ["networking.k8s.io"],
+    "apiVersions": ["v1"],
+    "operations": ["CREATE"],
+    "resources": ["ingresses"],
+}
 UNIQUE_HOSTS = with_spec(
     validating(
         "unique",
@@ -55,7 +60,11 @@ class Parts(LimitScenario):
         return {name: ["base", name] for name in ("east", "west")}
 
     def draw_directories(self, names, parent):
-        self.write(f"{parent}common/all.yaml", placed("shop", obj("v1", "ServiceAccount", "shared")), *self.some(quota("shared")))
+        self.write(
+            f"{parent}common/all.yaml",
+            placed("shop", obj("v1", "ServiceAccount", "shared")),
+            *self.some(quota("shared")),
+        )
         for name in names:
             space = self.random.choice(["shop", "shop", f"shop-{name}"])
             limit_name = self.random.choice(["range", name])
@@ -136,7 +145,10 @@ class Parts(LimitScenario):
             self.root = shutil.copytree(self.root, home / "shop")
             spellings = ["", "./", "../shop/", f"{self.root}/"]
             with self.subTest(draw=number, home=home.name):
-                for spelt in [f"{self.root}/{path}" for path in paths], [self.random.choice(spellings) + path for path in paths]:
+                for spelt in (
+                    [f"{self.root}/{path}" for path in paths],
+                    [self.random.choice(spellings) + path for path in paths],
+                ):
                     self.assertEqual(self.outcome(self.options_for(spelt))[0], expected, spelt)
                 self.git("add -A")
                 self.git("commit -q -m start")

@@ -71,7 +71,10 @@ class Variants(LimitScenario):
     def setUp(self):
         super().setUp()
         self.write("policy.yaml", *ANY_POD)
-        self.write("repo/flux.yaml", *(flux(name, "./repo/tenant", NAME=name) for name in ("billing", "shop")))
+        self.write(
+            "repo/flux.yaml",
+            *(flux(name, "./repo/tenant", NAME=name, PODS=str(len(name))) for name in ("billing", "shop")),
+        )
         self.write("repo/apps.yaml", *(app(name, name, "1Gi", "Pod", hostPID=True) for name in ("billing", "shop")))
         self.git("init -q")
 
@@ -87,7 +90,9 @@ class Variants(LimitScenario):
         reference = {"name": "owner", "parameterNotFoundAction": "Deny"}
         kind = {"apiVersion": "v1", "kind": "ConfigMap"}
         self.write("policy.yaml", with_spec(policy, paramKind=kind), with_spec(binding, paramRef=reference))
-        self.write("repo/tenant/all.yaml", placed("${NAME}", obj("v1", "ConfigMap", "owner", data={"owner": "${NAME}"})))
+        self.write(
+            "repo/tenant/all.yaml", placed("${NAME}", obj("v1", "ConfigMap", "owner", data={"owner": "${NAME}"}))
+        )
         self.cli(f"apply {RUN} --strict", 0)
         self.cli("apply policy.yaml -r repo/apps.yaml --params repo/tenant --strict", 0)
 
@@ -112,8 +117,13 @@ class Variants(LimitScenario):
             return [classic("reads", context=context, validate=deny("{{ map.metadata.name }}", "Equals", "none"))]
 
         maps = [noted(placed("shop", obj("v1", "ConfigMap", "own"))), placed("shop", obj("v1", "ConfigMap", "same"))]
-        counted = placed("shop", obj("v1", "ResourceQuota", "q", spec={"hard": {"count/${NAME}.example.com": "1"}}))
-        harmless = [noted(namespace()), noted(defaults()), noted(quota()), noted(placed("shop", obj("v1", "ServiceAccount", "default")))]
+        counted = placed("shop", obj("v1", "ResourceQuota", "q", spec={"hard": {"pods": "${PODS}"}}))
+        harmless = [
+            noted(namespace()),
+            noted(defaults()),
+            noted(quota()),
+            noted(placed("shop", obj("v1", "ServiceAccount", "default"))),
+        ]
         annotated = "request.namespace != 'shop' || namespaceObject.metadata.annotations.owner != ''"
         # A case has the objects, the policies, and whether the run warns.
         cases = [
