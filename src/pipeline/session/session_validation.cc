@@ -89,7 +89,7 @@ base::Result<engine::ManifestResult> Session::JudgeOnce(
   if (options_.valid_crds == nullptr || document.role != input::DocumentRole::kCrd ||
       !options.validate || !options.defaulting || has_user() ||
       options.facts.operation != match::Operation::kCreate)
-    return Judge(*visit.snapshot, document, old_object, options, visit.arena);
+    return Judge(*visit.snapshot, document, old_object, options, visit.arena, visit.hidden_limits);
   std::string key = ValidCrds::KeyOf(document.root);
   if (options_.valid_crds->Contains(key)) {
     engine::ManifestOptions without_validation = options;
@@ -141,7 +141,8 @@ void Session::AddDocumentErrors(Visit& visit) const {
 void Session::AddValidation(Visit& visit, const Worker& worker) const {
   if (options_.evaluation.judges_documents) AddDocumentErrors(visit);
   if (!visit.result) return;
-  const NamespaceOverlay overlay(namespaces_, worker.outlook.providers());
+  const NamespaceOverlay overlay(namespaces_, worker.outlook.providers(), visit.document,
+                                 visit.hidden_limits);
   const std::optional<doc::Path> pod_path = CheckedPodPath(visit);
   const Deployment deployment{visit.document,
                               types(),
