@@ -120,36 +120,79 @@ bool AreVersionsOfOnePolicy(const doc::Value& a, const doc::Value& b) {
          a.StringAt("kind") == b.StringAt("kind");
 }
 
+bool IsGeneratingPolicy(const analysis::Rule& rule) {
+  return !IsClassicRule(rule) && rule.type == analysis::Type::kGenerate;
+}
+
+// Returns whether admission requests start this generate or mutate-existing rule, and are admitted
+// even if the webhook cannot record them.
+bool AdmitsUnrecordedRequests(const analysis::Rule& rule) {
+  const doc::Value spec = doc::MapAt(rule.document, "spec");
+  const bool runs_for_requests =
+      IsClassicRule(rule)
+          ? doc::BoolAt(spec, "admission", true)
+          : doc::BoolAt(doc::MapAt(spec, {"evaluation", "admission"}), "enabled", true);
+  if (!runs_for_requests) return false;
+  if (!IsGeneratingPolicy(rule)) return model::DecodeSettings(spec).ignores_errors;
+  return doc::MapAt(rule.document, {"metadata", "annotations"})
+             .StringAt("portcullis/failure-policy", "Ignore") == "Ignore";
+}
+
+bool GeneratesOrMutatesExisting(const analysis::Rule& rule) {
+  if (rule.type == analysis::Type::kGenerate) return true;
+  return IsClassicRule(rule) ? rule.type == analysis::Type::kMutateExisting
+                             : doc::BoolAt(rule.spec, {"evaluation", "mutateExisting", "enabled"});
+}
+
 }  // namespace
+
+std::optional<base::Error> FindValueReplacedByUpdates(const analysis::Rule& rule) {
+  if (!IsSynchronizedRule(rule) || !RunsForUpdates(rule)) return std::nullopt;
+  std::string effect = rule.IsRandom() ? "replaces the random values that it has generated" : "";
+  if (GeneratesRequester(rule))
+    effect.append(effect.empty() ? "" : ", and ")
+        .append("generates its objects again for the user who made that update");
+  if (effect.empty()) return std::nullopt;
+  return ValueWarning(
+      PathOfMatch(rule),
+      "this synchronized rule matches UPDATE, so any update of a trigger, such as a new label, " +
+          effect,
+      AdviceAgainstUpdates(rule));
+}
 
 std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy) {
   std::vector<base::Error> out;
   for (const analysis::Rule& rule : analysis::RulesOf(policy)) {
-    if (!IsSynchronizedRule(rule) || !RunsForUpdates(rule)) continue;
-    std::string effect = rule.IsRandom() ? "replaces the random values that it has generated" : "";
-    if (GeneratesRequester(rule))
-      effect.append(effect.empty() ? "" : ", and ")
-          .append("generates its objects again for the user who made that update");
-    if (effect.empty()) continue;
-    out.push_back(ValueWarning(
-        PathOfMatch(rule),
-        "this synchronized rule matches UPDATE, so any update of a trigger, such as a new label, " +
-            effect,
-        AdviceAgainstUpdates(rule)));
+    if (auto warning = FindValueReplacedByUpdates(rule)) out.push_back(std::move(*warning));
   }
   return out;
 }
 
-std::optional<base::Error> FindClaimableRequester(const analysis::Rule& rule) {
-  if (!RunsForMoreThanCreation(rule) || !ReadsRequester(rule)) return std::nullopt;
-  return ValueWarning(
-      PathOfMatch(rule),
-      "this rule reads the requester, can generate RBAC objects and matches more than CREATE, so "
-      "any client that reaches the webhook can get access by claiming somebody's update or "
-      "deletion",
-      "set `operations: [CREATE]`, or the chart value clientCA; for CREATE alone, a classic rule "
-      "keeps a binding outside its trigger as `unclaimed` when the trigger is deleted, and a "
-      "GeneratingPolicy does not");
+std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can_generate_rbac) {
+  std::vector<base::Error> out;
+  if (!GeneratesOrMutatesExisting(rule) || !ReadsRequester(rule)) return out;
+  if (can_generate_rbac && RunsForMoreThanCreation(rule))
+    out.push_back(ValueWarning(
+        PathOfMatch(rule),
+        "this rule reads the requester, can generate RBAC objects and matches more than CREATE, so "
+        "any client that reaches the webhook can get access by claiming somebody's update or "
+        "deletion",
+        "set `operations: [CREATE]`, or the chart value clientCA; for CREATE alone, a classic rule "
+        "keeps a binding outside its trigger as `unclaimed` when the trigger is deleted, and a "
+        "GeneratingPolicy does not"));
+  if (AdmitsUnrecordedRequests(rule)) {
+    const std::string setting = IsGeneratingPolicy(rule)
+                                    ? "the annotation `portcullis/failure-policy: Fail`"
+                                    : "`failurePolicy: Fail`";
+    out.push_back(ValueWarning(
+        PathOfRule(rule),
+        "this rule reads the requester and its failure policy is Ignore, so it never runs for a "
+        "request that the webhook cannot check in time, as on a busy API server",
+        "set " + setting +
+            ", but the requests that it matches then fail during an outage of Portcullis; or set "
+            "the chart value clientCA"));
+  }
+  return out;
 }
 
 std::vector<base::Error> FindValuesReplacedByEdit(const doc::Value& before,

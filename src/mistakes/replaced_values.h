@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_MISTAKES_REPLACED_VALUES_H_
 #define PORTCULLIS_MISTAKES_REPLACED_VALUES_H_
 
-// Finds out when a synchronized generate rule would replace a password, or the user in a binding,
-// although its author may not expect that (docs/controllers.md, "Claims and
-// passwords"). The warnings have a path and a hint, but no place. Pure.
+// Finds out when a rule would replace a password, or act for another user than its author expects
+// (docs/controllers.md, "Claims and passwords", and docs/callers.md). The warnings have a path and
+// a hint, but no file or line. The functions are pure.
 
 #include <optional>
 #include <vector>
@@ -14,12 +14,16 @@
 
 namespace portcullis::mistakes {
 
-// A warning for each rule that generates a random value or the requester and also matches UPDATE.
+// Returns a warning if the rule is synchronized, generates a random value or the requester, and
+// also matches UPDATE.
+std::optional<base::Error> FindValueReplacedByUpdates(const analysis::Rule& rule);
+// Returns the warnings of FindValueReplacedByUpdates for all rules of a policy.
 std::vector<base::Error> FindValuesReplacedByUpdates(const doc::Value& policy);
 
-// A warning if the rule reads the requester of more than a CREATE. Without --client-ca, a stranger
-// can pass for that user. Call it only for a rule that can generate RBAC objects.
-std::optional<base::Error> FindClaimableRequester(const analysis::Rule& rule);
+// Returns the warnings for a generate or mutate-existing rule that reads the requester, on a server
+// without --client-ca. A stranger can then pass for the sender of an update or deletion, and under
+// the failure policy Ignore a real request can be lost.
+std::vector<base::Error> FindRequesterRisks(const analysis::Rule& rule, bool can_generate_rbac);
 
 // Warnings that say which random values stay, and which can be replaced, when `before` is edited
 // into `after`. There is none if they are different policies.

@@ -25,18 +25,16 @@ void AddSelectorWarnings(const doc::Value& document, std::vector<std::string>& o
     out.push_back(WarningOfMistake(one));
 }
 
-void AddClaimableGrants(const doc::Value& policy, const schema::TypeTable& types,
-                        std::vector<std::string>& out) {
+void AddRequesterRisks(const doc::Value& policy, const schema::TypeTable& types,
+                       std::vector<std::string>& out) {
   std::set<std::string, std::less<>> granting;
   for (background::TriggerRule& rule : background::ReadTriggerRules(policy)) {
     rule.generated_kinds = background::ResolveGeneratedKinds(rule.generated_kinds, types);
     if (rule.CanGenerateRbac()) granting.insert(rule.name);
   }
-  if (granting.empty()) return;
   for (const analysis::Rule& rule : analysis::RulesOf(policy)) {
-    if (!granting.contains(rule.name)) continue;
-    if (const auto warning = mistakes::FindClaimableRequester(rule))
-      out.push_back(WarningOfMistake(*warning));
+    for (const base::Error& one : mistakes::FindRequesterRisks(rule, granting.contains(rule.name)))
+      out.push_back(WarningOfMistake(one));
   }
 }
 
@@ -124,7 +122,7 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
     out.push_back(WarningOfMistake(*gap));
   for (const base::Error& one : mistakes::FindValuesReplacedByUpdates(policy))
     out.push_back(WarningOfMistake(one));
-  if (!settings.tuning.authenticates_reviews) AddClaimableGrants(policy, types, out);
+  if (!settings.tuning.authenticates_reviews) AddRequesterRisks(policy, types, out);
   if (const webhooks::WebhookTarget* target = generation.routing->target()) {
     const webhooks::Installation installation{types, *target, generation.settings->filter(), true};
     for (const base::Error& one : webhooks::ReachOf(policy, installation).unreachable)

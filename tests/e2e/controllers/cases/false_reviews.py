@@ -4,9 +4,10 @@ import json
 import uuid
 
 from framework.installation import eventually
+from framework.objects import classic, mutating
 from stage import check
 
-from controllers.cases.common import ALL, account, becomes, generates, settle, start, stored, writes
+from controllers.cases.common import ALL, account, becomes, generates, generating, settle, start, stored, writes
 from controllers.cases.recorded_requests import user
 from controllers.cases.revoked_access import BINDINGS, access, binds
 
@@ -168,3 +169,31 @@ def test_a_rule_that_a_stranger_can_claim_gets_a_warning(site, ns):
     check("not a grant to a fixed user", not is_warned_of("ann"))
     warnings = site.create(noting(ns)).warnings
     check("not a rule that grants nothing", not any("claiming" in text for text in warnings), warnings)
+
+
+def test_a_rule_that_can_lose_its_requester_gets_a_warning(site, ns):
+    start(site)
+
+    def advice(policy, annotations=None, **spec):
+        policy["metadata"]["annotations"] = annotations
+        answer = site.create(policy | {"spec": policy["spec"] | spec})
+        assert answer.allowed, answer
+        return " ".join(text for text in answer.warnings if "failure policy is Ignore" in text)
+
+    check("a classic rule", eventually(lambda: "`failurePolicy: Fail`" in advice(noting(ns), failurePolicy="Ignore")))
+    check(
+        "with the price of Fail",
+        "fail during an outage" in advice(noting(ns), webhookConfiguration={"failurePolicy": "Ignore"}),
+    )
+    check("not under Fail", not advice(noting(ns)))
+    check("not without the requester", not advice(generates("by", ns, {"a": "b"}), failurePolicy="Ignore"))
+    patch = {"patchStrategicMerge": {"metadata": {"annotations": {"by": REQUESTER}}}}
+    targets = {"targets": [{"apiVersion": "v1", "kind": "ConfigMap", "namespace": ns, "name": "log"}]}
+    check("a rule with targets", advice(classic("by", mutate=patch | targets), failurePolicy="Ignore"))
+    check("not a mutation at admission", not advice(classic("by", mutate=patch), failurePolicy="Ignore"))
+    by = "{'by': request.userInfo.username}"
+    check("a GeneratingPolicy", "`portcullis/failure-policy: Fail`" in advice(generating("by", ns, by)))
+    check("not if it follows the advice", not advice(generating("by", ns, by), {"portcullis/failure-policy": "Fail"}))
+    marking = mutating("by", f"Object{{metadata: Object.metadata{{annotations: {by}}}}}", failurePolicy="Ignore")
+    check("a MutatingPolicy for existing objects", advice(marking, evaluation={"mutateExisting": {"enabled": True}}))
+    check("not one for admission alone", not advice(marking))
