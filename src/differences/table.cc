@@ -58,7 +58,8 @@ base::Result<Row> ReadRow(const doc::Value& written, const std::string& file) {
   row.needs_attention = level == "attention";
   row.code = written.StringAt("code", row.needs_attention ? "difference" : "minor-difference");
   row.subject = WithoutMarkdown(written.StringAt("subject", written.StringAt("about")));
-  row.message = WithoutMarkdown(written.StringAt("what"));
+  row.what = WithoutMarkdown(written.StringAt("what"));
+  row.message = row.what;
   for (const std::string_view field : {"peer", "advice"}) {
     if (const std::string_view text = written.StringAt(field); !text.empty())
       row.message += ". " + WithoutMarkdown(text);

@@ -20,6 +20,7 @@ struct Row {
   std::string id;
   std::string file;
   std::string subject;  // of a note that lists policies
+  std::string what;     // says what Portcullis does, without Markdown
   std::string message;  // without Markdown
   std::string link;     // to its entry in the manual
   std::string code;     // of its findings

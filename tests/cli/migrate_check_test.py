@@ -75,6 +75,11 @@ class MigrateCheck(Scenario):
         )
         ending = self.cli("migrate check p.yaml -q", 0).partition("\nNot looked for, ")[2]
         self.assertRegex(ending, r"\n  \S.*\. See docs/differences.md#data-is-never-code\n")
+        self.assertIn(
+            "\n      If the value of a variable, such as an annotation of the object, contains {{ }} or", ending
+        )
+        self.assertRegex(ending, r"^.*\n(  \S.*\n      [A-Z][^`\n]+\.\n)+$")
+        self.assertNotIn("](", ending)
 
     def test_a_template_in_a_given_config_map(self):
         reader = classic(

@@ -128,14 +128,17 @@ void PrintUndetected(std::span<const differences::Row* const> rows) {
   std::puts(
       "Not looked for, because policy files do not show them. Portcullis can admit more here too:");
   for (const differences::Row* row : rows)
-    std::printf("  %s. See docs/differences.md#%s\n", row->subject.c_str(), row->id.c_str());
+    std::printf("  %s. See docs/differences.md#%s\n      %s.\n", row->subject.c_str(),
+                row->id.c_str(), row->what.c_str());
 }
 
 doc::Value UndetectedDocument(std::span<const differences::Row* const> rows, base::Arena& arena) {
   doc::ListBuilder out;
   for (const differences::Row* row : rows)
-    out.Add(doc::MapWithoutUnset(
-        arena, {{"difference", row->id}, {"subject", row->subject}, {"reason", row->undetected}}));
+    out.Add(doc::MapWithoutUnset(arena, {{"difference", row->id},
+                                         {"subject", row->subject},
+                                         {"message", row->message},
+                                         {"reason", row->undetected}}));
   return out.Build(arena);
 }
 
