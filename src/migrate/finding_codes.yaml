@@ -13,7 +13,8 @@ attention:
   webhook-parameter: The parameter of a native policy's binding is a webhook configuration of Kyverno, which the cut-over deletes
   lookup-refused: A policy looks up a resource that Kyverno may not read either, or that the cluster lacks
   lookup-limited: A policy looks up a resource that Kyverno may read only in some namespaces
-  permission-missing: A controller needs a permission for a policy that Kyverno lacks too
+  permission-missing: A policy needs a permission that Kyverno lacks too
+  trigger-unread: A rule reads the requester of a resource that the plan does not add to `triggerReads`, such as Secrets
   service-call: A policy calls a service, which gets no token from Portcullis
   service-unknown: A policy calls a service whose host is not written out
   key-unusable: A policy has a key that Portcullis cannot use, such as the path of a file. If it is a KMS key, this blocks the cut-over
@@ -44,6 +45,8 @@ note:
   minor-difference: A documented difference that only unusual requests meet, such as those for which a rule fails, or that only reorders a list
   lookup: The values let policies read this resource
   lookup-unknown: The resource that a policy reads depends on the request, so the values allow everything that Kyverno may read
+  trigger-read: A rule reads the requester of this resource, so the values list it in `triggerReads`
+  requester: A warning that `kubectl apply` would give about a rule that reads the requester
   binding-copied: A binding that names Kyverno's accounts gets a copy for those of Portcullis
   role-copied: Roles that apply only through Kyverno's installation. `controllers.yaml` has their rules
   permission-added: The plan lets Portcullis do something that Kyverno may not. This needs attention if it is about Secrets

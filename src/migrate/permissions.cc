@@ -1,6 +1,8 @@
 #include "migrate/permissions.h"
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
 #include "analysis/analysis.h"
 #include "base/join.h"
@@ -46,7 +48,7 @@ bool AddLookUp(const Grants& grants, const ApiResource& resource, LookUps& out) 
   return is_added;
 }
 
-void AddUnknownLookUps(const Survey& survey, const std::vector<std::string>& readers, LookUps& out,
+void AddUnknownLookUps(const Survey& survey, const std::set<std::string>& readers, LookUps& out,
                        Findings& findings) {
   for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
     if (resource->is_preferred && resource->is_stored && !IsKyvernosOwnGroup(resource->group) &&
@@ -58,6 +60,33 @@ void AddUnknownLookUps(const Survey& survey, const std::vector<std::string>& rea
     findings.Note("lookup-unknown", reader,
                   "only a request tells which resource it looks up, so lookUp has all that Kyverno "
                   "may read in every namespace");
+}
+
+// Maps an API group and a resource to the policies that look it up during admission, each as "Kind
+// name". The resource is empty if only a request tells it.
+using LookUpReaders = std::map<std::pair<std::string, std::string>, std::set<std::string>>;
+
+LookUpReaders ReadersOfLookUps(const Survey& survey) {
+  LookUpReaders out;
+  for (const Value& document : survey.documents) {
+    for (const controllers::Requirement& one : survey.RequirementsOf(document)) {
+      if (one.type != controllers::Requirement::Type::kLookUp) continue;
+      out[{one.permission.resource.group, one.permission.resource.resource}].insert(
+          std::string(document.StringAt("kind")) + " " + NameOf(document));
+    }
+  }
+  // The requirements leave out a lookup that they cannot resolve, but Kyverno may allow it.
+  for (const auto& [read, readers] : survey.builder->reads().resources()) {
+    if (lookup::IsAlwaysAllowed(read.group, read.resource)) continue;
+    for (const std::string& reader : readers) {
+      // RBAC alone limits the lookups of controllers. A reader's name lacks its namespace, so it
+      // may stand for several namespaced policies.
+      if (!survey.catalog().IsControllersOnly(reader) || reader.starts_with("Policy ") ||
+          reader.starts_with("Namespaced"))
+        out[{read.group, read.resource}].insert(reader);
+    }
+  }
+  return out;
 }
 
 Value RuleFor(base::Arena& arena, std::string_view group, const std::vector<std::string>& resources,
@@ -76,15 +105,14 @@ class RuleChooser {
     rules_ = survey_.grants.RulesToCopy(component_, findings_);
     controllers::Selection enabled;
     enabled.generate = enabled.mutate_existing = component_ == Component::kBackground;
-    enabled.cleanup = component_ == Component::kCleanup;
+    enabled.cleanup = enabled.ttl = component_ == Component::kCleanup;
+    enabled.reports = component_ == Component::kReports;
     for (const background::PolicyEntry& policy : survey_.catalog().policies()) {
       const Value document = survey_.DocumentOf(policy);
-      const auto needs = controllers::RequirementsOf(document, *survey_.catalog().snapshot().types,
-                                                     /*with_reports=*/false);
-      for (const controllers::Requirement& one : needs.all) {
-        if (one.type == controllers::Requirement::Type::kRule && one.is_essential &&
+      for (const controllers::Requirement& one : survey_.RequirementsOf(document)) {
+        if (one.type == controllers::Requirement::Type::kRule &&
             enabled.*one.controller->is_enabled)
-          Check(policy, one.permission);
+          Check(policy, one.permission, one.is_essential);
       }
       // A GeneratingPolicy may compute the kinds that it creates.
       if (enabled.generate && policy.type == policy::RuleType::kGenerate &&
@@ -115,7 +143,8 @@ class RuleChooser {
         component_, {verb, needed.resource.group, needed.resource.resource, ns, needed.name});
   }
 
-  void Check(const background::PolicyEntry& policy, const controllers::Permission& needed) {
+  void Check(const background::PolicyEntry& policy, const controllers::Permission& needed,
+             bool is_essential) {
     const controllers::KindResource& resource = needed.resource;
     if (survey_.client.resources()->Find(
             resource.group, {}, resource.resource.substr(0, resource.resource.find('/'))) ==
@@ -127,7 +156,10 @@ class RuleChooser {
     std::erase_if(missing, [&](std::string_view verb) {
       return KyvernoMay(needed, verb, watches ? std::string_view() : needed.ns);
     });
+    // The plan copies Kyverno's own rules, except those for the groups of its bookkeeping.
     if (missing.empty() && !IsKyvernosOwnGroup(resource.group)) return;
+    // The policy works without this permission, as it has under Kyverno.
+    if (!missing.empty() && !is_essential) return;
     if (missing.empty() || watches)
       Add(RuleFor(arena_, resource.group, {resource.resource}, needed.verbs));
     if (missing.empty()) return;
@@ -160,21 +192,14 @@ LookUps ChooseLookUps(const Survey& survey, Findings& findings) {
   LookUps out;
   const world::PolicyReads& reads = survey.builder->reads();
   const auto served = survey.client.resources();
-  for (const auto& [read, all_readers] : reads.resources()) {
-    // RBAC alone limits the lookups of controllers.
-    std::vector<std::string> readers = all_readers;
-    std::erase_if(readers, [&](const std::string& reader) {
-      // A reader's name lacks its namespace, so it may stand for several namespaced policies.
-      return survey.catalog().IsControllersOnly(reader) && !reader.starts_with("Policy ") &&
-             !reader.starts_with("Namespaced");
-    });
-    if (readers.empty() || lookup::IsAlwaysAllowed(read.group, read.resource)) continue;
-    if (read.resource.empty()) {
+  for (const auto& [read, readers] : ReadersOfLookUps(survey)) {
+    const auto& [group, plural] = read;
+    if (plural.empty()) {
       AddUnknownLookUps(survey, readers, out, findings);
       continue;
     }
-    const std::string name = lookup::LookUpName(read.group, read.resource);
-    const background::ResourcePtr resource = served->Find(read.group, {}, read.resource);
+    const std::string name = lookup::LookUpName(group, plural);
+    const background::ResourcePtr resource = served->Find(group, {}, plural);
     const bool is_added = resource != nullptr && AddLookUp(survey.grants, *resource, out);
     if (is_added) out.named.insert(name);
     // Kyverno's chart lets it read some resources in its own namespace, such as Secrets.

@@ -21,8 +21,9 @@ namespace portcullis::migrate {
 using Examples = std::map<std::string, std::string>;
 
 inline constexpr std::string_view kRepeatedChange =
-    "While both engines enforce, an object gets this change twice; make the policy check whether "
-    "it is already present";
+    "While both engines enforce, in the cut-over and in a rollback, an object gets this change "
+    "twice or more. Requests can then fail, for example because a Pod has two volumes of one name. "
+    "Make the policy check whether the change is already present";
 
 // Why a document does not load.
 std::string FirstErrorOf(const world::PolicySource& source);

@@ -103,6 +103,20 @@ Value Survey::DocumentOf(const background::PolicyEntry& policy) const {
   return source->document.root;
 }
 
+std::vector<controllers::Requirement> Survey::RequirementsOf(const Value& document) const {
+  return controllers::RequirementsOf(document, *catalog().snapshot().types, controllers.reports)
+      .all;
+}
+
+bool Survey::KyvernoAllowsTenantsHttp() const {
+  return kyverno.ProgramOf(Component::kAdmission)
+      .Switch("allowHTTPInNamespacedPolicies", false, "FLAG_ENABLE_HTTP_IN_NAMESPACED_POLICIES");
+}
+
+bool Survey::KyvernoAllowsCallsOf(const Value& policy) const {
+  return !policy.StringAt("kind").starts_with("Namespaced") || KyvernoAllowsTenantsHttp();
+}
+
 bool Survey::OwnValuesList(std::string_view list, std::string_view item) const {
   return std::ranges::any_of(StringsAt(own_values, list), [item](const std::string& entry) {
     return entry.substr(0, entry.find('@')) == item;

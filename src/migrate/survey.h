@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "background/evaluator.h"
+#include "controllers/requirements/requirements.h"
 #include "controllers/selection.h"
 #include "migrate/grants.h"
 #include "migrate/installation.h"
@@ -35,6 +36,12 @@ struct Survey {
 
   const background::Catalog& catalog() const { return *view->catalog; }
   Value DocumentOf(const background::PolicyEntry& policy) const;
+  // Returns what one of `documents` needs of the installation, as for `create chart-values`.
+  std::vector<controllers::Requirement> RequirementsOf(const Value& document) const;
+  // Returns whether Kyverno has the flag --allowHTTPInNamespacedPolicies.
+  bool KyvernoAllowsTenantsHttp() const;
+  // Returns whether Kyverno lets this policy call services.
+  bool KyvernoAllowsCallsOf(const Value& policy) const;
   bool IsOpenShift() const;
   // Whether a list of my-values.yaml has the item. Of `lookUp`, the namespace after `@` is ignored.
   bool OwnValuesList(std::string_view list, std::string_view item) const;

@@ -5,7 +5,6 @@
 #include <set>
 
 #include "analysis/analysis.h"
-#include "analysis/keys.h"
 #include "base/join.h"
 #include "controllers/requirements/gaps.h"
 #include "doc/accessors.h"
@@ -17,6 +16,7 @@
 #include "migrate/keys.h"
 #include "migrate/permissions.h"
 #include "migrate/policy_findings.h"
+#include "migrate/policy_requirements.h"
 #include "migrate/sizing.h"
 
 namespace portcullis::migrate {
@@ -39,7 +39,8 @@ class ValueChooser {
         kyverno_(survey.kyverno),
         admission_(kyverno_.ProgramOf(Component::kAdmission)),
         arena_(arena),
-        findings_(findings) {
+        findings_(findings),
+        grants_(ChooseGrants(survey, findings)) {
     for (const Value& document : survey.documents) AddUses(document);
   }
 
@@ -57,7 +58,7 @@ class ValueChooser {
     // Both engines may run on one node.
     constexpr std::int64_t kOtherPort = 9445;
     const Value affinity = UnlessEmpty(MapAt(MapAt(pod, "affinity"), "nodeAffinity"));
-    return MapWithoutUnset(
+    const Value settings = MapWithoutUnset(
         arena_, {{"image", image},
                  {"kyvernoCompat", Value::Bool(true)},
                  {"predictKyverno", Value::Bool(true)},
@@ -69,9 +70,7 @@ class ValueChooser {
                  {"exceptionNamespaces", doc::MakeStringList(arena_, survey_.exception_namespaces)},
                  {"userRoles", TrueOrNull(survey_.grants.HasUserRoles())},
                  {"registry", Registry()},
-                 {"allowKMS", TextListOrNull(arena_, kms_keys_)},
-                 {"allowHTTP", TextListOrNull(arena_, uses_.hosts)},
-                 {"allowHTTPInNamespacedPolicies", TrueOrNull(AllowsTenantsHttp())},
+                 {"allowHTTPInNamespacedPolicies", TrueOrNull(survey_.KyvernoAllowsTenantsHttp())},
                  {"extraArgs", TextListOrNull(arena_, Arguments(look_ups))},
                  {"extraEnv", CarriedVariables()},
                  {"serviceAccount",
@@ -85,6 +84,7 @@ class ValueChooser {
                  {"networkPolicy", NetworkPolicy()},
                  {"hostNetwork", TrueOrNull(host_network)},
                  {"containerPort", host_network ? Value::Int(kOtherPort) : WebhookPort()}});
+    return WithGrants(settings);
   }
 
   Value Controllers() {
@@ -118,14 +118,16 @@ class ValueChooser {
     return MapWithoutUnset(arena_, {{"controllers", all}});
   }
 
-  const std::set<std::string>& called_hosts() const { return uses_.hosts; }
-
  private:
   static constexpr std::string_view kAzureLabel = "azure.workload.identity/use";
 
-  bool AllowsTenantsHttp() const {
-    return admission_.Switch("allowHTTPInNamespacedPolicies", false,
-                             "FLAG_ENABLE_HTTP_IN_NAMESPACED_POLICIES");
+  Value WithGrants(Value values) {
+    for (const controllers::ChartGrant& grant : grants_) {
+      const base::Result<Value> added = grant.AddTo(values, grant.ToValue(arena_), arena_);
+      PC_CHECK(added.ok());  // The plan gives each of its values the type that the chart expects.
+      values = *added;
+    }
+    return values;
   }
 
   // A firewall may admit the API server only to this port.
@@ -171,25 +173,17 @@ class ValueChooser {
     if (uses.images) CheckCloudRegistries(document);
     uses_.images = uses_.images || uses.images;
     FindInKeys(document, findings_);
-    for (const auto& [text, address] : analysis::KeysOf(document).in_kms) kms_keys_.insert(text);
-    const bool is_tenants = !MetadataField(document, "namespace").empty();
-    for (const std::string& secret : is_tenants ? std::set<std::string>() : uses.secrets) {
-      const std::size_t slash = secret.find('/');
-      const std::string ns = slash == std::string::npos ? kyverno_.ns : secret.substr(0, slash);
-      const std::string name = secret.substr(slash + 1);
-      if (survey_.grants.Allows(Component::kAdmission, {"get", "", "secrets", ns, name}))
-        uses_.secrets.insert(secret);
-    }
-    if (!uses.http || (document.StringAt("kind").starts_with("Namespaced") && !AllowsTenantsHttp()))
-      return;
+    if (!uses.http || !survey_.KyvernoAllowsCallsOf(document)) return;
     uses_.http = true;
-    uses_.hosts.insert(uses.hosts.begin(), uses.hosts.end());
     FindServiceCalls(document, findings_);
   }
 
   Value Registry() {
     const std::vector<std::string> pull_secrets = CommaItems(admission_.Flag("imagePullSecrets"));
-    if (!uses_.images && pull_secrets.empty()) return {};
+    const bool has_secrets = std::ranges::any_of(grants_, [](const controllers::ChartGrant& one) {
+      return one.requirement.type == controllers::Requirement::Type::kRegistrySecret;
+    });
+    if (!uses_.images && !has_secrets && pull_secrets.empty()) return {};
     std::vector<std::string> providers = CommaItems(admission_.Flag("registryCredentialHelpers"));
     std::erase_if(providers, [](const std::string& name) {
       return name != "amazon" && name != "azure" && name != "github" && name != "google";
@@ -205,7 +199,6 @@ class ValueChooser {
     return MapWithoutUnset(
         arena_, {{"secretNamespace", kyverno_.ns},
                  {"pullSecrets", TextListOrNull(arena_, pull_secrets)},
-                 {"secrets", TextListOrNull(arena_, uses_.secrets)},
                  {"providers", TextListOrNull(arena_, providers)},
                  {"allowInsecure", TrueOrNull(admission_.Switch("allowInsecureRegistry", false))},
                  {"cacheTTL", ttl},
@@ -278,8 +271,8 @@ class ValueChooser {
   const Program admission_;
   base::Arena& arena_;
   Findings& findings_;
-  analysis::Outside uses_;  // of all policies
-  std::set<std::string> kms_keys_;
+  const std::vector<controllers::ChartGrant> grants_;
+  analysis::Outside uses_;  // Says whether any policy reads images or calls a service.
 };
 
 }  // namespace
@@ -297,7 +290,8 @@ Value SettingsOf(const Value& config, base::Arena& arena) {
   return data.size() != 0 ? data : MapWithoutUnset(arena, {{"resourceFilters", Value::String("")}});
 }
 
-std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& installed) {
+base::Result<std::vector<std::string>> PolicyObstacles(const Survey& survey,
+                                                       const Program& installed) {
   std::vector<std::string> out;
   for (const auto& [policy, problem] : BrokenPolicies(survey))
     out.push_back(std::string(policy).append(" does not load: ").append(problem));
@@ -311,11 +305,14 @@ std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& in
   std::set<std::string> missing = ChooseLookUps(survey, ignored).named;
   for (const std::string& entry : flag("look-up")) missing.erase(entry.substr(0, entry.find('@')));
   if (!missing.empty()) lacks("the lookUp of " + base::Join(missing));
-  base::Arena arena;
-  const ValueChooser chooser(survey, arena, ignored);
-  for (const std::string& host : chooser.called_hosts()) {
-    if (!controllers::MayAllowHost(flag("allow-http"), host)) lacks("the allowHTTP of " + host);
+  for (const controllers::ChartGrant& grant : ChooseGrants(survey, ignored)) {
+    const controllers::Requirement& needed = grant.requirement;
+    if (needed.type == controllers::Requirement::Type::kHost &&
+        !controllers::MayAllowHost(flag("allow-http"), needed.entry))
+      lacks("the allowHTTP of " + needed.entry);
   }
+  PC_ASSIGN(const std::vector<std::string> unread, MissingTriggerReads(survey, installed));
+  if (!unread.empty()) lacks("the triggerReads of " + base::Join(unread));
   for (const Value& document : survey.documents) {
     for (std::string& obstacle : KmsObstacles(document, installed)) {
       if (std::ranges::count(out, obstacle) == 0) out.push_back(std::move(obstacle));

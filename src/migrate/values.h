@@ -26,8 +26,10 @@ ChartValues ChooseValues(const Survey& survey, const std::string& image, base::A
 // The value kyvernoSettings for Kyverno's ConfigMap, which may be null.
 Value SettingsOf(const Value& config, base::Arena& arena);
 
-// Why the installed Portcullis would deny requests that the policies allow, if it enforced now.
-std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& installed);
+// Returns a sentence for each policy that does not load, and for each setting that the policies
+// need and the installed Portcullis lacks. It blocks on the API server.
+base::Result<std::vector<std::string>> PolicyObstacles(const Survey& survey,
+                                                       const Program& installed);
 
 }  // namespace portcullis::migrate
 

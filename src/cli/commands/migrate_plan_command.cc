@@ -25,6 +25,7 @@
 #include "migrate/object_checks.h"
 #include "migrate/outdated_crds.h"
 #include "migrate/own_values.h"
+#include "migrate/policy_requirements.h"
 #include "migrate/scripts.h"
 #include "migrate/sleeping_findings.h"
 #include "migrate/stages.h"
@@ -52,6 +53,7 @@ class MigrationPlanner {
     Check(migrate::FindWebhookParameters(survey_, findings_));
     Check(CheckCrds());
     migrate::DescribeSleepingPolicies(survey_, findings_);
+    migrate::FindRequesterWarnings(survey_, findings_);
     CheckObjects();
     migrate::FindControllerChanges(
         survey_, findings_,
@@ -232,6 +234,10 @@ class MigrationPlanner {
     PrintFindings(findings_, args_);
     std::puts("");
     line("Compared " + coverage_.Describe() + " with Kyverno's reports.");
+    if (ignored_ != 0)
+      line(
+          "The ignored results show no difference in a verdict. They come from admission requests, "
+          "from other tools or from outdated reports, or one engine has skipped the rule.");
     line(base::Join(Summary(), ", ", [](const auto& one) {
       return std::string(one.first) + ": " + std::to_string(one.second);
     }));

@@ -309,8 +309,12 @@ int RunMigrateStatus(const Args& args) {
       found.kyverno[migrate::Component::kAdmission]) {
     const migrate::Survey* survey = site.Survey(found);
     if (survey == nullptr) return kExitInput;
-    for (std::string& obstacle : PolicyObstacles(*survey, found.portcullis.webhook->program()))
-      verdict->obstacles.push_back(std::move(obstacle));
+    const auto unmet = PolicyObstacles(*survey, found.portcullis.webhook->program());
+    if (!unmet.ok()) {
+      sink.Error(unmet.error());
+      return kExitInput;
+    }
+    verdict->obstacles.insert(verdict->obstacles.end(), unmet->begin(), unmet->end());
   }
   if (verdict->step == migrate::Step::kEnforce && !args.migrate.directory.empty()) {
     const auto replaced = migrate::FindReplacedLists(args.migrate.directory);

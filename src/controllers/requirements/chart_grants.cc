@@ -55,14 +55,6 @@ bool ListsOrHasAll(const Value& list, std::string_view wanted) {
                              [&](std::string_view one) { return one == wanted || one == "*"; });
 }
 
-bool RuleAllows(const Value& rule, const Permission& permission, std::string_view verb) {
-  const std::vector<std::string> names = doc::StringsAt(rule, "resourceNames");
-  return ListsOrHasAll(doc::FieldAt(rule, "apiGroups"), permission.resource.group) &&
-         ListsOrHasAll(doc::FieldAt(rule, "resources"), permission.resource.resource) &&
-         ListsOrHasAll(doc::FieldAt(rule, "verbs"), verb) &&
-         (names.empty() || std::ranges::count(names, permission.name) != 0);
-}
-
 doc::Path ChartPathOf(const Requirement& requirement) {
   switch (requirement.type) {
     using enum Requirement::Type;
@@ -163,6 +155,14 @@ std::vector<ChartGrant> ChartGrants::All() const {
   out.reserve(grants_.size());
   for (const auto& [key, grant] : grants_) out.push_back(grant);
   return out;
+}
+
+bool RuleAllows(const Value& rule, const Permission& permission, std::string_view verb) {
+  const std::vector<std::string> names = doc::StringsAt(rule, "resourceNames");
+  return ListsOrHasAll(doc::FieldAt(rule, "apiGroups"), permission.resource.group) &&
+         ListsOrHasAll(doc::FieldAt(rule, "resources"), permission.resource.resource) &&
+         ListsOrHasAll(doc::FieldAt(rule, "verbs"), verb) &&
+         (names.empty() || std::ranges::count(names, permission.name) != 0);
 }
 
 bool IsMetByValues(const Requirement& requirement, const Value& values) {

@@ -45,6 +45,9 @@ class ChartGrants {
   std::map<Key, ChartGrant> grants_;
 };
 
+// Returns whether one rule of a ClusterRole allows this verb of the permission.
+bool RuleAllows(const doc::Value& rule, const Permission& permission, std::string_view verb);
+
 // Whether the chart meets the requirement with these values, once its controller is enabled.
 bool IsMetByValues(const Requirement& requirement, const doc::Value& values);
 

@@ -15,7 +15,7 @@ from operators import find_helm, run
 from stage import check, config_map
 
 import yaml
-from migration import surroundings
+from migration import planned_values, surroundings
 
 KYVERNO = Kyverno()
 LATER = {"seconds": int(time.time()) + 3600, "nanos": 0}
@@ -878,6 +878,7 @@ def test_reports():
         {"policy": "good", "result": "fail", "timestamp": {"seconds": 1, "nanos": 0}},
         {"policy": "deleted", "result": "fail"},
     )
+    check("the text explains the ignored results", "The ignored results show" in site.portcullis("migrate", "plan")[1])
     check("an old result is only a note", found(plan(0), "report-outdated") == {"Reports": ["ConfigMap shop/repaired"]})
     report(config_map("bad", "shop"), {"policy": "good", "result": "pass"})
     check(
@@ -1420,7 +1421,7 @@ with stage.api_server() as cluster:
     cluster.namespace("shop")
     more = {
         name: functools.partial(test, site, directory, put)
-        for name, test in vars(surroundings).items()
+        for name, test in (vars(surroundings) | vars(planned_values)).items()
         if name.startswith("test_")
     }
     for title, test in stage.find_tests(globals() | more):
