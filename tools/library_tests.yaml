@@ -258,7 +258,7 @@ src/convert/rules:
   tests: [cli/convert_images_test]
 src/migrate:
   tests: [cli/advice_test, cli/difference_rows_test, cli/generated_values_test, cli/migrate_check_test]
-  e2e: [beside, migration, migration_commits, migration_plan, migration_steps]
+  e2e: [beside, migration, migration_commits, migration_helm3, migration_plan, migration_steps]
 src/pipeline:
   tests: [cli/apply_test, cli/documents_test, cli/kyverno_apply_test, cli/mistakes_test, cli/repository_test, cli/silence_test, cli/truthful_output_test]
   slow: [recorded/cases, cli/threads_test]

@@ -105,3 +105,13 @@ def find_helm():
         run(["micromamba", "create", "-y", "-q", "-p", folder, "-c", "conda-forge", "kubernetes-helm"])
         found = shutil.which("helm", path=f"{folder}/bin")
     return found
+
+
+def find_helm_of_version(major):
+    """Returns Helm of that major version, and installs it with micromamba if necessary. Returns None if that is impossible."""
+    usual, folder = find_helm(), stage.CACHE / f"helm-{major}"
+    if usual and run([usual, "version", "--short"])[1].startswith(f"v{major}."):
+        return usual
+    if not (folder / "bin/helm").exists() and shutil.which("micromamba"):
+        run(["micromamba", "create", "-y", "-q", "-p", folder, "-c", "conda-forge", f"kubernetes-helm={major}"])
+    return shutil.which("helm", path=f"{folder}/bin")

@@ -341,6 +341,8 @@ void DeclareScan(Command& program, Parsed& parsed) {
       .Needs("--shard");
   cluster.Add("--kyverno-compat", &args.kyverno_compat,
               "follow the ConfigMap kyverno/kyverno, as serve does with this flag");
+  cluster.Add("--kyverno-config NAMESPACE/NAME", &args.kyverno_config, "the ConfigMap to follow")
+      .Needs("--kyverno-compat");
   const FlagGroup migration = command.Group("Migration");
   migration.Add("--plan", &args.scan.plan,
                 "show what the controllers would create, update and delete");

@@ -76,6 +76,7 @@ switch_webhooks_on() { kubectl --namespace "$namespace" annotate leases --field-
 # A controller that is stopping may write its journal again after Helm has deleted it. Helm would then refuse the next cut-over.
 delete_journal() { kubectl --namespace "$namespace" delete secrets portcullis-journal-{0..9} --ignore-not-found; }
 
+# observe [HELM_FLAG...]
 observe() {
   require observe
   # The upgrade takes the journal away from Pods that still answer, and they would deny what they cannot record. So their webhooks go first.
@@ -90,11 +91,38 @@ observe() {
     sleep 2 # for all API servers to notice
     echo "Now commit the values of $dir/stage-1-observe.yaml, or sync that commit again if it was refused. Kyverno enforces meanwhile." >&2
   else
-    deploy --set observe=true
+    deploy --set observe=true "$@"
   fi
-  await start-kyverno-controllers
+  await start-kyverno-controllers > /dev/null || fail "the controllers of Portcullis have not stopped; see portcullis migrate status"
   delete_journal
   switch_webhooks_on
+}
+
+# await_backlog SECONDS: waits at most that long until no trigger is pending. It leaves the last list of triggers in `backlog`.
+await_backlog() {
+  local deadline=$((SECONDS + $1))
+  while :; do
+    backlog=$(portcullis triggers list --service "$namespace/portcullis" 2> /dev/null) || true
+    if ((SECONDS >= deadline)) || ! grep --quiet '^pending ' <<< "$backlog"; then return 0; fi
+    sleep 1
+  done
+}
+
+# Sets `comparison` to the arguments of the scan that compares the generated objects with their rules, as the installed server sees them.
+read_comparison() {
+  local arguments argument flag=
+  arguments=$(kubectl --namespace "$namespace" get deployment portcullis \
+    --output 'jsonpath={range .spec.template.spec.containers[0].args[*]}{@}{"\n"}{end}') || return
+  # Without the empty value, the scan would apply the exceptions of all namespaces.
+  comparison=(scan --plan --quiet --controllers generate --exclude-namespaces "$namespace" --exception-namespace '')
+  while IFS= read -r argument; do
+    argument=$flag${argument/#--exceptionNamespace/--exception-namespace}
+    flag=
+    case $argument in
+      --kyverno-config | --exception-namespace | --exclude-namespaces) flag=$argument= ;;
+      --kyverno-config=* | --exception-namespace=?* | --exclude-namespaces=?* | --kyverno-compat* | --self-service-exceptions*) comparison+=("$argument") ;;
+    esac
+  done <<< "$arguments"
 }
 
 back_up() {

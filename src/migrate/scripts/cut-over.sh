@@ -21,4 +21,18 @@ deploy --values "$dir/controllers.yaml" --set observe=false
 await stop-kyverno
 stop_kyverno
 kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers-
+
+# The leader lists no work until it has noticed the end of the pause.
+leader_is_paused() {
+  [[ $(kubectl --namespace "$namespace" get lease portcullis-controllers --output 'jsonpath={.metadata.annotations.portcullis/leader-is-paused}') == true ]]
+}
+end=$((SECONDS + 60))
+while ((SECONDS < end)) && leader_is_paused 2> /dev/null; do sleep 1; done
+await_backlog $((end - SECONDS))
+
+# This scan reads the objects itself, so it also shows what the leader has missed. The cut-over is done, whatever it finds.
+echo "Portcullis has taken over. Comparing the generated objects with their rules:" >&2
+code=2
+if read_comparison; then portcullis "${comparison[@]}" && code=0 || code=$?; fi
+((code < 2)) || echo "warning: the comparison is incomplete; the migration guide says how to repeat it" >&2
 status || true

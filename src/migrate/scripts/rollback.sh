@@ -61,11 +61,16 @@ if [[ ${MIGRATE_ACCEPT_NEW_VALUES:-} != yes ]]; then
       "GeneratingPolicies. Or save the objects, and set MIGRATE_ACCEPT_NEW_VALUES=yes, which skips this check"
 fi
 
+helm_flags=()
 # Git may already have the first stage, and a GitOps tool keeps trying it. So the guard against that stage stays until `observe` is ready for it.
 if is_in_git; then
   kubectl delete validatingadmissionpolicybindings,validatingadmissionpolicies portcullis-migration --ignore-not-found
 else
   remove_guard
+  # Server-side apply fails if somebody else owns a field of the chart, for example after `kubectl scale`. Helm 3 lacks that method, and
+  # Helm 4 refuses the flag for a release that it applies client-side. Never pass --force or --force-replace, which empty the journal.
+  metadata=$(helm get metadata portcullis --namespace "$namespace" --output json) || metadata=
+  if [[ $metadata == *'"applyMethod":"ssa"'* ]]; then helm_flags=(--force-conflicts); fi
 fi
 
 state=$(status --before observe --output json) || (($? == 1)) || fail "cannot read the state of the migration"
@@ -85,11 +90,13 @@ await observe
 sleep 3 # for all API servers to call it
 
 # Kyverno knows nothing of the triggers that came before, so Portcullis gets some time to finish them.
-for ((tries = 0; tries < 30; ++tries)); do
-  backlog=$(portcullis triggers list --service "$namespace/portcullis" 2> /dev/null) || true
-  grep --quiet '^pending ' <<< "$backlog" || break
-  sleep 1
-done
+await_backlog 30
+
+# Kyverno follows only the clone sources that have its label, which Portcullis does not need.
+status --unlabeled-sources | while read -r place source; do
+  kubectl --namespace "${place/#-/default}" label "$source" generate.kyverno.io/clone-source= --overwrite || echo "warning: Kyverno will not follow $source" >&2
+done || echo "warning: Kyverno may not follow some clone sources; see portcullis migrate status --unlabeled-sources" >&2
+
 # save STATES FILE WARNING: the backlog goes with the journal, so its entries in these states are added to the file.
 save() {
   if grep -E "^($1) " <<< "$backlog" >> "$dir/$2"; then
@@ -98,16 +105,13 @@ save() {
     rm "$dir/$2"
   fi
 }
+# That scan can take minutes, and its labels are new work, so the backlog is read again.
+await_backlog 5
 save 'pending|failed|deleting' unfinished-triggers.txt "Kyverno may never see the triggers in"
 save held held-objects.txt "Kyverno may overwrite, and will not delete, the held objects in"
 save unclaimed unclaimed-objects.txt "Kyverno may delete the unclaimed objects in"
 
-# Kyverno follows only the clone sources that have its label, which Portcullis does not need.
-status --unlabeled-sources | while read -r place source; do
-  kubectl --namespace "${place/#-/default}" label "$source" generate.kyverno.io/clone-source= --overwrite || echo "warning: Kyverno will not follow $source" >&2
-done || echo "warning: Kyverno may not follow some clone sources; see portcullis migrate status --unlabeled-sources" >&2
-
-observe
+observe ${helm_flags[@]+"${helm_flags[@]}"}
 # No later commit could end a pause that somebody has set with kubectl.
 if is_in_git; then kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers-; fi
 if protects_labels; then

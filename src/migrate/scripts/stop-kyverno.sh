@@ -10,4 +10,8 @@ require stop-kyverno
 probe_portcullis
 back_up
 stop_kyverno
+if read_comparison; then
+  echo "Once stage 3 is deployed and no trigger is pending, compare the generated objects with their rules:" >&2
+  echo "  portcullis$(printf ' %q' "${comparison[@]}")" >&2
+fi
 status || true

@@ -60,8 +60,9 @@ ROTATING = {
     "test_dead_connection",
     "test_a_replica_holds_requests_up_to_its_limit",
 }
-# Their outcome depends on the speed of the machine, so they run only in whole runs. ../../simulation has the assertions of controller_chaos.
-UNSAMPLED = {"test_slow_request_blocks_nobody", "controller_chaos"}
+# These run only in whole runs. The outcome of the first two depends on the speed of the machine, and ../../simulation has the assertions
+# of controller_chaos. The last one installs a second Helm.
+UNSAMPLED = {"test_slow_request_blocks_nobody", "controller_chaos", "migration_helm3"}
 
 
 def turn():

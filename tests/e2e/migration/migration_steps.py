@@ -4,6 +4,7 @@
 import json
 import pathlib
 import random
+import re
 import shlex
 import sys
 import urllib.parse
@@ -17,6 +18,7 @@ from operators import find_helm
 from stage import check
 
 import yaml
+from migration.planned_values import binds_requester
 
 SEED, RUNS = (int(word) for word in [*sys.argv[1:], *["1", "3"][len(sys.argv) - 1 :]])
 KYVERNO = Kyverno(version="v1.20.0")
@@ -80,6 +82,7 @@ def test_gates():
         (status, state["phase"], state["enforcing"]) == (0, "observing", ["kyverno"]),
         text[-2500:],
     )
+    check("a first installation says nothing of a rollback", "rollback.sh" not in text, text)
     runner.is_refused("cut-over.sh", "do not run ClusterPolicy team, but Portcullis does")
     check(
         "and so does the cut-over by commits",
@@ -97,6 +100,9 @@ def test_gates():
     site.put(call)
     runner.is_refused("cut-over.sh", "lack the allowHTTP of inventory.tools.svc")
     cluster.remove(call)
+    site.put(creators := binds_requester("creators", "Deployment"))
+    runner.is_refused("cut-over.sh", "lack the triggerReads of apps/deployments")
+    cluster.remove(creators)
     signed = classic("signed", {"manifests": {"attestors": [{"entries": [{"keys": {"kms": "hashivault://ci"}}]}]}})
     site.put(signed)
     runner.is_refused("cut-over.sh", "lack the allowKMS of hashivault://ci")
@@ -142,12 +148,15 @@ def test_gates():
         '--patch=[{"op": "remove", "path": "/spec/rules/0/generate/synchronize"}]',
     )
     runner.simulation.stuck = set()
-    with_backlog = runner.tools / "with-backlog"  # no controller runs here
-    with_backlog.write_text(
-        f'#!/bin/bash\n[[ $1 == triggers ]] || exec {shlex.quote(str(stage.BINARY))} "$@"\necho held Secret a/b; echo failed Namespace c\n'
+    # No controller runs here. The hold begins while the script looks for the sources of clones.
+    with_backlog = runner.write_tool(
+        "with-backlog",
+        f"""[[ $* != *--unlabeled-sources* ]] || touch scanned
+[[ $1 == triggers ]] || exec {shlex.quote(str(stage.BINARY))} "$@"
+[[ ! -e scanned ]] || echo held Secret a/b
+echo failed Namespace c""",
     )
-    with_backlog.chmod(0o755)
-    runner.succeeds("rollback.sh", "observing", "kyverno", PORTCULLIS=str(with_backlog))
+    runner.rolls_back_another_owner(PORTCULLIS=with_backlog)
     saved = [(plan / name).read_text() for name in ("held-objects.txt", "unfinished-triggers.txt")]
     check(
         "the rollback saves what Kyverno will not know", saved == ["held Secret a/b\n", "failed Namespace c\n"], saved
@@ -160,11 +169,41 @@ def test_gates():
     check("the replicas are restored", site.get(KYVERNO.deployment("admission"))["spec"]["replicas"] == 2)
 
 
+def check_the_comparison():
+    """No controller runs here, so the cut-over ends with work that remains, and which the backlog lacks."""
+    match = {"any": [{"resources": {"kinds": ["Namespace"], "names": ["default", "gate"]}}]}
+    target = {"apiVersion": "v1", "kind": "ConfigMap", "name": "late", "namespace": "{{request.object.metadata.name}}"}
+    rule = {"name": "r", "match": match, "generate": target | {"generateExisting": True, "data": {"data": {"a": "b"}}}}
+    site.put(late := thing("ClusterPolicy", "late", version="kyverno.io/v1", spec={"rules": [rule]}))
+    (plan / "my-values.yaml").write_text("arguments: [--exclude-namespaces, other]")
+    pending_once = runner.write_tool(
+        "pending-once",
+        f"""[[ $1 == triggers ]] || exec {shlex.quote(str(stage.BINARY))} "$@"
+[[ -e asked ]] || echo pending Namespace c
+echo >> asked""",
+    )
+    text = runner.succeeds("cut-over.sh", "portcullis", "portcullis", PORTCULLIS=pending_once)
+    check("the cut-over waits for pending triggers", (cluster.folder / "asked").read_text() == "\n\n")
+    check(
+        "and prints what remains", re.findall(r"^create ConfigMap (\S+)", text, re.M) == ["default/late"], text[-2500:]
+    )
+    [command] = re.findall(r"scan --plan --quiet --controllers generate .*", text)
+    flags = {
+        "--kyverno-compat",
+        "--kyverno-config=sec/pol-kyverno",
+        "--exception-namespace=sec",
+        "--exclude-namespaces=other",
+    }
+    check("under the flags of the installation", flags <= set(command.split()), command)
+    (plan / "my-values.yaml").unlink()
+    cluster.remove(late)
+
+
 def test_interruptions():
     draw = random.Random(SEED)
     for name in (draw.choice(["cut-over.sh", "cut-over.sh", "rollback.sh"]) for _ in range(RUNS)):
         runner.script(name, draw.randrange(4, 20 if name == "cut-over.sh" else 28))
-    runner.succeeds("cut-over.sh", "portcullis", "portcullis")
+    check_the_comparison()
 
 
 def test_uninstall():

@@ -43,18 +43,26 @@ class Runner:
             "HELM_KUBECONTEXT": "other",
             "HELM_KUBEAPISERVER": "https://127.0.0.1:1",
         }  # they must not count
-        # kubectl and helm fail when the file `budget` has counted down to 0. Nothing sleeps long.
         self.tools.mkdir(exist_ok=True)
+        self.write_counted_tool("kubectl", shutil.which("kubectl", path=site.kubectl.environment["PATH"]))
+        self.use_helm(helm)
+        self.write_tool("sleep", f"exec {shutil.which('sleep')} 0.1")
+
+    def write_tool(self, name, text):
+        """Puts a shell script on the PATH of the plan's scripts, and returns its path."""
+        (self.tools / name).write_text(f"#!/bin/bash\n{text}\n")
+        (self.tools / name).chmod(0o755)
+        return str(self.tools / name)
+
+    def write_counted_tool(self, name, program):
+        """The tool fails when the file `budget` has counted down to 0."""
         budget = shlex.quote(str(self.tools / "budget"))
-        counted = f'left=$(<{budget}); echo $((left - 1)) > {budget}; ((left > 0)) || exit 1\nexec %s "$@"'
-        kubectl = shutil.which("kubectl", path=site.kubectl.environment["PATH"])
-        for name, text in {
-            "kubectl": counted % kubectl,
-            "helm": counted % helm,
-            "sleep": f"exec {shutil.which('sleep')} 0.1",
-        }.items():
-            (self.tools / name).write_text(f"#!/bin/bash\n{text}\n")
-            (self.tools / name).chmod(0o755)
+        self.write_tool(
+            name, f'left=$(<{budget}); echo $((left - 1)) > {budget}; ((left > 0)) || exit 1\nexec {program} "$@"'
+        )
+
+    def use_helm(self, program):
+        self.write_counted_tool("helm", program)
 
     def __enter__(self):
         self.simulation.start()
@@ -87,6 +95,20 @@ class Runner:
             text[-2500:],
         )
         check("and the next step is safe", state["next"]["safe"], state)
+        return text
+
+    def rolls_back_another_owner(self, **variables):
+        """Runs rollback.sh after kubectl has taken a field of the chart from Helm, and returns its output."""
+
+        def limits():
+            server = self.site.get(thing("Deployment", "portcullis", "gate", "apps/v1"))
+            return server["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"]
+
+        planned = limits()
+        self.site.kubectl("-n", "gate", "set", "resources", "deployment/portcullis", "--limits=memory=3Gi")
+        check("kubectl has changed the memory limit", limits() != planned, planned)
+        text = self.succeeds("rollback.sh", "observing", "kyverno", **variables)
+        check("and the rollback has restored it", limits() == planned, limits())
         return text
 
     def is_refused(self, name, reason, **variables):
