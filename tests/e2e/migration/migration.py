@@ -29,7 +29,7 @@ from framework.whole_cluster.kyverno import Kyverno
 from stage import check
 
 import yaml
-from migration.handover import audit, day_two, flux, material
+from migration.handover import audit, churn, day_two, flux, material
 from migration.handover.samples import Samples
 from migration.handover.scripts import OWN_VALUES, Scripts
 from migration.handover.stream import ACCOUNTS, BAD, LEASES, MAPS, Stream
@@ -61,6 +61,11 @@ def parse_arguments() -> argparse.Namespace:
         action="store_true",
         help="the stand-in plays Kyverno 1.20, with classic policies that are asleep",
     )
+    tool.add_argument(
+        "--slow-admission",
+        action="store_true",
+        help="end after the second cut-over, while labels come and go behind a slow webhook; needs --kyverno",
+    )
     parser.add_argument(
         "--policies", type=int, default=90, help="how many the real Kyverno gets; the library fills the number up"
     )
@@ -82,7 +87,10 @@ def parse_arguments() -> argparse.Namespace:
         "--chart-defaults", action="store_true", help="run Portcullis with its default replicas and shutdown delay"
     )
     parser.add_argument("--directory", type=pathlib.Path, help="a new directory that keeps the logs")
-    return parser.parse_args()
+    arguments = parser.parse_args()
+    if arguments.slow_admission and arguments.kyverno == STAND_IN:
+        parser.error("--slow-admission needs --kyverno, because the stand-in knows no label selectors")
+    return arguments
 
 
 class Migration:
@@ -423,6 +431,27 @@ class MigrationFrom120(Migration):
         self.paths.append(self.sleeping[2])
 
 
+class SlowMigration(Migration):
+    """Each object of a synchronized rule ends as wanted, deleted or listed, although its admission has taken three seconds."""
+
+    def __init__(self, cluster: installation.WholeCluster, kyverno: Kyverno, arguments: argparse.Namespace) -> None:
+        arguments.policies = 0
+        super().__init__(cluster, kyverno, arguments)
+        self.objects += churn.policies()
+
+    def play(self, images: list[policies.Policy]) -> None:
+        self.install_kyverno(images)
+        labels = churn.Churn(self.cluster, self.arguments.seed)
+        labels.start()
+        self.stream.running.set()
+        self.stream.start()
+        self.stream.wait(17)
+        self.say(f"the plan has {self.scripts.plan(self.arguments.chart_defaults)['summary']}")
+        for name in ("observe.sh", "cut-over.sh", "rollback.sh", "cut-over.sh"):
+            self.run(name)
+        self.say(labels.judge(PATIENCE))
+
+
 class MigrationByCommits(Migration, abc.ABC):
     """Also makes each mistake that a commit can: a stage too early, a revert without the rollback, and policies that leave Git with Kyverno."""
 
@@ -675,10 +704,12 @@ def main() -> None:
             migration = MigrationWithArgo(
                 cluster, kyverno, arguments, stack.enter_context(argo.running(cluster, arguments.argocd.resolve()))
             )
+        elif arguments.slow_admission:
+            migration = SlowMigration(cluster, kyverno, arguments)
         else:
             migration = (MigrationFrom120 if arguments.from_1_20 else Migration)(cluster, kyverno, arguments)
         try:
-            migration.play(image_policies(stack) if migration.is_real else [])
+            migration.play(image_policies(stack) if migration.is_real and not arguments.slow_admission else [])
         finally:
             migration.conclude()
     stage.finish()

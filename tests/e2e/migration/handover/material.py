@@ -13,6 +13,7 @@ from framework.whole_cluster.control_plane import Object
 
 NAME = "{{request.object.metadata.name}}"
 NAMESPACES = ("stream", "inventory", "sources")
+REVOCABLE = "revocable-"  # starts the names of the policies whose objects may be deleted at any time
 SOURCE = thing("ConfigMap", "shared", "sources", data={"level": "0"})
 SEEN = thing("ConfigMap", "seen", "inventory", data={"first": "yes"})
 STREAM = {"namespaces": ["stream"]}

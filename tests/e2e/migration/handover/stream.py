@@ -11,7 +11,7 @@ from framework.whole_cluster.control_plane import NO_ANSWER, Object, eventually,
 from framework.whole_cluster.installation import WholeCluster
 from stage import check
 
-from migration.handover.material import SOURCE, Generated, secret_value
+from migration.handover.material import REVOCABLE, SOURCE, Generated, secret_value
 
 MAPS, ACCOUNTS = (f"/api/v1/namespaces/stream/{resource}" for resource in ("configmaps", "serviceaccounts"))
 BAD = {"bad": "yes"}
@@ -78,7 +78,8 @@ class Stream(threading.Thread):
         }
 
     def on_object(self, path: str, event: str, o: Object) -> None:
-        if "generate.kyverno.io/policy-name" not in o["metadata"].get("labels", {}) and not path.endswith("/seen"):
+        policy = o["metadata"].get("labels", {}).get("generate.kyverno.io/policy-name", "")
+        if (not policy and not path.endswith("/seen")) or policy.startswith(REVOCABLE):
             return
         before, name = self.objects.get(path), o["metadata"]["name"]
         if o["metadata"]["namespace"] == "inventory" and name in self.deleted:
