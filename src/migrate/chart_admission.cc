@@ -13,7 +13,8 @@
 namespace portcullis::migrate {
 namespace {
 
-// The objects, and a Pod of each Deployment. Hooks do not run while Kyverno enforces.
+// Returns the chart's objects, and one Pod for each Deployment. It leaves out Helm hooks, because
+// they do not run while Kyverno enforces.
 base::Result<std::vector<Value>> ChartObjects(const std::vector<std::string>& manifests,
                                               base::Arena& arena) {
   std::vector<Value> out;
@@ -39,7 +40,8 @@ base::Result<std::vector<Value>> ChartObjects(const std::vector<std::string>& ma
   return out;
 }
 
-// Lets policies find a Namespace that does not exist yet. It borrows `object`.
+// Returns a copy of the cache in which policies find the Namespace `object`, which does not exist
+// yet. The result borrows `object`.
 std::shared_ptr<const lookup::Cache> CacheWith(const lookup::Cache* cache, const Value& object) {
   auto cached = std::make_shared<lookup::CachedObject>();
   cached->name = NameOf(object);
@@ -59,8 +61,9 @@ std::string PolicySubject(const policy::PolicyInfo& policy) {
   return policy.kind + " " + (policy.ns.empty() ? "" : policy.ns + "/") + policy.name;
 }
 
-// What Kyverno generates beside the chart's objects outlives the migration. A second
-// PodDisruptionBudget, for example, makes each eviction of a replica fail.
+// Reports the objects that policies would generate in the namespace of Portcullis, because they
+// outlive the migration. A second PodDisruptionBudget, for example, makes each eviction of a
+// replica fail.
 base::Result<void> CheckGeneratedForChart(background::Evaluator& evaluator,
                                           const match::AdmissionRequest& request,
                                           const std::string& ns, Findings& findings) {
@@ -125,7 +128,7 @@ base::Result<void> CheckChartAdmission(const Survey& survey,
   const std::string& ns = survey.found.portcullis.ns;
   PC_ASSIGN(const Value stored, survey.client.Get("/api/v1/namespaces/" + ns, arena));
   if (stored.is_null()) {
-    // As `helm --create-namespace` makes it.
+    // These are the labels that `helm --create-namespace` gives the Namespace.
     const Value labels =
         MapWithoutUnset(arena, {{"name", ns}, {"kubernetes.io/metadata.name", ns}});
     objects.push_back(MapWithoutUnset(
@@ -133,7 +136,8 @@ base::Result<void> CheckChartAdmission(const Survey& survey,
                 {"kind", "Namespace"},
                 {"metadata", MapWithoutUnset(arena, {{"name", ns}, {"labels", labels}})}}));
     view.cache = CacheWith(view.cache.get(), objects.back());
-    // Evaluator::IsExempt would ask the API server for its labels.
+    // The selector is matched here, because Evaluator::IsExempt would ask the API server for the
+    // labels of the missing Namespace.
     Value& selector = view.selectors.namespace_selector;
     if (selector.is_map() && match::LabelSelector::Compile(selector).Matches(labels)) selector = {};
   }

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_MIGRATE_CHART_ADMISSION_H_
 #define PORTCULLIS_MIGRATE_CHART_ADMISSION_H_
 
-// Whether the installed policies admit the objects of our own chart, which Helm creates while
-// Kyverno still enforces, and what they generate for them (docs/reference/migrate.md). Blocks.
+// Checks whether the installed policies admit the objects of the Portcullis chart, and what they
+// generate for those objects. Helm creates them while Kyverno still enforces
+// (docs/reference/migrate.md). The function blocks on the API server.
 
 #include <string>
 #include <vector>

@@ -23,7 +23,7 @@ namespace {
 using background::GenerateLabel;
 using background::TriggerRule;
 
-// Why the object would no longer follow its rule; empty if it would.
+// Returns why the object would no longer follow its rule, or an empty string if it still would.
 std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object) {
   if (!rule.FollowsStoredTriggers()) return {};  // Kyverno does not synchronize it either
   if (rule.reads_requester || rule.reads_old_object)
@@ -38,8 +38,9 @@ std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object)
   return {};
 }
 
-// At each start and each hour, Kyverno runs synchronized rules again for all their triggers. With
-// generateExisting, a GeneratingPolicy rewrites its objects also if it does not synchronize.
+// Returns whether Kyverno can overwrite the rule's random values or times. At each start and each
+// hour, Kyverno runs synchronized rules again for all their triggers. With generateExisting, a
+// GeneratingPolicy rewrites its objects even if it does not synchronize.
 bool KyvernoRegenerates(const Kyverno& kyverno, const TriggerRule& rule) {
   if (!rule.is_cel() && kyverno.KnownVersion() >= MinorAndPatch(20, 0)) return false;
   return rule.generates && rule.is_volatile &&
@@ -60,7 +61,7 @@ bool KyvernoDeletesData(const TriggerRule& rule) {
 using GeneratedVisitor =
     std::function<void(const TriggerRule& rule, const Value& object, std::string description)>;
 
-// The generated objects of all loaded rules.
+// Visits the generated objects of all loaded rules.
 void ForEachGenerated(const Survey& survey, const GeneratedVisitor& visit,
                       const std::function<void(const base::Error&)>& unreadable) {
   const std::vector<TriggerRule>& rules = survey.catalog().rules();
@@ -83,7 +84,8 @@ void ForEachGenerated(const Survey& survey, const GeneratedVisitor& visit,
   }
 }
 
-// `object` is one of the rule's, or empty.
+// Reports what Kyverno would overwrite or delete for this rule after a rollback. `object` describes
+// one of the rule's objects, or is empty.
 void NoteRegeneration(const Kyverno& kyverno, const TriggerRule& rule, const std::string& object,
                       Findings& findings) {
   if (KyvernoRegenerates(kyverno, rule))
@@ -143,7 +145,7 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   deleters.generate = deleters.mutate_existing = false;
   sink.change = [&](const std::string& cause, const background::Change& change) {
     if (AddSleepingEffect(survey, cause, "delete", change.object.Describe(), findings)) return;
-    // Kyverno would delete the same at its next run.
+    // This is only a note, because Kyverno would delete the same object at its next run.
     const background::ApiResource& resource = *change.object.resource;
     if (survey.grants.Allows(Component::kCleanup, {"delete", resource.group, resource.plural,
                                                    change.object.ns, change.object.name}))
@@ -167,7 +169,8 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   }
   const auto check = [&](const TriggerRule& rule, const Value& object, std::string description) {
     NoteRegeneration(survey.kyverno, rule, description, findings);
-    // The table names the policy, and this adds its objects.
+    // The table of differences already gives a finding for the policy, and this adds the policy's
+    // objects to it.
     using analysis::Deletes;
     if (rule.synchronizes && !rule.MatchesEvents() &&
         (rule.with_trigger == Deletes::kSometimes || rule.after_update == Deletes::kSometimes))

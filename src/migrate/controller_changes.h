@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_CONTROLLER_CHANGES_H_
 #define PORTCULLIS_MIGRATE_CONTROLLER_CHANGES_H_
 
-// What the controllers of Portcullis would do first after a cut-over, and which generated objects
-// they would not keep synchronized. Blocks.
+// Finds what the controllers of Portcullis would do first after a cut-over, and which generated
+// objects they would not keep synchronized. The functions block on the API server.
 
 #include <functional>
 #include <string>
@@ -13,17 +13,17 @@
 
 namespace portcullis::migrate {
 
-// `progress` sees each trigger. `unreadable` gets what could not be read.
+// Calls `progress` for each trigger, and `unreadable` with the error of each read that fails.
 void FindControllerChanges(const Survey& survey, Findings& findings,
                            const std::function<void(const Value&)>& progress,
                            const std::function<void(const base::Error&)>& unreadable);
 
-// Names each generated object that Kyverno's background controller may overwrite when it starts,
-// and each policy whose claims, volumes or Namespaces it would delete.
+// Returns a sentence for each generated object that Kyverno's background controller may overwrite
+// when it starts, and for each policy whose claims, volumes or Namespaces it would delete.
 std::vector<std::string> RollbackObstacles(const Survey& survey);
 
-// The sources of synchronized classic clones that lack the label by which Kyverno notices their
-// changes.
+// Returns the sources of synchronized classic clones that lack the label by which Kyverno notices a
+// change of a source.
 base::Result<std::vector<background::ObjectRef>> UnlabeledSources(const Survey& survey);
 
 }  // namespace portcullis::migrate

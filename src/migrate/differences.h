@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_DIFFERENCES_H_
 #define PORTCULLIS_MIGRATE_DIFFERENCES_H_
 
-// What would behave differently under Portcullis, as far as Kyverno's settings and the policies
-// tell (docs/differences.md). Blocks.
+// Finds what would behave differently under Portcullis, as far as Kyverno's settings and the
+// policies show it (docs/differences.md). The functions block on the API server.
 
 #include <string>
 #include <utility>
@@ -14,7 +14,7 @@
 
 namespace portcullis::migrate {
 
-// The Kyverno policies that do not load, each with its first error.
+// Returns the Kyverno policies that do not load, each with its first error.
 std::vector<std::pair<std::string, std::string>> BrokenPolicies(const Survey& survey);
 
 base::Result<void> FindSettingDifferences(const Survey& survey, Findings& findings);

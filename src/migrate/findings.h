@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_FINDINGS_H_
 #define PORTCULLIS_MIGRATE_FINDINGS_H_
 
-// What `migrate plan` and `migrate check` tell (docs/reference/migrate.md). One thread.
+// The findings that `migrate plan` and `migrate check` print (docs/reference/migrate.md). The
+// classes are not thread-safe.
 
 #include <algorithm>
 #include <compare>
@@ -19,15 +20,15 @@ namespace portcullis::migrate {
 
 enum class Level : std::uint8_t {
   kAttention,  // the user has to decide or change something
-  kNote,       // the plan takes care of it, or it is harmless
+  kNote,       // the plan handles the finding, or it is harmless
 };
 
 struct Finding {
   Level level = Level::kAttention;
   std::string_view code;
-  std::string subject;  // "ClusterPolicy add-quota"
+  std::string subject;  // such as "ClusterPolicy add-quota"
   std::string message;
-  const differences::Row* row = nullptr;  // of a documented difference
+  const differences::Row* row = nullptr;  // It is set if the finding is a documented difference.
 
   auto operator<=>(const Finding&) const = default;
 };
@@ -41,9 +42,10 @@ class Findings {
     std::vector<std::string> first;
   };
 
-  // Equal findings become one, with all their objects.
+  // Adds a finding about `object`. Equal findings are merged into one that lists all their objects.
   void Add(Finding finding, std::string object = {}) {
-    // Notes are few, and some are inventories, such as that of the objects which must be kept.
+    // A note keeps more objects, because notes are few and some are inventories, such as the list
+    // of objects that must be kept.
     const std::size_t most = finding.level == Level::kNote ? 1000 : kShownObjects;
     Objects& objects = all_[std::move(finding)];
     if (object.empty() || std::ranges::count(objects.first, object) != 0) return;

@@ -38,7 +38,8 @@ base::Result<FluxObjects> ReadFluxObjects(background::ClusterClient& client, bas
   return out;
 }
 
-// Empty if Flux does not manage the object.
+// Returns the description of the HelmRelease or Kustomization that manages the object, or an empty
+// string if Flux does not manage it.
 std::string FluxOwnerOf(const Value& object) {
   const Value labels = LabelsOf(object);
   for (const FluxKind& kind : kFluxKinds) {
@@ -49,7 +50,8 @@ std::string FluxOwnerOf(const Value& object) {
   return {};
 }
 
-// Whether it also deploys another application or policies, and so is likely to stay in Git.
+// Returns whether `owner` also deploys policies, or an application that is not in `removed`. Such
+// an owner is likely to stay in Git.
 bool DeploysMoreThan(const Value& owner, const Descriptions& removed) {
   const auto is_other = [&removed](const Value& entry) {
     const std::string_view id = entry.StringAt("id");  // NAMESPACE_NAME_GROUP_KIND
@@ -66,7 +68,8 @@ bool DeploysMoreThan(const Value& owner, const Descriptions& removed) {
                              is_other);
 }
 
-// Pairs of a dependent that is not `removed` itself, and the one of `targets` that it waits for.
+// Returns pairs of a Flux object and the member of `targets` that it waits for. It skips the Flux
+// objects that are in `removed`.
 std::set<std::pair<std::string, std::string>> FluxDependentsOf(const FluxObjects& objects,
                                                                const Descriptions& targets,
                                                                const Descriptions& removed) {
@@ -93,12 +96,14 @@ base::Result<Value> FindFluxDependents(background::ClusterClient& client, const 
   base::Arena scratch;
   PC_ASSIGN(const FluxObjects objects, ReadFluxObjects(client, scratch));
   if (objects.empty()) return Value();
-  Descriptions removed;  // they go with Kyverno
-  Descriptions shared;   // the first owner that has more than Kyverno
+  Descriptions removed;  // These objects are removed with Kyverno.
+  Descriptions shared;   // This has the first owner that deploys more than Kyverno.
   for (const Component component : kComponents) {
     if (kyverno[component]) removed.insert(Describe(kyverno[component]->object));
   }
-  // Kyverno's own release goes whatever subcharts it has. A Kustomization may own itself.
+  // The loop climbs from Kyverno's Deployment through its owners. Kyverno's own HelmRelease is
+  // removed whatever subcharts it has. A Kustomization may own itself, so the loop stops at an
+  // owner that it has seen.
   bool is_direct = true;
   for (auto owner = objects.find(FluxOwnerOf(kyverno.admission().object));
        owner != objects.end() && !removed.contains(owner->first) && shared.empty();

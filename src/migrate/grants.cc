@@ -9,7 +9,8 @@
 namespace portcullis::migrate {
 namespace {
 
-// The accounts of the chart that do a component's work.
+// Returns the service accounts of the Portcullis chart that take over the work of one of Kyverno's
+// components.
 std::vector<std::string_view> SuccessorsOf(Component component) {
   switch (component) {
     case Component::kAdmission:
@@ -23,7 +24,8 @@ std::vector<std::string_view> SuccessorsOf(Component component) {
   }
 }
 
-// The selectors of `portcullis.aggregate` in the chart.
+// Returns whether the chart of Portcullis aggregates this ClusterRole. The conditions repeat the
+// selectors of the chart's template `portcullis.aggregate`.
 bool IsAggregatedByChart(const Value& role, Component component) {
   const Value labels = LabelsOf(role);
   const std::string name(ComponentName(component));

@@ -19,7 +19,8 @@ constexpr std::string_view kReleaseAnnotation = "meta.helm.sh/release-name";
 constexpr std::string_view kVersionLabel = "app.kubernetes.io/version";
 constexpr std::string_view kComponentLabel = "app.kubernetes.io/component";
 
-// The Deployments with these labels that `wanted` accepts, all of one namespace.
+// Returns the Deployments that match `selector` and that `wanted` accepts. Returns an error if they
+// are in several namespaces.
 base::Result<std::vector<Deployment>> FindDeployments(background::ClusterClient& client,
                                                       const std::string& ns,
                                                       std::string_view selector,
@@ -42,7 +43,7 @@ base::Result<std::vector<Deployment>> FindDeployments(background::ClusterClient&
 
 base::Result<Kyverno> ReadKyverno(background::ClusterClient& client, const std::string& ns,
                                   base::Arena& arena) {
-  // Releases before 1.10 have one Deployment.
+  // Kyverno before 1.10 has a single Deployment, whose component label is `kyverno`.
   std::string selector(kKyvernoPods);
   selector.insert(selector.size() - 1, ",kyverno");
   PC_ASSIGN(
@@ -73,7 +74,8 @@ base::Result<Kyverno> ReadKyverno(background::ClusterClient& client, const std::
     place = deployment;
   }
   if (ns.empty()) return out;
-  // An account that may read only this namespace finds no object of theirs either.
+  // A forbidden list is no error, because a user who may read only this namespace cannot see the
+  // objects of another Kyverno either.
   const base::Result<void> listed =
       ListAll(client, "apps", "deployments", {.label_selector = selector}, [&](const Value& one) {
         if (MetadataField(one, "namespace") != ns && Deployment{one}.program().is_kyverno())
@@ -83,7 +85,8 @@ base::Result<Kyverno> ReadKyverno(background::ClusterClient& client, const std::
   return out;
 }
 
-// Reads "v1.19.2-rc.1" if `major` is "1.". A tag such as "v1.19" moves to the newest patch.
+// Parses a version such as "v1.19.2-rc.1", for which `major` is "1.". A tag such as "v1.19" follows
+// the newest patch, so it gets the highest patch number.
 std::optional<MinorAndPatch> ParseMinorAndPatch(std::string_view text, std::string_view major) {
   if (text.starts_with('v')) text.remove_prefix(1);
   if (!text.starts_with(major)) return std::nullopt;
@@ -224,7 +227,7 @@ std::string Kyverno::Selector() const {
 }
 
 std::string_view Deployment::Synchronizer() const {
-  // By a part of the name of a label, annotation or field manager.
+  // Each tool is recognised by a part of the name of a label, annotation or field manager.
   constexpr std::pair<std::string_view, std::string_view> kTools[] = {
       {"argocd", "Argo CD"},
       {".toolkit.fluxcd.io/name", "Flux"},
@@ -234,7 +237,8 @@ std::string_view Deployment::Synchronizer() const {
       {"kapp.k14s.io/", "kapp"},
       {"ownerReferences", "the owner of its Deployment"}};
   std::string_view out;
-  // Argo CD may track by a label that Helm sets too, so its field manager counts as well.
+  // Argo CD may track objects by a label that Helm sets too, so the names of field managers are
+  // searched as well.
   ForEachMember(MapAt(object, "metadata"), [&](std::string_view key, const Value& one) {
     if (key == "manager" && one.is_string()) key = one.as_string();
     for (const auto& [mark, tool] : kTools) {

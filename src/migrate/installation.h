@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_MIGRATE_INSTALLATION_H_
 #define PORTCULLIS_MIGRATE_INSTALLATION_H_
 
-// The Deployments of both engines, found by the labels that their charts fix, whatever their
-// namespaces and release names. Values live in the arena of the reader. Reading blocks.
+// Finds the Deployments of Kyverno and Portcullis by the labels that their charts always set,
+// whatever their namespaces and release names. The values live in the caller's arena.
+// ReadInstallation blocks on the API server.
 
 #include <array>
 #include <cstdint>
@@ -18,27 +19,29 @@
 
 namespace portcullis::migrate {
 
-// The cut-over records here how many replicas a Deployment of Kyverno had.
+// The cut-over records in this annotation how many replicas a Deployment of Kyverno had.
 inline constexpr std::string_view kReplicasAnnotation = "portcullis/replicas";
 inline constexpr std::string_view kKyvernoWebhookLabel = "webhook.kyverno.io/managed-by";
 inline constexpr std::string_view kKyvernoPods =
     "app.kubernetes.io/component in (admission-controller,background-controller,"
     "cleanup-controller,reports-controller)";
 
-// The engine's container in a Pod or Pod template.
+// The container of Kyverno or Portcullis in a Pod or Pod template, with its flags and environment
+// variables.
 class Program {
  public:
   explicit Program(const Value& pod_spec);
 
   const Value& container() const { return container_; }
   bool is_kyverno() const { return HasVariable("KYVERNO_NAMESPACE"); }
-  // Names and values. A flag without a value has "true".
+  // Returns the name and value of each flag. A flag without a value has the value "true".
   std::vector<std::pair<std::string, std::string>> Flags() const;
-  // Every value of a flag.
+  // Returns every value that a repeated flag is given.
   std::vector<std::string> FlagValues(std::string_view name) const;
-  // The last of them.
+  // Returns the last value of a flag, or `otherwise` if the flag is missing.
   std::string Flag(std::string_view name, std::string_view otherwise = {}) const;
-  // `variable` is the environment variable that counts if the flag is missing.
+  // Returns the value of a boolean flag. If the flag is missing, the environment variable
+  // `variable` decides, and then `otherwise`.
   bool Switch(std::string_view name, bool otherwise, std::string_view variable = {}) const;
   bool HasVariable(std::string_view name) const;
   std::string_view Variable(std::string_view name, std::string_view otherwise = {}) const;
@@ -49,7 +52,7 @@ class Program {
 
 struct Deployment {
   Value object;
-  // Whether it belongs to the installation: it runs, or it ran until a cut-over.
+  // Whether the Deployment belongs to the installation, because it runs, or ran until a cut-over.
   bool is_used = true;
 
   std::string name() const { return NameOf(object); }
@@ -59,58 +62,63 @@ struct Deployment {
     return std::string(pod().StringAt("serviceAccountName", "default"));
   }
   std::int64_t replicas() const { return doc::IntegerAt(object, {"spec", "replicas"}); }
-  // The number that a rollback restores.
+  // Returns the number of replicas that a rollback restores.
   std::int64_t UsualReplicas() const;
   bool IsAvailable() const;
   bool IsRolledOut() const;
-  // The tool that would undo changes, such as "Argo CD"; otherwise empty.
+  // Returns the name of the tool that would undo changes of the Deployment, such as "Argo CD", or
+  // an empty string.
   std::string_view Synchronizer() const;
 };
 
 enum class Component : std::uint8_t { kAdmission, kBackground, kCleanup, kReports };
 inline constexpr std::array kComponents = {Component::kAdmission, Component::kBackground,
                                            Component::kCleanup, Component::kReports};
-// "admission-controller".
+// Returns the component's label value, such as "admission-controller".
 std::string_view ComponentName(Component component);
 
 // {19, 2} stands for Kyverno 1.19.2.
 using MinorAndPatch = std::pair<int, int>;
 
 struct Kyverno {
-  std::string ns;  // empty: it is not installed
+  std::string ns;  // It is empty if Kyverno is not installed.
   std::array<std::optional<Deployment>, kComponents.size()> deployments;
-  std::set<std::string, std::less<>> other_namespaces;  // in which another Kyverno runs
+  // The namespaces in which another Kyverno runs.
+  std::set<std::string, std::less<>> other_namespaces;
 
   const std::optional<Deployment>& operator[](Component component) const {
     return deployments[static_cast<std::size_t>(component)];
   }
   bool Uses(Component component) const { return (*this)[component] && (*this)[component]->is_used; }
-  // The flags of a component; none if it is not used.
+  // Returns the component's container, or one without any flags if the component is not used.
   Program ProgramOf(Component component) const;
   bool ProtectsManagedResources(Component component) const;
 
-  // The rest needs the admission controller.
+  // The remaining functions may be called only if the admission controller exists.
   const Deployment& admission() const { return *(*this)[Component::kAdmission]; }
   std::string Version() const;
-  // From the image's tag, or else from the version label. Nullopt: neither tells it.
+  // Returns the version from the image's tag, or else from the version label. Returns nullopt if
+  // neither has one.
   std::optional<MinorAndPatch> KnownVersion() const;
   // An unknown version counts as the newest, which needs the most care.
   bool IsOlderThan(MinorAndPatch version) const {
     return KnownVersion().value_or(version) < version;
   }
-  // Whether the user has set --protectGenerationLabels=false.
+  // Returns whether the user has set --protectGenerationLabels=false.
   bool HasLabelProtectionOff() const;
-  // Whether its webhook lets only its own accounts set the labels of generated objects.
+  // Returns whether Kyverno's webhook lets only Kyverno's accounts set the labels of generated
+  // objects.
   bool ProtectsGenerationLabels() const {
     return !IsOlderThan({19, 2}) && !HasLabelProtectionOff();
   }
   std::string ConfigMapName() const;
-  // Empty: Helm did not install it.
+  // Returns the name of the Helm release, or an empty string if Helm did not install Kyverno.
   std::string Release() const;
-  // A label selector for at least the objects that it owns.
+  // Returns a label selector that matches the objects for which Owns is true, and possibly others.
   std::string Selector() const;
-  // Whether the object came with Kyverno's chart or manifest. Users give their own ClusterRoles
-  // Kyverno's labels too, but not its version and release. Another installation has all of these.
+  // Returns whether the object came with Kyverno's chart or manifest. Users give their own
+  // ClusterRoles Kyverno's labels too, but not its version and release. The objects of a second
+  // Kyverno can have all of these, so its namespaces are left out.
   bool Owns(const Value& object) const;
 };
 
@@ -125,7 +133,8 @@ struct Installation {
   Portcullis portcullis;
 };
 
-// An empty namespace is searched for. Error: there are several candidates, or a list failed.
+// Reads both engines. If a namespace is empty, it searches all namespaces for that engine. Returns
+// an error if it finds several installations, or if a list request fails.
 base::Result<Installation> ReadInstallation(background::ClusterClient& client,
                                             const std::string& kyverno_namespace,
                                             const std::string& portcullis_namespace,

@@ -12,14 +12,16 @@
 namespace portcullis::migrate {
 namespace {
 
-// The server reads all but the last three, which limit a queue of Kyverno.
+// The known keys of Kyverno's ConfigMap. Portcullis reads all but the last three, which only limit
+// Kyverno's queue of UpdateRequests.
 constexpr std::string_view kKnownKeys =
     "defaultRegistry, enableDefaultRegistryMutation, excludeClusterRoles, excludeGroups,"
     "excludeRoles, excludeUsernames, generateSuccessEvents, matchConditions, maxContextSize,"
     "resourceFilters, successEventActions, webhookAnnotations, webhookLabels, webhooks,"
     "enableUpdateRequestCleanup, updateRequestCleanupTTL, updateRequestThreshold";
 
-// Whether a key of the ConfigMap for metrics asks for no more than Kyverno's chart does.
+// Returns whether a key of Kyverno's ConfigMap for metrics asks for no more than the defaults of
+// Kyverno's chart.
 bool IsUsualForMetrics(std::string_view key, std::string_view text) {
   if (key == "metricsRefreshInterval" || text.empty()) return true;
   if (key == "bucketBoundaries")
@@ -37,25 +39,26 @@ bool IsUsualForMetrics(std::string_view key, std::string_view text) {
          });
 }
 
-// Resources that are not even listed.
+// The resources whose objects need no finding, so that AccountForObjects does not list them.
 constexpr std::string_view kAccountedResources =
-    // They only run Kyverno, and our chart has its own.
+    // These resources only serve to run Kyverno, and the chart of Portcullis has its own.
     "certificaterequests.cert-manager.io, certificates.cert-manager.io, endpoints,"
     "endpointslices.discovery.k8s.io, horizontalpodautoscalers.autoscaling,"
     "issuers.cert-manager.io, jobs.batch, leases.coordination.k8s.io,"
     "mutatingwebhookconfigurations.admissionregistration.k8s.io, poddisruptionbudgets.policy, pods,"
     "replicasets.apps, serviceaccounts, services,"
     "validatingwebhookconfigurations.admissionregistration.k8s.io,"
-    // They are protected, or carried over.
+    // The migration protects these resources, or carries them over.
     "customresourcedefinitions.apiextensions.k8s.io, namespaces,"
     "podmonitors.monitoring.coreos.com, prometheusrules.monitoring.coreos.com,"
     "servicemonitors.monitoring.coreos.com,"
-    // No chart has them.
+    // No chart creates Events.
     "events";
 constexpr std::string_view kAccountedGroups =
     "rbac.authorization.k8s.io, events.k8s.io, openreports.io, reports.kyverno.io, wgpolicyk8s.io";
 
-// As entries of Leftovers: the objects that Kyverno's programs are, or name.
+// Returns Kyverno's Deployments, and the ConfigMaps and Secrets that they name, in the form of
+// LeftoverEntry.
 std::set<std::string> ObjectsInUse(const Kyverno& kyverno) {
   std::set<std::string> out = {LeftoverEntry(kyverno.ns, "configmaps", kyverno.ConfigMapName())};
   for (const Component component : kComponents) {

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_MIGRATE_INVENTORY_H_
 #define PORTCULLIS_MIGRATE_INVENTORY_H_
 
-// Each flag, ConfigMap key, Pod setting and object of a Kyverno installation is carried over or
-// known to be irrelevant. Anything else is a finding (docs/reference/migrate.md). Blocks.
+// Goes through each flag, ConfigMap key, Pod setting and object of a Kyverno installation, and
+// reports those that are neither carried over nor known to be irrelevant
+// (docs/reference/migrate.md). The functions block on the API server.
 
 #include "migrate/findings.h"
 #include "migrate/leftovers.h"

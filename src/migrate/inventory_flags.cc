@@ -1,4 +1,4 @@
-// The part of inventory.h that is about flags and their variables.
+// Implements the part of inventory.h that is about Kyverno's flags and their environment variables.
 
 #include <algorithm>
 #include <string>
@@ -9,7 +9,8 @@
 namespace portcullis::migrate {
 namespace {
 
-// values.cc or survey.cc reads them, and tells what it cannot carry over.
+// The flags and variables that values.cc or survey.cc reads. Those files report what they cannot
+// carry over.
 constexpr std::string_view kCarriedFlags =
     "allowHTTPInNamespacedPolicies, allowInsecureRegistry, allowedResults, backgroundScanInterval,"
     "enablePolicyException, enableReporting, enableTuf, exceptionNamespace,"
@@ -23,26 +24,27 @@ constexpr std::string_view kCarriedFlags =
     "FLAG_PROTECT_GENERATION_LABELS, FLAG_PROTECT_MANAGED_RESOURCES";
 
 constexpr std::string_view kIrrelevantFlags =
-    // Workers, queues, caches and rates.
+    // These flags tune Kyverno's workers, queues, caches and rates.
     "aggregationWorkers, autoMemLimitEnabled, autoMemLimitRatio, backgroundScanWorkers,"
     "clientRateLimitBurst, clientRateLimitQPS, crdWatcher, enableConfigMapCaching,"
     "eventsRateLimitBurst, eventsRateLimitQPS, genWorkers, imageVerifyCacheMaxSize,"
     "leaderElectionRetryPeriod, maxAdmissionReports, maxAuditCapacity, maxAuditWorkers,"
     "maxBackgroundReports, maxQueuedEvents, resyncPeriod, ttlReconciliationInterval,"
-    // Kyverno's own accounts, ports, certificates and start.
+    // These flags are about Kyverno's own accounts, ports, certificates and startup.
     "autoDeleteWebhooks, backgroundServiceAccountName, caSecretName, cleanupServerHost,"
     "cleanupServerPort, controllerRuntimeMetricsAddress, disableCertManagerController,"
     "disableMetrics, kubeconfig, metricsCASecretName, metricsHost, metricsKeyAlgorithm,"
     "metricsPort, metricsRenewBefore, metricsServerIP, metricsTLSSecretName, renewBefore,"
     "reportsCRDsSanityChecks, reportsServiceAccountName, servicePort, tlsKeyAlgorithm,"
     "tlsSecretName, webhookRegistrationTimeout, webhookServerHost,"
-    // Its log and Go's profiler.
+    // These flags configure Kyverno's log and Go's profiler.
     "alsologtostderr, disableLogColor, enableCosignLogging, loggingFormat, loggingtsFormat,"
     "logtostderr, profile, profileAddress, profilePort, stderrthreshold, v, vmodule,"
-    // They only have an effect with enableTracing or otelConfig.
+    // These flags have an effect only together with enableTracing or otelConfig.
     "exemplarFilter, otelCollector, tracingAddress, tracingCreds, tracingPort, transportCreds";
 
-// Portcullis behaves as Kyverno does with one of the `usual` values.
+// A flag of Kyverno that has no counterpart. Portcullis always behaves as Kyverno does with one of
+// the comma-separated `usual` values.
 struct FixedFlag {
   std::string_view flag;
   std::string_view variable;

@@ -1,4 +1,4 @@
-// The part of inventory.h that is about the Pod templates of Kyverno.
+// Implements the part of inventory.h that is about the Pod templates of Kyverno.
 
 #include <algorithm>
 #include <initializer_list>
@@ -13,7 +13,7 @@
 namespace portcullis::migrate {
 namespace {
 
-// Whether a chart or a tool has set this label or annotation, or values.cc carries it over.
+// Returns whether a chart or a tool has set this label or annotation, or values.cc carries it over.
 bool IsAccountedPodKey(std::string_view key) {
   constexpr std::string_view kStarts[] = {"app.kubernetes.io/", "azure.workload.identity/use",
                                           "checksum/", "helm.sh/", "kubectl.kubernetes.io/"};
@@ -21,7 +21,8 @@ bool IsAccountedPodKey(std::string_view key) {
                              [key](std::string_view start) { return key.starts_with(start); });
 }
 
-// Adds those that my-values.yaml lacks. It names no value, because an annotation may hold a token.
+// Adds to `out` the Pod settings of the Deployment that my-values.yaml (`own`) lacks. It leaves out
+// their values, because an annotation may hold a token.
 void AddPodSettings(const Deployment& deployment, const Value& own, std::set<std::string>& out) {
   const Value metadata = MapAt(deployment.object, {"spec", "template", "metadata"});
   const auto add_keys = [&](const std::string& noun, std::string_view chart_value) {
@@ -67,7 +68,8 @@ void AccountForPodSettings(const Survey& survey, Findings& findings) {
     AddPodSettings(*survey.kyverno[component], survey.own_values, settings);
     AddExtraContainers(*survey.kyverno[component], containers);
   }
-  // The chart has no value for containers, so they leave nothing to decide.
+  // Extra containers alone give only a note, because the chart has no value with which the user
+  // could add them.
   const bool has_choice = !settings.empty();
   settings.merge(containers);
   if (settings.empty()) return;

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_KEYS_H_
 #define PORTCULLIS_MIGRATE_KEYS_H_
 
-// What a migration must know about the keys of policies, and the settings of their KMS. Pure.
+// Checks the signing keys of policies, and the settings of their key management service (KMS), for
+// a migration. The functions are pure.
 
 #include <string>
 #include <string_view>
@@ -12,13 +13,15 @@
 
 namespace portcullis::migrate {
 
-// Keys that will not work, and KMS keys that need a login or a review.
+// Reports the policy's keys that will not work, and its KMS keys that need a login or a review.
 void FindInKeys(const Value& policy, Findings& findings);
 
-// Whether this environment variable says where keys are. Those that hold a login do not count.
+// Returns whether this environment variable says where KMS keys are. It returns false for the
+// variables that hold credentials.
 bool IsKmsSetting(std::string_view name);
 
-// Why the installed Portcullis would deny images that Kyverno verifies with a KMS key.
+// Returns the reasons why the installed Portcullis would deny images that Kyverno verifies with a
+// KMS key.
 std::vector<std::string> KmsObstacles(const Value& policy, const Program& installed);
 
 }  // namespace portcullis::migrate

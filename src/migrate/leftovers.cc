@@ -56,7 +56,7 @@ base::Result<void> FindChartObjects(const Survey& survey, Leftovers& out, Findin
   return {};
 }
 
-// What Kyverno's programs create themselves, and the settings of their metrics.
+// Adds the Secrets and Leases that Kyverno creates at run time, and its ConfigMap for metrics.
 void AddRuntimeObjects(const Kyverno& kyverno, std::set<std::string>& out) {
   for (const Component component : kComponents) {
     if (!kyverno[component]) continue;
@@ -75,8 +75,9 @@ void AddRuntimeObjects(const Kyverno& kyverno, std::set<std::string>& out) {
     out.insert(LeftoverEntry(kyverno.ns, "leases.coordination.k8s.io", name));
 }
 
-// The namespace, and the settings and pull secrets that came with Kyverno. Users' own objects there
-// get no protection, so that removing them from Git still removes them.
+// Marks as kept Kyverno's namespace, and the ConfigMaps and Secrets that came with Kyverno. Users'
+// own objects in that namespace get no protection, so that removing them from Git still deletes
+// them.
 base::Result<void> FindKeptObjects(const Survey& survey, Leftovers& out) {
   const Kyverno& kyverno = survey.kyverno;
   out.kept.insert(LeftoverEntry({}, "namespaces", kyverno.ns));

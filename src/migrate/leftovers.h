@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_LEFTOVERS_H_
 #define PORTCULLIS_MIGRATE_LEFTOVERS_H_
 
-// What the uninstall of Kyverno deletes, and what it keeps in Kyverno's namespace. Blocks.
+// Finds the objects that the uninstall of Kyverno deletes, and those that it keeps. FindLeftovers
+// blocks on the API server.
 
 #include <set>
 #include <string>
@@ -13,12 +14,14 @@
 
 namespace portcullis::migrate {
 
-// NAMESPACE/RESOURCE/NAME. The first is empty for a cluster-scoped object.
+// Returns NAMESPACE/RESOURCE/NAME. The namespace is empty for a cluster-scoped object.
 std::string LeftoverEntry(std::string_view ns, std::string_view resource, std::string_view name);
 
 struct Leftovers {
-  std::set<std::string> objects;          // to delete, as entries; without the Deployments
-  std::set<std::string> kept;             // what came with Kyverno and must stay; without the CRDs
+  // The objects to delete, apart from the Deployments, in the form of LeftoverEntry.
+  std::set<std::string> objects;
+  // The objects that came with Kyverno and must stay, apart from the CRDs.
+  std::set<std::string> kept;
   std::vector<std::string> work_items;    // resources whose objects only Kyverno reads
   std::vector<std::string> policy_kinds;  // resources to back up
 };

@@ -60,7 +60,8 @@ class MonitoringChooser {
     return MissingIn(query, targets_, {kyverno_.ns, survey_.found.portcullis.ns});
   }
 
-  // Enables our alerts, with the first labels of the team's that a Prometheus selects.
+  // Enables the alerts of Portcullis. It gives them the labels of the first existing PrometheusRule
+  // that a Prometheus selects, and prefers the rules about Kyverno.
   base::Result<void> ChooseAlerts() {
     const auto tell = [this](const std::string& message) {
       findings_.Attention("monitoring", "Alerts", message);
@@ -85,7 +86,7 @@ class MonitoringChooser {
     PC_TRY(ListAll(survey_.client, kMonitoringGroup, "prometheuses", {}, [&](const Value& one) {
       has_prometheus = true;
       const Value given = FieldAt(one, {"spec", "ruleSelector"});
-      if (!given.is_map()) return;  // it then loads no rules
+      if (!given.is_map()) return;  // Without a ruleSelector, a Prometheus loads no rules.
       const match::LabelSelector selector = match::LabelSelector::Compile(given);
       chosen = std::find_if(choices.begin(), chosen,
                             [&](const Value& labels) { return selector.Matches(labels); });
@@ -114,7 +115,8 @@ class MonitoringChooser {
                           Describe(object));
   }
 
-  // Those by which Prometheus may select the object, without those of Kyverno's chart and tools.
+  // Returns the labels by which Prometheus may select this object. It leaves out the labels of
+  // Kyverno's chart and of deployment tools.
   Value SelectingLabels(const Value& object) const {
     doc::MapBuilder out;
     for (const auto& [key, value] : LabelsOf(object).as_map()) {
@@ -229,13 +231,13 @@ class MonitoringChooser {
   base::Arena& arena_;
   Findings& findings_;
   std::set<std::string> targets_;
-  std::vector<Value> services_;  // their labels
-  std::vector<Value> pods_;      // the same
+  std::vector<Value> services_;  // the labels of Kyverno's Services
+  std::vector<Value> pods_;      // the labels of Kyverno's Pods
   Value monitor_;
   Value dashboard_;
   std::vector<Value> labels_of_kyverno_rules_;
   std::vector<Value> labels_of_other_rules_;
-  Value rule_labels_;  // null: our alerts stay off
+  Value rule_labels_;  // The labels for the alerts of Portcullis. It is null if they stay disabled.
   std::vector<Value> rules_;
 };
 

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_MONITORING_H_
 #define PORTCULLIS_MIGRATE_MONITORING_H_
 
-// What monitors Kyverno goes on monitoring Portcullis, or is a finding (docs/reference/migrate.md).
+// Carries the monitors, alerts and dashboards of Kyverno over to Portcullis, and reports those that
+// it cannot carry over (docs/reference/migrate.md).
 
 #include "migrate/findings.h"
 #include "migrate/queries.h"
@@ -9,7 +10,8 @@
 
 namespace portcullis::migrate {
 
-// `values` with serviceMonitor, prometheusRule and grafanaDashboard. Blocks.
+// Returns `values` with the chart values serviceMonitor, prometheusRule and grafanaDashboard added
+// where they are needed. It blocks on the API server.
 base::Result<Value> WithMonitoring(const Survey& survey, const Value& values, base::Arena& arena,
                                    Findings& findings);
 

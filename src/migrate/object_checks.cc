@@ -18,7 +18,8 @@ using background::ApiResource;
 using background::PolicyEntry;
 using policy::Outcome;
 
-// "pass" stands for all outcomes that let an object through without a finding.
+// Reduces outcomes to "error", "fail" or "pass". The last stands for all outcomes that admit an
+// object without a violation.
 std::string VerdictOf(const std::set<std::string>& outcomes) {
   if (outcomes.contains("error")) return "error";
   return outcomes.contains("fail") || outcomes.contains("warn") ? "fail" : "pass";
@@ -62,7 +63,8 @@ base::Result<void> ObjectChecks::AddObject(const ApiResource& resource, const Va
   is_exempt_.reset();
   for (const background::Finding& finding : scanned) {
     if (finding.outcome == Outcome::kSkip) continue;
-    // The differences of mutations are about Pod controllers that they would change.
+    // The documented differences of mutations are about Pod controllers, so the best example for a
+    // mutation is a controller that it would change.
     const bool is_best = finding.type != policy::RuleType::kMutate ||
                          (resource.kind != "Pod" && finding.outcome != Outcome::kPass);
     const auto known = is_example_final_.find(finding.policy);

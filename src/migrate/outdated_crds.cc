@@ -9,7 +9,7 @@ namespace portcullis::migrate {
 base::Result<std::vector<std::string>> OutdatedCrds(background::ClusterClient& client) {
   std::vector<std::string> out;
   base::Arena arena;
-  // By name, because all CRDs of a cluster can take hundreds of megabytes.
+  // The CRDs are read by name, because a list of all CRDs can take hundreds of megabytes.
   for (const Value& ours : policy::kyverno::PolicyCrds(arena)) {
     base::Arena scratch;
     PC_ASSIGN(const Value installed,

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_OUTDATED_CRDS_H_
 #define PORTCULLIS_MIGRATE_OUTDATED_CRDS_H_
 
-// The CRDs of a cluster that cannot store a field that Portcullis knows. Blocks.
+// Finds the CRDs of a cluster that cannot store a field that Portcullis knows. The function blocks
+// on the API server.
 
 #include <string>
 #include <vector>
@@ -10,7 +11,8 @@
 
 namespace portcullis::migrate {
 
-// One line for each: "policyexceptions.policies.kyverno.io: it drops spec.validations".
+// Returns one line for each such CRD, such as "policyexceptions.policies.kyverno.io: it drops
+// spec.validations".
 base::Result<std::vector<std::string>> OutdatedCrds(background::ClusterClient& client);
 
 }  // namespace portcullis::migrate

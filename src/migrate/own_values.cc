@@ -23,14 +23,16 @@ base::Result<Value> ReadValuesFile(const std::filesystem::path& path, base::Aren
   return error;
 }
 
-// `own` is null where it removes the planned value.
+// Adds a sentence to `out` for each list in `planned` that loses entries through `own`. A null in
+// `own` removes the planned value.
 void CompareValues(const Value& planned, const Value& own, const std::string& path,
                    std::vector<std::string>& out) {
   if (planned.is_map()) {
     for (const auto& [key, value] : planned.as_map()) {
       if (!key.is_string()) continue;
       const std::string name(key.as_string());
-      // No policy depends on the first two, and the plan asks to narrow the last.
+      // These lists may be replaced. No policy depends on the first two, and the plan itself asks
+      // the user to narrow the last.
       if (name == "tolerations" || name == "affinity" || name == "extraEgress") continue;
       if (const Value* given = own.is_map() ? own.Find(name) : &own)
         CompareValues(value, *given, std::string(path).append(path.empty() ? "" : ".").append(name),

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_OWN_VALUES_H_
 #define PORTCULLIS_MIGRATE_OWN_VALUES_H_
 
-// The user's my-values.yaml beside the values of a plan. Helm merges maps but replaces lists, so
-// one added entry would drop all planned ones. Reads files.
+// Reads the files of a plan, and compares the user's my-values.yaml with the planned values. Helm
+// merges maps but replaces lists, so a list with one added entry would drop all planned entries.
 
 #include <string>
 #include <string_view>
@@ -14,10 +14,12 @@
 
 namespace portcullis::migrate {
 
-// A sentence for each planned list that would lose entries. None if there is no my-values.yaml.
+// Returns a sentence for each planned list that would lose entries. Returns none if there is no
+// my-values.yaml.
 base::Result<std::vector<std::string>> FindReplacedLists(const std::string& directory);
 
-// Null without a directory, or if it lacks the file, as one from an earlier release may.
+// Returns the content of a YAML or JSON file of the plan. Returns a null value if `directory` is
+// empty, or if it lacks the file, as the plan of an earlier release may.
 base::Result<doc::Value> ReadPlanFile(const std::string& directory, std::string_view name,
                                       base::Arena& arena);
 

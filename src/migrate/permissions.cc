@@ -25,7 +25,8 @@ bool KyvernoReads(const Grants& grants, const ApiResource& resource, std::string
   return false;
 }
 
-// Allows the resource wherever Kyverno may read it. False: nowhere.
+// Allows lookups of the resource in each namespace in which Kyverno may read it. Returns false if
+// Kyverno may read it nowhere.
 bool AddLookUp(const Grants& grants, const ApiResource& resource, LookUps& out) {
   const std::string word = lookup::LookUpName(resource.group, resource.plural);
   bool is_added = false;

@@ -13,7 +13,7 @@ struct PlanFile {
   std::string text;
 };
 
-// The files of src/migrate/scripts. Their variables are still empty.
+// Returns the files of src/migrate/scripts, with their shell variables still empty.
 std::vector<PlanFile> ScriptTemplates();
 
 }  // namespace portcullis::migrate

@@ -1,4 +1,4 @@
-// The part of differences.h that is about policies and exceptions.
+// Implements the part of differences.h that is about policies and exceptions.
 
 #include <algorithm>
 #include <map>
@@ -16,7 +16,8 @@
 namespace portcullis::migrate {
 namespace {
 
-// One controller of Portcullis generates both kinds.
+// Reports a policy for which only one engine would generate a native admission policy. Kyverno has
+// a flag for each of the two native kinds, while one controller of Portcullis generates both.
 void CheckNative(const Survey& survey, const background::PolicyEntry& policy,
                  const Examples& examples, Findings& findings) {
   const Program admission = survey.kyverno.admission().program();

@@ -21,7 +21,8 @@ void AddRow(const Row& row, std::string subject, std::string object, Findings& f
                std::move(object));
 }
 
-// That of an exception is an object that one of its policies applies to.
+// Returns an object that the matched policy applies to. For an exception, it returns an object of
+// one of the policies that the exception names.
 std::string ExampleOf(const differences::Match& match, const Examples& examples) {
   std::vector<std::string> subjects = StringsAt(match.rule, "exempts");
   subjects.push_back(match.subject());
@@ -32,8 +33,9 @@ std::string ExampleOf(const differences::Match& match, const Examples& examples)
   return {};
 }
 
-// Whether a constant that a name is compared with stands for it: as a pattern, as whole parts of
-// it, or as a regular expression that begins with them.
+// Returns whether a constant of a policy can stand for `name`. It can be a wildcard pattern, or
+// whole parts of the name between colons and hyphens, or a regular expression that begins with such
+// parts.
 bool StandsFor(std::string_view constant, std::string_view name) {
   if (base::WildcardMatch(constant, name)) return true;
   if (constant.starts_with('^')) constant.remove_prefix(1);
@@ -50,12 +52,12 @@ bool StandsFor(std::string_view constant, std::string_view name) {
   return false;
 }
 
-// Collects whether a rule tells one engine from the other.
+// Works out whether a rule names the accounts or roles of only one of the two engines.
 class NameCheck {
  public:
   explicit NameCheck(const Identities& identities) : identities_(identities) {}
 
-  // `path` is what the constant is compared with.
+  // Notes that the rule compares the field at `path` with `constant`.
   void Add(std::string_view path, std::string_view constant) {
     const bool is_theirs = Names(path, constant, identities_.kyverno_namespace,
                                  identities_.accounts, identities_.roles);
@@ -191,7 +193,7 @@ void FindTemplates(const Value& config_map, const std::vector<std::string>& read
 
 void FindBlindPatches(const Value& policy, Findings& findings) {
   for (const analysis::Rule& rule : analysis::RulesOf(policy)) {
-    // Only one engine at a time runs the rules that have targets.
+    // A rule with targets is not applied twice, because only one engine at a time runs such rules.
     if (rule.type != analysis::Type::kMutateExisting &&
         analysis::RepetitionOf(rule) == analysis::Repetition::kAlways)
       findings.Attention(

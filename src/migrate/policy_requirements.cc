@@ -77,8 +77,9 @@ bool IsGrantedByPlan(const Survey& survey, const Requirement& needed, const Valu
       return GrantsCloudProvider(survey, needed.entry, policy, findings);
     case kKmsKey:
       return true;
-    // ChooseLookUps and ChooseRules grant the first three as far as Kyverno has them. Kyverno's
-    // flags and Deployments decide about the next three, and the chart enables the registry.
+    // ChooseLookUps and ChooseRules grant the first three types as far as Kyverno has them.
+    // Kyverno's flags and Deployments decide about the next three, and the chart enables the
+    // registry by default.
     case kLookUp:
     case kParameters:
     case kRule:

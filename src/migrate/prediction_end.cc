@@ -16,7 +16,8 @@
 namespace portcullis::migrate {
 namespace {
 
-// As a plan names its cause. `id` is a RuleId.
+// Returns a rule's name as `scan --plan` prints it, such as "ClusterPolicy defaults, rule quota".
+// `id` is a RuleId.
 std::string RuleTitle(const std::string& id) {
   std::string rule;
   const std::string policy = background::PolicyKey::OfRule(id, &rule).Describe();
@@ -56,11 +57,13 @@ void AddBacklog(const background::Backlog& backlog, std::vector<Effect>& out) {
   }
 }
 
-// What the controllers would write without the prediction, but not with it.
+// Adds the writes that the controllers would make only after they have stopped predicting Kyverno.
+// It plans twice, with and without the prediction.
 base::Result<void> AddChanges(background::ClusterClient& client, background::PolicyView view,
                               const controllers::Selection& enabled,
                               const background::StoredState& stored, std::vector<Effect>& out) {
-  std::set<std::pair<std::string, std::string>> anyway;  // cause and object
+  // The cause and object of each change that is also made with the prediction.
+  std::set<std::pair<std::string, std::string>> anyway;
   std::optional<base::Error> outage;
   background::PlanSink sink;
   sink.recall = [&](const background::Owner& owner, background::RuleTask& task) {
@@ -77,7 +80,8 @@ base::Result<void> AddChanges(background::ClusterClient& client, background::Pol
     if (stored.checkpoint.rules.contains(owner.rule))
       task.RecallTargets(stored.checkpoint.rules.at(owner.rule));
   };
-  sink.problem = [](const std::string&, const base::Error&) {};  // the second plan reports them
+  // The second plan reports the problems.
+  sink.problem = [](const std::string&, const base::Error&) {};
   sink.change = [&](const std::string& cause, const background::Change& change) {
     anyway.emplace(cause, change.object.Key());
   };

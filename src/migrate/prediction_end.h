@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_MIGRATE_PREDICTION_END_H_
 #define PORTCULLIS_MIGRATE_PREDICTION_END_H_
 
-// What the last step of a migration means for a cluster: the controllers then no longer predict
-// Kyverno (docs/migrating-from-kyverno.md). Only reads; blocks.
+// Lists the effects of the last step of a migration, after which the controllers no longer predict
+// what Kyverno would do (docs/migrating-from-kyverno.md). The function only reads, and blocks on
+// the API server.
 
 #include <string>
 #include <string_view>
@@ -20,7 +21,8 @@ struct Effect {
   std::string advice;
 };
 
-// `portcullis` has its webhook, and `view` the policies and settings of that installation.
+// `portcullis` must have its webhook Deployment. `view` holds the policies and settings of that
+// installation.
 base::Result<std::vector<Effect>> EffectsOfEndingPrediction(background::ClusterClient& client,
                                                             const Portcullis& portcullis,
                                                             background::PolicyView view);

@@ -19,7 +19,7 @@
 namespace portcullis::migrate {
 namespace {
 
-// The annotations that uninstall.sh sets.
+// An annotation that uninstall.sh sets to keep one tool from deleting an object.
 struct Shield {
   std::string_view tool;
   std::string_view annotation;
@@ -42,7 +42,8 @@ bool HasShield(const Value& object, const Shield& shield) {
   });
 }
 
-// Gives one sentence for each danger, however many objects it concerns.
+// Collects the ways in which objects could be deleted, and gives one sentence for each way, however
+// many objects it concerns.
 class Dangers {
  public:
   void Add(std::string subject, const Value& object, std::string remedy) {
@@ -86,7 +87,7 @@ base::Result<std::vector<Value>> ReadDefinitions(background::ClusterClient& clie
   return out;
 }
 
-// Null if it does not exist.
+// Reads the object of an entry NAMESPACE/RESOURCE/NAME. Returns a null value if it does not exist.
 base::Result<Value> ReadKept(background::ClusterClient& client, std::string_view entry,
                              base::Arena& arena) {
   const std::size_t first = entry.find('/');
@@ -116,8 +117,8 @@ base::Result<Value> DecodeRelease(const Value& record, bool is_secret, base::Are
   return json::Parse(arena.CopyString(text), arena);
 }
 
-// What an uninstall deletes, as pairs of a kind and a name. It reads only the release's manifest,
-// and not the annotations in the cluster.
+// Returns the kind and name of each object that `helm uninstall` would delete. Helm reads only the
+// release's manifest, and not the annotations in the cluster.
 base::Result<std::set<std::pair<std::string, std::string>>> DeletedWith(const Value& release) {
   std::set<std::pair<std::string, std::string>> out;
   yaml::Splitter splitter(release.StringAt("manifest"));
@@ -130,7 +131,8 @@ base::Result<std::set<std::pair<std::string, std::string>>> DeletedWith(const Va
   }
 }
 
-// The newest record of a release, from any namespace, because Flux may keep them in another one.
+// Returns the newest record of a Helm release. It searches all namespaces, because Flux may keep
+// the records outside the release's namespace.
 base::Result<Value> ReadRelease(background::ClusterClient& client, const std::string& ns,
                                 const std::string& name, base::Arena& arena) {
   const std::string selector = "owner=helm,status!=superseded,status!=uninstalled,name=" + name;
@@ -193,8 +195,9 @@ bool IsReadyInFlux(const Value& owner) {
   return ReadyConditionOf(owner).StringAt("status") == "True";
 }
 
-// Flux retries a refused deletion, and is not ready until it has succeeded. `config` is Kyverno's
-// ConfigMap, which has outlived it; it may be null.
+// Adds a reason to `out` for each Flux object that still deploys Kyverno, or may be waiting to
+// prune a policy. Flux retries a refused deletion, and is not ready until it has succeeded.
+// `config` is Kyverno's ConfigMap, which outlives the uninstall, and may be null.
 base::Result<void> CheckFlux(background::ClusterClient& client, const std::string& group,
                              std::string_view plural, const std::vector<Value>& policies,
                              const Value& config, std::vector<std::string>& out) {
@@ -270,7 +273,8 @@ base::Result<void> CheckArgo(background::ClusterClient& client, const Value& con
                           (!is_wanted || IsBeingDeleted(application)));
     }
     if (prunes) out.push_back(Describe(application) + " would prune policies; restore them in Git");
-    // Argo CD retries a refused sync with its commit, even if a later one restores the policies.
+    // Argo CD retries a refused sync with the same commit, even if a later commit restores the
+    // policies.
     if (has_policies && !prunes && MapAt(application, "operation").size() != 0)
       out.push_back(Describe(application) +
                     " is still syncing, and an earlier commit may prune policies; wait for that "
@@ -315,7 +319,8 @@ base::Result<std::vector<std::string>> UndeployedValues(background::ClusterClien
   PC_TRY(ListAll(client, flux, "helmreleases", {}, [&](const Value& release) {
     if (IsOwnedInFlux(deployment, flux, release) && !IsReadyInFlux(release)) add(release);
   }));
-  // That ConfigMap has an annotation while the values only observe.
+  // The ConfigMap portcullis-policies has an annotation only while the values say `observe`, so it
+  // is out of sync if the mode differs.
   const auto differs = [&](const Value& one) {
     return one.StringAt("kind") == "ConfigMap" && one.StringAt("name") == "portcullis-policies" &&
            one.StringAt("namespace") == MetadataField(deployment, "namespace") &&

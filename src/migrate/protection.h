@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_MIGRATE_PROTECTION_H_
 #define PORTCULLIS_MIGRATE_PROTECTION_H_
 
-// Whether Helm, Flux or Argo CD could delete what must outlive Kyverno, above all the CRDs, which
-// take every policy with them (docs/reference/migrate.md). Blocks.
+// Checks whether Helm, Flux or Argo CD could delete an object that must outlive Kyverno
+// (docs/reference/migrate.md). The CRDs matter most, because deleting one deletes all its policies.
+// The functions block on the API server.
 
 #include <string>
 #include <vector>
@@ -11,21 +12,24 @@
 
 namespace portcullis::migrate {
 
-// Why removing Kyverno from Git could delete a CRD of policies or reports, or one of `kept`, whose
-// entries are NAMESPACE/RESOURCE/NAME.
+// Returns the reasons why removing Kyverno from Git could delete a CRD of policies or reports, or
+// an object in `kept`. The entries of `kept` are NAMESPACE/RESOURCE/NAME.
 base::Result<std::vector<std::string>> RemovalObstacles(background::ClusterClient& client,
                                                         const std::vector<std::string>& kept);
 
-// The same for those of the CRDs that Flux or Argo CD visibly tracks, and may prune.
+// Returns a warning about the CRDs of policies and reports that Flux or Argo CD visibly tracks, and
+// that lack the annotation against pruning.
 base::Result<std::vector<std::string>> PrunableDefinitions(background::ClusterClient& client);
 
-// Why policies must not become deletable yet: Flux or Argo CD still deploys Kyverno, or may be
-// waiting to prune one. `kyverno` is that member of plan.json, and may be empty.
+// Returns the reasons why policies must not become deletable yet: Flux or Argo CD still deploys
+// Kyverno, or may be waiting to prune a policy. `kyverno` is the member of that name in plan.json,
+// and may be empty.
 base::Result<std::vector<std::string>> FinishObstacles(background::ClusterClient& client,
                                                        const Value& kyverno);
 
-// Why the guard must stay: Flux or Argo CD has values for this Deployment of Portcullis that it has
-// not deployed. If the guard has refused them, the next attempt would end enforcement.
+// Returns a reason if Flux or Argo CD has values for this Deployment of Portcullis that it has not
+// deployed. The policies of guard.yaml must then stay, because they may have refused those values,
+// and the tool's next attempt would end enforcement.
 base::Result<std::vector<std::string>> UndeployedValues(background::ClusterClient& client,
                                                         const Value& deployment);
 

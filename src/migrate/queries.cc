@@ -12,7 +12,8 @@
 namespace portcullis::migrate {
 namespace {
 
-// A matcher with `=` or `=~`. The negative ones go on selecting what they did.
+// A label matcher with `=` or `=~`. Negative matchers are ignored, because they still select the
+// same series after the migration.
 struct LabelMatcher {
   std::string label;
   bool is_pattern = false;
@@ -23,7 +24,8 @@ struct LabelMatcher {
     const auto& regex = go::Cached(value);
     return regex.ok() && (*regex)->FullMatch(text);
   }
-  // Exporters add prefixes and suffixes, as in exported_pod and k8s_pod_name.
+  // Returns whether the label's name contains one of these words. Exporters add prefixes and
+  // suffixes, as in exported_pod and k8s_pod_name.
   bool HasLabelLike(std::string_view comma_words) const {
     return std::ranges::any_of(CommaItems(comma_words), [this](const std::string& word) {
       return Contains("_" + label + "_", "_" + word + "_");
@@ -35,7 +37,7 @@ struct LabelMatcher {
 };
 
 struct QueryParts {
-  std::vector<std::string> names;                    // of metrics, labels and functions
+  std::vector<std::string> names;                    // the names of metrics, labels and functions
   std::vector<std::vector<LabelMatcher>> selectors;  // one for each pair of braces
 
   void Add(LabelMatcher matcher) {
@@ -67,7 +69,7 @@ QueryParts SplitQuery(std::string_view query) {
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_:";
   QueryParts out;
   std::string word;   // the last name or string
-  std::string signs;  // what has followed it, without white space
+  std::string signs;  // The characters that have followed `word`, without white space.
   for (std::size_t at = 0; at < query.size();) {
     const std::string_view first = query.substr(at, 1);
     if (first == "#") {
@@ -100,7 +102,8 @@ bool IsMissingMetric(std::string_view name) {
   return !background::HasKyvernoMetric(name);
 }
 
-// Whether it fits the name, or that of a ReplicaSet, a Pod or a PodMonitor's job made from it.
+// Returns whether the matcher matches a Deployment's name, or the name of a ReplicaSet, a Pod or a
+// PodMonitor's job that is derived from it.
 bool FitsWorkload(const LabelMatcher& matcher, const std::string& ns, const std::string& name) {
   return matcher.Fits(name) || matcher.Fits(name + "-5d8f7c9b64") ||
          matcher.Fits(name + "-5d8f7c9b64-x2k4q") || matcher.Fits(ns + "/" + name);
@@ -110,7 +113,7 @@ bool FitsOnlyKyverno(const LabelMatcher& matcher, const std::set<std::string>& t
                      const EngineNamespaces& namespaces) {
   if (matcher.SelectsNamespace())
     return matcher.Fits(namespaces.kyverno) && !matcher.Fits(namespaces.portcullis);
-  // Patterns on other labels go on working, such as those on the name of a webhook.
+  // A pattern on any other label, such as the name of a webhook, still works after the migration.
   if (!matcher.HasLabelLike(
           "app, container, deployment, endpoint, horizontalpodautoscaler, job,"
           "lease, owner, pod, poddisruptionbudget, replicaset, service, workload"))
@@ -118,7 +121,7 @@ bool FitsOnlyKyverno(const LabelMatcher& matcher, const std::set<std::string>& t
   const auto fits = [&](const std::string& name) {
     return FitsWorkload(matcher, namespaces.kyverno, name);
   };
-  // Its container, its Lease and its application are called kyverno.
+  // Kyverno's container, Lease and application are all called kyverno.
   return (matcher.Fits("kyverno") || std::ranges::any_of(targets, fits)) &&
          !FitsWorkload(matcher, namespaces.portcullis, "portcullis");
 }

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_MIGRATE_QUERIES_H_
 #define PORTCULLIS_MIGRATE_QUERIES_H_
 
-// What a PromQL query needs of Kyverno. Pure functions.
+// Finds what a PromQL query needs of Kyverno. The functions are pure.
 
 #include <set>
 #include <string>
@@ -14,11 +14,11 @@ struct EngineNamespaces {
   std::string portcullis;
 };
 
-// Whether it reads a metric whose name starts with `kyverno_`.
+// Returns whether the query reads a metric whose name starts with `kyverno_`.
 bool ReadsKyvernoMetric(std::string_view query);
 
-// What it uses of Kyverno that Portcullis lacks: metrics, labels, and matchers that fit Kyverno but
-// not Portcullis. `targets` are the names of Kyverno's Services and Deployments.
+// Returns what the query uses of Kyverno and Portcullis lacks: metrics, labels, and label matchers
+// that match only Kyverno. `targets` are the names of Kyverno's Services and Deployments.
 std::set<std::string> MissingIn(std::string_view query, const std::set<std::string>& targets,
                                 const EngineNamespaces& namespaces = {});
 

@@ -26,14 +26,14 @@ using kube::MetadataField;
 inline constexpr std::string_view kRbacGroup = "rbac.authorization.k8s.io";
 
 std::string NameOf(const Value& object);
-// "Deployment shop/web".
+// Returns the object's kind, namespace and name, such as "Deployment shop/web".
 std::string Describe(const Value& object);
 std::string_view AnnotationOf(const Value& object, std::string_view name);
-// An empty map if its status has no condition of the type Ready.
+// Returns the object's status condition of the type Ready, or an empty map if it has none.
 Value ReadyConditionOf(const Value& object);
-// The items of "a, b", without empty ones.
+// Splits a text such as "a, b" at its commas, trims the items, and leaves out the empty ones.
 std::vector<std::string> CommaItems(std::string_view text);
-// Whether the item is one of those.
+// Returns whether `item` is in the comma-separated list.
 bool IsAmong(std::string_view comma_items, std::string_view item);
 inline bool Contains(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
@@ -43,13 +43,15 @@ inline bool Contains(std::string_view text, std::string_view part) {
 using MemberVisit = std::function<void(std::string_view key, const Value& value)>;
 void ForEachMember(const Value& value, const MemberVisit& visit, std::string_view key = {});
 
-// Null if there are no texts, so that MapWithoutUnset leaves the list out.
+// Returns the texts as a list. Returns a null value if there are none, so that MapWithoutUnset
+// leaves the list out.
 template <typename Texts>
 Value TextListOrNull(base::Arena& arena, const Texts& texts) {
   return texts.empty() ? Value() : doc::MakeStringList(arena, texts);
 }
 
-// Lists a resource in its preferred version. One that is not served has no objects. Blocks.
+// Visits the objects of a resource in its preferred version, or none if the cluster does not serve
+// the resource. It blocks on the API server.
 base::Result<void> ListAll(background::ClusterClient& client, std::string_view group,
                            std::string_view plural, const background::ListOptions& options,
                            const std::function<void(const Value&)>& visit);

@@ -65,7 +65,8 @@ std::optional<std::uint32_t> ReportComparison::NumberOf(const Value& result) {
   return place->second;
 }
 
-// Nothing for results of other tools, and for those that only a request produces.
+// Returns nullopt for the results of other tools, and for those that only an admission request
+// produces.
 std::optional<ReportComparison::Check> ReportComparison::ComparableCheck(
     const Value& result) const {
   Check check{std::string(result.StringAt("source", "kyverno")),
@@ -129,7 +130,7 @@ void ReportComparison::Compare(const StoredReport& stored, const Value& object,
     std::set<std::string> ours;
     std::string_view message;
     std::int64_t time = 0;
-    const background::PolicyEntry* policy = nullptr;  // of ours
+    const background::PolicyEntry* policy = nullptr;  // the policy of our own result
   };
   std::map<Check, Sides> checks;
   std::int64_t newest = 0;

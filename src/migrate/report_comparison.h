@@ -2,7 +2,7 @@
 #define PORTCULLIS_MIGRATE_REPORT_COMPARISON_H_
 
 // Compares the results of a scan with those in a cluster's reports (docs/scan.md). It keeps eight
-// bytes for each stored result, and reads nothing itself. One thread.
+// bytes for each stored result, and sends no request itself. The class is not thread-safe.
 
 #include <compare>
 #include <cstddef>
@@ -30,39 +30,44 @@ class ReportComparison {
   };
   struct Difference {
     const background::Subject& subject;
-    doc::Value object;  // null: it was not scanned
+    doc::Value object;  // It is null if the object was not scanned.
     const Check& check;
-    const background::PolicyEntry* policy;  // null: it is not loaded, or not reported
-    const std::set<std::string>& reported;  // outcomes
+    // It is null if the policy is not loaded, or has reporting turned off.
+    const background::PolicyEntry* policy;
+    const std::set<std::string>& reported;  // the outcomes in the report
     const std::set<std::string>& ours;
     std::string message;
-    // Of the reported result, or else of the newest one in the object's report; 0: unknown.
+    // The time of the reported result in Unix seconds, or else that of the newest result in the
+    // object's report. It is 0 if the time is unknown.
     std::int64_t time;
   };
   struct Options {
     controllers::Tuning tuning = {};
-    // Whether the catalog has all policies of the cluster, so that a result of another one counts.
+    // Whether the catalog has all policies of the cluster. A reported result of any other policy
+    // then counts as a difference.
     bool has_all_policies = true;
-    // Whether the object with this namespace and name is compared.
+    // Returns whether the object with this namespace and name is compared.
     std::function<bool(std::string_view, std::string_view)> selects;
-    // Returns whether it counts; otherwise it is ignored.
+    // Returns whether the difference counts. Otherwise it is counted as ignored.
     std::function<bool(const Difference&)> differs;
-    // Told of each equal result. Optional.
+    // If it is set, it is called for each equal result.
     std::function<void(const background::PolicyEntry&)> agrees = {};
   };
 
   // `catalog` is borrowed.
   ReportComparison(const background::Catalog& catalog, Options options);
 
-  // First all reports, then all objects, then Finish for the results that no object has claimed.
+  // Call AddReport for all reports first, and then AddObject for all objects. Finish then compares
+  // the results whose objects were not added.
   void AddReport(const doc::Value& report);
   void AddObject(const doc::Value& object, std::span<const background::Finding> findings);
-  // An object that could not be evaluated.
+  // Drops the reported results of an object that could not be evaluated.
   void SkipObject(const doc::Value& object) { TakeReport(object); }
   void Finish();
 
   const controllers::Tuning& tuning() const { return options_.tuning; }
-  // Whether the API server enforces it, so that Kyverno has no results for it.
+  // Returns whether the API server enforces the policy as a generated native policy, so that
+  // Kyverno has no results for it.
   bool IsHandedOver(const background::PolicyEntry& policy) const {
     return handed_over_.contains(&policy);
   }
@@ -72,17 +77,18 @@ class ReportComparison {
 
  private:
   struct StoredResult {
-    std::uint32_t number;  // in results_
+    std::uint32_t number;  // the index in results_
     std::uint32_t time;
   };
   struct StoredReport {
     background::Subject subject;
     std::vector<StoredResult> results;
   };
-  using Result = std::pair<Check, std::string>;  // with its outcome
+  using Result = std::pair<Check, std::string>;  // A check and its outcome.
 
   std::optional<Check> ComparableCheck(const doc::Value& result) const;
-  // Nothing for a result that cannot be compared.
+  // Returns the index of a reported result in results_, or nullopt if the result cannot be
+  // compared.
   std::optional<std::uint32_t> NumberOf(const doc::Value& result);
   StoredReport TakeReport(const doc::Value& object);
   void Compare(const StoredReport& stored, const doc::Value& object,
@@ -91,7 +97,8 @@ class ReportComparison {
 
   const background::Catalog& catalog_;
   const Options options_;
-  // The policies that the API server enforces, and the native ones that it enforces them with.
+  // The policies that the API server enforces, together with the native policies that were
+  // generated from them.
   std::set<const background::PolicyEntry*> handed_over_;
   std::set<std::pair<std::string, std::string>> generated_;  // source and name
   std::vector<Result> results_;

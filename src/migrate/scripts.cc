@@ -11,7 +11,7 @@
 namespace portcullis::migrate {
 namespace {
 
-// Each line of a script that assigns an empty value, with what it becomes.
+// Maps each line of a script that assigns an empty value to the line that replaces it.
 using Assignments = std::map<std::string, std::string, std::less<>>;
 
 Assignments ScriptVariables(const Survey& survey, const Leftovers& leftovers,
@@ -55,7 +55,7 @@ Assignments ScriptVariables(const Survey& survey, const Leftovers& leftovers,
   return out;
 }
 
-// One pass, so that a value is never taken for a part of the script.
+// Fills in the variables in one pass, so that a value is never taken for a line of the script.
 std::string WithVariables(std::string_view script, const Assignments& variables) {
   std::string out;
   while (!script.empty()) {
@@ -86,7 +86,8 @@ std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,
       {"values.yaml", notice + yaml_of(values.values)},
       {"controllers.yaml", notice + yaml_of(values.controllers)},
       {"settings.yaml", yaml_of(MapWithoutUnset(arena, {{"kyvernoSettings", values.settings}}))}};
-  // No script can stop a commit, so the stages that would wake a policy are withheld.
+  // No script can stop a commit, so the plan withholds the stages that would start a classic policy
+  // which the user has not accepted.
   const bool may_enforce = survey.sleeping.Unaccepted().empty();
   for (const Stage stage : kStages) {
     if (may_enforce || stage == Stage::kObserve)

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_MIGRATE_SCRIPTS_H_
 #define PORTCULLIS_MIGRATE_SCRIPTS_H_
 
-// The files of a plan. The scripts check each step with `migrate status`, and can be run again, in
-// any order, after any interruption (docs/reference/migrate.md). Pure functions.
+// Produces the files of a plan (docs/reference/migrate.md). Its scripts check each step with
+// `migrate status`, and can be run again, in any order, after any interruption. The functions are
+// pure.
 
 #include <string>
 #include <string_view>
@@ -14,14 +15,15 @@
 
 namespace portcullis::migrate {
 
-// Paths are absolute. Both of the first two may be empty.
+// The flags that the scripts inherit. Paths are absolute. `kubeconfig` and `context` may be empty.
 struct ScriptOptions {
   std::string kubeconfig;
   std::string context;
   std::string chart;
 };
 
-// The names of the files that PlanFiles may leave out. Those of an earlier plan must then go.
+// Returns the names of the files that PlanFiles may leave out. The caller must then delete the
+// copies that an earlier plan has written.
 std::vector<std::string> OptionalPlanFiles();
 
 std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,

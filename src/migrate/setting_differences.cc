@@ -1,4 +1,4 @@
-// The part of differences.h that is about Kyverno's flags, ConfigMap and accounts.
+// Implements the part of differences.h that is about Kyverno's flags, ConfigMap and accounts.
 
 #include <algorithm>
 #include <string>
@@ -13,7 +13,8 @@
 namespace portcullis::migrate {
 namespace {
 
-// Variables by which Kyverno's libraries choose whom to trust and how to log in.
+// Returns whether Kyverno's libraries use this environment variable to choose whom to trust or how
+// to log in.
 bool IsTrustVariable(std::string_view name) {
   constexpr std::string_view kStarts[] = {
       "SIGSTORE_", "COSIGN_", "SSL_CERT_", "DOCKER_CONFIG", "GITHUB_TOKEN",      "AWS_",
@@ -22,7 +23,8 @@ bool IsTrustVariable(std::string_view name) {
                              [name](std::string_view start) { return name.starts_with(start); });
 }
 
-// Older versions of Kyverno read a list there, so Portcullis does too.
+// Reports a list under the key `webhooks` of Kyverno's ConfigMap. Current versions of Kyverno
+// ignore such a list, while Portcullis reads it, as older versions did.
 void CheckIgnoredValues(const Survey& survey, Findings& findings) {
   const std::string_view hooks = go::TrimSpace(MapAt(survey.config, "data").StringAt("webhooks"));
   if (!hooks.starts_with('[')) return;
@@ -32,7 +34,9 @@ void CheckIgnoredValues(const Survey& survey, Findings& findings) {
                      std::string(hooks));
 }
 
-// Kyverno's controllers ignore the selectors of its webhooks, and ours do not.
+// Reports the policies that act on existing objects, if Kyverno's ConfigMap has webhook selectors
+// beyond the usual ones. Kyverno's controllers ignore those selectors, and the controllers of
+// Portcullis obey them.
 void CheckSelectors(const Survey& survey, Findings& findings) {
   const std::string usual[] = {
       "kubernetes.io/metadata.name", "NotIn", "kube-system", "kube-node-lease", survey.kyverno.ns,
@@ -142,7 +146,7 @@ void CheckExceptions(const Survey& survey, Findings& findings) {
   }
 }
 
-// Whether Kyverno's ConfigMap exempts a Pod in the namespace.
+// Returns whether Kyverno's ConfigMap exempts a Pod in the namespace.
 base::Result<bool> KyvernoExempts(const Survey& survey, const std::string& ns) {
   background::PolicyView view = *survey.view;
   view.excluded_namespaces.clear();
@@ -183,7 +187,8 @@ void CheckAccounts(const Survey& survey, Findings& findings) {
       survey.kyverno.ns, {}, survey.grants.OwnRoleNames(), survey.found.portcullis.ns};
   for (const Value& account : survey.accounts) identities.accounts.push_back(NameOf(account));
   for (const Value& document : survey.documents) {
-    // Generated native policies follow their source.
+    // A generated native policy is skipped, because the policy that it was generated from gets the
+    // finding.
     if (!doc::Items(MapAt(document, "metadata"), "ownerReferences").empty() &&
         LabelsOf(document).StringAt(background::kManagedByLabel) == "kyverno" &&
         document.StringAt("apiVersion").starts_with("admissionregistration.k8s.io/"))

@@ -19,7 +19,7 @@ base::Result<std::size_t> CountObjects(background::ClusterClient& client,
       {.target = resource.Path() + "?limit=1", .accept = kube::kMetadataListOnly}, arena);
   const auto remaining = doc::IntegerAt(first.object, {"metadata", "remainingItemCount"});
   if (first.ok() && remaining > 0) return static_cast<std::size_t>(remaining) + 1;
-  // Not every API server gives that number.
+  // Not every API server sets remainingItemCount, so the objects may have to be listed.
   std::size_t count = 0;
   PC_TRY(client.List(resource, {.metadata_only = true}, [&count](const Value&) {
     ++count;
@@ -28,7 +28,8 @@ base::Result<std::size_t> CountObjects(background::ClusterClient& client,
   return count;
 }
 
-// The triggers of the rules that will run, and the sources whose kind is known before they do.
+// Returns the resources that the controllers will watch: the triggers of the enabled rules, and the
+// clone sources whose kind a rule spells out.
 std::vector<background::ResourcePtr> WatchedByRules(const Survey& survey,
                                                     const background::ApiResources& resources) {
   std::vector<background::ResourcePtr> out;
@@ -95,7 +96,8 @@ std::size_t MemoryLimitInMiB(const ClusterSize& size) {
                            size.policies * 60 * kKiB + size.reported_objects * 700 +
                            size.generated_objects * 4 * kKiB + size.watched_objects * 700 +
                            size.crds * 30 * kKiB;
-  // As much again is for requests, lookups and growth.
+  // The limit is twice the memory for stored objects, to leave room for requests, lookups and
+  // growth.
   const std::size_t steps = (2 * kept / kMiB + kStepInMiB - 1) / kStepInMiB;
   return std::max(steps * kStepInMiB, kChartLimitInMiB);
 }

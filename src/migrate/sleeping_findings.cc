@@ -16,7 +16,7 @@ Level LevelOfSleeping(const SleepingPolicies::Entry& entry) {
   return entry.is_accepted ? Level::kNote : Level::kAttention;
 }
 
-// Completes "Under Portcullis it would".
+// Returns the words that complete the sentence "Under Portcullis it would ...".
 std::string WorkOfPolicy(const background::PolicyEntry& policy,
                          const background::Catalog& catalog) {
   using policy::RuleType;
@@ -47,7 +47,8 @@ std::string WorkOfException(const Value& exception) {
                     [](const model::PolicyReference& reference) { return reference.written; });
 }
 
-// Empty if the result has no effect.
+// Returns the words for the result in "it would ... these objects", or an empty string if the
+// result has no effect.
 std::string_view VerbOfResult(const background::PolicyEntry& policy, const policy::ResultRow& row) {
   switch (row.outcome) {
     case policy::Outcome::kPass:
@@ -102,7 +103,7 @@ base::Result<void> TrySleepingPolicies(const Survey& survey, background::Evaluat
     options.reinvoke = false;
     options.only = [](const policy::PolicyInfo& info) { return info.type->has_rules; };
     PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
-    // A set, so that an object counts once however many rules it meets.
+    // This is a set, so that an object counts once however many rules match it.
     std::set<std::pair<std::string, std::string_view>> effects;
     for (const policy::ResultRow& row : answer.rows) {
       const background::PolicyEntry* policy = survey.catalog().Find(*row.policy);

@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_MIGRATE_SLEEPING_POLICIES_H_
 #define PORTCULLIS_MIGRATE_SLEEPING_POLICIES_H_
 
-// Kyverno 1.20 leaves stored classic policies and exceptions asleep, and Portcullis would wake
-// them. So no step starts or stops one until the user has accepted it
-// (docs/migrating-from-kyverno.md). One thread; reading blocks.
+// Kyverno 1.20 does not run the classic policies and exceptions that are still stored, so we call
+// them sleeping. Portcullis would run them. So no step of a migration starts or stops one until the
+// user has accepted it (docs/migrating-from-kyverno.md). The class is not thread-safe, and reading
+// blocks on the API server.
 
 #include <functional>
 #include <map>
@@ -16,14 +17,15 @@
 
 namespace portcullis::migrate {
 
-// Files of a plan, with one line such as "Policy shop/no-latest" for each object.
+// The names of two files of a plan. Each has one line for each policy or exception, such as "Policy
+// shop/no-latest".
 inline constexpr std::string_view kSleepingFile = "sleeping-policies.txt";
 inline constexpr std::string_view kAcceptedFile = "accepted-policies.txt";
 
 // The classic policies and exceptions that Kyverno does not run.
 class SleepingPolicies {
  public:
-  // `directory` is that of the plan, and may be empty. The documents live in `arena`.
+  // `directory` is the plan's directory, and may be empty. The documents live in `arena`.
   static base::Result<SleepingPolicies> Read(background::ClusterClient& client,
                                              const Kyverno& kyverno, const std::string& directory,
                                              base::Arena& arena);
@@ -32,7 +34,7 @@ class SleepingPolicies {
     Value document;
     bool is_accepted = false;
   };
-  // By description, as in the two files.
+  // Returns the entries by their description, which is their line in the plan's files.
   const std::map<std::string, Entry, std::less<>>& all() const { return all_; }
   bool Has(std::string_view description) const { return all_.contains(description); }
   std::vector<std::string> Unaccepted() const;
@@ -41,10 +43,10 @@ class SleepingPolicies {
   std::map<std::string, Entry, std::less<>> all_;
 };
 
-// Whether Portcullis enforces alone, so that classic policies run already.
+// Returns whether Portcullis enforces alone, so that the classic policies already run.
 bool HasCutOver(const Installation& found);
 
-// Why the step would start or stop a classic policy unasked.
+// Returns a reason if the step would start or stop a classic policy that the user has not accepted.
 base::Result<std::vector<std::string>> SleepingObstacles(background::ClusterClient& client,
                                                          const Installation& found, Step step,
                                                          const std::string& directory);

@@ -9,7 +9,7 @@
 namespace portcullis::migrate {
 namespace {
 
-// An entry of the value extraBindings, from a document of rbac.yaml.
+// Turns a binding of rbac.yaml into an entry of the chart value extraBindings.
 Value ExtraBinding(const Value& binding, base::Arena& arena) {
   std::vector<std::string_view> accounts;
   for (const Value& subject : doc::Items(binding, "subjects"))
@@ -35,7 +35,8 @@ Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena) {
   doc::MapBuilder out(values.values);
   doc::MapBuilder controllers(stage == Stage::kObserve ? Value::EmptyMap()
                                                        : MapAt(values.controllers, "controllers"));
-  // A tool may change the Lease although the guard refuses the first stage, so it must not pause.
+  // The first stage must not pause the controllers. Even when guard.yaml refuses that stage, a
+  // GitOps tool may still apply its Lease, which holds the pause.
   controllers.Set("paused", Value::Bool(stage == Stage::kEnforce));
   if (stage == Stage::kWithoutPrediction) out.Set("predictKyverno", Value::Bool(false));
   if (stage >= Stage::kWithoutKyverno) {

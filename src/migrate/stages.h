@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_STAGES_H_
 #define PORTCULLIS_MIGRATE_STAGES_H_
 
-// The complete chart values of each stage of a migration by commits (docs/reference/migrate.md).
-// Pure functions.
+// Builds the complete chart values for each stage of a migration through Git
+// (docs/reference/migrate.md). The functions are pure.
 
 #include <array>
 #include <cstdint>
@@ -26,7 +26,8 @@ inline constexpr std::array kStages = {Stage::kObserve, Stage::kEnforce, Stage::
 std::string_view FileOf(Stage stage);
 Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena);
 
-// Whether the webhook's Deployment has the values of that stage. Its rollout may be unfinished.
+// Returns whether the webhook's Deployment has the values of that stage. Its rollout may be
+// unfinished.
 bool HasStage(const Portcullis& installed, Stage stage);
 
 }  // namespace portcullis::migrate

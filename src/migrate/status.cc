@@ -18,7 +18,8 @@ using Reasons = std::vector<std::string>;
 
 constexpr std::string_view kAdmissionGroup = "admissionregistration.k8s.io";
 
-// Such an UpdateRequest lists the objects before it has run.
+// Returns whether an UpdateRequest deletes the objects of a removed rule. Only such a request lists
+// generated objects before it has run.
 bool DeletesWithRule(const Value& request) {
   return !doc::Items(MapAt(request, "status"), "generatedResources").empty() &&
          std::ranges::any_of(
@@ -26,14 +27,16 @@ bool DeletesWithRule(const Value& request) {
              [](const Value& entry) { return doc::BoolAt(entry, {"deleteDownstream"}); });
 }
 
-// Kyverno registers the protection of its labels whether or not it has loaded a policy.
+// Returns whether the configuration has a webhook that serves policies. Kyverno registers the
+// webhook that protects its labels even before it has loaded a policy.
 bool HasWebhookForPolicies(const Value& configuration) {
   return std::ranges::any_of(doc::Items(configuration, "webhooks"), [](const Value& webhook) {
     return webhook.StringAt("name") != "protect-generation-labels.kyverno.svc";
   });
 }
 
-// Such a server only records work for the controllers' own Deployment.
+// Returns whether this server only records work, and leaves running it to the controllers' own
+// Deployment.
 bool DelegatesControllers(const Program& program) {
   return program.Flag("controllers-role") == "webhook";
 }
@@ -143,7 +146,8 @@ class StatusReader {
     if (!out_.observes && AnnotationOf(own, "portcullis/mode") == "observe")
       out_.portcullis_enforces.push_back("the " + type + " webhooks of Portcullis still fail open");
 
-    // A starting Kyverno may register empty configurations. One that stays empty has no policies.
+    // Kyverno may register empty configurations while it starts. If one stays empty for this many
+    // seconds, Kyverno has no policies for it.
     constexpr std::int64_t kSettled = 30;
     const std::string name = "kyverno-resource-" + type + "-webhook-cfg";
     bool is_registered = false;
@@ -197,7 +201,8 @@ class StatusReader {
     return CountPendingRequests();
   }
 
-  // As `serve` decides it.
+  // Works out from Kyverno's Leases whether the controllers of Portcullis wait for Kyverno, in the
+  // same way as `serve` does.
   base::Result<void> ReadKyvernoLeases() {
     if (!portcullis_.webhook || !out_.kyverno_runs_controllers) return {};
     const Program own = portcullis_.webhook->program();
@@ -224,7 +229,8 @@ class StatusReader {
     return {};
   }
 
-  // Those whose policy is gone can never run, so they do not count.
+  // Counts Kyverno's pending UpdateRequests. A request whose policy is gone can never run, so it is
+  // left out.
   base::Result<void> CountPendingRequests() {
     std::multiset<std::string> policies;  // as NAME or NAMESPACE/NAME
     const Deployment& background = *kyverno_[Component::kBackground];
@@ -256,12 +262,12 @@ class StatusReader {
   const Portcullis& portcullis_;
   base::Arena arena_;
   bool has_kyverno_webhooks_ = false;
-  // A Pod or Deployment has controllers, but no --pause-controllers.
+  // Whether some Pod or Deployment has controllers, but no --pause-controllers.
   bool lacks_pause_flag_ = false;
   Status out_;
 };
 
-// Whether those of Portcullis run as soon as they have a leader.
+// Returns whether the controllers of Portcullis run as soon as they have a leader.
 bool MayRunControllers(const Status& status) {
   return status.has_controllers && !status.is_paused && !status.waits_for_kyverno;
 }

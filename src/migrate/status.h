@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_MIGRATE_STATUS_H_
 #define PORTCULLIS_MIGRATE_STATUS_H_
 
-// Which engine enforces, which runs the controllers, and which steps of a migration are safe
-// (docs/reference/migrate.md). A step is safe if afterwards at least one engine enforces and at
-// most one runs controllers. What cannot be seen to hold counts as not holding.
+// Works out which engine enforces, which one runs the controllers, and which steps of a migration
+// are safe (docs/reference/migrate.md). A step is safe if afterwards at least one engine enforces
+// and at most one runs controllers. A condition that cannot be verified counts as not met.
 
 #include <array>
 #include <cstddef>
@@ -36,52 +36,65 @@ inline constexpr std::array<std::string_view, 11> kStepNames = {
     "roll-back",      "remove-from-git",
     "finish",         "none",
     "stop-predicting"};
-// The generated script that takes the step.
+// Returns the name of the plan's script that takes the step.
 std::string_view ScriptOf(Step step);
-// What takes it in a migration by commits: a file of values, a script, or both.
+// Returns how to take the step in a migration through Git: by committing a file of values, by
+// running a script, or both.
 std::string CommitOf(Step step);
 
-// Each list of texts holds the reasons against what its name says.
+// The state of both engines. A list that is named after a condition holds the reasons why the
+// condition is not met, so an empty list means that it is met.
 struct Status {
   bool has_kyverno = false;
   std::vector<std::string> kyverno_enforces;
-  std::vector<std::string> kyverno_is_stopped;  // no Pods and no webhooks
+  // It is empty if Kyverno has no Pods and no webhooks.
+  std::vector<std::string> kyverno_is_stopped;
   bool kyverno_runs_controllers = false;
-  bool kyverno_lacks_controllers = false;  // a cut-over has stopped one
+  // Whether a cut-over has stopped one of Kyverno's controllers.
+  bool kyverno_lacks_controllers = false;
   bool kyverno_has_dead_webhooks = false;
-  // Its webhook would deny what the controllers of Portcullis generate during a rollback.
+  // Whether Kyverno's webhook would deny the objects that the controllers of Portcullis generate
+  // during a rollback.
   bool kyverno_protects_labels = false;
-  // A rollback has told that webhook to trust them in place of its own background controller.
+  // Whether a rollback has told Kyverno's webhook to trust the controllers of Portcullis in place
+  // of Kyverno's background controller.
   bool kyverno_trusts_portcullis = false;
   std::size_t pending_requests = 0;
-  // It is deleting the objects of a removed rule, which Portcullis does not know.
+  // It has a reason while Kyverno is deleting the objects of a removed rule, because Portcullis
+  // does not know that rule and could not finish the work.
   std::vector<std::string> kyverno_may_stop;
 
   bool has_portcullis = false;
   bool observes = false;
   std::vector<std::string> portcullis_is_ready;
   std::vector<std::string> portcullis_enforces;
-  bool has_controllers = false;  // also paused ones, and Pods that are still stopping
+  // Paused controllers count too, and so do Pods that are still stopping.
+  bool has_controllers = false;
   bool has_leader = false;
-  bool lacks_worker = false;  // the webhook leaves the controllers to a Deployment that is missing
+  // Whether the webhook leaves the controllers to a Deployment that is missing.
+  bool lacks_worker = false;
   bool is_paused = false;
-  bool waits_for_kyverno = false;  // its controllers do, because those of Kyverno run
-  bool keeps_policies = false;     // keep-policies.yaml is applied
-  // It has predictKyverno: true. The plans of earlier releases lack that value and its step.
+  // Whether the controllers of Portcullis wait because those of Kyverno run.
+  bool waits_for_kyverno = false;
+  bool keeps_policies = false;  // keep-policies.yaml is applied
+  // Whether the release has the chart value predictKyverno: true. The plans of earlier releases
+  // lack that value and the step that ends it.
   bool plans_to_stop_predicting = false;
-  std::vector<std::string> prunable;  // once Kyverno is gone: why its CRDs are in danger
+  // Once Kyverno is uninstalled, this says which of its CRDs a GitOps tool could prune.
+  std::vector<std::string> prunable;
 
   std::vector<std::string> Enforcing() const;
   std::vector<std::string> RunningControllers() const;
   std::string_view Phase() const;
   Step Next() const;
-  // Empty: the step is safe.
+  // Returns the reasons why the step is not safe, or none if it is safe.
   std::vector<std::string> Obstacles(Step step) const;
-  // What is wrong now, whatever comes next.
+  // Returns what is wrong with the current state, whichever step comes next.
   std::vector<std::string> Problems() const;
 };
 
-// `kyverno_namespace` is where to look for Pods that have outlived their Deployments. Blocks.
+// `kyverno_namespace` is where to look for Kyverno's Pods if their Deployments are already gone.
+// The function blocks on the API server.
 base::Result<Status> ReadStatus(background::ClusterClient& client, const Installation& found,
                                 const std::string& kyverno_namespace);
 

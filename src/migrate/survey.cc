@@ -20,7 +20,7 @@ std::vector<std::string> ExceptionNamespacesOf(const Program& admission,
   return {used.begin(), used.end()};
 }
 
-// Empty if the flag has all `choices`.
+// Returns the `choices` that the flag lists, or none if it lists all of them.
 std::vector<std::string> ChosenBy(const Program& program, std::string_view flag,
                                   std::initializer_list<std::string_view> choices) {
   const std::vector<std::string> given = CommaItems(program.Flag(flag));
@@ -46,7 +46,8 @@ base::Result<void> Survey::Read() {
     if (!account.is_null()) accounts.push_back(account);
   }
   PC_TRY(grants.Read(client));
-  // A plan grants what Kyverno may do, so it would now replace good values with empty ones.
+  // Once Kyverno's roles are deleted, a new plan would replace good values with empty ones, because
+  // it grants only what Kyverno may do.
   if (kyverno.admission().replicas() == 0 &&
       !grants.Allows(Component::kAdmission, {"watch", "", "namespaces"}))
     return base::Error(

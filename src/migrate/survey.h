@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_SURVEY_H_
 #define PORTCULLIS_MIGRATE_SURVEY_H_
 
-// Everything that a plan is made from, apart from the objects that policies match. One thread;
-// reading blocks.
+// Holds everything that a plan is made from, apart from the objects that policies match. The class
+// is not thread-safe, and Read blocks on the API server.
 
 #include <string>
 #include <vector>
@@ -17,7 +17,7 @@
 
 namespace portcullis::migrate {
 
-// Of one exception: where it is, and whether it is a classic one.
+// Says where a PolicyException is, and whether it is a classic one.
 struct ExceptionPlace {
   std::string ns;
   std::string description;
@@ -25,13 +25,13 @@ struct ExceptionPlace {
 };
 
 struct Survey {
-  // Both are borrowed. `the_found` has an admission controller.
+  // Borrows both arguments. `the_found` must have Kyverno's admission controller.
   Survey(background::ClusterClient& the_client, const Installation& the_found)
       : client(the_client), found(the_found), kyverno(the_found.kyverno), grants(the_found) {}
 
-  // Reads all but the policies, which depend on `exception_namespaces`.
+  // Reads everything but the policies, because loading those depends on `exception_namespaces`.
   base::Result<void> Read();
-  // Both are borrowed.
+  // Borrows both arguments.
   void SetPolicies(world::Builder& built, const background::PolicyView& loaded);
 
   const background::Catalog& catalog() const { return *view->catalog; }
@@ -43,7 +43,8 @@ struct Survey {
   // Returns whether Kyverno lets this policy call services.
   bool KyvernoAllowsCallsOf(const Value& policy) const;
   bool IsOpenShift() const;
-  // Whether a list of my-values.yaml has the item. Of `lookUp`, the namespace after `@` is ignored.
+  // Returns whether a list of my-values.yaml has the item. It ignores the `@NAMESPACE` of an entry
+  // in `lookUp`.
   bool OwnValuesList(std::string_view list, std::string_view item) const;
 
   background::ClusterClient& client;
@@ -53,14 +54,14 @@ struct Survey {
   Grants grants;
   std::string cluster_id;     // the UID of kube-system
   Value config;               // Kyverno's ConfigMap; null if it is missing
-  Value own_values;           // my-values.yaml of the plan; null without one
-  SleepingPolicies sleeping;  // none after the cut-over, when Portcullis runs them
+  Value own_values;           // The plan's my-values.yaml. It is null if there is none.
+  SleepingPolicies sleeping;  // It is empty after the cut-over, when Portcullis runs all policies.
   std::vector<Value> accounts;
   std::vector<Value> context_entries;
   std::vector<ExceptionPlace> exceptions;
   std::vector<std::string> exception_namespaces;
-  controllers::Selection controllers;  // those that Kyverno runs
-  controllers::Tuning tuning;          // as Kyverno's flags say
+  controllers::Selection controllers;  // The controllers that Kyverno runs.
+  controllers::Tuning tuning;          // The settings that Kyverno's flags call for.
 
   world::Builder* builder = nullptr;
   const background::PolicyView* view = nullptr;

@@ -9,7 +9,8 @@
 namespace portcullis::migrate {
 namespace {
 
-// Whether the rule, or a template in `data`, may read a template that only Kyverno fills in.
+// Returns whether the rule, or a template in `data`, may read a template that only Kyverno fills
+// in.
 bool ReadsTemplateAsText(const doc::Value& rule, std::string_view entry, const doc::Value& data) {
   using Way = mistakes::TemplateRead::Way;
   return std::ranges::any_of(mistakes::TemplateReadsOf(rule, entry, data), [](const auto& read) {

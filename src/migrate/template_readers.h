@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_TEMPLATE_READERS_H_
 #define PORTCULLIS_MIGRATE_TEMPLATE_READERS_H_
 
-// Finds the policies for which the `{{ }}` in a ConfigMap stays text. Pure.
+// Finds the policies for which a `{{ }}` template in a ConfigMap stays plain text. The function is
+// pure.
 
 #include <string>
 #include <vector>
@@ -11,8 +12,9 @@
 
 namespace portcullis::migrate {
 
-// `readers` without the policies that get all its templates filled in. Such a policy lists each of
-// its context entries for the ConfigMap in `portcullis/templates`, and reads them by plain keys.
+// Returns `readers` without the policies for which Portcullis fills in all templates of the
+// ConfigMap. Such a policy lists each of its context entries for the ConfigMap in
+// `portcullis/templates`, and reads them by plain keys.
 std::vector<std::string> WithoutTemplateUsers(std::vector<std::string> readers,
                                               const doc::Value& config_map,
                                               const world::PolicySources& policies);

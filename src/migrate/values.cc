@@ -55,7 +55,8 @@ class ValueChooser {
     const std::string config = kyverno_.ns + "/" + kyverno_.ConfigMapName();
     const Value pod = kyverno_.admission().pod();
     const bool host_network = doc::BoolAt(pod, {"hostNetwork"});
-    // Both engines may run on one node.
+    // With hostNetwork, both engines may run on one node, so Portcullis needs another port than
+    // Kyverno.
     constexpr std::int64_t kOtherPort = 9445;
     const Value affinity = UnlessEmpty(MapAt(MapAt(pod, "affinity"), "nodeAffinity"));
     const Value settings = MapWithoutUnset(
@@ -104,7 +105,8 @@ class ValueChooser {
           "and that of Portcullis would not, so it stays off. "
           "Exclude that label in your cleanup and deleting policies, and set "
           "controllers.cleanup.enabled in controllers.yaml");
-    // Controllers that share an account share its rules.
+    // Controllers that share a service account share their rules, so only the first of them lists
+    // the rules.
     const Value all = MapWithoutUnset(
         arena_, {{"reports", one(enabled.reports, Component::kReports)},
                  {"events", one(enabled.events)},
@@ -130,7 +132,8 @@ class ValueChooser {
     return values;
   }
 
-  // A firewall may admit the API server only to this port.
+  // Returns Kyverno's port if it is not the default, because a firewall may let the API server
+  // reach only that port.
   Value WebhookPort() const {
     const std::string text = admission_.Flag("webhookServerPort");
     constexpr std::int64_t kUsual = 9443;
@@ -139,15 +142,16 @@ class ValueChooser {
     return port == kUsual ? Value() : Value::Int(port);
   }
 
-  // Without a user ID, which OpenShift assigns.
+  // Returns a Pod security context without a user ID, because OpenShift assigns one.
   Value AssignedUser() {
     return MapWithoutUnset(
         arena_, {{"runAsNonRoot", Value::Bool(true)},
                  {"seccompProfile", MapWithoutUnset(arena_, {{"type", "RuntimeDefault"}})}});
   }
 
-  // No policy tells the ports of all registries, or those of the Pods behind a Service. A blocked
-  // one would be an outage, which failurePolicy: Ignore admits.
+  // Allows all outgoing connections if policies use the network. A policy does not show the ports
+  // of all registries, or of the Pods behind a Service. A blocked port would be an outage, in which
+  // failurePolicy: Ignore admits requests.
   Value NetworkPolicy() {
     if (!uses_.images && !uses_.http) return {};
     findings_.Note("egress", "NetworkPolicy",
@@ -285,7 +289,7 @@ ChartValues ChooseValues(const Survey& survey, const std::string& image, base::A
 }
 
 Value SettingsOf(const Value& config, base::Arena& arena) {
-  // An empty map would leave Kyverno's ConfigMap in use.
+  // The result is never an empty map, because the chart would then go on using Kyverno's ConfigMap.
   const Value data = MapAt(config, "data");
   return data.size() != 0 ? data : MapWithoutUnset(arena, {{"resourceFilters", Value::String("")}});
 }

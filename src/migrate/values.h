@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_MIGRATE_VALUES_H_
 #define PORTCULLIS_MIGRATE_VALUES_H_
 
-// The chart values that give Portcullis the settings of a Kyverno installation. One thread.
+// Chooses the chart values that give Portcullis the settings of a Kyverno installation. The
+// functions are for one thread.
 
 #include <string>
 #include <vector>
@@ -11,7 +12,7 @@
 
 namespace portcullis::migrate {
 
-// The values live in the arena.
+// The chart values of a plan. They live in the arena that was passed to ChooseValues.
 struct ChartValues {
   Value values;       // in force from the first step on
   Value controllers;  // added by the cut-over
@@ -19,11 +20,11 @@ struct ChartValues {
   Value settings;  // kyvernoSettings, which the uninstall adds
 };
 
-// `image` may be empty. Blocks.
+// `image` is the image of Portcullis, and may be empty. The function blocks on the API server.
 ChartValues ChooseValues(const Survey& survey, const std::string& image, base::Arena& arena,
                          Findings& findings);
 
-// The value kyvernoSettings for Kyverno's ConfigMap, which may be null.
+// Returns the chart value kyvernoSettings that replaces Kyverno's ConfigMap. `config` may be null.
 Value SettingsOf(const Value& config, base::Arena& arena);
 
 // Returns a sentence for each policy that does not load, and for each setting that the policies

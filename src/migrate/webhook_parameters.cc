@@ -1,4 +1,5 @@
-// The part of differences.h that is about policies which read Kyverno's webhook configurations.
+// Implements the part of differences.h that is about policies which read Kyverno's webhook
+// configurations.
 
 #include <algorithm>
 #include <string>
@@ -10,7 +11,8 @@
 namespace portcullis::migrate {
 namespace {
 
-// The `paramKind` of the policy that the document binds. Empty if it is no binding.
+// Returns the `paramKind` of the policy that the document binds, or an empty value if the document
+// is no binding.
 Value ParamKindOfBinding(const Value& binding, const Survey& survey) {
   const auto bound = std::ranges::find_if(survey.documents, [&](const Value& other) {
     return std::string(other.StringAt("kind")) + "Binding" == binding.StringAt("kind") &&

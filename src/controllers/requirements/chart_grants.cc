@@ -18,7 +18,7 @@ namespace {
 
 using doc::Value;
 
-// The common resources of Kubernetes' ClusterRole `view`.
+// Returns whether the resource is one of the common ones in Kubernetes' ClusterRole `view`.
 bool IsInView(const KindResource& resource) {
   constexpr std::string_view kViewed[] = {"configmaps",
                                           "endpoints",
@@ -86,7 +86,8 @@ doc::Path ChartPathOf(const Requirement& requirement) {
   return {"controllers", std::string(requirement.controller->value), "rules"};
 }
 
-// Sets a switch, or appends to a list. What is missing or null on the way is created.
+// Returns `at` with a switch set, or with `value` appended to a list. It creates each map or list
+// on the path that is missing or null.
 base::Result<Value> WithGrant(const Value& at, doc::PathView path, std::size_t depth,
                               const Value& value, bool is_switch, base::Arena& arena) {
   const auto expected = [&](const std::string& type) {
@@ -132,7 +133,8 @@ base::Result<Value> ChartGrant::AddTo(const Value& values, const Value& value,
 void ChartGrants::Add(const Requirement& requirement, const std::string& policy) {
   Requirement wanted = requirement;
   Permission& permission = wanted.permission;
-  // A name cannot limit `list` or `create`, so only `bind` keeps it.
+  // In RBAC, `resourceNames` cannot limit `list` or `create`, so only a rule for `bind` keeps the
+  // object's name.
   if (std::ranges::count(permission.verbs, "bind") == 0) permission.name.clear();
   const std::string name =
       wanted.type == Requirement::Type::kRule

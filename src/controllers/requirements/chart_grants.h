@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_CONTROLLERS_REQUIREMENTS_CHART_GRANTS_H_
 #define PORTCULLIS_CONTROLLERS_REQUIREMENTS_CHART_GRANTS_H_
 
-// Turns requirements into values of the Helm chart. One thread.
+// Turns the requirements of policies into values of the Helm chart. The classes are not
+// thread-safe.
 
 #include <map>
 #include <set>
@@ -17,27 +18,29 @@
 
 namespace portcullis::controllers {
 
-// A switch that is turned on, or an entry of a list.
+// One change of the chart's values: either a switch that is turned on, or a new entry of a list.
 struct ChartGrant {
-  Requirement requirement;  // of a rule, with the verbs of all its policies
+  // For an RBAC rule, the requirement has the verbs that all of `policies` need.
+  Requirement requirement;
   std::set<std::string> policies;
 
   doc::Path Path() const;
-  // `true`, or the entry.
+  // Returns `true` for a switch, and otherwise the list entry.
   doc::Value ToValue(base::Arena& arena) const;
   bool is_switch() const {
     return requirement.type != Requirement::Type::kRule && requirement.entry.empty();
   }
-  // `values` with `value` in the place of this grant. Error: they have another type there.
+  // Returns `values` with `value` set or appended at the path of this grant. Returns an error if
+  // `values` has another type on that path.
   base::Result<doc::Value> AddTo(const doc::Value& values, const doc::Value& value,
                                  base::Arena& arena) const;
 };
 
-// Merges the requirements that lead to the same entry.
+// Collects requirements, and merges those that lead to the same switch or list entry.
 class ChartGrants {
  public:
   void Add(const Requirement& requirement, const std::string& policy = {});
-  // In the order of Requirement::Type.
+  // Returns the grants in the order of Requirement::Type.
   std::vector<ChartGrant> All() const;
 
  private:
@@ -48,10 +51,11 @@ class ChartGrants {
 // Returns whether one rule of a ClusterRole allows this verb of the permission.
 bool RuleAllows(const doc::Value& rule, const Permission& permission, std::string_view verb);
 
-// Whether the chart meets the requirement with these values, once its controller is enabled.
+// Returns whether the chart meets the requirement with these values. For an RBAC rule, it assumes
+// that the rule's controller is enabled.
 bool IsMetByValues(const Requirement& requirement, const doc::Value& values);
 
-// YAML on one line.
+// Returns the value as YAML in flow style, on one line.
 std::string FlowText(const doc::Value& value);
 
 }  // namespace portcullis::controllers

@@ -69,12 +69,14 @@ class GapFinder {
   }
 
   void CheckRule(const Requirement& rule) {
-    // The chart grants nothing to a controller that is off, so there is nobody to ask about.
+    // The chart grants nothing to a disabled controller, so the API server cannot tell what that
+    // controller would lack.
     if (!(installed_.enabled.*rule.controller->is_enabled)) {
       if (!IsMetByValues(rule, {})) missing_.Add(rule);
       return;
     }
-    // A controller works on those resources of a wildcard for which it has permissions.
+    // A wildcard is never a problem, because a controller works on those of its resources for which
+    // it has permissions.
     if (rule.has_wildcard()) return;
     const auto verbs = DeniedVerbs(rule.permission, installed_.controllers_account);
     if (verbs.empty()) return;
@@ -95,7 +97,7 @@ class GapFinder {
     return DeniedVerbs({{"", "v1", "secrets"}, {"get"}, ns, entry.substr(slash + 1)}, {}).empty();
   }
 
-  // Empty if the requirement is met.
+  // Returns a sentence that says what is missing, or an empty string if the requirement is met.
   std::string ProblemOf(const Requirement& one, bool is_namespaced) {
     const registry::Options& registry = installed_.registry;
     switch (one.type) {
@@ -139,7 +141,8 @@ class GapFinder {
         return "the policy cannot use " + one.entry + ": --allow-kms does not list it" +
                (caution.empty() ? "" : " (" + caution + ")");
       }
-      case kExceptionNamespace:  // world::ExceptionSettings decides, and also knows self-service
+      // world::ExceptionSettings checks this, because it also knows about self-service exceptions.
+      case kExceptionNamespace:
       case kRule:
         break;
     }

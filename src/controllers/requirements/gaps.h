@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONTROLLERS_REQUIREMENTS_GAPS_H_
 #define PORTCULLIS_CONTROLLERS_REQUIREMENTS_GAPS_H_
 
-// Compares what a policy needs with what a running installation has. Pure, apart from the functions
-// that the caller passes.
+// Compares what a policy needs with what a running installation has. The functions are pure, apart
+// from the callbacks that the caller passes.
 
 #include <functional>
 #include <optional>
@@ -20,11 +20,13 @@ struct Installed {
   Selection enabled;
   registry::Options registry;
   const schema::TypeTable* types = nullptr;
-  // Why a lookup would fail in a policy that is namespaced or not; empty if it would not.
+  // Returns why a lookup would fail, or an empty string if it would work. `is_namespaced` is about
+  // the policy that makes the lookup.
   std::function<std::string(const Requirement&, bool is_namespaced)> why_unreadable;
-  // What the GlobalContextEntry of this name needs; nullopt if there is none.
+  // Returns what the GlobalContextEntry of this name needs, or nullopt if there is no such entry.
   std::function<std::optional<PolicyRequirements>(const std::string&)> needs_of_entry;
-  // The users whose permissions count. Empty: this process.
+  // The next two are the users whose permissions are checked. An empty name stands for the user of
+  // this process.
   std::string controllers_account;
   std::string cleanup_account;
   bool kyverno_compat = false;
@@ -32,17 +34,19 @@ struct Installed {
 };
 
 struct Gaps {
-  std::string refusal;             // why Kyverno would deny the policy; empty if it would not
-  std::set<std::string> problems;  // the others
-  // Which chart values to add: first those without a risk, and then those of each risk.
+  std::string refusal;  // Why Kyverno would deny the policy. It is empty if Kyverno would admit it.
+  std::set<std::string> problems;  // The problems for which the policy only gets a warning.
+  // Sentences that say which chart values to add. The values without a risk come first, and then
+  // there is one sentence for each risk.
   std::vector<std::string> remedies;
 };
 
-// `is_denied` says false if it has no answer. `user` is the controllers' account, for messages.
+// Returns what the installation lacks for the policy. `is_denied` must return false if the API
+// server gives no answer. `user` is the name of the controllers' account in messages.
 Gaps FindGaps(const PolicyRequirements& needs, const Installed& installed, std::string_view user,
               const std::function<bool(const PermissionReview&)>& is_denied);
 
-// False if no entry of --allow-http can allow HOST or HOST:PORT.
+// Returns false if no entry of --allow-http can allow `host`, which is HOST or HOST:PORT.
 bool MayAllowHost(const std::vector<std::string>& entries, const std::string& host);
 
 }  // namespace portcullis::controllers

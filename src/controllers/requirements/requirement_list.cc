@@ -35,7 +35,7 @@ constexpr std::string_view kSecretReadRisk =
     "set clientCA instead.";
 constexpr const char* kComputedKind = "it computes the kind of an object that it reads or writes";
 
-// False for a text with a variable or a placeholder.
+// Returns false if the text has a variable or a placeholder.
 bool IsSpelledOut(std::string_view text) {
   return analysis::IsKnown(text) && text.find_first_of("{$(") == std::string_view::npos;
 }
@@ -46,7 +46,7 @@ std::string OneNameOrAll(const std::string& text) {
   return IsSpelledOut(text) && !IsPattern(text) ? text : std::string();
 }
 
-// Whether the server would start with this resource in --look-up.
+// Returns whether the server would accept this resource in --look-up.
 bool CanBeLookedUp(const KindResource& resource) {
   const auto parsed = lookup::ParseLookUps({lookup::LookUpName(resource.group, resource.resource)});
   return parsed.ok() && parsed->front().resource == resource.resource;
@@ -76,7 +76,8 @@ std::vector<Permission> RequirementList::OfKind(const std::string& kind, bool is
   std::vector<KindResource> found = ResourcesOfKind(kind, types_);
   if (const auto meant = ResolveGroup(pattern, types_); !meant.ok()) {
     out_.unknown.insert("it is ambiguous, because " + meant.error().message);
-    // The loader warns about a cleanup policy. No permission to write is advised on a guess.
+    // The policy loader already warns about a cleanup policy. An ambiguous kind gets no permission
+    // to write, because that would be a guess.
     if (is_written && kind_ != nullptr && kind_->has_rules)
       out_.warnings.insert(meant.error().message);
     if (is_written) return {};
@@ -87,7 +88,7 @@ std::vector<Permission> RequirementList::OfKind(const std::string& kind, bool is
   if (IsPattern(pattern.kind + subresource)) {
     found = {{IsPattern(pattern.group) ? "*" : pattern.group, "*", "*" + subresource}};
   } else if (found.empty() && !IsPattern(pattern.group) && !pattern.kind.empty()) {
-    // Aggregated APIs have no CRD.
+    // The kind may belong to an aggregated API, which has no CRD, so its resource is guessed.
     found = {{pattern.group, pattern.version, engine::GuessPlural(pattern.kind) + subresource}};
     out_.unknown.insert("it uses the unknown kind " + kind + ", whose resource is assumed to be " +
                         found.front().resource + "; to be sure, pass its CRD with --crd");
@@ -122,7 +123,8 @@ std::vector<Permission> RequirementList::OfResource(const std::string& api_versi
 }
 
 void RequirementList::AddController(const ControllerName& controller) {
-  // A policy sets its TTL labels, and the webhook enforces it, even if these two are off.
+  // The TTL and native controllers are not essential. Without them, a policy still sets its TTL
+  // labels, and the webhook still enforces the policy.
   out_.all.push_back(
       {.type = Requirement::Type::kController,
        .controller = &controller,
@@ -209,7 +211,8 @@ void RequirementList::AddLookUp(Permission permission) {
   if (out_.is_namespaced) permission.ns = ns_;
   const bool computes_namespace = !permission.ns.empty() && !schema::IsDns1123Label(permission.ns);
   if (computes_namespace) permission.ns.clear();
-  // Helm can grant a lookup in one namespace only if that exists already, so most are not limited.
+  // Helm can grant a lookup in one namespace only if that namespace already exists. So only the
+  // lookups of Secrets and those of namespaced policies are limited to a namespace.
   const bool is_limited = !permission.ns.empty() && (out_.is_namespaced || entry == "secrets");
   if (is_limited) entry += "@" + permission.ns;
   out_.all.push_back({.type = Requirement::Type::kLookUp,
@@ -272,7 +275,8 @@ void RequirementList::AddOutside(const analysis::Outside& outside, bool uses_reg
   }
   for (const std::string& secret : outside.secrets)
     out_.all.push_back({.type = kRegistrySecret, .entry = secret});
-  // The chart's NetworkPolicy blocks the agents of these two, unless the values name them.
+  // The chart's NetworkPolicy blocks the login agents of these two clouds, unless the values name
+  // them.
   for (const char* provider : {"amazon", "google"}) {
     if (outside.providers.contains(provider))
       out_.all.push_back({.type = kCloudProvider, .entry = provider, .is_essential = false});

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONTROLLERS_REQUIREMENTS_REQUIREMENT_LIST_H_
 #define PORTCULLIS_CONTROLLERS_REQUIREMENTS_REQUIREMENT_LIST_H_
 
-// Collects the requirements of one document. It resolves the names that the document uses, lets
-// only valid ones through, and decides which grants are a risk. Internal to this folder.
+// Collects the requirements of one document. It resolves the names that the document uses, drops
+// invalid names, and decides which grants are a risk. Only this directory uses it.
 
 #include <set>
 #include <string>
@@ -21,16 +21,19 @@ class RequirementList {
   // `types` is borrowed.
   RequirementList(const doc::Value& document, const schema::TypeTable& types);
 
-  // The resources behind a name, as permissions without verbs. What it cannot tell becomes part of
-  // PolicyRequirements::unknown. `kind` is written as in a classic policy.
+  // The next two return the resources that a name stands for, as permissions without verbs. If a
+  // name cannot be resolved, they add a clause to PolicyRequirements::unknown. `kind` is written as
+  // in a classic policy.
   std::vector<Permission> OfKind(const std::string& kind, bool is_written = false);
   std::vector<Permission> OfResource(const std::string& api_version, const std::string& resource);
 
   void AddController(const ControllerName& controller);
-  // A namespace or name that is computed stands for all.
+  // Adds an RBAC rule for the controller. If the policy computes the namespace or name, the rule
+  // covers all namespaces or names.
   void AddRule(const ControllerName& controller, Permission permission,
                std::vector<std::string_view> verbs);
-  // What Kubernetes asks of whoever writes a role or a binding. Nothing for other resources.
+  // Adds the permission `bind` or `escalate`, which Kubernetes requires for writing a binding or a
+  // role. It adds nothing for other resources.
   void AddEscalation(const ControllerName& controller, const Permission& written,
                      const std::set<analysis::Objects>& bound_roles);
   void AddTtl(const KindResource& resource);
@@ -47,13 +50,15 @@ class RequirementList {
   PolicyRequirements Take() && { return std::move(out_); }
 
  private:
-  // That of a grant which holds in the whole cluster.
+  // Returns the risk of a cluster-wide grant if the policy is namespaced, and otherwise an empty
+  // string.
   std::string_view TenantRisk() const;
 
   const schema::TypeTable& types_;
   const policy::PolicyKind* const kind_;  // null if the document is no policy
-  std::string ns_;                        // of the document; empty if it names none
-  std::set<KindResource> ambiguous_;      // each may be what a kind without a group means
+  std::string ns_;  // The document's namespace. It is empty if the document names none.
+  // The resources that a kind without an API group may stand for.
+  std::set<KindResource> ambiguous_;
   PolicyRequirements out_;
 };
 

@@ -98,7 +98,7 @@ class RuleRequirements {
       if (const Value kind = doc::MapAt(decoded.validate.cel.value, "paramKind"); kind.size() != 0)
         out_.AddParameters(KindOfTarget(kind));
     }
-    // The signature of a manifest is in the object itself.
+    // A rule for signed manifests needs no registry, because the signature is in the object itself.
     out_.AddOutside(rule_.outside, /*uses_registry=*/!decoded.validate.manifests);
   }
 
@@ -160,7 +160,8 @@ class RuleRequirements {
     return out;
   }
 
-  // Requests to a subresource are recorded, and not watched.
+  // Adds the permissions to watch these resources. It skips subresources, because the webhook
+  // records the requests to them instead.
   void AddWatches(const ControllerName& controller, const std::vector<Permission>& resources) {
     for (const Permission& one : resources) {
       if (one.resource.resource.find('/') == std::string::npos)
@@ -184,7 +185,8 @@ class RuleRequirements {
     }
   }
 
-  // RBAC alone limits what a controller looks up.
+  // Adds RBAC rules for the lookups that a controller makes. The chart value `lookUp` does not
+  // limit a controller.
   void AddLookUps(const ControllerName& controller, bool are_watched = false) {
     for (const analysis::Objects& objects : LookUpsOf(rule_)) {
       for (const Permission& one : Named(objects)) {
@@ -228,7 +230,7 @@ class RuleRequirements {
   void AddTarget(Permission objects, bool is_listed) {
     out_.AddRule(kMutateController, objects, {"get", "update"});
     AddConsequences(kMutateController, objects);
-    // The object is read whole, even if it is written through a subresource.
+    // The controller reads the whole object, even if it writes through a subresource.
     std::string& resource = objects.resource.resource;
     const std::size_t slash = resource.find('/');
     resource = resource.substr(0, slash);
@@ -243,7 +245,8 @@ class RuleRequirements {
     out_.AddEscalation(controller, written, rule_.bound_roles);
   }
 
-  // Kyverno admits the CEL kinds without their permissions, so these have no `field`.
+  // Kyverno admits a CEL policy even if its permissions are missing, so the permissions of CEL
+  // policies have no `field`, and only lead to warnings.
   void AddGeneratingPolicy(bool synchronizes) {
     out_.AddController(kGenerateController);
     AddWatches(kGenerateController, Constrained("matchConstraints"));
@@ -278,8 +281,9 @@ class RuleRequirements {
       if (names.empty() || names.size() > kMaxNames) names = {std::string()};
       for (const std::string& kind : doc::StringsAt(resources, "kinds")) {
         for (Permission& one : out_.OfKind(kind, /*is_written=*/true)) {
-          // Kyverno admits the policy with a permission for these names only. The controller asks
-          // about the whole resource, so the lack of that gets a warning.
+          // Kyverno admits the policy if it may delete just the named objects. Our controller
+          // checks its permission for the whole resource, so that permission is added too, but its
+          // lack only gives a warning.
           if (!names.front().empty()) deleted.push_back(one);
           one.field = "spec.match";
           for (const std::string& name : names) deleted.emplace_back(one).name = name;
@@ -295,7 +299,7 @@ class RuleRequirements {
   }
 
   const analysis::Rule& rule_;
-  const Value spec_;  // of the whole policy
+  const Value spec_;  // The spec of the whole policy.
   RequirementList& out_;
 };
 
@@ -308,7 +312,7 @@ PolicyRequirements RequirementsOf(const Value& document, const schema::TypeTable
   std::size_t number = 0;
   for (const analysis::Rule& rule : analysis::RulesOf(document)) {
     if (rule.family == policy::Family::kNative) {
-      // The API server evaluates it, so only its reports need anything.
+      // The API server evaluates a native policy, so only its reports need any permission.
       if (with_reports) RuleRequirements(rule, out).AddNativeReports();
       continue;
     }

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_CONTROLLERS_REQUIREMENTS_REQUIREMENTS_H_
 #define PORTCULLIS_CONTROLLERS_REQUIREMENTS_REQUIREMENTS_H_
 
-// What a policy needs of an installation: controllers, permissions, lookups and other settings.
-// `create chart-values`, `migrate plan`, the answer to `kubectl apply` and the status of a policy
-// all start from here. Pure functions.
+// Works out what a policy needs of an installation: controllers, permissions, lookups and other
+// settings. `create chart-values`, `migrate plan`, the warnings of `kubectl apply` and the status
+// of a policy all use these requirements. The functions are pure.
 
 #include <cstdint>
 #include <set>
@@ -17,10 +17,12 @@
 namespace portcullis::controllers {
 
 struct ControllerName {
-  std::string_view flag;   // in --controllers
-  std::string_view value;  // below the chart value `controllers`
+  std::string_view flag;   // the name in --controllers
+  std::string_view value;  // the key below the chart value `controllers`
   bool Selection::* is_enabled;
-  bool deletes = false;  // it is limited by the cleanup account, and lacks the ClusterRole `view`
+  // Whether the controller deletes objects. It is then limited by the permissions of the cleanup
+  // account, and lacks the ClusterRole `view`.
+  bool deletes = false;
 };
 inline constexpr ControllerName kReportsController{"reports", "reports", &Selection::reports};
 inline constexpr ControllerName kGenerateController{"generate", "generate", &Selection::generate};
@@ -48,13 +50,15 @@ struct Requirement {
   };
 
   Type type;
-  const ControllerName* controller = nullptr;  // with kController and kRule
-  Permission permission = {};                  // with kLookUp, kParameters, kTriggerRead and kRule
-  std::string entry = {};                      // of the chart's list, other than a rule
-  // If not empty, granting it hands out more trust than this policy needs. A whole sentence.
+  const ControllerName* controller = nullptr;  // It is set for kController and kRule.
+  Permission permission = {};  // It is set for kLookUp, kParameters, kTriggerRead and kRule.
+  // The entry for the chart's list. It is empty for a switch and for kRule.
+  std::string entry = {};
+  // A whole sentence that says why granting the requirement would hand out more trust than this
+  // policy needs. It is empty if there is no such risk.
   std::string_view risk = {};
-  bool is_essential = true;         // the policy cannot do its own work without it
-  bool computes_namespace = false;  // of a lookup
+  bool is_essential = true;  // Whether the policy cannot do its own work without the requirement.
+  bool computes_namespace = false;  // Whether the policy computes the namespace of this lookup.
 
   bool has_wildcard() const {
     return (permission.resource.group + permission.resource.resource).find('*') !=
@@ -65,21 +69,24 @@ struct Requirement {
 struct PolicyRequirements {
   std::vector<Requirement> all;
   bool is_namespaced = false;
-  std::set<std::string> global_entries;  // it also needs what these GlobalContextEntries need
-  // What the policy does not tell, each as a clause about "it".
+  // The names of the GlobalContextEntries that the policy reads. It also needs what they need.
+  std::set<std::string> global_entries;
+  // Clauses about the requirements that cannot be derived, in which "it" is the policy.
   std::set<std::string> unknown;
-  std::set<std::string> warnings;  // for whoever applies it
+  std::set<std::string> warnings;  // The warnings for the user who applies the policy.
 };
 
-// `document` is a policy, an exception or a GlobalContextEntry. No policy needs reports, so their
-// permissions count only `with_reports`.
+// Returns the requirements of a policy, an exception or a GlobalContextEntry. A policy works
+// without reports, so the permissions of the reports controller are included only if `with_reports`
+// is true.
 PolicyRequirements RequirementsOf(const doc::Value& document, const schema::TypeTable& types,
                                   bool with_reports);
 
-// Makes a risk of all that an exception needs, because a tenant may have written it.
+// Gives a risk to each requirement of an exception, because a tenant may have written the
+// exception.
 void MarkAsUntrustedException(PolicyRequirements& needs);
 
-// What it takes for TTL labels to work on a resource.
+// Returns the controller and the permissions that TTL labels need to work on a resource.
 PolicyRequirements RequirementsOfTtl(const KindResource& resource);
 
 }  // namespace portcullis::controllers

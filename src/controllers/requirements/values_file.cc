@@ -23,7 +23,8 @@ using doc::Value;
 constexpr std::size_t kCommentWidth = 110;
 constexpr yaml::ReadOptions kValuesSyntax{.strict = true, .overrides_merged = true};
 
-// Comment lines. No character of `text` can end them early.
+// Returns `text` as wrapped YAML comment lines. It replaces each character that could end a comment
+// early.
 std::string CommentLines(std::string text, std::size_t indent = 0) {
   std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
   std::string out;
@@ -42,7 +43,7 @@ std::string NameOfGrant(const ChartGrant& grant) {
   return grant.is_switch() ? doc::RenderPath(grant.Path()) : one.entry;
 }
 
-// What the reader should know of a grant that is given.
+// Returns the cautions that are written as comments above a granted value.
 std::vector<std::string> CautionsOf(const Requirement& one) {
   using enum Requirement::Type;
   const KindResource& resource = one.permission.resource;
@@ -85,12 +86,13 @@ std::vector<std::string> CautionsOf(const Requirement& one) {
   return out;
 }
 
-// Stands for a grant while the text is edited.
+// Returns a placeholder that stands for a grant while the text is edited.
 std::string MarkOfGrant(std::size_t number) {
   return "portcullis-grant-" + std::to_string(number) + "-mark";
 }
 
-// Puts each grant in the place of its mark, and its comment above that line.
+// Replaces each placeholder of MarkOfGrant with its grant, and puts the grant's comment above that
+// line.
 std::string WithGrantsForMarks(std::string text, const std::vector<ChartGrant>& grants,
                                base::Arena& arena) {
   for (std::size_t i = 0; i < grants.size(); ++i) {
@@ -111,10 +113,10 @@ std::string WithGrantsForMarks(std::string text, const std::vector<ChartGrant>& 
   return text;
 }
 
-// The policies that need each grant on one line of the file, by NameOfGrant.
+// Maps the NameOfGrant of each grant on one line of the file to the policies that need it.
 using UsersOfGrants = std::map<std::string, std::set<std::string>>;
 
-// Whether a list of policies, each written as "Kind name", goes on in the next line.
+// Returns whether a list of policies, each written as "Kind name", continues on the next line.
 bool ListContinuesAfter(std::string_view line) {
   return line.size() >= kCommentWidth &&
          (line.ends_with(',') ||
@@ -150,7 +152,7 @@ void AddUsersToComments(std::vector<std::string>& lines, std::size_t end,
   }
 }
 
-// Whether this one switch or entry of a list gives something of what is needed.
+// Returns whether this one switch or list entry meets at least a part of the requirement.
 bool ContributesTo(const Requirement& needed, const Value& entry) {
   base::Arena arena;
   const Value alone = ChartGrant{needed, {}}.AddTo({}, entry, arena).value_or({});
@@ -162,7 +164,8 @@ bool ContributesTo(const Requirement& needed, const Value& entry) {
   });
 }
 
-// Of a file without values, which may spell that as `{}` or `null`.
+// Returns the comments of a file that has no values. It drops a `{}` or `null` that stands for the
+// empty file.
 std::string CommentsOfEmptyFile(const std::string& text) {
   std::string out;
   for (std::string_view rest = text; !rest.empty();) {
@@ -174,7 +177,8 @@ std::string CommentsOfEmptyFile(const std::string& text) {
   return out;
 }
 
-// Empty if the text cannot be changed in place, for example because of an alias.
+// Returns `text` with its values changed from `written` to `wanted`. Returns an empty string if the
+// text cannot be changed in place, for example because of a YAML alias.
 std::string EditedText(const std::string& text, const Value& written, const Value& wanted) {
   if (written.is_null() || written.size() == 0)
     return CommentsOfEmptyFile(text) + yaml::ToString(wanted);
@@ -234,7 +238,8 @@ void ValuesFile::Add(const Value& document, const schema::TypeTable& types) {
   for (const std::string& clause : needs.unknown) unknown_[clause].insert(name);
 }
 
-// Returns the values that the text then has.
+// Writes the text with all grants that have no risk into `out`, and returns the values of that
+// text.
 base::Result<Value> ValuesFile::AddGrants(Written& out) {
   std::vector<ChartGrant> grants = grants_.All();
   std::erase_if(grants, [](const ChartGrant& one) { return !one.requirement.risk.empty(); });
@@ -267,7 +272,8 @@ base::Result<Value> ValuesFile::AddGrants(Written& out) {
 
 base::Result<void> ValuesFile::RefreshComments(std::string& text) {
   PC_ASSIGN(const Value values, yaml::Parse(text, arena_, kValuesSyntax));
-  // By line, and from the end, so that no edit moves a line that is still to come.
+  // The map is sorted from the last line to the first, so that no edit moves a line that is still
+  // to be edited.
   std::map<std::size_t, UsersOfGrants, std::greater<>> users;
   for (const auto& [name, needed] : needs_) {
     const ChartGrant grant{needed, {}};
@@ -302,7 +308,7 @@ base::Result<ValuesFile::Written> ValuesFile::Write() {
   }
   PC_TRY(RefreshComments(out.text));
   const auto append = [&out](const std::string& comment) {
-    // An earlier run may have written it.
+    // An earlier run of the command may have written the same comment.
     if (out.text.find(comment) == std::string::npos)
       out.text.append(out.text.empty() ? "" : "\n").append(comment);
   };

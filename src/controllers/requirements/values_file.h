@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_CONTROLLERS_REQUIREMENTS_VALUES_FILE_H_
 #define PORTCULLIS_CONTROLLERS_REQUIREMENTS_VALUES_FILE_H_
 
-// Adds what policies need to the text of a values file, with comments that say why. One thread.
+// Adds what policies need to the text of a Helm values file, with comments that say why. The class
+// is not thread-safe.
 
 #include <map>
 #include <set>
@@ -18,14 +19,15 @@ namespace portcullis::controllers {
 
 class ValuesFile {
  public:
-  // The file to start from. Errors have a line, but no file name.
+  // Reads the text of the file to start from. An error has a line, but no file name.
   base::Result<void> Read(std::string text);
   // `document` is a policy, an exception or a GlobalContextEntry.
   void Add(const doc::Value& document, const schema::TypeTable& types);
 
   struct Written {
     std::string text;
-    std::vector<std::string> warnings;  // about all that it leaves to its reader
+    // The warnings about everything that the user must still review or add.
+    std::vector<std::string> warnings;
   };
   base::Result<Written> Write();
 
@@ -36,11 +38,14 @@ class ValuesFile {
   base::Arena arena_;
   std::string text_;
   doc::Value values_;
-  ChartGrants grants_;                                      // that the file lacks
-  std::vector<std::pair<std::string, Requirement>> needs_;  // of all policies, with their names
+  ChartGrants grants_;  // The grants that the file lacks.
+  // The requirements of all policies, each with the name of its policy.
+  std::vector<std::pair<std::string, Requirement>> needs_;
   std::set<std::string> entries_;  // the GlobalContextEntries that were added
-  std::map<std::string, std::set<std::string>> entry_readers_;  // by the name of an entry
-  std::map<std::string, std::set<std::string>> unknown_;        // each with its policies
+  // The policies that read each GlobalContextEntry, by the entry's name.
+  std::map<std::string, std::set<std::string>> entry_readers_;
+  // The policies that have each clause of PolicyRequirements::unknown.
+  std::map<std::string, std::set<std::string>> unknown_;
 };
 
 }  // namespace portcullis::controllers
