@@ -100,16 +100,16 @@ base::Result<void> CheckChartObject(background::Evaluator& evaluator, const Valu
   };
   PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
   if (answer.allowed) return {};
-  bool is_told = false;
+  bool is_reported = false;
   for (const policy::ResultRow& row : answer.rows) {
     if (row.outcome != policy::Outcome::kFail || !policy::Refuses(row.action)) continue;
-    is_told = true;
+    is_reported = true;
     findings.Attention("chart-denied", PolicySubject(*row.policy),
                        "it denies these objects of the chart of Portcullis; change "
                        "my-values.yaml, or exempt them",
                        Describe(object));
   }
-  if (!is_told)
+  if (!is_reported)
     findings.Note("chart-unchecked", "Chart",
                   "a policy cannot be evaluated for these objects, and may deny them",
                   Describe(object));

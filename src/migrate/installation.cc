@@ -117,9 +117,13 @@ std::vector<std::pair<std::string, std::string>> Program::Flags() const {
     const std::string word = words[i].substr(words[i].starts_with("--") ? 2 : 1);
     const std::size_t equals = word.find('=');
     const bool has_next = i + 1 < words.size() && !words[i + 1].starts_with('-');
-    out.emplace_back(word.substr(0, equals), equals != std::string::npos ? word.substr(equals + 1)
-                                             : has_next                  ? words[i + 1]
-                                                                         : "true");
+    std::string value = "true";
+    if (equals != std::string::npos) {
+      value = word.substr(equals + 1);
+    } else if (has_next) {
+      value = words[i + 1];
+    }
+    out.emplace_back(word.substr(0, equals), std::move(value));
   }
   return out;
 }

@@ -111,7 +111,7 @@ bool IsKnownFlag(std::string_view name) {
 }  // namespace
 
 void AccountForFlags(const Kyverno& kyverno, Findings& findings) {
-  const auto tell_unknown = [&findings](std::string subject) {
+  const auto report_unknown = [&findings](std::string subject) {
     findings.Attention(
         "setting", std::move(subject),
         "the plan does not know this setting of Kyverno, and does not carry it over");
@@ -123,13 +123,13 @@ void AccountForFlags(const Kyverno& kyverno, Findings& findings) {
         findings.Attention("setting", "--" + std::string(fixed.flag), std::string(fixed.message));
     }
     for (const auto& [name, value] : program.Flags()) {
-      if (!IsKnownFlag(name)) tell_unknown("--" + name);
+      if (!IsKnownFlag(name)) report_unknown("--" + name);
     }
     for (const Value& variable : doc::Items(program.container(), "env")) {
       const std::string_view name = variable.StringAt("name");
-      if (name.starts_with("FLAG_") && !IsKnownFlag(name)) tell_unknown(std::string(name));
+      if (name.starts_with("FLAG_") && !IsKnownFlag(name)) report_unknown(std::string(name));
     }
-    if (!doc::Items(program.container(), "envFrom").empty()) tell_unknown("envFrom");
+    if (!doc::Items(program.container(), "envFrom").empty()) report_unknown("envFrom");
   }
 }
 

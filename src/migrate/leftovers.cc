@@ -94,7 +94,7 @@ base::Result<void> FindKeptObjects(const Survey& survey, Leftovers& out) {
   return {};
 }
 
-void TellWhatStays(const Survey& survey, Findings& findings) {
+void NoteKeptObjects(const Survey& survey, Findings& findings) {
   const std::string& ns = survey.kyverno.ns;
   const auto keep = [&](std::string object) {
     findings.Note("kept", "Namespace " + ns,
@@ -144,7 +144,7 @@ base::Result<Leftovers> FindLeftovers(const Survey& survey, Findings& findings) 
   PC_TRY(FindChartObjects(survey, out, findings));
   AddRuntimeObjects(survey.kyverno, out.objects);
   PC_TRY(FindKeptObjects(survey, out));
-  TellWhatStays(survey, findings);
+  NoteKeptObjects(survey, findings);
   std::set<std::string> seen;
   for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
     const std::string& group = resource->group;

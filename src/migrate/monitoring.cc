@@ -63,17 +63,17 @@ class MonitoringChooser {
   // Enables the alerts of Portcullis. It gives them the labels of the first existing PrometheusRule
   // that a Prometheus selects, and prefers the rules about Kyverno.
   base::Result<void> ChooseAlerts() {
-    const auto tell = [this](const std::string& message) {
+    const auto add_finding = [this](const std::string& message) {
       findings_.Attention("monitoring", "Alerts", message);
     };
     if (monitor_.is_null() && !labels_of_kyverno_rules_.empty() &&
         !doc::BoolAt(survey_.own_values, {"prometheusRule", "enabled"}))
-      tell(
+      add_finding(
           "you have rules about Kyverno, but no monitor that the plan could copy. To be alerted "
           "when Portcullis is down, enable serviceMonitor and prometheusRule in my-values.yaml");
     if (monitor_.is_null() && rules_.empty()) return {};
     if (survey_.client.resources()->Find(kMonitoringGroup, {}, "prometheusrules") == nullptr) {
-      tell(
+      add_finding(
           "the cluster has no PrometheusRules. To be alerted when Portcullis is down, load "
           "alerts.yaml of its chart wherever you keep your rules");
       return {};
@@ -94,7 +94,7 @@ class MonitoringChooser {
     rule_labels_ = chosen == choices.end() ? choices.front() : *chosen;
     if (has_prometheus && chosen == choices.end() &&
         FieldAt(survey_.own_values, {"prometheusRule", "labels"}).is_null())
-      tell(
+      add_finding(
           "no Prometheus would load the alerts of Portcullis; put the labels of its ruleSelector "
           "into prometheusRule.labels in my-values.yaml");
     findings_.Note("monitoring-copied", "Alerts",
@@ -151,21 +151,21 @@ class MonitoringChooser {
                                  {"relabelings", FieldAt(endpoint, {"relabelings"})},
                                  {"metricRelabelings", FieldAt(endpoint, {"metricRelabelings"})}});
     if (monitor_.is_null()) monitor_ = planned;
-    const auto tell = [&](std::string message) {
+    const auto add_finding = [&](std::string message) {
       findings_.Attention("monitoring", "ServiceMonitors", std::move(message), Describe(monitor));
     };
     if (!doc::DataEqual(monitor_, planned))
-      return tell("these differ from the one whose labels and relabelings values.yaml has");
+      return add_finding("these differ from the one whose labels and relabelings values.yaml has");
     findings_.Note("monitoring-copied", "ServiceMonitors",
                    "values.yaml enables serviceMonitor with their labels, interval and relabelings",
                    Describe(monitor));
     if (MetadataField(monitor, "namespace") != kyverno_.ns)
-      tell("the chart's monitors are in the namespace " + survey_.found.portcullis.ns +
-           "; check that Prometheus looks there");
+      add_finding("the chart's monitors are in the namespace " + survey_.found.portcullis.ns +
+                  "; check that Prometheus looks there");
     for (const std::string_view field : {"relabelings", "metricRelabelings"}) {
       if (std::ranges::any_of(doc::Items(endpoint, field),
                               [](const Value& rule) { return rule.StringAt("action") == "keep"; }))
-        tell("a relabeling keeps only some series; check that it keeps those of Portcullis");
+        add_finding("a relabeling keeps only some series; check that it keeps those of Portcullis");
     }
   }
 

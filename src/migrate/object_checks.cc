@@ -159,9 +159,9 @@ bool ObjectChecks::IsResultExpected(const ReportComparison::Difference& differen
   if (is_new)
     may_list->second =
         survey_.grants.Allows(Component::kReports, {"list", resource_->group, resource_->plural});
-  constexpr std::int64_t kScanDelay = 300;
-  return may_list->second &&
-         (difference.time > changed || background::NowSeconds() - changed > kScanDelay);
+  constexpr std::int64_t kScanDelaySeconds = 300;
+  return may_list->second && (difference.time_seconds > changed ||
+                              background::NowSeconds() - changed > kScanDelaySeconds);
 }
 
 bool ObjectChecks::RunsInKyverno(const PolicyEntry& policy) const {
@@ -203,7 +203,8 @@ bool ObjectChecks::IsComparable(const ReportComparison::Difference& difference) 
   const PolicyEntry& policy = *difference.policy;
   const std::int64_t changed = std::max(ChangedAt(difference.object), LastChangeOf(policy));
   if (difference.reported.empty() && !IsResultExpected(difference, changed)) return false;
-  if (!difference.reported.empty() && difference.time != 0 && difference.time < changed) {
+  if (!difference.reported.empty() && difference.time_seconds != 0 &&
+      difference.time_seconds < changed) {
     findings_.Note("report-outdated", "Reports",
                    "these have another result, but it is older than the object or its policy. Plan "
                    "again after Kyverno's next scan",
@@ -219,7 +220,7 @@ bool ObjectChecks::IsComparable(const ReportComparison::Difference& difference) 
   return true;
 }
 
-void ObjectChecks::TellCoverage(const ReportComparison& comparison) {
+void ObjectChecks::AddCoverageFindings(const ReportComparison& comparison) {
   for (const PolicyEntry& policy : survey_.catalog().policies()) {
     const bool checks =
         policy.Has(policy::RuleType::kValidate) || policy.Has(policy::RuleType::kVerifyImages);
@@ -246,7 +247,7 @@ void ObjectChecks::TellCoverage(const ReportComparison& comparison) {
 }
 
 void ObjectChecks::Finish(const ReportComparison& comparison) {
-  TellCoverage(comparison);
+  AddCoverageFindings(comparison);
   for (const PolicyEntry& policy : survey_.catalog().policies()) {
     const auto mutation = mutations_.find(&policy);
     const bool is_untried = mutation != mutations_.end() && mutation->second.tries == 0;

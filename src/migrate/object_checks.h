@@ -58,7 +58,7 @@ class ObjectChecks {
   // Returns whether Kyverno evaluates the policy, and so can have results to compare.
   bool RunsInKyverno(const background::PolicyEntry& policy) const;
   void Count(const background::PolicyEntry& policy, bool is_compared);
-  void TellCoverage(const ReportComparison& comparison);
+  void AddCoverageFindings(const ReportComparison& comparison);
   // Returns whether the current object is exempt from admission.
   bool IsExempt(const Value& object);
   base::Result<void> CheckMutations(const background::ApiResource& resource, const Value& object);

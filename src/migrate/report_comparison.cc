@@ -129,7 +129,7 @@ void ReportComparison::Compare(const StoredReport& stored, const Value& object,
     std::set<std::string> reported;
     std::set<std::string> ours;
     std::string_view message;
-    std::int64_t time = 0;
+    std::int64_t time_seconds = 0;
     const background::PolicyEntry* policy = nullptr;  // the policy of our own result
   };
   std::map<Check, Sides> checks;
@@ -138,8 +138,8 @@ void ReportComparison::Compare(const StoredReport& stored, const Value& object,
     const auto& [check, outcome] = results_[result.number];
     Sides& sides = checks[check];
     sides.reported.insert(outcome);
-    sides.time = result.time;
-    newest = std::max(newest, sides.time);
+    sides.time_seconds = result.time_seconds;
+    newest = std::max(newest, sides.time_seconds);
   }
   for (const background::Finding& finding : findings) {
     const policy::PolicyKind& kind = *finding.policy->info->type;
@@ -156,11 +156,14 @@ void ReportComparison::Compare(const StoredReport& stored, const Value& object,
       continue;
     }
     const background::PolicyEntry* policy = catalog_.FindReported(check.source, check.policy);
-    const std::string_view message =
-        !sides.ours.empty() ? sides.message
-        : policy == nullptr ? "the policy is not loaded, or has reporting turned off"
-        : object.is_null()  ? "the object no longer exists, or no policy matches its kind"
-                            : "the rule gives no result for this object";
+    std::string_view message = "the rule gives no result for this object";
+    if (!sides.ours.empty()) {
+      message = sides.message;
+    } else if (policy == nullptr) {
+      message = "the policy is not loaded, or has reporting turned off";
+    } else if (object.is_null()) {
+      message = "the object no longer exists, or no policy matches its kind";
+    }
     const Difference difference{stored.subject,
                                 object,
                                 check,
@@ -168,7 +171,7 @@ void ReportComparison::Compare(const StoredReport& stored, const Value& object,
                                 sides.reported,
                                 sides.ours,
                                 std::string(message),
-                                sides.reported.empty() ? newest : sides.time};
+                                sides.reported.empty() ? newest : sides.time_seconds};
     ++(!IsNoise(difference) && options_.differs(difference) ? different_ : ignored_);
   }
 }

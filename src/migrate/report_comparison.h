@@ -39,7 +39,7 @@ class ReportComparison {
     std::string message;
     // The time of the reported result in Unix seconds, or else that of the newest result in the
     // object's report. It is 0 if the time is unknown.
-    std::int64_t time;
+    std::int64_t time_seconds;
   };
   struct Options {
     controllers::Tuning tuning = {};
@@ -78,7 +78,7 @@ class ReportComparison {
  private:
   struct StoredResult {
     std::uint32_t number;  // the index in results_
-    std::uint32_t time;
+    std::uint32_t time_seconds;
   };
   struct StoredReport {
     background::Subject subject;

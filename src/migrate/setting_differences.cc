@@ -48,7 +48,7 @@ void CheckSelectors(const Survey& survey, Findings& findings) {
       is_own = is_own || (value.is_string() && std::ranges::count(usual, value.as_string()) == 0);
     });
   }
-  const auto tell = [&](const background::PolicyEntry& policy) {
+  const auto add_finding = [&](const background::PolicyEntry& policy) {
     findings.Attention(
         "setting", "webhooks",
         "these policies no longer act on existing objects that the selectors in this key of "
@@ -57,31 +57,33 @@ void CheckSelectors(const Survey& survey, Findings& findings) {
   };
   if (!is_own) return;
   for (const background::PolicyEntry& policy : survey.catalog().policies()) {
-    if (!policy.schedule.empty() || policy.Has(policy::RuleType::kMutateExisting)) tell(policy);
+    if (!policy.schedule.empty() || policy.Has(policy::RuleType::kMutateExisting))
+      add_finding(policy);
   }
   for (const background::TriggerRule& rule : survey.catalog().rules()) {
-    if (rule.on_existing) tell(*rule.policy);
+    if (rule.on_existing) add_finding(*rule.policy);
   }
 }
 
 void CheckKyvernoVersion(const Kyverno& kyverno, Findings& findings) {
-  const auto tell = [&](Level level, const char* message) {
+  const auto add_finding = [&](Level level, const char* message) {
     findings.Add({level, "untested-version", "Kyverno " + kyverno.Version(), message});
   };
   if (!kyverno.KnownVersion()) {
-    tell(Level::kAttention,
-         "neither its image nor its labels tell its version, so the plan assumes 1.20, which runs "
-         "no classic policies");
+    add_finding(
+        Level::kAttention,
+        "neither its image nor its labels tell its version, so the plan assumes 1.20, which runs "
+        "no classic policies");
   } else if (kyverno.IsOlderThan({19, 0})) {
-    tell(Level::kAttention,
-         "the migration from this version is not tested. Rehearse on a staging cluster, or "
-         "upgrade to 1.19, and no further: 1.20 no longer runs classic policies");
+    add_finding(Level::kAttention,
+                "the migration from this version is not tested. Rehearse on a staging cluster, or "
+                "upgrade to 1.19, and no further: 1.20 no longer runs classic policies");
   } else if (!kyverno.IsOlderThan({21, 0})) {
-    tell(Level::kAttention,
-         "the plan knows only Kyverno 1.19 and 1.20; rehearse on a staging cluster");
+    add_finding(Level::kAttention,
+                "the plan knows only Kyverno 1.19 and 1.20; rehearse on a staging cluster");
   } else if (!kyverno.IsOlderThan({20, 0})) {
-    tell(Level::kNote,
-         "the migration from 1.20 is tested with a stand-in, and not with the real program");
+    add_finding(Level::kNote,
+                "the migration from 1.20 is tested with a stand-in, and not with the real program");
   }
 }
 

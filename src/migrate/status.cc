@@ -123,13 +123,13 @@ class StatusReader {
       out_.portcullis_is_ready.push_back(enforces.back());
     }
     PC_ASSIGN(const Value leader, GetLease(portcullis_.ns, "portcullis-controllers"));
-    constexpr std::int64_t kLongestSilence = 60;
+    constexpr std::int64_t kLongestSilenceSeconds = 60;
     const Value spec = MapAt(leader, "spec");
     // A leader that is deleted together with its permissions cannot release its Lease.
     out_.has_leader =
         !out_.lacks_worker && !spec.StringAt("holderIdentity").empty() &&
         background::NowSeconds() - background::SecondsOf(spec.StringAt("renewTime")) <=
-            kLongestSilence;
+            kLongestSilenceSeconds;
     return {};
   }
 
@@ -148,7 +148,7 @@ class StatusReader {
 
     // Kyverno may register empty configurations while it starts. If one stays empty for this many
     // seconds, Kyverno has no policies for it.
-    constexpr std::int64_t kSettled = 30;
+    constexpr std::int64_t kStartupSeconds = 30;
     const std::string name = "kyverno-resource-" + type + "-webhook-cfg";
     bool is_registered = false;
     PC_TRY(ListAll(client_, kAdmissionGroup, plural, {.label_selector = kKyvernoWebhookLabel},
@@ -157,7 +157,7 @@ class StatusReader {
                      if (NameOf(configuration) != name) return;
                      const std::int64_t created = background::CreationOf(configuration).seconds;
                      is_registered = HasWebhookForPolicies(configuration) || own.is_null() ||
-                                     background::NowSeconds() - created > kSettled;
+                                     background::NowSeconds() - created > kStartupSeconds;
                    }));
     if (!is_registered) out_.kyverno_enforces.push_back("Kyverno has not registered " + name);
     return {};
