@@ -9,6 +9,7 @@ require_helm "commit the values of $dir/stage-1-observe.yaml instead"
 require observe
 back_up
 remove_guard
+# shellcheck disable=SC2119 # Only a rollback has flags for Helm.
 observe
 if [[ -f $dir/rbac.yaml ]]; then kubectl apply --filename "$dir/rbac.yaml"; fi
 status --before observe --stage 1 --wait "${MIGRATE_TIMEOUT:-10m}" > /dev/null || fail "Portcullis is not ready; see portcullis migrate status"
