@@ -12,6 +12,7 @@
 #include "go/time.h"
 #include "project/files/input_record.h"
 #include "report/results.h"
+#include "schema/names.h"
 
 namespace portcullis::cli {
 namespace {
@@ -341,7 +342,14 @@ void DeclareScan(Command& program, Parsed& parsed) {
       .Needs("--shard");
   cluster.Add("--kyverno-compat", &args.kyverno_compat,
               "follow the ConfigMap kyverno/kyverno, as serve does with this flag");
-  cluster.Add("--kyverno-config NAMESPACE/NAME", &args.kyverno_config, "the ConfigMap to follow")
+  const auto set_config = [&parsed](const std::string& text) {
+    const std::size_t slash = text.find('/');
+    if (slash == std::string::npos || !schema::IsDns1123Label(text.substr(0, slash)) ||
+        !schema::IsDns1123Subdomain(text.substr(slash + 1)))
+      parsed.refused = "--kyverno-config: expected NAMESPACE/NAME";
+    parsed.args.kyverno_config = text;
+  };
+  cluster.Add("--kyverno-config NAMESPACE/NAME", set_config, "the ConfigMap to follow")
       .Needs("--kyverno-compat");
   const FlagGroup migration = command.Group("Migration");
   migration.Add("--plan", &args.scan.plan,

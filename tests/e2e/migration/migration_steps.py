@@ -195,6 +195,8 @@ echo >> asked""",
         "--exclude-namespaces=other",
     }
     check("under the flags of the installation", flags <= set(command.split()), command)
+    status, _, errors = site.portcullis("scan", "--plan", "--kyverno-compat", "--kyverno-config=sec")
+    check("a mistyped ConfigMap is refused", status == 2 and "expected NAMESPACE/NAME" in errors, errors)
     (plan / "my-values.yaml").unlink()
     cluster.remove(late)
 
