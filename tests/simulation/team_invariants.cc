@@ -174,6 +174,10 @@ class TeamJudge {
     } else if (is_of_policy && Lists(BacklogState::kUnclaimed, object.name, object) &&
                std::ranges::any_of(lives_, is_unseen)) {
       ++verdict.allowances["unclaimed: the last version of its policy is not known"];
+    } else if (Lists(BacklogState::kUnclaimed, object.name, object) &&
+               MayPassForCopy(cluster_.server().Find(object.key)) &&
+               excuses_.HasNewLeaderSince(object.created)) {
+      ++verdict.allowances["unclaimed: it looks like a copy to a new leader"];
     } else {
       verdict.Break(11, object.key + " outlives its source or policy");
     }
@@ -228,7 +232,7 @@ Verdict Simulate(const TeamHistory& history, std::uint64_t seed, telemetry::Log&
   // s.
   constexpr std::uint64_t kUntilRest = 60'000;
   constexpr std::uint64_t kLongestWork = 300'000;
-  Cluster cluster(seed, {}, log);
+  Cluster cluster(seed, {.slow_creations = SlowCreationsOf(seed)}, log);
   const std::uint64_t start = cluster.now();
   TeamActor actor(cluster);
   TeamJudge judge(cluster, actor);
