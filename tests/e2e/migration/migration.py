@@ -97,11 +97,12 @@ class Migration:
     def __init__(self, cluster: installation.WholeCluster, kyverno: Kyverno, arguments: argparse.Namespace) -> None:
         self.cluster, self.kyverno, self.arguments = cluster, kyverno, arguments
         self.is_real = kyverno.directory != STAND_IN
+        has_every_kind = self.is_real and not arguments.slow_admission
         self.objects, generated = material.in_cel() if arguments.from_1_20 else material.basic()
-        if self.is_real:
+        if has_every_kind:
             more, also = material.of_every_kind(kyverno.namespace, "kyverno-background-controller")
             self.objects, generated = self.objects + more, generated + also
-        self.stream = Stream(cluster, generated, 0.6 if self.is_real else 0.2, has_exceptions=self.is_real)
+        self.stream = Stream(cluster, generated, 0.6 if self.is_real else 0.2, has_exceptions=has_every_kind)
         self.scripts, self.samples = Scripts(cluster, PATIENCE), Samples(cluster, [])
         self.random, self.begin = random.Random(arguments.seed), time.monotonic()
         self.paths: list[str] = []  # of the policies
@@ -437,7 +438,17 @@ class SlowMigration(Migration):
     def __init__(self, cluster: installation.WholeCluster, kyverno: Kyverno, arguments: argparse.Namespace) -> None:
         arguments.policies = 0
         super().__init__(cluster, kyverno, arguments)
-        self.objects += churn.policies()
+        self.objects += [
+            material.may_grant_admin(kyverno.namespace, "kyverno-background-controller"),
+            *churn.policies(),
+        ]
+
+    def deploy_kyverno(self) -> None:
+        """Only the admission and background controllers take part."""
+        off = ("reportsController", "cleanupController", "features.admissionReports")
+        self.cluster.install_kyverno(
+            self.kyverno, f"--values={material.VALUES}", *(f"--set={name}.enabled=false" for name in off)
+        )
 
     def play(self, images: list[policies.Policy]) -> None:
         self.install_kyverno(images)

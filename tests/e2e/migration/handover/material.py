@@ -112,6 +112,11 @@ def in_cel() -> tuple[list[Object], list[Generated]]:
     )
 
 
+def may_grant_admin(kyverno_namespace: str, background_account: str) -> Object:
+    subject = {"kind": "ServiceAccount", "name": background_account, "namespace": kyverno_namespace}
+    return binding("kyverno-grants-admin", "admin", subject)
+
+
 def of_every_kind(kyverno_namespace: str, background_account: str) -> tuple[list[Object], list[Generated]]:
     """The other kinds, for the real Kyverno. Exceptions are in its namespace."""
     admin = {"apiGroup": RBAC, "kind": "ClusterRole", "name": "admin"}
@@ -128,11 +133,7 @@ def of_every_kind(kyverno_namespace: str, background_account: str) -> tuple[list
     exempt = {"any": [{"resources": {"kinds": ["ConfigMap"], "names": ["exempt-*"]}}]}
     entry = {"name": "count", "globalReference": {"name": "services", "jmesPath": "length(@)"}}
     objects = [
-        binding(
-            "kyverno-grants-admin",
-            "admin",
-            {"kind": "ServiceAccount", "name": background_account, "namespace": kyverno_namespace},
-        ),
+        may_grant_admin(kyverno_namespace, background_account),
         for_teams(
             "admins",
             "RoleBinding",
