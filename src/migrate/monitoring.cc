@@ -60,19 +60,20 @@ class MonitoringChooser {
     return MissingIn(query, targets_, {kyverno_.ns, survey_.found.portcullis.ns});
   }
 
-  // Enables our alerts, with the first labels of the team's that a Prometheus selects.
+  // Enables the alerts of Portcullis. It gives them the labels of the first existing PrometheusRule
+  // that a Prometheus selects, and prefers the rules about Kyverno.
   base::Result<void> ChooseAlerts() {
-    const auto tell = [this](const std::string& message) {
+    const auto add_finding = [this](const std::string& message) {
       findings_.Attention("monitoring", "Alerts", message);
     };
     if (monitor_.is_null() && !labels_of_kyverno_rules_.empty() &&
         !doc::BoolAt(survey_.own_values, {"prometheusRule", "enabled"}))
-      tell(
+      add_finding(
           "you have rules about Kyverno, but no monitor that the plan could copy. To be alerted "
           "when Portcullis is down, enable serviceMonitor and prometheusRule in my-values.yaml");
     if (monitor_.is_null() && rules_.empty()) return {};
     if (survey_.client.resources()->Find(kMonitoringGroup, {}, "prometheusrules") == nullptr) {
-      tell(
+      add_finding(
           "the cluster has no PrometheusRules. To be alerted when Portcullis is down, load "
           "alerts.yaml of its chart wherever you keep your rules");
       return {};
@@ -85,7 +86,7 @@ class MonitoringChooser {
     PC_TRY(ListAll(survey_.client, kMonitoringGroup, "prometheuses", {}, [&](const Value& one) {
       has_prometheus = true;
       const Value given = FieldAt(one, {"spec", "ruleSelector"});
-      if (!given.is_map()) return;  // it then loads no rules
+      if (!given.is_map()) return;  // Without a ruleSelector, a Prometheus loads no rules.
       const match::LabelSelector selector = match::LabelSelector::Compile(given);
       chosen = std::find_if(choices.begin(), chosen,
                             [&](const Value& labels) { return selector.Matches(labels); });
@@ -93,7 +94,7 @@ class MonitoringChooser {
     rule_labels_ = chosen == choices.end() ? choices.front() : *chosen;
     if (has_prometheus && chosen == choices.end() &&
         FieldAt(survey_.own_values, {"prometheusRule", "labels"}).is_null())
-      tell(
+      add_finding(
           "no Prometheus would load the alerts of Portcullis; put the labels of its ruleSelector "
           "into prometheusRule.labels in my-values.yaml");
     findings_.Note("monitoring-copied", "Alerts",
@@ -114,7 +115,8 @@ class MonitoringChooser {
                           Describe(object));
   }
 
-  // Those by which Prometheus may select the object, without those of Kyverno's chart and tools.
+  // Returns the labels by which Prometheus may select this object. It leaves out the labels of
+  // Kyverno's chart and of deployment tools.
   Value SelectingLabels(const Value& object) const {
     doc::MapBuilder out;
     for (const auto& [key, value] : LabelsOf(object).as_map()) {
@@ -149,21 +151,21 @@ class MonitoringChooser {
                                  {"relabelings", FieldAt(endpoint, {"relabelings"})},
                                  {"metricRelabelings", FieldAt(endpoint, {"metricRelabelings"})}});
     if (monitor_.is_null()) monitor_ = planned;
-    const auto tell = [&](std::string message) {
+    const auto add_finding = [&](std::string message) {
       findings_.Attention("monitoring", "ServiceMonitors", std::move(message), Describe(monitor));
     };
     if (!doc::DataEqual(monitor_, planned))
-      return tell("these differ from the one whose labels and relabelings values.yaml has");
+      return add_finding("these differ from the one whose labels and relabelings values.yaml has");
     findings_.Note("monitoring-copied", "ServiceMonitors",
                    "values.yaml enables serviceMonitor with their labels, interval and relabelings",
                    Describe(monitor));
     if (MetadataField(monitor, "namespace") != kyverno_.ns)
-      tell("the chart's monitors are in the namespace " + survey_.found.portcullis.ns +
-           "; check that Prometheus looks there");
+      add_finding("the chart's monitors are in the namespace " + survey_.found.portcullis.ns +
+                  "; check that Prometheus looks there");
     for (const std::string_view field : {"relabelings", "metricRelabelings"}) {
       if (std::ranges::any_of(doc::Items(endpoint, field),
                               [](const Value& rule) { return rule.StringAt("action") == "keep"; }))
-        tell("a relabeling keeps only some series; check that it keeps those of Portcullis");
+        add_finding("a relabeling keeps only some series; check that it keeps those of Portcullis");
     }
   }
 
@@ -229,13 +231,13 @@ class MonitoringChooser {
   base::Arena& arena_;
   Findings& findings_;
   std::set<std::string> targets_;
-  std::vector<Value> services_;  // their labels
-  std::vector<Value> pods_;      // the same
+  std::vector<Value> services_;  // the labels of Kyverno's Services
+  std::vector<Value> pods_;      // the labels of Kyverno's Pods
   Value monitor_;
   Value dashboard_;
   std::vector<Value> labels_of_kyverno_rules_;
   std::vector<Value> labels_of_other_rules_;
-  Value rule_labels_;  // null: our alerts stay off
+  Value rule_labels_;  // The labels for the alerts of Portcullis. It is null if they stay disabled.
   std::vector<Value> rules_;
 };
 

@@ -1,4 +1,4 @@
-// The part of differences.h that is about Kyverno's flags, ConfigMap and accounts.
+// Implements the part of differences.h that is about Kyverno's flags, ConfigMap and accounts.
 
 #include <algorithm>
 #include <string>
@@ -13,7 +13,8 @@
 namespace portcullis::migrate {
 namespace {
 
-// Variables by which Kyverno's libraries choose whom to trust and how to log in.
+// Returns whether Kyverno's libraries use this environment variable to choose whom to trust or how
+// to log in.
 bool IsTrustVariable(std::string_view name) {
   constexpr std::string_view kStarts[] = {
       "SIGSTORE_", "COSIGN_", "SSL_CERT_", "DOCKER_CONFIG", "GITHUB_TOKEN",      "AWS_",
@@ -22,7 +23,8 @@ bool IsTrustVariable(std::string_view name) {
                              [name](std::string_view start) { return name.starts_with(start); });
 }
 
-// Older versions of Kyverno read a list there, so Portcullis does too.
+// Reports a list under the key `webhooks` of Kyverno's ConfigMap. Current versions of Kyverno
+// ignore such a list, while Portcullis reads it, as older versions did.
 void CheckIgnoredValues(const Survey& survey, Findings& findings) {
   const std::string_view hooks = go::TrimSpace(MapAt(survey.config, "data").StringAt("webhooks"));
   if (!hooks.starts_with('[')) return;
@@ -32,7 +34,9 @@ void CheckIgnoredValues(const Survey& survey, Findings& findings) {
                      std::string(hooks));
 }
 
-// Kyverno's controllers ignore the selectors of its webhooks, and ours do not.
+// Reports the policies that act on existing objects, if Kyverno's ConfigMap has webhook selectors
+// beyond the usual ones. Kyverno's controllers ignore those selectors, and the controllers of
+// Portcullis obey them.
 void CheckSelectors(const Survey& survey, Findings& findings) {
   const std::string usual[] = {
       "kubernetes.io/metadata.name", "NotIn", "kube-system", "kube-node-lease", survey.kyverno.ns,
@@ -44,7 +48,7 @@ void CheckSelectors(const Survey& survey, Findings& findings) {
       is_own = is_own || (value.is_string() && std::ranges::count(usual, value.as_string()) == 0);
     });
   }
-  const auto tell = [&](const background::PolicyEntry& policy) {
+  const auto add_finding = [&](const background::PolicyEntry& policy) {
     findings.Attention(
         "setting", "webhooks",
         "these policies no longer act on existing objects that the selectors in this key of "
@@ -53,31 +57,33 @@ void CheckSelectors(const Survey& survey, Findings& findings) {
   };
   if (!is_own) return;
   for (const background::PolicyEntry& policy : survey.catalog().policies()) {
-    if (!policy.schedule.empty() || policy.Has(policy::RuleType::kMutateExisting)) tell(policy);
+    if (!policy.schedule.empty() || policy.Has(policy::RuleType::kMutateExisting))
+      add_finding(policy);
   }
   for (const background::TriggerRule& rule : survey.catalog().rules()) {
-    if (rule.on_existing) tell(*rule.policy);
+    if (rule.on_existing) add_finding(*rule.policy);
   }
 }
 
 void CheckKyvernoVersion(const Kyverno& kyverno, Findings& findings) {
-  const auto tell = [&](Level level, const char* message) {
+  const auto add_finding = [&](Level level, const char* message) {
     findings.Add({level, "untested-version", "Kyverno " + kyverno.Version(), message});
   };
   if (!kyverno.KnownVersion()) {
-    tell(Level::kAttention,
-         "neither its image nor its labels tell its version, so the plan assumes 1.20, which runs "
-         "no classic policies");
+    add_finding(
+        Level::kAttention,
+        "neither its image nor its labels tell its version, so the plan assumes 1.20, which runs "
+        "no classic policies");
   } else if (kyverno.IsOlderThan({19, 0})) {
-    tell(Level::kAttention,
-         "the migration from this version is not tested. Rehearse on a staging cluster, or "
-         "upgrade to 1.19, and no further: 1.20 no longer runs classic policies");
+    add_finding(Level::kAttention,
+                "the migration from this version is not tested. Rehearse on a staging cluster, or "
+                "upgrade to 1.19, and no further: 1.20 no longer runs classic policies");
   } else if (!kyverno.IsOlderThan({21, 0})) {
-    tell(Level::kAttention,
-         "the plan knows only Kyverno 1.19 and 1.20; rehearse on a staging cluster");
+    add_finding(Level::kAttention,
+                "the plan knows only Kyverno 1.19 and 1.20; rehearse on a staging cluster");
   } else if (!kyverno.IsOlderThan({20, 0})) {
-    tell(Level::kNote,
-         "the migration from 1.20 is tested with a stand-in, and not with the real program");
+    add_finding(Level::kNote,
+                "the migration from 1.20 is tested with a stand-in, and not with the real program");
   }
 }
 
@@ -142,7 +148,7 @@ void CheckExceptions(const Survey& survey, Findings& findings) {
   }
 }
 
-// Whether Kyverno's ConfigMap exempts a Pod in the namespace.
+// Returns whether Kyverno's ConfigMap exempts a Pod in the namespace.
 base::Result<bool> KyvernoExempts(const Survey& survey, const std::string& ns) {
   background::PolicyView view = *survey.view;
   view.excluded_namespaces.clear();
@@ -183,7 +189,8 @@ void CheckAccounts(const Survey& survey, Findings& findings) {
       survey.kyverno.ns, {}, survey.grants.OwnRoleNames(), survey.found.portcullis.ns};
   for (const Value& account : survey.accounts) identities.accounts.push_back(NameOf(account));
   for (const Value& document : survey.documents) {
-    // Generated native policies follow their source.
+    // A generated native policy is skipped, because the policy that it was generated from gets the
+    // finding.
     if (!doc::Items(MapAt(document, "metadata"), "ownerReferences").empty() &&
         LabelsOf(document).StringAt(background::kManagedByLabel) == "kyverno" &&
         document.StringAt("apiVersion").starts_with("admissionregistration.k8s.io/"))

@@ -18,7 +18,7 @@ namespace {
 
 using doc::Value;
 
-// The common resources of Kubernetes' ClusterRole `view`.
+// Returns whether the resource is one of the common ones in Kubernetes' ClusterRole `view`.
 bool IsInView(const KindResource& resource) {
   constexpr std::string_view kViewed[] = {"configmaps",
                                           "endpoints",
@@ -55,14 +55,6 @@ bool ListsOrHasAll(const Value& list, std::string_view wanted) {
                              [&](std::string_view one) { return one == wanted || one == "*"; });
 }
 
-bool RuleAllows(const Value& rule, const Permission& permission, std::string_view verb) {
-  const std::vector<std::string> names = doc::StringsAt(rule, "resourceNames");
-  return ListsOrHasAll(doc::FieldAt(rule, "apiGroups"), permission.resource.group) &&
-         ListsOrHasAll(doc::FieldAt(rule, "resources"), permission.resource.resource) &&
-         ListsOrHasAll(doc::FieldAt(rule, "verbs"), verb) &&
-         (names.empty() || std::ranges::count(names, permission.name) != 0);
-}
-
 doc::Path ChartPathOf(const Requirement& requirement) {
   switch (requirement.type) {
     using enum Requirement::Type;
@@ -94,7 +86,8 @@ doc::Path ChartPathOf(const Requirement& requirement) {
   return {"controllers", std::string(requirement.controller->value), "rules"};
 }
 
-// Sets a switch, or appends to a list. What is missing or null on the way is created.
+// Returns `at` with a switch set, or with `value` appended to a list. It creates each map or list
+// on the path that is missing or null.
 base::Result<Value> WithGrant(const Value& at, doc::PathView path, std::size_t depth,
                               const Value& value, bool is_switch, base::Arena& arena) {
   const auto expected = [&](const std::string& type) {
@@ -140,7 +133,8 @@ base::Result<Value> ChartGrant::AddTo(const Value& values, const Value& value,
 void ChartGrants::Add(const Requirement& requirement, const std::string& policy) {
   Requirement wanted = requirement;
   Permission& permission = wanted.permission;
-  // A name cannot limit `list` or `create`, so only `bind` keeps it.
+  // In RBAC, `resourceNames` cannot limit `list` or `create`, so only a rule for `bind` keeps the
+  // object's name.
   if (std::ranges::count(permission.verbs, "bind") == 0) permission.name.clear();
   const std::string name =
       wanted.type == Requirement::Type::kRule
@@ -163,6 +157,14 @@ std::vector<ChartGrant> ChartGrants::All() const {
   out.reserve(grants_.size());
   for (const auto& [key, grant] : grants_) out.push_back(grant);
   return out;
+}
+
+bool RuleAllows(const Value& rule, const Permission& permission, std::string_view verb) {
+  const std::vector<std::string> names = doc::StringsAt(rule, "resourceNames");
+  return ListsOrHasAll(doc::FieldAt(rule, "apiGroups"), permission.resource.group) &&
+         ListsOrHasAll(doc::FieldAt(rule, "resources"), permission.resource.resource) &&
+         ListsOrHasAll(doc::FieldAt(rule, "verbs"), verb) &&
+         (names.empty() || std::ranges::count(names, permission.name) != 0);
 }
 
 bool IsMetByValues(const Requirement& requirement, const Value& values) {

@@ -29,7 +29,7 @@ from framework.whole_cluster.kyverno import Kyverno
 from stage import check
 
 import yaml
-from migration.handover import audit, day_two, flux, material
+from migration.handover import audit, churn, day_two, flux, material
 from migration.handover.samples import Samples
 from migration.handover.scripts import OWN_VALUES, Scripts
 from migration.handover.stream import ACCOUNTS, BAD, LEASES, MAPS, Stream
@@ -61,6 +61,11 @@ def parse_arguments() -> argparse.Namespace:
         action="store_true",
         help="the stand-in plays Kyverno 1.20, with classic policies that are asleep",
     )
+    tool.add_argument(
+        "--slow-admission",
+        action="store_true",
+        help="end after the second cut-over, while labels come and go behind a slow webhook; needs --kyverno",
+    )
     parser.add_argument(
         "--policies", type=int, default=90, help="how many the real Kyverno gets; the library fills the number up"
     )
@@ -82,18 +87,22 @@ def parse_arguments() -> argparse.Namespace:
         "--chart-defaults", action="store_true", help="run Portcullis with its default replicas and shutdown delay"
     )
     parser.add_argument("--directory", type=pathlib.Path, help="a new directory that keeps the logs")
-    return parser.parse_args()
+    arguments = parser.parse_args()
+    if arguments.slow_admission and arguments.kyverno == STAND_IN:
+        parser.error("--slow-admission needs --kyverno, because the stand-in knows no label selectors")
+    return arguments
 
 
 class Migration:
     def __init__(self, cluster: installation.WholeCluster, kyverno: Kyverno, arguments: argparse.Namespace) -> None:
         self.cluster, self.kyverno, self.arguments = cluster, kyverno, arguments
         self.is_real = kyverno.directory != STAND_IN
+        has_every_kind = self.is_real and not arguments.slow_admission
         self.objects, generated = material.in_cel() if arguments.from_1_20 else material.basic()
-        if self.is_real:
+        if has_every_kind:
             more, also = material.of_every_kind(kyverno.namespace, "kyverno-background-controller")
             self.objects, generated = self.objects + more, generated + also
-        self.stream = Stream(cluster, generated, 0.6 if self.is_real else 0.2, has_exceptions=self.is_real)
+        self.stream = Stream(cluster, generated, 0.6 if self.is_real else 0.2, has_exceptions=has_every_kind)
         self.scripts, self.samples = Scripts(cluster, PATIENCE), Samples(cluster, [])
         self.random, self.begin = random.Random(arguments.seed), time.monotonic()
         self.paths: list[str] = []  # of the policies
@@ -423,6 +432,37 @@ class MigrationFrom120(Migration):
         self.paths.append(self.sleeping[2])
 
 
+class SlowMigration(Migration):
+    """Each object of a synchronized rule ends as wanted, deleted or listed, although its admission has taken three seconds."""
+
+    def __init__(self, cluster: installation.WholeCluster, kyverno: Kyverno, arguments: argparse.Namespace) -> None:
+        arguments.policies = 0
+        super().__init__(cluster, kyverno, arguments)
+        self.objects += [
+            material.may_grant_admin(kyverno.namespace, "kyverno-background-controller"),
+            *churn.policies(),
+        ]
+
+    def deploy_kyverno(self) -> None:
+        """Only the admission and background controllers take part."""
+        off = ("reportsController", "cleanupController", "features.admissionReports")
+        self.cluster.install_kyverno(
+            self.kyverno, f"--values={material.VALUES}", *(f"--set={name}.enabled=false" for name in off)
+        )
+
+    def play(self, images: list[policies.Policy]) -> None:
+        self.install_kyverno(images)
+        labels = churn.Churn(self.cluster, self.arguments.seed)
+        labels.start()
+        self.stream.running.set()
+        self.stream.start()
+        self.stream.wait(17)
+        self.say(f"the plan has {self.scripts.plan(self.arguments.chart_defaults)['summary']}")
+        for name in ("observe.sh", "cut-over.sh", "rollback.sh", "cut-over.sh"):
+            self.run(name)
+        self.say(labels.judge(PATIENCE))
+
+
 class MigrationByCommits(Migration, abc.ABC):
     """Also makes each mistake that a commit can: a stage too early, a revert without the rollback, and policies that leave Git with Kyverno."""
 
@@ -675,10 +715,12 @@ def main() -> None:
             migration = MigrationWithArgo(
                 cluster, kyverno, arguments, stack.enter_context(argo.running(cluster, arguments.argocd.resolve()))
             )
+        elif arguments.slow_admission:
+            migration = SlowMigration(cluster, kyverno, arguments)
         else:
             migration = (MigrationFrom120 if arguments.from_1_20 else Migration)(cluster, kyverno, arguments)
         try:
-            migration.play(image_policies(stack) if migration.is_real else [])
+            migration.play(image_policies(stack) if migration.is_real and not arguments.slow_admission else [])
         finally:
             migration.conclude()
     stage.finish()
