@@ -40,7 +40,7 @@ class Cluster:
         }
         wait(lambda: self.api.discover() or wanted <= self.api.kinds.keys(), "the CRDs")
 
-    def write_kubeconfig(self, cluster: Json, user: Json) -> pathlib.Path:
+    def write_kubeconfig(self, cluster: Json, user: Json, name: str = "kubeconfig") -> pathlib.Path:
         config = {
             "apiVersion": "v1",
             "kind": "Config",
@@ -49,8 +49,12 @@ class Cluster:
             "clusters": [{"name": "c", "cluster": cluster}],
             "users": [{"name": "c", "user": user}],
         }
-        (self.work / "kubeconfig").write_bytes(encode(config))
-        return self.work / "kubeconfig"
+        (self.work / name).write_bytes(encode(config))
+        return self.work / name
+
+    def token(self, namespace: str, account: str) -> str:
+        path = f"/api/v1/namespaces/{namespace}/serviceaccounts/{account}/token"
+        return str(self.call("POST", path, {"spec": {"expirationSeconds": 86400}})["status"]["token"])
 
     def call(self, method: str, path: str, body: Json | None = None, is_real: bool = False) -> Json:
         request = Request(method, path, {}, encode(body))

@@ -5,6 +5,7 @@ import http.client
 import pathlib
 import re
 import subprocess
+from typing import Protocol
 
 import yaml
 
@@ -19,6 +20,25 @@ PORT = 9443  # of the replica that the API server calls
 
 def read_crds(directory: pathlib.Path) -> list[Json]:
     return [yaml.load(text, yaml.CSafeLoader) for text in parity.definitions(directory)]
+
+
+def render(chart: pathlib.Path, release: str, values: list[str]) -> list[Json]:
+    """The release's namespace has the same name. `values` are for `helm --set`."""
+    helm = [operators.find_helm() or "helm", "template", release, str(chart), f"--namespace={release}", "--no-hooks"]
+    text = subprocess.check_output(helm + [f"--set={value}" for value in values])
+    return [one for one in yaml.load_all(text, yaml.CSafeLoader) if one]
+
+
+def admin_binding(accounts_in: str) -> Json:
+    """Makes the accounts of a namespace cluster-admin, because nothing aggregates roles here."""
+    return thing(
+        RBAC + "/v1",
+        "ClusterRoleBinding",
+        "measured",
+        "",
+        roleRef={"kind": "ClusterRole", "name": "cluster-admin"},
+        subjects=[{"kind": "Group", "name": "system:serviceaccounts:" + accounts_in}],
+    )
 
 
 class Replica:
@@ -52,6 +72,12 @@ class Replica:
         self.process.wait(120)
 
 
+class Engine(Protocol):
+    readiness: str  # the path of its probe
+
+    def start(self, port: int) -> Replica: ...
+
+
 class Portcullis:
     """Runs with the arguments of the chart's container. `values` are for `helm --set`."""
 
@@ -62,16 +88,7 @@ class Portcullis:
         reports = yaml.safe_load((CHART / "report-crds/crds.yaml").read_text())["items"]
         cluster.define(read_crds(CHART / "policy-crds") + reports)
         values = ["registry.enabled=false", f"resources.limits.memory={LIMIT_MIB}Mi", *values]
-        helm = [
-            operators.find_helm() or "helm",
-            "template",
-            "portcullis",
-            str(CHART),
-            "--namespace=portcullis",
-            "--no-hooks",
-        ]
-        text = subprocess.check_output(helm + [f"--set={value}" for value in values])
-        rendered = [one for one in yaml.safe_load_all(text) if one]
+        rendered = render(CHART, "portcullis", values)
         self.install(cluster, rendered)
         kubeconfig = cluster.write_kubeconfig({"server": f"http://127.0.0.1:{cluster.proxy.server_address[1]}"}, {})
         deployment = next(one for one in rendered if one["kind"] == "Deployment")
@@ -88,24 +105,15 @@ class Portcullis:
 
     @staticmethod
     def install(cluster: Cluster, rendered: list[Json]) -> None:
-        """The accounts become cluster-admin, because nothing aggregates roles here."""
         cluster.create(
             namespace("portcullis"),
             *(one for one in rendered if one["kind"] not in ("Service", "Deployment")),
             thing(
                 "v1", "Service", "portcullis", "portcullis", spec={"type": "ExternalName", "externalName": "localhost"}
             ),
-            thing(
-                RBAC + "/v1",
-                "ClusterRoleBinding",
-                "measured",
-                "",
-                roleRef={"kind": "ClusterRole", "name": "cluster-admin"},
-                subjects=[{"kind": "Group", "name": "system:serviceaccounts:portcullis"}],
-            ),
+            admin_binding("portcullis"),
         )
-        path = "/api/v1/namespaces/portcullis/serviceaccounts/portcullis/token"
-        cluster.proxy.token = cluster.call("POST", path, {"spec": {"expirationSeconds": 86400}})["status"]["token"]
+        cluster.proxy.token = cluster.token("portcullis", "portcullis")
 
     def start(self, port: int) -> Replica:
         return Replica([*self.command, f"--listen=127.0.0.1:{port}"], port, self.work)

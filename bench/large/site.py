@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 
 from .cluster import Cluster
 from .cost import Cost, cpu_seconds, mebibytes, reset_peak
-from .engines import PORT, Kyverno, Portcullis, Replica
+from .engines import PORT, Engine, Replica
 from .harness import stage, wait
 from .mock_storage import Collection
 
@@ -31,7 +31,7 @@ MOCKED = (
 )
 ROUTINE = re.compile("watch |.* (leases|discovery)$")  # an idle replica makes these too
 LONGEST_STEP = 1500  # seconds
-Installer = Callable[[Cluster], Portcullis | Kyverno]
+Installer = Callable[[Cluster], Engine]
 
 
 class Site(Cluster):
@@ -66,7 +66,7 @@ class Site(Cluster):
             {label: count for label, count in dict(self.proxy.requests).items() if not ROUTINE.match(label)}
         )
 
-    def settle(self) -> None:
+    def settle(self, seconds: float = LONGEST_STEP) -> None:
         """Waits for three seconds without requests, queued work or more than idle CPU."""
 
         def is_quiet() -> bool:
@@ -78,7 +78,7 @@ class Site(Cluster):
                 and not self.replicas[0].is_working()
             )
 
-        wait(is_quiet, "the replica to finish", LONGEST_STEP, 0)
+        wait(is_quiet, "the replica to finish", seconds, 0)
 
     @contextlib.contextmanager
     def measure(self, step: str) -> Iterator[Cost]:

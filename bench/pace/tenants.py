@@ -1,0 +1,64 @@
+"""A cluster in which an engine runs the tenant policy, and the ways to add tenants to it."""
+
+import concurrent.futures
+import json
+from collections.abc import Callable
+
+from large.harness import SceneError, wait
+from large.objects import NAMESPACE, Json, numbered, uid_of_copies
+from large.site import Site
+
+from . import policies
+from .history import History
+from .kyverno import KyvernoRelease
+
+CLIENTS = 20
+
+
+def create_at_once(site: Site, documents: list[Json]) -> None:
+    with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
+        list(pool.map(site.create, documents))
+
+
+class Tenants:
+    """`count` is the size of a backlog, and `limit` the seconds for which a scene may run."""
+
+    def __init__(self, site: Site, policy: Callable[[str], Json], count: int, limit: float) -> None:
+        self.site, self.policy, self.count, self.limit = site, policy, count, limit
+        self.history = History(site)
+        self.names: list[str] = []  # of the tenants that a burst or `restore` has added, and that still are tenants
+        site.create(policies.source("b25l"), policy("20"))
+        self.start_engine(NAMESPACE)
+
+    def start_engine(self, probe: str) -> None:
+        """Returns when the engine has served the new tenant `probe`, and is idle."""
+        self.site.start()
+        if isinstance(self.site.engine, KyvernoRelease):
+            self.site.replicas.append(self.site.engine.start_background_controller())
+        self.site.settle(self.limit)
+        [tenant] = self.site.create(policies.tenant(probe))
+        for attempt in range(12):
+            try:
+                wait(lambda: self.history.completion(probe), "the objects of the first tenant", 10, 0.1)
+                return self.site.settle(self.limit)
+            except SceneError:
+                if self.history.completion(probe):
+                    raise
+            # Kyverno misses a trigger that comes before its webhook.
+            self.patch(tenant, {"metadata": {"annotations": {"attempt": str(attempt)}}})
+        raise SceneError(f"the first tenant gets no objects: {self.site.replicas[-1].log.read_text()[-2000:]}")
+
+    def patch(self, document: Json, patch: Json) -> Json:
+        return self.site.call("PATCH", self.site.api.obj_path(document), patch)
+
+    def restore(self) -> None:
+        """Unless a burst has added the tenants, copies the first one and its objects straight into etcd."""
+        if self.names:
+            return
+        self.site.stop()
+        first = self.site.get(policies.tenant(NAMESPACE))
+        for stored in (first, *(self.site.get(policies.generated(kind, NAMESPACE)) for kind in policies.GENERATED)):
+            text = json.dumps(stored).replace(first["metadata"]["uid"], uid_of_copies(first))
+            self.site.fill(json.loads(text), self.count, self.count)
+        self.names = [numbered(first, number)["metadata"]["name"] for number in range(self.count)]
+        self.start_engine("after-restore")
