@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CONTROLLERS_CLASSIC_KINDS_H_
 #define PORTCULLIS_CONTROLLERS_CLASSIC_KINDS_H_
 
-// From the kinds that classic policies name to API resources. Pure functions.
+// Maps the kinds that classic policies name to API resources. The functions have no side effects.
 
 #include <string>
 #include <string_view>
@@ -15,11 +15,12 @@ namespace portcullis::controllers {
 
 using KindResource = policy::kyverno::ReportedResource;
 
-// A match or exclude block itself, followed by the items of its `any` and `all`.
+// Returns the `match` or `exclude` block itself, followed by the items of its `any` and `all`
+// lists.
 std::vector<doc::Value> FiltersOf(const doc::Value& block);
 
-// One resource for each API group that has the kind: `Pod/exec`, `apps/v1/Deployment`. Empty if the
-// kind is unknown or has a wildcard.
+// Returns the resource for `kind` (such as `Pod/exec` or `apps/v1/Deployment`) in each API group
+// that has the kind. The result is empty if the kind is unknown or has a wildcard.
 std::vector<KindResource> ResourcesOfKind(std::string_view kind, const schema::TypeTable& types);
 
 }  // namespace portcullis::controllers

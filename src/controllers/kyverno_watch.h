@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CONTROLLERS_KYVERNO_WATCH_H_
 #define PORTCULLIS_CONTROLLERS_KYVERNO_WATCH_H_
 
-// Notices which of Kyverno's Deployments are running. Each renews a Lease, also while it may not
-// register webhooks. Thread of the loop only.
+// Detects which of Kyverno's Deployments are running by watching their Leases. Each Deployment
+// renews a Lease, even while it is not allowed to register webhooks. Use this class only on the
+// event loop's thread.
 
 #include <cstdint>
 #include <deque>
@@ -18,21 +19,23 @@
 
 namespace portcullis::controllers {
 
-// That of the admission controller, which also generates native policies.
+// The name of the Lease of Kyverno's admission controller, which also generates native policies.
 inline constexpr std::string_view kKyvernoAdmissionLease = "kyverno";
 
-// The Leases of those of Kyverno's controllers that do the background work of `enabled`.
+// Returns the Lease names of the Kyverno controllers that do the same background work as the
+// controllers in `enabled`.
 std::vector<std::string_view> KyvernoLeasesFor(const Selection& enabled);
-// For how many seconds a Lease stays held without another renewal. 0 if it is long abandoned.
+// Returns how many seconds the Lease stays held without another renewal, or 0 if it expired long
+// ago.
 std::int64_t SecondsHeld(const doc::Value& lease);
 
 class KyvernoWatch {
  public:
-  // Both references are borrowed. `changed` runs once all Leases are known or cannot be read, and
-  // after each later change.
+  // `client` and `log` must outlive this object. `changed` is first called when every Lease has
+  // been read or has proved unreadable, and then whenever the set of held Leases changes.
   KyvernoWatch(kube::ApiClient& client, telemetry::Log& log, std::function<void()> changed);
 
-  // In any namespace.
+  // Returns true if one of Kyverno's Leases is held in any namespace.
   bool is_running() const { return !held_.empty(); }
   bool Holds(const std::string& ns, std::string_view lease) const {
     return held_.contains({ns, std::string(lease)});
@@ -46,7 +49,8 @@ class KyvernoWatch {
   uv_loop_t* const loop_;
   telemetry::Troubles troubles_;
   telemetry::Complaints complaints_;
-  std::deque<kube::Informer<std::uint64_t>> leases_;  // until when, by the clock of the loop
+  // These informers store the time at which each Lease expires, on the event loop's clock.
+  std::deque<kube::Informer<std::uint64_t>> leases_;
   net::Timer expiry_;
   std::set<std::pair<std::string, std::string>> held_;
   bool is_known_ = false;

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_CONTROLLERS_LOADED_STATE_H_
 #define PORTCULLIS_CONTROLLERS_LOADED_STATE_H_
 
-// What controllers know of the policies that a replica has loaded. Immutable once shared.
+// Describes the policies that a replica has loaded, for use by the controllers. A LoadedState never
+// changes once it has been shared.
 
 #include <array>
 #include <map>
@@ -11,24 +12,29 @@
 
 namespace portcullis::controllers {
 
-// A policy, an exception, a binding or a CRD of the cluster. A changed object is a new instance.
+// A policy, an exception, a binding or a CRD that was read from the cluster. When the object
+// changes in the cluster, a new instance replaces this one.
 struct ClusterObject {
-  std::string place;  // "Policy shop/no-latest", in the place of a file name
-  std::string path;   // in the API
-  std::string text;   // JSON, without status and resourceVersion
-  // Of a CRD, whose `text` has no schemas: the CRD with them, compressed.
+  // Messages show this text, such as "Policy shop/no-latest", instead of a file name.
+  std::string place;
+  std::string path;  // the object's URL path on the API server
+  std::string text;  // JSON, without status and resourceVersion
+  // For a CRD, this holds the compressed CRD with its schemas, which `text` leaves out.
   std::string packed = {};
 
   bool operator==(const ClusterObject&) const = default;
 };
 
-// The native policy that a Kyverno policy asks for; all empty if it asks for none.
+// The native admission policy that is generated from a Kyverno policy. All fields are empty if the
+// Kyverno policy does not ask for one.
 struct NativeForm {
   std::array<std::string, 2> objects;  // the policy and its binding, as JSON
-  std::string problem;                 // why there is none
-  std::string revision;                // of the webhook that it replaces
-  bool is_partial = false;             // that webhook is still needed for Pod controllers
-  bool is_enforced = false;            // set by NativeController
+  std::string problem;                 // why no native policy could be generated
+  std::string revision;                // the revision of the webhook that it replaces
+  // True if the Kyverno policy's webhook is still needed for Pod controllers.
+  bool is_partial = false;
+  // NativeController sets this once the API server enforces the native policy.
+  bool is_enforced = false;
 
   bool operator==(const NativeForm&) const = default;
 };
@@ -38,20 +44,24 @@ class PartialPlanner;
 struct LoadedState {
   struct Policy {
     std::shared_ptr<const ClusterObject> object;
-    std::string error;  // why it is not enforced as written
+    std::string error;  // why the policy is not enforced as written
     NativeForm native = {};
-    std::string unreachable = {};  // why no request reaches it
-    // Set by Registration: why the API server does not have the policy's webhooks, and how it has
-    // weakened those that it has.
+    std::string unreachable = {};  // why no request reaches the policy
+    // Registration sets these two fields. `unregistered` says why the API server lacks the policy's
+    // webhooks, and `weakened` says how the registered webhooks are weaker than the policy asks
+    // for.
     std::string unregistered = {};
     std::string weakened = {};
-    std::string not_called = {};  // also set by Registration, from its WebhookProbe
+    // Says why the API server does not call the policy's webhooks. Registration sets this from its
+    // WebhookProbe.
+    std::string not_called = {};
     bool operator==(const Policy&) const = default;
   };
 
-  std::vector<std::string> webhooks;       // the configurations that the policies need, as JSON
-  std::map<std::string, Policy> policies;  // of the cluster, by path
-  std::shared_ptr<const PartialPlanner> planner;  // for the policies of `webhooks`
+  std::vector<std::string> webhooks;  // The webhook configurations that the policies need, as JSON.
+  std::map<std::string, Policy> policies;  // the cluster's policies, by URL path
+  // Plans webhook configurations for a subset of the policies that `webhooks` covers.
+  std::shared_ptr<const PartialPlanner> planner;
 
   bool operator==(const LoadedState&) const = default;
 };

@@ -21,7 +21,8 @@ void Manager::Beat() {
   if (!election_.leads()) {
     has_caught_up_ = nullptr;
   } else if (!has_caught_up_) {
-    // With a stale cache it would undo the previous leader's writes.
+    // A new leader first updates its caches, because with stale ones it would undo the previous
+    // leader's writes.
     has_caught_up_ = catch_up_();
   }
   was_writing_ = may_write();

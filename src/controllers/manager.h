@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CONTROLLERS_MANAGER_H_
 #define PORTCULLIS_CONTROLLERS_MANAGER_H_
 
-// Runs the controllers of a replica: it owns leader election and their work queues. Destroy it
-// together with its controllers and its client. Thread of the loop only.
+// Runs the controllers of a replica, and owns the leader election and the controllers' work queues.
+// Destroy the manager together with its controllers and its client. Use it only on the event loop's
+// thread.
 
 #include <cstddef>
 #include <deque>
@@ -18,28 +19,34 @@ namespace portcullis::controllers {
 
 class Manager {
  public:
-  // Starts to bring the caches up to date, and returns a test of whether that is done.
+  // A function that starts to bring the caches up to date. It returns a second function, which
+  // returns true once they are.
   using CatchUp = std::function<std::function<bool()>()>;
 
-  // `client` and `complaints` are borrowed. `ns` and `name` are those of the Lease.
+  // `client` and `complaints` must outlive the manager. `ns` and `name` identify the Lease for the
+  // leader election.
   Manager(kube::ApiClient& client, telemetry::Complaints& complaints, const std::string& ns,
           const std::string& name, CatchUp catch_up);
 
   kube::ApiClient& client() { return client_; }
   kube::Election& election() { return election_; }
-  // This replica leads, and knows all that the previous leader knew.
+  // Returns true if this replica is the leader and its caches have seen everything that the
+  // previous leader saw.
   bool may_write() const { return election_.leads() && has_caught_up_ && has_caught_up_(); }
 
-  // Somebody has paused the controllers, or Kyverno does their work.
+  // Returns true if a user has paused the controllers, or if Kyverno is doing their work.
   bool is_paused() const { return election_.is_paused() || stays_paused_ || waits_for_kyverno_; }
   void StayPaused() { stays_paused_ = true; }
   void WaitForKyverno(bool waits) { waits_for_kyverno_ = waits; }
 
-  // `beat` runs on every replica after each beat of the election.
+  // Registers `beat` to be called after each round of the leader election, whether or not this
+  // replica is the leader.
   void OnBeat(std::function<void()> beat) { beats_.push_back(std::move(beat)); }
-  // A queue that runs while may_write(), and lives as long as the manager.
+  // Creates a work queue that runs only while may_write() is true. The queue lives as long as the
+  // manager.
   WorkQueue& AddQueue(std::size_t concurrency, WorkQueue::Reconcile reconcile);
-  // The caches have changed.
+  // Call this when the caches have changed, so that a new leader starts to write as soon as they
+  // are up to date.
   void OnProgress();
 
  private:

@@ -13,8 +13,9 @@ std::size_t HistoryKey(const IntendedWrite& write) {
   return std::hash<std::string>()(write.object) + static_cast<std::size_t>(write.type);
 }
 
-// Generated objects and webhooks protect the cluster, so their pause stays short. With the retry
-// of a work queue it is under a minute.
+// Returns how long to delay a write that has been undone `undone` times. Generated objects and
+// webhooks protect the cluster, so their delay stays under a minute, including the work queue's
+// retry.
 std::chrono::seconds PauseAfter(WriteType type, unsigned undone) {
   const int doublings = static_cast<int>(std::min(undone - kUndoneBeforePause, 6U));
   const bool insists = type == WriteType::kGenerated || type == WriteType::kWebhooks;
@@ -80,7 +81,8 @@ std::size_t OtherWriters::Contested(WriteType type, Clock::time_point now) const
 
 void OtherWriters::Blame(const IntendedWrite& write, const doc::Value& stored) const {
   if (log_ == nullptr) return;
-  std::string_view writer = "unknown";  // one that only removes fields leaves no entry
+  // A writer that only removes fields leaves no entry in managedFields, so it stays unknown.
+  std::string_view writer = "unknown";
   std::string_view latest;
   if (const doc::Value* metadata = doc::Member(stored, "metadata")) {
     for (const doc::Value& entry : doc::Items(*metadata, "managedFields")) {

@@ -3,8 +3,9 @@
 
 // Keeps controllers from fighting another writer of the same object (docs/reference/migrate.md).
 //
-// A write was undone if the same content has to be written again within five minutes. From the
-// second such write on, each repetition waits longer. New content never waits. Thread-safe.
+// A write counts as undone if the same content has to be written again within five minutes. From
+// the second undone write on, each repetition waits longer. New content is never delayed. The class
+// is thread-safe.
 
 #include <array>
 #include <chrono>
@@ -26,40 +27,43 @@ inline constexpr std::array<std::string_view, 4> kWriteTypeNames = {"status", "r
 
 struct IntendedWrite {
   WriteType type = WriteType::kStatus;
-  std::string object;         // as the log names it
-  std::uint64_t content = 0;  // a hash that leaves out timestamps
-  std::string based_on;       // the resourceVersion that it replaces
+  std::string object;         // the object's name in log messages
+  std::uint64_t content = 0;  // a hash of the content, without timestamps
+  std::string based_on;       // the resourceVersion that the write replaces
 };
 
 class OtherWriters {
  public:
   using Clock = std::chrono::steady_clock;
   struct Pause {
-    std::uint64_t milliseconds = 0;  // 0: write now
-    bool is_first = false;           // the caller should now Blame
+    std::uint64_t milliseconds = 0;  // how long to wait; 0 means write now
+    // True for the first pause of this write. The caller should then call Blame().
+    bool is_first = false;
   };
 
-  // `log` is borrowed.
+  // `log` must outlive this object.
   explicit OtherWriters(telemetry::Log* log = nullptr) : log_(log) {}
 
-  // Before a write. Asking again does not count as another undone write.
+  // Returns how long the caller must wait before it sends `write`. Asking again does not count as
+  // another undone write.
   Pause Ask(const IntendedWrite& write, Clock::time_point now = Clock::now());
-  // After a write that changed the object.
+  // Records a write that has changed the object.
   void Wrote(const IntendedWrite& write, Clock::time_point now = Clock::now());
-  // The object was created anew, or turned out to need no change.
+  // Drops the object's history. Call this if the object was created anew, or needed no change.
   void Forget(const IntendedWrite& write);
-  // Logs who undid the write: the latest other field manager of `stored`, the object as it is now.
+  // Logs who undid the write. `stored` is the current object, and the log names its most recent
+  // field manager other than Portcullis.
   void Blame(const IntendedWrite& write, const doc::Value& stored) const;
-  // The objects of this type whose writes are being slowed down.
+  // Returns the number of objects whose writes of this type are being delayed.
   std::size_t Contested(WriteType type, Clock::time_point now = Clock::now()) const;
 
  private:
   struct History {
     WriteType type = WriteType::kStatus;
-    bool is_undone = false;  // the last write
+    bool is_undone = false;  // True if the last write has been counted as undone.
     unsigned undone = 0;
     std::uint64_t content = 0;
-    std::size_t based_on = 0;  // a hash
+    std::size_t based_on = 0;  // a hash of IntendedWrite::based_on
     Clock::time_point due = {};
     Clock::time_point expires = {};
   };

@@ -7,7 +7,7 @@ namespace {
 
 class Fight : public testing::Test {
  protected:
-  // The other writer undoes the write. Returns the seconds until it is repeated.
+  // Simulates another writer undoing the write. Returns the seconds until the write is repeated.
   std::uint64_t Round() {
     write_.based_on += "1";
     const std::uint64_t pause = others_.Ask(write_, now_).milliseconds;

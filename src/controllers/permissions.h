@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_CONTROLLERS_PERMISSIONS_H_
 #define PORTCULLIS_CONTROLLERS_PERMISSIONS_H_
 
-// An RBAC permission that a policy needs, and how to ask about it. Pure functions.
+// Describes the RBAC permissions that policies need, and builds the access reviews that check them.
+// The functions have no side effects.
 
 #include <string>
 #include <string_view>
@@ -14,37 +15,41 @@ namespace portcullis::controllers {
 struct Permission {
   KindResource resource;
   std::vector<std::string_view> verbs;
-  std::string ns = {};    // empty: all
-  std::string name = {};  // empty: all
-  std::string kind = {};  // as the policy names the resource
-  // The field that needs it. If set, a policy is denied without it; otherwise it gets a warning.
+  std::string ns = {};    // empty for all namespaces
+  std::string name = {};  // empty for all objects
+  std::string kind = {};  // the kind, as the policy spells it
+  // The policy field that needs the permission. If the permission is missing, the policy is denied
+  // when this is set, and only gets a warning when it is empty.
   std::string field = {};
   bool is_for_cleanup = false;
 };
 
-// What a cleanup policy needs to delete objects in a namespace, or in all if `ns` is empty.
+// Returns the permission that a cleanup policy needs to delete objects in the namespace `ns`, or in
+// all namespaces if `ns` is empty.
 Permission CleanupPermission(const KindResource& resource, const std::string& ns = {});
-// What it takes for TTL labels to work on a resource. The verb `watch` tells it from a permission
-// that was meant for a cleanup policy.
+// Returns the permission that TTL labels need to work on a resource. It includes the verb `watch`,
+// which distinguishes it from a permission that was granted for a cleanup policy.
 Permission TtlPermission(const KindResource& resource);
 
-// Whether the cleanup account needs this verb of the permission too, besides the controllers' own
-// account. The controllers and the checks of policies and labels all decide by this.
+// Returns true if the cleanup account (the user whose rights limit what cleanup may delete) needs
+// this verb, in addition to the controllers' own account. The controllers and the admission checks
+// of policies and TTL labels all use this function.
 bool CleanupAccountNeeds(const Permission& permission, std::string_view verb, bool kyverno_compat);
 
-// With --kyverno-compat, this is the cleanup account while it exists, unless a flag names another.
+// Kyverno's cleanup ServiceAccount. With --kyverno-compat, its rights limit what cleanup may
+// delete, as long as it exists and no flag names another account.
 inline constexpr const char* kKyvernoCleanupAccount =
     "system:serviceaccount:kyverno:kyverno-cleanup-controller";
 inline constexpr const char* kKyvernoCleanupAccountPath =
     "/api/v1/namespaces/kyverno/serviceaccounts/kyverno-cleanup-controller";
 
-// Kyverno's message for the `verbs` of `permission` that `account` lacks.
+// Returns Kyverno's error message for an `account` that lacks these `verbs` of `permission`.
 std::string MissingPermissionText(const Permission& permission, std::string_view account,
                                   const std::vector<std::string_view>& verbs);
 
-// The POST that asks the API server about one verb.
+// The POST request of an access review, which asks the API server whether one verb is allowed.
 struct PermissionReview {
-  // `account` is a user name; empty: the caller.
+  // `account` is the name of the user to check. If it is empty, the review checks the caller.
   PermissionReview(const Permission& permission, std::string_view verb, std::string_view account);
 
   std::string target;

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CONTROLLERS_SELECTION_H_
 #define PORTCULLIS_CONTROLLERS_SELECTION_H_
 
-// The controllers that `serve --controllers` switches on.
+// Describes which controllers `serve --controllers` switches on, and how they are configured.
 
 #include <chrono>
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace portcullis::controllers {
 
-// Which part of the controllers' work a process does.
+// Selects which part of the controllers' work a process does.
 enum class Role : std::uint8_t {
   kBoth,
   kWebhook,  // records requests, and writes the reports and events of admission
@@ -29,7 +29,7 @@ struct Selection {
   bool native_policies = false;
   Role role = Role::kBoth;
 
-  // `names` are those of --controllers.
+  // Parses the controller names that were passed to --controllers.
   static base::Result<Selection> Parse(const std::vector<std::string>& names);
 
   bool has_triggers() const { return generate || mutate_existing; }
@@ -40,19 +40,23 @@ struct Selection {
 struct Tuning {
   bool open_reports = false;
   bool reports_native_mutations = false;
-  std::vector<std::string> report_results;     // outcomes to store; empty: all
-  std::vector<std::string> report_rule_types;  // empty: all
-  std::vector<std::string> omitted_events;     // reasons
+  std::vector<std::string> report_results;     // the results to report; empty for all
+  std::vector<std::string> report_rule_types;  // the rule types to report; empty for all
+  std::vector<std::string> omitted_events;     // the reasons of Events that are not written
   bool success_events = false;
-  bool paused = false;  // for the life of the process, whatever the Lease's annotation says
+  // If true, the controllers stay paused for the life of the process, whatever the Lease's
+  // annotation says.
+  bool paused = false;
   std::chrono::milliseconds resync{std::chrono::hours(1)};
   std::chrono::milliseconds deletion_grace{std::chrono::minutes(10)};
-  std::string controllers_account;  // the user that runs the controllers; empty: this process
-  std::string cleanup_account;      // cleanup and TTL delete only what this user may delete
-  std::string
-      update_requests_from;  // the namespace of Kyverno's UpdateRequests; empty: none are run
+  // The user that runs the controllers. If it is empty, they run as this process's own user.
+  std::string controllers_account;
+  std::string cleanup_account;  // cleanup and TTL delete only what this user may delete
+  // The namespace whose Kyverno UpdateRequests are processed. If it is empty, none are processed.
+  std::string update_requests_from;
   bool protects_generation_labels = true;
-  bool authenticates_reviews = false;  // --client-ca: only the API server gets a review answered
+  // True with --client-ca, which ensures that only the API server's admission reviews are answered.
+  bool authenticates_reviews = false;
 };
 
 }  // namespace portcullis::controllers

@@ -26,7 +26,7 @@ void WorkQueue::Hurry(const std::string& key, std::uint64_t delay) {
   Item& item = items_.at(key);
   if (item.is_running) return;
   if (!item.tenant.empty()) {
-    // It may have other work by now.
+    // The key waits for a tenant's job, but by now it may have work that does not need that job.
     Unschedule(item);
     due_.emplace(item.place, &items_.find(key)->first);
     return Resume();
@@ -105,7 +105,7 @@ void WorkQueue::ScheduleAt(const std::string& key, std::uint64_t time) {
 }
 
 void WorkQueue::Run() {
-  // The loop also accepts connections, so a long queue is worked off in slices.
+  // The event loop also accepts connections, so each turn of the loop starts only a few keys.
   constexpr int kKeysPerTurn = 8;
   for (int started = 0; running_ < concurrency_; ++started) {
     const Due* next = Next();

@@ -1,9 +1,12 @@
 #ifndef PORTCULLIS_CONTROLLERS_WORK_QUEUE_H_
 #define PORTCULLIS_CONTROLLERS_WORK_QUEUE_H_
 
-// A queue of keys to reconcile. A key is queued once however often it is added, is never reconciled
-// twice at a time, and is reconciled again if it is added meanwhile. Failures back off per key.
-// The work of tenants never occupies all jobs (ClaimForTenant). Thread of the loop only.
+// A queue of keys to reconcile. A key is queued once however often it is added, and is never
+// reconciled twice at a time. A key that is added while it is being reconciled is reconciled again.
+// Failures back off per key.
+//
+// A job is one of the `concurrency` reconciliations that may run at a time. Work on tenants' rules
+// never occupies all jobs (see ClaimForTenant). Use the queue only on the event loop's thread.
 
 #include <cstddef>
 #include <cstdint>
@@ -21,51 +24,59 @@ class WorkQueue {
  public:
   struct Result {
     bool retry = false;
-    std::uint64_t not_before = 0;  // milliseconds; backoff may be longer
+    // The minimum delay of the retry in milliseconds. The backoff may be longer.
+    std::uint64_t not_before = 0;
   };
   using Done = std::function<void(Result)>;
   // Brings the object with this key into its wanted state, and calls `done` once, now or later.
   using Reconcile = std::function<void(const std::string& key, Done done)>;
 
-  // Work starts only while `may_run` holds.
+  // The queue starts a reconciliation only while `may_run` returns true.
   WorkQueue(uv_loop_t* loop, std::size_t concurrency, std::function<bool()> may_run,
             Reconcile reconcile);
 
-  // Never reconciles from here. `delay`, in milliseconds, never postpones a key that is queued.
+  // Queues the key to be reconciled after `delay` milliseconds, and never during this call. A key
+  // that is already queued keeps its time.
   void Add(const std::string& key, std::uint64_t delay = 0);
-  // The same, but also ends a delay or a backoff early.
+  // Queues the key like Add(), and also shortens a longer delay or backoff of a key that is already
+  // queued.
   void Hurry(const std::string& key, std::uint64_t delay = 0);
-  // The same, and the key goes ahead of all that were queued otherwise.
+  // Queues the key without delay, ahead of all keys that were not queued by this function.
   void Prefer(const std::string& key);
-  // Forgets the key, unless it is being reconciled. Returns whether the queue is without it now.
+  // Removes the key, unless it is being reconciled. Returns true if the key is no longer in the
+  // queue.
   bool Remove(const std::string& key);
-  // For `reconcile`, before it works on a tenant's rules. Each tenant gets one job at a time, and
-  // one job is left for all other work. The claim ends with `done`.
+  // `reconcile` calls this before it works on a tenant's rules. Returns false if the tenant must
+  // wait: each tenant gets one job at a time, and one job is reserved for all other work. The claim
+  // ends when `done` is called.
   bool ClaimForTenant(const std::string& key, const std::string& tenant);
-  // For `reconcile`, in place of `done`, after a claim has failed. The key keeps its place in the
-  // queue, and is reconciled when the tenant can have a job, or when it is hurried.
+  // `reconcile` calls this instead of `done` after ClaimForTenant() has returned false. The key
+  // keeps its place in the queue. It is reconciled when the tenant can have a job, or when Hurry()
+  // is called for it.
   void WaitForTenant(const std::string& key, const std::string& tenant);
-  // `may_run` may have changed.
+  // Call this when the result of `may_run` may have changed, so that waiting keys can start.
   void Resume() { timer_.StartWithin(0); }
   std::size_t size() const { return items_.size(); }
 
  private:
-  // When a key is due, and a serial number that keeps the order of the keys with that time.
+  // A key's position in the queue: the time when it is due, and a serial number that orders keys
+  // with the same time.
   using Place = std::pair<std::uint64_t, std::uint64_t>;
-  using Due = std::map<Place, const std::string*>;  // keys of `items_`
+  using Due = std::map<Place, const std::string*>;  // points to the keys of `items_`
   struct Item {
     bool is_running = false;
-    bool is_dirty = false;  // added while it was running
+    bool is_dirty = false;  // True if the key was added again while it was being reconciled.
     unsigned failures = 0;
-    Place place;         // in `due_` or `waiting_`; while it is running, the one that it had
-    std::string tenant;  // whose job it has claimed, or waits for
+    // The key's position in `due_` or `waiting_`. A running key keeps its last position here.
+    Place place;
+    std::string tenant;  // the tenant whose job the key has claimed or waits for
   };
 
   void Schedule(const std::string& key, std::uint64_t delay);
   void ScheduleAt(const std::string& key, std::uint64_t time);
   void Unschedule(Item& item);
   bool HasJobFor(const std::string& tenant) const;
-  // The list whose first key is the next to start, or null.
+  // Returns the list whose first key is the next to start, or null if there is none.
   const Due* Next() const;
   void Run();
   void Finish(const std::string& key, Result result);
@@ -79,7 +90,8 @@ class WorkQueue {
   std::uint64_t serial_ = 0;
   std::map<std::string, Item> items_;
   Due due_;
-  std::map<std::string, Due> waiting_;  // for a job, by tenant; none is empty
+  // The keys that wait for a tenant's job, by tenant. No list is empty.
+  std::map<std::string, Due> waiting_;
   std::set<std::string> busy_tenants_;
 };
 

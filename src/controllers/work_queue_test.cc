@@ -8,8 +8,8 @@
 namespace portcullis::controllers {
 namespace {
 
-// Whatever the order of changes, completions, failures and leadership: no key runs twice at a time,
-// and each is reconciled successfully after its last change.
+// In any order of changes, completions, failures and changes of leader, no key runs twice at a
+// time, and each key is reconciled successfully after its last change.
 TEST(WorkQueue, ConvergesUnderRandomSchedules) {
   for (unsigned seed = 0; seed < 4; ++seed) {
     std::mt19937 random(seed);

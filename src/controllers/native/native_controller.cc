@@ -17,9 +17,11 @@ namespace {
 
 using doc::Value;
 
-// API servers recompile their native policies once a second, and do not say when they have.
+// The time to wait, in milliseconds, until all API servers have loaded a change. They recompile
+// their native policies once a second, and do not report when they have.
 constexpr std::uint64_t kHandOver = 3'000;
-// RBAC and other owners' objects change without an event.
+// A rejected write is retried after this many milliseconds, because no watch event reports a change
+// to RBAC or to another owner's object.
 constexpr std::uint64_t kRetryRefused = 30'000;
 
 std::vector<std::string> WithoutWebhooks(const std::vector<std::string>& configurations,
@@ -42,7 +44,8 @@ std::vector<std::string> WithoutWebhooks(const std::vector<std::string>& configu
   return out;
 }
 
-// Leaves labels and annotations that others have added.
+// Returns a JSON Patch that sets the owner and the spec to those of `wanted`. The patch keeps
+// labels and annotations that others have added.
 std::string NativePatch(const std::string& wanted, const std::string& version) {
   base::Arena arena;
   const Value object = *json::Parse(wanted, arena);
@@ -66,7 +69,8 @@ NativeController::NativeController(Manager& manager, telemetry::Log& log,
       objects_(manager.client(), log, [this] { refresh_.StartWithin(0); }) {
   manager.OnBeat([this] {
     if (manager_.may_write() && !manager_.election().is_off()) return;
-    // What this replica registered says nothing about the webhooks any more.
+    // This replica no longer manages the webhooks, so it cannot know whether they are still
+    // registered.
     for (auto& [path, source] : sources_) source.in_webhook_since.reset();
   });
 }
@@ -141,7 +145,8 @@ bool NativeController::IsEnforced(const Source& source) {
   return true;
 }
 
-// Waits for existing objects, so that a restart does not bring their webhooks back for a moment.
+// Returns true once the controller may publish its state. If native objects already exist, it waits
+// until they count as enforced, so that a restart does not briefly register their webhooks again.
 bool NativeController::HasStarted() {
   if (!start_ && objects_.is_decided()) start_ = Now() + (objects_.empty() ? 0 : kHandOver);
   if (start_ && Now() < *start_) refresh_.StartWithin(*start_ - Now());
@@ -182,7 +187,7 @@ void NativeController::Reconcile(const std::string& path, const WorkQueue::Done&
       !Unavailable(source).empty())
     return done({.retry = true});
   if (source.wanted[0].empty()) return Remove(source, 0, done);
-  // The binding comes last, so that it never activates somebody else's policy.
+  // The binding is written last, so that it never activates a native policy of another owner.
   for (const std::size_t part : {0U, 1U}) {
     const Stored* found = Find(source, part);
     if (found == nullptr || found->stored.essence != source.essences[part])
@@ -201,7 +206,7 @@ void NativeController::Write(const std::string& path, std::size_t part,
     if (!sources_.contains(path) || sources_.at(path).wanted != wanted) return done({});
     OnWritten(path, part, answer, done);
   };
-  // Without this, a field that the API server does not know would be dropped.
+  // Without strict validation, the API server would silently drop a field that it does not know.
   constexpr const char* kStrict = "?fieldValidation=Strict";
   if (const Stored* found = Find(source, part)) {
     manager_.client().Send(
@@ -221,7 +226,7 @@ void NativeController::OnWritten(const std::string& path, std::size_t part,
   Source& source = sources_.at(path);
   refresh_.StartWithin(0);
   if (answer.ok()) {
-    // The cache learns of it through its watch, whose event continues the work.
+    // The watch will deliver this write to the cache, and that event queues the next step.
     if (NativeEssence(answer.object) != source.essences[part])
       source.refusal = "the API server stored " + source.names[part] + " with different content";
     done({});
@@ -240,7 +245,8 @@ void NativeController::OnWritten(const std::string& path, std::size_t part,
     done({});
     return queue_.Add(path, kRetryRefused);
   }
-  // What an earlier version of the policy left must not be enforced for ever.
+  // Native objects from an earlier version of the Kyverno policy must not stay enforced, so they
+  // are deleted.
   Remove(source, part, done);
 }
 

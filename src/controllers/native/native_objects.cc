@@ -83,7 +83,7 @@ bool NativeObjects::empty() const {
 void NativeObjects::Discover() {
   client_.Send({.target = "/apis", .accept = kube::kDiscoveryForm},
                [this](const kube::ApiAnswer& answer) {
-                 // The versions change only when the cluster is upgraded.
+                 // The served API versions change only when the cluster is upgraded.
                  constexpr std::uint64_t kPeriod = 300'000;
                  constexpr std::uint64_t kAfterFailure = 5'000;
                  timer_.Start(net::Jitter(answer.ok() ? kPeriod : kAfterFailure));

@@ -2,7 +2,7 @@
 #define PORTCULLIS_CONTROLLERS_NATIVE_NATIVE_OBJECTS_H_
 
 // Watches the generated native policies and bindings, in the API versions that the cluster serves.
-// Thread of the loop only.
+// Use these classes only on the event loop's thread.
 
 #include <array>
 #include <cstddef>
@@ -19,25 +19,29 @@ namespace portcullis::controllers {
 
 struct NativeObject {
   std::string uid;
-  std::string owner;        // as ClusterObject::place; empty if it was not generated
-  std::string essence;      // NativeEssence
-  std::uint64_t since = 0;  // the loop's time when it got that essence
+  // The owning policy, in the form of ClusterObject::place. It is empty if the object was not
+  // generated.
+  std::string owner;
+  std::string essence;      // the result of NativeEssence()
+  std::uint64_t since = 0;  // when `essence` last changed, on the event loop's clock
 };
 
-// The owner and the spec without defaults: equal for a wanted object and its stored form.
+// Returns the owner's UID and the spec without default values, as one text. The text is the same
+// for a desired object and for the form in which the API server stores it.
 std::string NativeEssence(const doc::Value& object);
 
 class NativeObjects {
  public:
   using Cache = kube::Informer<NativeObject>;
 
-  // `client` and `log` are borrowed.
+  // `client` and `log` must outlive this object.
   NativeObjects(kube::ApiClient& client, telemetry::Log& log, std::function<void()> changed);
 
-  // Whether each kind has been listed, or has failed to be.
+  // Returns true once the first list request for each kind has succeeded or failed.
   bool is_decided() const;
   bool empty() const;
-  // For `part` 0 the policies, for 1 the bindings. Null: the cluster does not serve them.
+  // Returns the cache of the policies (`part` 0) or of the bindings (`part` 1), or null if the
+  // cluster does not serve that kind.
   Cache* Of(bool mutating, std::size_t part) {
     auto& cache = caches_[(mutating ? 2U : 0U) + part];
     return cache ? &*cache : nullptr;

@@ -44,12 +44,14 @@ void CopyFields(const Value& from, FieldNames fields, doc::MapBuilder& to) {
   }
 }
 
-// The objects that the controller stores for a policy.
+// Builds the native policy and binding that the controller stores for a Kyverno policy, their
+// owner.
 class OwnedObjects : policy::kyverno::DocumentLiterals {
  public:
   OwnedObjects(const Value& owner, base::Arena& arena) : DocumentLiterals(arena), owner_(owner) {}
 
-  // `source` is the owner, or the ValidatingPolicy that says the same. `cel` has its parameters.
+  // Translates `source`, which is the owner itself or an equivalent ValidatingPolicy. For a classic
+  // owner, `cel` is its `validate.cel` block, which supplies `paramKind` and `paramRef`.
   NativeForm Translate(const Value& source, std::span<const Value> exceptions,
                        const Value& cel = Value::EmptyMap()) const {
     NativeForm out;
@@ -72,7 +74,8 @@ class OwnedObjects : policy::kyverno::DocumentLiterals {
   }
 
  private:
-  // The API server enforces the policy, so it must leave alone what our server never denies.
+  // Adds a match condition that exempts the cluster's housekeeping requests. Our webhook never
+  // denies those requests, so the native policy must not deny them either.
   Value WithoutHousekeeping(const Value& spec) const {
     std::vector<match::Rule> rules;
     for (const Value& rule : doc::Items(doc::MapAt(spec, "matchConstraints"), "resourceRules"))
@@ -103,8 +106,8 @@ class OwnedObjects : policy::kyverno::DocumentLiterals {
   const Value owner_;
 };
 
-// Restates a ClusterPolicy with one `validate.cel` rule, and its exceptions, as a ValidatingPolicy.
-// It refuses every field that it does not know.
+// Rewrites a ClusterPolicy with one `validate.cel` rule, and its exceptions, as a ValidatingPolicy.
+// The translation fails on any field that this class does not know.
 class ClassicTranslator : policy::kyverno::DocumentLiterals {
  public:
   ClassicTranslator(const Value& policy, const schema::TypeTable& types, base::Arena& arena)
@@ -154,7 +157,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
 
  private:
   struct ResourceRule {
-    Value rest;  // all but `resources`
+    Value rest;  // all fields of the rule except `resources`
     std::set<std::string_view> resources;
   };
   using ResourceRules = std::vector<ResourceRule>;
@@ -169,7 +172,8 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
     }
   }
 
-  // `known` are translated, or decide no verdict.
+  // Fails the translation if `object` sets a field that is not in `known`. The known fields are
+  // either translated or have no effect on the verdict.
   void RefuseAllBut(const Value& object, FieldNames known, std::string_view where) {
     if (!object.is_map()) return;
     for (const doc::MapEntry& entry : object.as_map()) {
@@ -212,7 +216,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
       AddCondition(std::string(one.StringAt("name")), one.StringAt("expression"));
   }
 
-  // The `resources` of each alternative of a match or exclude block.
+  // Returns the `resources` of each alternative in a `match` or `exclude` block.
   std::vector<Value> Alternatives(const Value& block, std::string_view where) {
     if (doc::Items(block, "all").size() > 1) Refuse(arena().Join({"several `all` in ", where}));
     std::vector<Value> out;
@@ -269,7 +273,8 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
       RefuseFields(resources, {"kinds", "name", "names"}, "excluded namespaces");
       const Value namespaces = doc::FieldAt(resources, "namespaces");
       const Value operations = Operations(resources);
-      // The rule is for the Namespaces themselves, the condition for what they contain.
+      // The resource rule excludes the Namespace objects themselves, and the match condition
+      // excludes the objects inside them.
       RuleFor("", "v1", operations, namespaces, excluded_).resources.insert("namespaces");
       AddCondition("excluded-namespaces",
                    arena().Join({"!(has(request.namespace) && request.namespace in ",
@@ -342,7 +347,7 @@ class ClassicTranslator : policy::kyverno::DocumentLiterals {
   }
 
   const Value policy_;
-  const Value source_;  // its spec
+  const Value source_;  // the spec of `policy_`
   const std::string_view name_;
   const schema::TypeTable& types_;
   const Value rule_;

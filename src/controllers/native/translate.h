@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_CONTROLLERS_NATIVE_TRANSLATE_H_
 #define PORTCULLIS_CONTROLLERS_NATIVE_TRANSLATE_H_
 
-// The ValidatingAdmissionPolicy or MutatingAdmissionPolicy, with its binding, that the controller
-// stores for a Kyverno policy and its exceptions. autogen::ToNative writes them. What the native
-// kinds cannot express is never dropped: the policy is not translated then. Pure functions.
+// Translates a Kyverno policy and its exceptions into the ValidatingAdmissionPolicy or
+// MutatingAdmissionPolicy, with its binding, that the controller stores. autogen::ToNative does the
+// main work. A policy that the native kinds cannot fully express is not translated at all. The
+// functions have no side effects.
 
 #include <span>
 #include <string>
@@ -15,15 +16,18 @@
 
 namespace portcullis::controllers {
 
-// The name of the native policy for a policy; empty for kinds that are never translated.
+// Returns the name of the native policy for a Kyverno policy, or an empty string for kinds that are
+// never translated.
 std::string NativeName(std::string_view kind, std::string_view name);
 
-// Whether the policy opts in.
+// Returns true if the Kyverno policy opts in to the generation of a native policy.
 bool AsksForNativePolicy(const doc::Value& policy);
-// What the author of such a policy must know while the controller is off.
+// Returns the warning for a policy that asks for a native policy while the native-policies
+// controller is off.
 std::string LeftInForce(const doc::Value& policy);
 
-// `policy` is valid and opts in. `attached` includes the exceptions in force, for any policy.
+// Translates `policy`, which must be valid and must ask for a native policy. `attached` includes
+// the active exceptions, which may belong to any policy.
 NativeForm TranslateToNative(const doc::Value& policy, std::span<const doc::Value> attached,
                              const schema::TypeTable& types);
 

@@ -19,7 +19,8 @@ AuthorityClaims::Claim& AuthorityClaims::ClaimOf(std::string_view authority) {
 
 std::string AuthorityClaims::Update(std::string_view annotation,
                                     std::span<const std::string> needed, std::int64_t now) {
-  // Clocks differ by less. A claim for longer would keep an authority that nobody needs.
+  // Claims that end later than this are ignored, because they would keep an authority that no
+  // replica needs. The limit is larger than any likely clock skew.
   constexpr std::int64_t kLongest = 6 * kLife;
   base::Arena arena;
   if (const auto found = json::Parse(annotation, arena); found.ok() && found->is_map()) {

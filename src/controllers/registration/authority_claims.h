@@ -1,10 +1,11 @@
 #ifndef PORTCULLIS_CONTROLLERS_REGISTRATION_AUTHORITY_CLAIMS_H_
 #define PORTCULLIS_CONTROLLERS_REGISTRATION_AUTHORITY_CLAIMS_H_
 
-// Replicas have certificates of different authorities during a rollout, or while a new Secret
-// reaches them one by one. So each claims the authorities that it needs, in an annotation of the
-// Lease, and the leader registers all that are claimed. A claim ends ten minutes after the last
-// replica has renewed it. Times are seconds since 1970. One thread.
+// Tracks which certificate authorities the webhooks must trust. Replicas have certificates from
+// different authorities during a rollout, or while a new Secret reaches them one by one. So each
+// replica claims the authorities that it needs in an annotation of the Lease, and the leader
+// registers all claimed authorities. A claim ends ten minutes after its last renewal. Times are
+// seconds since 1970. The class is not thread-safe.
 
 #include <cstdint>
 #include <map>
@@ -19,17 +20,19 @@ class AuthorityClaims {
   static constexpr std::string_view kAnnotation = "portcullis/authorities";
   static constexpr std::int64_t kLife = 600;
 
-  // Learns the claims in `annotation`, and returns what it should be with those of `needed`. Claims
-  // are remembered, because deployment tools may replace the Lease.
+  // Reads the claims in `annotation`, adds or renews claims for the authorities in `needed`, and
+  // returns the annotation's new value. Claims are also kept in memory, because deployment tools
+  // may replace the Lease.
   std::string Update(std::string_view annotation, std::span<const std::string> needed,
                      std::int64_t now);
-  // `own`, followed by the claimed authorities that it lacks.
+  // Returns the PEM bundle `own`, followed by the claimed authorities that it lacks.
   std::string Bundle(std::string own) const;
 
  private:
   struct Claim {
     std::int64_t until = 0;
-    std::int64_t expires = 0;  // the authority itself; 0: it is no certificate
+    // When the authority's certificate expires, or 0 if the text is not a certificate.
+    std::int64_t expires = 0;
   };
   Claim& ClaimOf(std::string_view authority);
 

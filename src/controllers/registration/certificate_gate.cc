@@ -8,12 +8,14 @@
 namespace portcullis::controllers {
 namespace {
 
-// API servers learn of a change when this replica does, give or take this time.
+// API servers see a changed CA bundle at most this many milliseconds later than this replica does.
 constexpr std::uint64_t kBundleSpreads = 1'000;
-// A leader of an older release ignores claims, and must not hold up the rollout for ever.
+// A replica waits at most this many milliseconds for its authority to be registered. A leader of an
+// older release never registers it, and must not block the rollout forever.
 constexpr std::uint64_t kLongestWaitForTrust = 30'000;
 
-// The least of `authorities` that vouches for `identity`: the Lease has no room for a large bundle.
+// Returns a minimal subset of `authorities` that vouches for `identity`, because the Lease has no
+// room for a large bundle.
 std::string VouchingPart(const std::string& authorities, const transport::TlsIdentity& identity,
                          const std::string& host) {
   if (authorities.empty() || !RefusalBy(authorities, identity, host).empty()) return {};
@@ -44,7 +46,8 @@ const CertificateGate::Known& CertificateGate::Examine(const Identity& identity,
   if (is_new) known.first_seen = now;
   if (known.authority.empty() && (is_new || authorities != authorities_))
     known.authority = VouchingPart(authorities, *identity, host_);
-  // A refusal may end by itself, as for a certificate that is not valid yet.
+  // Only a trusted certificate skips the check. A rejection may end by itself, for example if the
+  // certificate is not valid yet.
   if (known.refusal == "") return known;
   known.refusal = "";
   for (const std::string& bundle : bundles_) {

@@ -14,16 +14,18 @@ namespace {
 using doc::Value;
 using Deed = WebhookChange::Deed;
 
-// Milliseconds. The pause after a failed write doubles three times.
+// The pause after a failed write starts at this many milliseconds, and doubles up to three times.
 constexpr std::uint64_t kFirstRetry = 1'500;
 constexpr unsigned kMostDoublings = 3;
-// A platform's rules change without an event. Searches delay new policies, so they get rarer with
-// each part that they have to try.
+// Refused parts are retried after this many milliseconds, because no event reports that a
+// platform's rules have changed. A search delays new policies, so each omitted part lengthens the
+// interval.
 constexpr std::uint64_t kSearchAgainAfter = 30'000;
 constexpr std::uint64_t kSearchAgainPerPart = 1'000;
 constexpr std::uint64_t kRewriteAfter = 600'000;
 
-// Whether the API server has judged the content. It does not get that far with 401 and 404.
+// Returns true if the API server has rejected the content of the write. With status 401 or 404, it
+// has not looked at the content.
 bool RefusesContent(const kube::ApiAnswer& answer) {
   return answer.is_refused() && answer.status != 401 && !answer.is_absent();
 }
@@ -69,7 +71,8 @@ void ConfigurationWriter::Complain(const std::string& aspect, std::string_view p
 
 ConfigurationWriter::Progress ConfigurationWriter::Keep(const Wish& wish) {
   if (is_writing()) return Progress::kWriting;
-  // The emergency stop does not wait for a search.
+  // A running search delays other changes, but not the emergency stop that removes the
+  // configuration.
   if (search_ && wish.state != nullptr) return Progress::kSearching;
   if (search_) {
     client_.Cancel(std::exchange(call_, 0));
@@ -94,7 +97,7 @@ void ConfigurationWriter::Adopt(const Wish& wish) {
   if (std::exchange(wish_, wish).state == wish.state) return;
   WantedConfiguration next;
   if (wish.state != nullptr) next = WantedConfiguration(wish.state, kind_, context_.fails_open);
-  // A part that has changed gets a new chance at once.
+  // An omitted part that has changed is tried again at once.
   Omissions kept = omissions_;
   std::erase_if(kept, [&](const auto& entry) {
     return next.whole().empty() ||
@@ -217,7 +220,7 @@ void ConfigurationWriter::Send(const WebhookChange& change, std::string_view que
 
 void ConfigurationWriter::OnWritten(const WebhookChange& change, const kube::ApiAnswer& answer) {
   const bool deletes = change.deed == Deed::kDelete;
-  // Somebody else was faster: what there is now decides what is to be done.
+  // Another writer changed the object first, so it is read again before the next step is decided.
   if (answer.is_conflict() || (answer.is_absent() && change.deed != Deed::kCreate)) {
     Complain("write", "");
     return watch_.Refresh();
@@ -297,7 +300,8 @@ void ConfigurationWriter::OnDryRun(const kube::ApiAnswer& answer) {
     search_->Answer(answer.ok() ? std::nullopt : std::optional(answer.problem));
     return search_->is_running() ? SendDryRun() : EndSearch();
   }
-  // An error, or a conflict because the stored configuration has changed, says nothing about parts.
+  // An error, or a conflict with a change to the stored configuration, does not show which parts
+  // are refused, so the search is abandoned.
   search_.reset();
   search_again_at_ = Now() + kSearchAgainAfter;
   watch_.Refresh();
@@ -308,11 +312,12 @@ void ConfigurationWriter::OnDryRun(const kube::ApiAnswer& answer) {
 void ConfigurationWriter::EndSearch() {
   std::optional<Omissions> found = search_->result();
   search_.reset();
-  // The same write would be refused again.
+  // If the search found nothing more to omit, the same write would be refused again.
   const bool is_in_vain = follows_refusal_ && (!found || found->size() <= omissions_.size());
   if (is_in_vain) Delay(0);
   if (found) {
-    // A reason may have a request ID in it, and must not cause a write of the status each time.
+    // Keep the earlier reasons. A reason may contain a request ID, and a new text would cause a new
+    // status write after every search.
     for (auto& [part, omission] : *found) {
       if (const auto old = omissions_.find(part); old != omissions_.end())
         omission.reason = old->second.reason;

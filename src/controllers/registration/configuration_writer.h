@@ -3,13 +3,13 @@
 
 // Keeps one webhook configuration as close to what the policies need as the API server allows.
 //
-// - The response to a write counts as the stored form of what was written, even if the API server
-//   has edited it (webhook_edits.h). A later edit by anybody else is repaired.
-// - After a refusal, dry runs find the parts to omit (refusal_search.h). They are tried again from
-//   time to time. If no omission helps, the stored configuration stays as it is.
+// - The API server's response to a write is accepted as the correct stored form, even if the API
+//   server has edited it (webhook_edits.h). A later edit by anyone else is reverted.
+// - If the API server refuses a write, dry runs find the parts to omit (refusal_search.h). Omitted
+//   parts are retried periodically. If no omission helps, the stored configuration stays as it is.
 //
-// It keeps nothing outside the process: a new leader learns the same from its first write. Thread
-// of the loop only.
+// The writer stores no state outside the process, because a new leader learns the same facts from
+// its first write. Use it only on the event loop's thread.
 
 #include <cstdint>
 #include <map>
@@ -29,9 +29,11 @@
 
 namespace portcullis::controllers {
 
-// How the stored configuration falls short of what policies need. Keys are names of policies.
+// Describes how the stored configuration falls short of what the policies need. Keys are policy
+// names.
 struct Shortfall {
-  std::set<std::string> pending;  // the configuration is out of date, so their status must wait
+  // The policies whose status must wait, because the configuration is out of date.
+  std::set<std::string> pending;
   std::map<std::string, std::string> unregistered;  // see LoadedState::Policy
   std::map<std::string, std::string> weakened;
 
@@ -40,48 +42,51 @@ struct Shortfall {
 
 class ConfigurationWriter {
  public:
-  // All that it refers to is borrowed.
+  // Everything that the context refers to must outlive the writer.
   struct Context {
     Manager& manager;
     telemetry::Log& log;
     telemetry::Complaints& problems;
-    telemetry::Complaints& weakened;  // one for each webhook
+    telemetry::Complaints& weakened;  // has one entry for each weakened webhook
     OtherWriters* other_writers;      // may be null
     std::string service;              // NAMESPACE/NAME
     bool fails_open;                  // every webhook gets failurePolicy Ignore
   };
   struct Wish {
-    std::shared_ptr<const LoadedState> state;  // null: there shall be no configuration
-    std::string authorities;                   // see ChangeOf
+    std::shared_ptr<const LoadedState> state;  // Null if no configuration should exist.
+    std::string authorities;                   // the CA bundle; see ChangeOf()
     OwnerReferences owners;
 
     bool operator==(const Wish&) const = default;
   };
   enum class Progress : std::uint8_t {
     kWriting,
-    kSearching,  // for what the API server refuses
-    kDelayed,    // by a refusal, an error or another writer
-    kForeign,    // an object of somebody else is in the way
+    kSearching,  // dry runs are finding out which parts the API server refuses
+    kDelayed,    // waiting after a refusal or an error, or because of another writer
+    kForeign,    // a configuration with this name exists, but this server does not manage it
     kDone,
   };
 
-  // `kind` and `watch`, which is that of the configuration, are borrowed.
+  // `watch` watches the configuration. Both `kind` and `watch` must outlive the writer.
   ConfigurationWriter(Context context, const WebhookKind& kind, kube::ObjectWatch& watch);
-  // Withdraws its complaints, because the next leader reports what is wrong.
+  // Clears the problems that this writer has reported, because the next leader reports its own.
   ~ConfigurationWriter();
   ConfigurationWriter(const ConfigurationWriter&) = delete;
   ConfigurationWriter& operator=(const ConfigurationWriter&) = delete;
 
-  // Takes the next step. The end of a write or of a search hurries the election.
+  // Takes the next step towards the desired configuration. When a write or a search for refused
+  // parts ends, the writer starts the next election round early, so that this function is called
+  // again soon.
   Progress Keep(const Wish& wish);
   bool is_writing() const { return call_ != 0 && !search_; }
   bool IsWeakened(const std::string& webhook) const { return weakened_.contains(webhook); }
-  // For the last wish, after Keep has returned `progress`.
+  // Returns how the stored configuration falls short of the one that was last passed to Keep().
+  // `progress` is the result of that call.
   Shortfall ShortfallAt(Progress progress) const;
 
  private:
   struct Weakened {
-    std::string edit;  // for messages
+    std::string edit;  // describes the API server's edit, for messages
     bool is_removed = false;
     std::set<std::string> policies;
   };
@@ -89,11 +94,12 @@ class ConfigurationWriter {
   void Adopt(const Wish& wish);
   void SetOmissions(Omissions omissions);
   bool IsBlocked() const;
-  // What turns the `stored` configuration into `wanted`, which lacks the `omitted` parts.
+  // Returns the write that turns the `stored` configuration into `wanted`, which lacks the
+  // `omitted` parts.
   WebhookChange ChangeTo(const std::string& wanted, const Omissions& omitted,
                          const std::string& stored) const;
   Progress Reconcile();
-  // Whether the repair must wait because another writer keeps undoing it.
+  // Returns true if the write must wait because another writer keeps undoing it.
   bool BacksOff(const std::string& stored);
   void Send(const WebhookChange& change, std::string_view query, kube::ApiClient::Done done);
   void OnWritten(const WebhookChange& change, const kube::ApiAnswer& answer);
@@ -104,7 +110,7 @@ class ConfigurationWriter {
   void OnDryRun(const kube::ApiAnswer& answer);
   void EndSearch();
   void Delay(std::uint64_t retry_after);
-  // Reports a problem with one aspect of the configuration; an empty text withdraws it.
+  // Reports a problem with one aspect of the configuration. An empty `problem` clears the report.
   void Complain(const std::string& aspect, std::string_view problem);
   std::uint64_t Now() const { return uv_now(client_.loop()); }
 
@@ -117,25 +123,33 @@ class ConfigurationWriter {
 
   Wish wish_;
   WantedConfiguration wanted_;
-  std::string to_write_;  // `wanted_` without `omissions_`; empty if that has no webhook
-  // A hash of the stored configuration that needs no write, while the wish stays the same.
+  // `wanted_` without the parts in `omissions_`. It is empty if no webhook would remain.
+  std::string to_write_;
+  // A hash of a stored configuration that is known to need no write. It is reset when the desired
+  // configuration changes.
   std::optional<std::size_t> checked_;
-  std::optional<IntendedWrite> intent_;  // of the write under way
+  std::optional<IntendedWrite> intent_;  // describes the write that is under way
 
-  // After a write that the API server has edited: ManagedFields of the response.
+  // The ManagedFields() of the response to the last write. It includes any edits by the API server,
+  // so that they are not reverted.
   std::optional<std::string> edited_form_;
-  std::uint64_t rewrite_at_ = 0;              // when to find out whether it still weakens webhooks
+  // When to write again, to find out whether the API server still weakens webhooks.
+  std::uint64_t rewrite_at_ = 0;
   std::map<std::string, Weakened> weakened_;  // by the name of the webhook
 
   std::optional<RefusalSearch> search_;
-  bool follows_refusal_ = false;  // otherwise the search tries the known omissions again
+  // True if a refused write started the search, and false if the search retries the known
+  // omissions.
+  bool follows_refusal_ = false;
   Omissions omissions_;
   std::string searched_;  // the stored configuration when the last search began
   std::uint64_t search_again_at_ = 0;
 
-  unsigned failures_ = 0;  // of writes, in a row
+  unsigned failures_ = 0;  // the number of consecutive failed writes
   std::uint64_t try_again_at_ = 0;
-  std::uint64_t new_wish_at_ = 0;  // a changed wish does not wait beyond this
+  // After a failed write, a changed configuration waits only until this time, not for the full
+  // backoff.
+  std::uint64_t new_wish_at_ = 0;
 };
 
 }  // namespace portcullis::controllers

@@ -16,7 +16,7 @@ namespace {
 using PartKind = ConfigurationPart::Type;
 using Form = Omission::Form;
 
-// What an API server has against a policy.
+// The reason why the simulated API server refuses a policy's webhook.
 enum class Fault { kNone, kOneCondition, kNewRules, kAllRules };
 
 TEST(RefusalSearch, OmitsNoMoreThanIsRefusedAndNothingThatIsStored) {
@@ -74,7 +74,8 @@ TEST(RefusalSearch, BlamesNothingIfEveryWriteIsRefusedFromSomeMomentOn) {
   }
 }
 
-// All selectors of two requirements on one label are compared by what they select.
+// Compares every pair of selectors that have two requirements on one label, and checks the result
+// against the label values that each selects.
 TEST(WebhookEdits, ASelectorIsHarmlessOnlyIfItLosesNoObject) {
   struct Requirement {
     std::string text;

@@ -28,7 +28,8 @@ std::span<const Value> OwnConditions(const PolicyNeed& need) {
                                           : std::span<const Value>();
 }
 
-// False if the webhook lists its namespaces, as those of namespaced policies do, and not this one.
+// Returns false if the webhook's selector lists namespaces by name, as it does for namespaced
+// policies, and `ns` is not among them.
 bool MayServeNamespace(const Value& webhook, std::string_view ns) {
   const Value* selector = doc::Member(webhook, "namespaceSelector");
   const auto omits = [ns](const Value& requirement) {
@@ -42,7 +43,8 @@ bool MayServeNamespace(const Value& webhook, std::string_view ns) {
          std::ranges::none_of(doc::Items(*selector, "matchExpressions"), omits);
 }
 
-// The rule for the requests that two SingleRules have in common, if there are any.
+// Returns the rule for the requests that both `a` and `b` match, or nullopt if there are none. Both
+// rules must come from webhooks::SingleRules().
 std::optional<match::Rule> CommonRule(match::Rule a, const match::Rule& b) {
   const auto narrow = [](std::string& mine, const std::string& other) {
     if (mine == "*") mine = other;
@@ -58,8 +60,8 @@ std::optional<match::Rule> CommonRule(match::Rule a, const match::Rule& b) {
   return overlaps ? std::optional(std::move(a)) : std::nullopt;
 }
 
-// Takes from `need` whatever none of the `stored` webhooks has. The server still applies the
-// selectors and conditions that are dropped.
+// Removes from `need` everything that none of the `stored` webhooks has. Our server still applies
+// the selectors and conditions that are removed here.
 void LimitToStored(PolicyNeed& need, std::span<const Value> stored, const schema::TypeTable& types,
                    base::Arena& arena) {
   const std::vector<match::Rule> wanted =
@@ -228,7 +230,8 @@ Value PartialPlanner::Webhooks(bool mutating, const Names& left_out, const Names
 
 void PartialPlanner::Pin(std::vector<webhooks::HookPlan>& plans) const {
   std::map<Names, std::string> revisions;
-  // A new revision makes replicas catch up, so these change whenever a policy does.
+  // A replica updates its policies when it sees a new revision. So the revision of the partial
+  // webhooks is derived from all others, and changes whenever a policy does.
   std::string all;
   for (const auto& [revision, names] : full_plan_) {
     revisions.emplace(names, revision);

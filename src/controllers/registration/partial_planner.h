@@ -1,14 +1,16 @@
 #ifndef PORTCULLIS_CONTROLLERS_REGISTRATION_PARTIAL_PLANNER_H_
 #define PORTCULLIS_CONTROLLERS_REGISTRATION_PARTIAL_PLANNER_H_
 
-// Plans the webhooks of some of the loaded policies, for an API server that refuses those of all.
-// Policies share webhooks, so one cannot be left out by editing the full configuration.
+// Plans the webhooks for a subset of the loaded policies, when the API server refuses the
+// configuration for all of them (the full plan). Policies share webhooks, so a policy cannot be
+// left out by editing the full configuration.
 //
-// Replicas know only the full plan. A webhook that has the same policies as one of that plan keeps
-// its revision. Any other gets a revision that no replica has, so they select its policies by its
-// path (server/routing.h).
+// Replicas know only the full plan. A webhook that has the same policies as a webhook of the full
+// plan keeps its revision. Any other webhook gets a revision that no replica knows, so replicas
+// select its policies by its URL path (server/routing.h).
 //
-// A policy is named as in ClusterObject::place: "Policy shop/no-latest". Immutable.
+// Policies are named as in ClusterObject::place, for example "Policy shop/no-latest". A planner is
+// immutable.
 
 #include <functional>
 #include <map>
@@ -31,25 +33,28 @@ class PartialPlanner {
   // The policies of each webhook of the full plan, by revision.
   using FullPlan = std::map<std::string, Names, std::less<>>;
 
-  // `needs` are those of the full plan. It copies the values that they and `target` borrow.
+  // `needs` describes what each policy of the full plan needs. The planner copies the values that
+  // `needs` and `target` refer to.
   PartialPlanner(std::shared_ptr<const engine::Snapshot> snapshot, webhooks::WebhookTarget target,
                  std::vector<webhooks::PolicyNeed> needs, FullPlan full_plan);
 
   static std::string NameOf(const policy::PolicyInfo& policy);
   const schema::TypeTable& types() const { return *snapshot_->types; }
 
-  // The policies that need a webhook of this type.
+  // Returns the policies that need a mutating webhook, or a validating one if `mutating` is false.
   Names Policies(bool mutating) const;
-  // The policies for which the webhook was planned, also if that was for their earlier versions.
-  // Where its path is ambiguous, the result may have more.
+  // Returns the policies for which the webhook was planned, even if it was planned for earlier
+  // versions of them. If the webhook's path is ambiguous, the result may include other policies.
   Names PoliciesOf(const doc::Value& webhook) const;
-  // The expressions of the policy's match conditions that its webhooks may have.
+  // Returns the expressions of the policy's match conditions that may be copied into its webhooks.
   Names ConditionsOf(const std::string& policy) const;
-  // A text that changes with what the policy asks of its webhooks; empty if it needs none.
+  // Returns a text that changes whenever the policy needs something else of its webhooks. The text
+  // is empty if the policy needs no webhook.
   std::string Fingerprint(const std::string& policy) const;
 
-  // The list `webhooks` without the policies in `left_out`. Those in `as_stored` get only the
-  // requests and settings that the webhooks of the configuration `stored` give them.
+  // Returns a configuration's `webhooks` list without the policies in `left_out`. The policies in
+  // `as_stored` get only the requests and settings that they already have in the configuration
+  // `stored`.
   doc::Value Webhooks(bool mutating, const Names& left_out, const Names& as_stored,
                       const doc::Value& stored, base::Arena& arena) const;
 

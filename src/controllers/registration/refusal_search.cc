@@ -12,7 +12,8 @@ RefusalSearch::RefusalSearch(Options options)
     for (const ConfigurationPart& part : group) (*accepted_)[part] = {};
     if (!group.empty()) trials_.push_back({Trial::Step::kAsWanted, group});
   }
-  // An API server that has begun to refuse every write meanwhile would have all suspects blamed.
+  // A final control run detects an API server that has begun to refuse every write during the
+  // search. Without it, all suspects would be blamed.
   trials_.emplace_back();
 }
 

@@ -31,7 +31,7 @@ std::string_view PathOfWebhook(const Value& webhook) {
   return service == nullptr ? std::string_view() : service->StringAt("path");
 }
 
-// The names of the webhooks that evaluate no policies.
+// Returns the names of the webhooks that evaluate no policies.
 std::set<std::string> ChecksIn(const Value& configuration) {
   std::set<std::string> out;
   for (const Value& webhook : doc::Items(configuration, "webhooks")) {
@@ -41,7 +41,8 @@ std::set<std::string> ChecksIn(const Value& configuration) {
   return out;
 }
 
-// "condition NAME of PATH" for the first webhook with this expression; empty if none has it.
+// Returns "condition NAME of PATH" for the first webhook that has a match condition with this
+// expression, or an empty string if there is none.
 std::string DescribeCondition(const Value& configuration, const std::string& expression) {
   for (const Value& webhook : doc::Items(configuration, "webhooks")) {
     for (const Value& condition : doc::Items(webhook, "matchConditions")) {
@@ -53,7 +54,7 @@ std::string DescribeCondition(const Value& configuration, const std::string& exp
   return {};
 }
 
-// The policies whose generated native policies have replaced their webhooks.
+// Returns the policies whose webhooks have been replaced by generated native policies.
 std::set<std::string> HandedOverPolicies(const LoadedState& state) {
   std::set<std::string> out;
   for (const auto& [path, policy] : state.policies) {
@@ -73,8 +74,8 @@ WantedConfiguration::WantedConfiguration(std::shared_ptr<const LoadedState> stat
     base::Arena arena;
     const Value read = *json::Parse(configuration, arena);
     if (read.StringAt("kind") != kind.kind) continue;
-    // `migrate status` reads the mode. The failure policies do not tell it, because policies may
-    // choose Ignore.
+    // `migrate status` reads the mode from this annotation. It cannot infer the mode from
+    // `failurePolicy`, because policies may choose Ignore themselves.
     whole_ = json::ToString(kube::WithAnnotation(fails_open ? FailingOpen(read, arena) : read,
                                                  "portcullis/mode",
                                                  fails_open ? "observe" : "enforce", arena));

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CONTROLLERS_REGISTRATION_WANTED_CONFIGURATION_H_
 #define PORTCULLIS_CONTROLLERS_REGISTRATION_WANTED_CONFIGURATION_H_
 
-// One webhook configuration that the loaded policies need: whole, or without some of its parts
-// (refusal_search.h). Configurations are JSON texts, and an empty text is none. Immutable.
+// One webhook configuration that the loaded policies need, either whole or without some of its
+// parts (refusal_search.h). Configurations are JSON texts, and an empty text means no
+// configuration. The object is immutable.
 
 #include <memory>
 #include <set>
@@ -16,28 +17,30 @@ namespace portcullis::controllers {
 
 class WantedConfiguration {
  public:
-  // No configuration is wanted.
+  // Creates the state in which no configuration should exist.
   WantedConfiguration() = default;
-  // `fails_open`: every webhook gets failurePolicy Ignore.
+  // If `fails_open` is true, every webhook gets failurePolicy Ignore.
   WantedConfiguration(std::shared_ptr<const LoadedState> state, const WebhookKind& kind,
                       bool fails_open);
 
   const std::shared_ptr<const LoadedState>& state() const { return state_; }
   const std::string& whole() const { return whole_; }
-  // The policies that need a webhook in it.
+  // Returns the policies that need a webhook in this configuration.
   std::set<std::string> Policies() const;
-  // The configuration without these parts, even if no webhook is left. `stored` is the one that
-  // Omission::Form::kAsStored refers to.
+  // Returns the configuration without the omitted parts, even if no webhook is left. `stored` is
+  // the stored configuration to which Omission::Form::kAsStored refers.
   std::string Without(const Omissions& omissions, const std::string& stored) const;
 
-  // A text that changes when the part does; empty if the configuration has no such part.
+  // Returns a text that changes whenever the part does, or an empty text if the configuration has
+  // no such part.
   std::string Fingerprint(const ConfigurationPart& part) const;
-  // How messages name the part.
+  // Returns the name of the part for use in messages.
   std::string Describe(const ConfigurationPart& part) const;
-  // A search among the parts that are not `known` to be refused. Those with a webhook in `stored`
-  // are tried first, so that a limit on the whole configuration is blamed on newcomers.
+  // Returns the options for a search among the parts that are not `known` to be refused. Parts that
+  // have a webhook in `stored` are tried first, so that new parts get the blame if the whole
+  // configuration exceeds a limit.
   RefusalSearch::Options SearchAmongOthers(const Omissions& known, const std::string& stored) const;
-  // A search that tries each of the `known` parts again.
+  // Returns the options for a search that tries each of the `known` parts again.
   RefusalSearch::Options SearchAgain(const Omissions& known, const std::string& stored) const;
 
  private:

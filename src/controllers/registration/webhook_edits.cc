@@ -19,9 +19,9 @@ namespace {
 
 using doc::Value;
 
-// What a selector demands of one label.
+// The combined requirements that a selector places on one label.
 struct LabelDemand {
-  std::optional<std::set<std::string_view>> allowed;  // unset: any value
+  std::optional<std::set<std::string_view>> allowed;  // unset if any value is allowed
   std::set<std::string_view> excluded;
   bool is_required = false;
   bool is_forbidden = false;
@@ -34,7 +34,7 @@ struct LabelDemand {
   bool Admits(std::string_view value) const {
     return !is_forbidden && !excluded.contains(value) && (!allowed || allowed->contains(value));
   }
-  // Whether this demand is met wherever `inner` is.
+  // Returns true if every object that meets `inner` also meets these requirements.
   bool FollowsFrom(const LabelDemand& inner) const {
     if ((is_required && !inner.is_required) || (is_forbidden && !inner.is_forbidden)) return false;
     const auto is_lost = [&](std::string_view one) { return inner.Admits(one) && !Admits(one); };
@@ -79,7 +79,8 @@ bool KeepsRules(const Value& sent, const Value& stored, const schema::TypeTable&
   });
 }
 
-// Whether `stored` has each field of `sent` with the same value. It may have more.
+// Returns true if `stored` has each field of `sent` with the same value. `stored` may have more
+// fields.
 bool KeepsFields(const Value& sent, const Value* stored) {
   if (stored == nullptr) return false;
   if (!sent.is_map()) return doc::DataEqual(sent, *stored);

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_CONTROLLERS_REGISTRATION_WEBHOOK_EDITS_H_
 #define PORTCULLIS_CONTROLLERS_REGISTRATION_WEBHOOK_EDITS_H_
 
-// Judges what an API server has changed in a webhook configuration while it stored it. An edit
-// weakens a webhook unless it is known to leave the webhook all its requests and its time to
-// answer them. Pure functions.
+// Finds the webhooks that an API server has weakened by editing a webhook configuration as it
+// stored it. An edit counts as weakening unless the webhook is known to keep all its requests and
+// its full timeout. The functions have no side effects.
 
 #include <string>
 #include <vector>
@@ -15,21 +15,24 @@
 namespace portcullis::controllers {
 
 struct WeakenedWebhook {
-  doc::Value sent;     // the webhook as it was written
-  std::string fields;  // those that weaken it: "failurePolicy, rules"; empty if it was removed
+  doc::Value sent;  // the webhook as it was written
+  // The fields that were weakened, such as "failurePolicy, rules". It is empty if the whole webhook
+  // was removed.
+  std::string fields;
 };
 
 // `sent` is the configuration that was written, and `stored` is the API server's response.
 std::vector<WeakenedWebhook> WeakenedWebhooks(const doc::Value& sent, const doc::Value& stored,
                                               const schema::TypeTable& types);
 
-// The rules of a webhook, as webhooks::SingleRules.
+// Returns the webhook's rules, split up by webhooks::SingleRules().
 std::vector<match::Rule> RulesOfWebhook(const doc::Value& webhook, const schema::TypeTable& types);
 
-// Whether the label selector `outer` selects all that `inner` does. Null selects everything.
+// Returns true if the label selector `outer` selects every object that `inner` selects. A null
+// selector selects everything.
 bool SelectsAllOf(const doc::Value* outer, const doc::Value* inner);
 
-// Whether the webhook has a match condition with the expression of `condition`.
+// Returns true if the webhook has a match condition with the same expression as `condition`.
 bool HasMatchCondition(const doc::Value& webhook, const doc::Value& condition);
 
 }  // namespace portcullis::controllers

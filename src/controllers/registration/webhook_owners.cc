@@ -12,7 +12,8 @@ namespace {
 
 constexpr std::string_view kOwnerKinds[] = {"ClusterRole", "ClusterRoleBinding"};
 constexpr std::string_view kOwnerResources[] = {"clusterroles", "clusterrolebindings"};
-// A replica that outlives both owners by so many milliseconds is not being uninstalled.
+// If a replica still runs this many milliseconds after both owners were deleted, it is not being
+// uninstalled.
 constexpr std::uint64_t kRemovalTakes = 60'000;
 
 std::string UidUnlessDeleting(const doc::Value& object, const std::string* /*previous*/) {

@@ -8,11 +8,13 @@
 namespace portcullis::controllers {
 namespace {
 
-// Milliseconds. Probes start at the beats of the election, which are two seconds apart, so there is
-// one every ten seconds. With its timeout, a failure is reported after at most 25 seconds.
+// The pause between probes, in milliseconds. A probe starts only with a round of the election, and
+// rounds are two seconds apart, so there is a probe every ten seconds. Including its timeout, a
+// failure is reported after at most 25 seconds.
 constexpr std::uint64_t kProbePause = 9'000;
 constexpr std::uint64_t kProbeRetryPause = 500;
-// A new replica takes some seconds to become an endpoint of the Service.
+// Probes must fail for this many milliseconds before that is reported, because a new replica takes
+// some seconds to become an endpoint of the Service.
 constexpr std::uint64_t kProbePatience = 9'000;
 
 }  // namespace
@@ -54,7 +56,7 @@ void WebhookProbe::OnBeat() {
            kube::CollectionPath("coordination.k8s.io", "v1", "leases", options_.ns) + "?dryRun=All",
        .method = "POST",
        .body = webhooks::ProbeLease(options_.name),
-       .silence = 35'000},  // the webhooks of others may be blocked too
+       .silence = 35'000},  // other products' webhooks may time out too
       std::bind_front(&WebhookProbe::OnAnswer, this));
 }
 
@@ -65,7 +67,8 @@ void WebhookProbe::OnAnswer(const kube::ApiAnswer& answer) {
     has_logged_error_ = false;
     return SetVerdict(Verdict::kCalled);
   }
-  // A conflict with a Lease of that name comes after admission.
+  // A conflict with an existing Lease is detected after admission, so it counts like a successful
+  // dry run.
   if (!answer.ok() && !answer.is_conflict()) {
     if (!std::exchange(has_logged_error_, true)) {
       log_.Write(telemetry::Level::kWarning,
@@ -75,7 +78,7 @@ void WebhookProbe::OnAnswer(const kube::ApiAnswer& answer) {
     if (verdict_ != Verdict::kNotCalled) SetVerdict(Verdict::kUnknown);
     return;
   }
-  // The platform's edit may be what keeps the dry run from the webhook.
+  // If the platform has edited the webhook, that edit may be why the dry run did not reach it.
   if (options_.is_weakened()) return SetVerdict(Verdict::kUnknown);
   if (verdict_ == Verdict::kNotCalled) return;
   if (!unanswered_since_) unanswered_since_ = Now();

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_CONTROLLERS_REGISTRATION_WEBHOOK_PROBE_H_
 #define PORTCULLIS_CONTROLLERS_REGISTRATION_WEBHOOK_PROBE_H_
 
-// Lets the leader check again and again that the API server reaches the webhook (webhooks/probe.h).
-// The result is kept in an annotation of the Lease, where `kubectl wait` and the next leader find
-// it. Thread of the loop only.
+// On the leader, checks periodically that the API server reaches the webhook (webhooks/probe.h).
+// The result is stored in an annotation of the Lease, where `kubectl wait` and the next leader can
+// read it. Use this class only on the event loop's thread.
 
 #include <cstdint>
 #include <functional>
@@ -21,16 +21,19 @@ class WebhookProbe {
  public:
   struct Options {
     std::string ns;
-    std::string name;  // of the Service and the webhook configuration
-    std::string port;  // on which the replicas listen
-    // Whether the API server has the probe's webhook, and whether it has weakened it.
+    std::string name;  // the name of the Service and of the webhook configuration
+    std::string port;  // the port on which the replicas listen
+    // These functions return true if the probe's webhook is registered, and if the API server has
+    // weakened that webhook.
     std::function<bool()> is_registered;
     std::function<bool()> is_weakened;
-    // Gets a description when the calls begin to fail, and an empty text when that is over.
+    // This function is called with a description when the API server stops reaching the webhook,
+    // and with an empty text when that problem ends.
     std::function<void(const std::string& problem)> changed;
   };
 
-  // All references are borrowed. `troubles` has an entry while the calls fail.
+  // All references must outlive the probe. `troubles` has an entry while the API server does not
+  // reach the webhook.
   WebhookProbe(Manager& manager, telemetry::Log& log, telemetry::Troubles& troubles,
                Options options);
   ~WebhookProbe();
@@ -55,8 +58,8 @@ class WebhookProbe {
   Verdict verdict_ = Verdict::kUnknown;
   bool leads_ = false;
   bool lease_shows_failure_ = false;
-  bool has_logged_error_ = false;  // of a dry run that says nothing about the webhook
-  std::uint64_t next_at_ = 0;      // milliseconds of the loop's clock
+  bool has_logged_error_ = false;  // True if the error of an inconclusive dry run has been logged.
+  std::uint64_t next_at_ = 0;      // when the next probe is due, on the event loop's clock
   std::optional<std::uint64_t> unanswered_since_;
 };
 

@@ -1,14 +1,15 @@
 #ifndef PORTCULLIS_CONTROLLERS_STATUS_KYVERNO_WEBHOOKS_H_
 #define PORTCULLIS_CONTROLLERS_STATUS_KYVERNO_WEBHOOKS_H_
 
-// While Kyverno has webhooks, the status of policies is Kyverno's. It undoes every other status,
-// and does not enforce a classic policy whose status says that it is not ready.
+// While Kyverno has webhooks, the status of policies is left to Kyverno. Kyverno overwrites any
+// other status, and does not enforce a classic policy whose status says that it is not ready.
 
 #include "kube/api_client.h"
 
 namespace portcullis::controllers {
 
-// Kyverno has webhooks if this succeeds. Each installation has that configuration, by that name.
+// Returns a request that succeeds only if Kyverno has webhooks. Every Kyverno installation has a
+// webhook configuration with this name.
 inline kube::ApiRequest KyvernoWebhooksRequest() {
   return {.target =
               "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/"

@@ -7,7 +7,8 @@
 namespace portcullis::controllers {
 namespace {
 
-// In milliseconds. A RoleBinding changes permissions without an event.
+// The delays before permissions are checked again, in milliseconds. Polling is needed because no
+// watch reports that a RoleBinding has changed.
 constexpr std::uint64_t kRecheckAfterChange = 1000;
 constexpr std::uint64_t kRecheckIfUnmet = 30'000;
 constexpr std::uint64_t kRecheckIfMet = 300'000;

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONTROLLERS_STATUS_PERMISSION_WATCH_H_
 #define PORTCULLIS_CONTROLLERS_STATUS_PERMISSION_WATCH_H_
 
-// Sends and caches the access reviews behind the status of policies, and queues a policy again when
-// the answers may have changed. Thread of the loop only.
+// Sends and caches the access reviews on which the status of policies depends, and queues a policy
+// again when the answers may have changed. Use this class only on the event loop's thread.
 
 #include <cstdint>
 #include <deque>
@@ -21,32 +21,36 @@ namespace portcullis::controllers {
 class PermissionWatch {
  public:
   struct Decision {
-    bool is_known = false;  // false: the review is pending, or has failed
+    bool is_known = false;  // false while the review is pending, or if it failed
     bool is_denied = false;
     std::string reason = {};
   };
-  // The reviews of one reconciliation. It keeps their answers itself, so that it ends even if the
-  // cached ones are forgotten meanwhile.
+  // The access reviews of one reconciliation. A round keeps its own copy of the answers, so that it
+  // finishes even if the cache is cleared meanwhile.
   struct Round {
-    std::map<std::string, Decision> decisions;  // by the text of the review
+    std::map<std::string, Decision> decisions;  // by the review's request body
     std::deque<PermissionReview> pending;
-    std::uint64_t retry_after = 0;  // milliseconds, from the response to a review that failed
+    std::uint64_t retry_after = 0;  // The Retry-After of a review that failed, in milliseconds.
   };
 
-  // Both are borrowed. The keys of `queue` are the paths of policies.
+  // `client` and `queue` must outlive this object. The keys of `queue` are the URL paths of
+  // policies.
   PermissionWatch(kube::ApiClient& client, WorkQueue& queue);
 
-  // A review that is neither in the round nor in the cache becomes pending.
+  // Returns the decision for `review` from the round or the cache. If neither has it, the review is
+  // added to the round's pending reviews.
   const Decision& Find(const PermissionReview& review, Round& round) const;
   // Sends the pending reviews in order until one fails, and then calls `done`.
   void Send(const std::shared_ptr<Round>& round, const std::function<void()>& done);
 
-  // Queues the policy when its answers are due again, which is sooner unless it `has_everything`.
+  // Arranges for the policy to be queued when its permissions should be checked again. That happens
+  // sooner if `has_everything` is false.
   void RecheckLater(const std::string& path, bool has_everything);
-  // Roles have changed, or what policies may look up.
+  // Call this when RBAC roles have changed, or the settings for what policies may look up.
   void OnInstallationChanged();
   void Forget() { cache_.clear(); }
-  // Failures are cached too, so that many policies do not each wait for the same timeout.
+  // Removes failed reviews from the cache. They are cached so that many policies do not each wait
+  // for the same timeout.
   void ForgetFailures();
 
  private:
@@ -54,9 +58,9 @@ class PermissionWatch {
 
   kube::ApiClient& client_;
   WorkQueue& queue_;
-  std::map<std::string, Decision> cache_;  // by the text of the review
-  std::set<std::string> dependents_;       // the paths of policies that need anything
-  std::set<std::string> lacking_;          // those of them that may lack something
+  std::map<std::string, Decision> cache_;  // by the review's request body
+  std::set<std::string> dependents_;       // the paths of policies that need any permission
+  std::set<std::string> lacking_;          // the paths of policies that may lack a permission
   net::Timer dependents_timer_;
   net::Timer lacking_timer_;
 };

@@ -21,9 +21,11 @@ namespace {
 
 using doc::Value;
 
-// API servers learn of a webhook configuration through a watch, and do not say when.
+// The status waits this many milliseconds after the webhooks were written. API servers learn of a
+// webhook configuration through a watch, and do not report when they have.
 constexpr std::uint64_t kPropagation = 300;
-// A CRD can gain its status subresource without an event for its policies.
+// After a 404, status writes are retried after this many milliseconds. A CRD can gain its status
+// subresource without any event for its policies.
 constexpr std::uint64_t kResync = 30'000;
 constexpr std::uint64_t kKyvernoLookUpPeriod = 2000;
 constexpr std::size_t kConcurrentWrites = 4;
@@ -98,7 +100,8 @@ void StatusController::Resync() {
 
 void StatusController::Reconcile(const std::string& path, const WorkQueue::Done& done,
                                  const std::shared_ptr<Round>& round) {
-  // No webhook is registered then, and `webhooks remove` marks the policies as not ready.
+  // While the webhooks are switched off, no status is written, because `webhooks remove` has marked
+  // the policies as not ready.
   if (manager_.election().is_off()) return done({.retry = true});
   const StoredPolicy stored = find_(path);
   const auto loaded = enforced_->policies.find(path);
@@ -129,7 +132,7 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   const std::string wanted = policy::kyverno::WantedStatus(policy, facts);
   if (doc::DataEqual(*json::Parse(wanted, arena), status)) return done({});
   if (!OwnsStatus(done, again)) return;
-  // The status has timestamps, so its inputs stand for its content.
+  // The status contains timestamps, so its inputs are hashed instead of its content.
   const std::string inputs = stored.object->text + facts.error + facts.unreachable +
                              facts.weakened + facts.not_called + facts.unmet +
                              loaded->second.native.problem + (facts.generated ? "+" : "-") +
@@ -160,7 +163,8 @@ bool StatusController::OwnsStatus(const WorkQueue::Done& done, const std::functi
   }
   manager_.client().Send(KyvernoWebhooksRequest(), [this, again,
                                                     done](const kube::ApiAnswer& answer) {
-    // The RBAC of an older release forbids the look-up.
+    // A refusal counts as "Kyverno has no webhooks", because the RBAC rules of an older release
+    // forbid this lookup.
     if (!answer.ok() && !answer.is_absent() && !answer.is_refused())
       return done({true, answer.retry_after});
     if (answer.ok() && !has_kyverno_)
@@ -175,7 +179,7 @@ bool StatusController::OwnsStatus(const WorkQueue::Done& done, const std::functi
 std::uint64_t StatusController::PauseFor(const IntendedWrite& write) {
   if (other_writers_ == nullptr) return 0;
   const OtherWriters::Pause pause = other_writers_->Ask(write);
-  // The cache has no managedFields.
+  // The object is read again to name the other writer, because the cache has no managedFields.
   if (pause.is_first) {
     manager_.client().Send({.target = write.object, .accept = kube::kMetadataOnly},
                            [this, write](const kube::ApiAnswer& answer) {
@@ -227,7 +231,8 @@ void StatusController::AddUnmetRequirements(const Value& policy,
 
 void StatusController::OnWritten(const std::string& kind, const kube::ApiAnswer& answer,
                                  const WorkQueue::Done& done) {
-  // After a conflict an event follows.
+  // A conflict needs no retry, because the watch event for the other change queues the policy
+  // again.
   if (answer.ok() || answer.is_conflict()) return done({});
   // The policy was deleted, or its CRD has no status subresource.
   if (answer.is_absent()) {
@@ -239,7 +244,8 @@ void StatusController::OnWritten(const std::string& kind, const kube::ApiAnswer&
                "cannot write policy status; the policies are enforced anyway",
                {{"policyKind", kind}, {"problem", answer.problem}});
   }
-  // A missing permission fails every policy, so the retries are spread by their number.
+  // A missing permission makes the write fail for every policy, so the retry delay grows with the
+  // number of queued policies.
   constexpr std::uint64_t kPausePerPolicy = 200;
   done({true, std::max<std::uint64_t>(answer.retry_after, kPausePerPolicy * queue_.size())});
 }
