@@ -16,7 +16,8 @@
 namespace portcullis::server {
 namespace {
 
-// The match condition leaves these users out, but a platform may have removed it.
+// Returns true if the user is always allowed to set the labels of generate rules. The webhook's
+// match condition already excludes these users, but a platform may have removed that condition.
 bool MayAlwaysSetLabels(const std::string& user, const webhooks::WebhookTarget& target) {
   if (!target.label_protection) return false;
   const webhooks::LabelProtection& protection = *target.label_protection;
@@ -39,7 +40,7 @@ webhooks::Reply Attempt::Run(std::string_view body) {
   options.observes = in_.state.observation.has_value();
   webhooks::Reply reply =
       webhooks::AnswerPost(*in_.generation.snapshot, in_.endpoint, body, options, in_.arena);
-  Stop();  // what follows must not be metered
+  Stop();  // the work after this point must not count towards a policy
   return reply;
 }
 
@@ -59,7 +60,8 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
   }
   if (const auto& filter = generation.settings->filter();
       filter.Exempts(request, providers_.authorizer)) {
-    // The journal must know who made a change, or it would credit a rejected request with it.
+    // An excluded user's change is still recorded. Otherwise the journal would attribute the change
+    // to another request that was rejected.
     if (!in_.records()) ++in_.state.exempt_requests;
     if (!in_.records() || request.old_object.is_null() || filter.ExemptsResource(request))
       return false;
@@ -86,13 +88,15 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
     options.purpose = policy::Purpose::kBackground;
     options.reconciling = &kMatchOnly;
   }
-  options.only = nullptr;  // Includes knows better
-  // Anybody can set the labels, so they count only in our own requests.
+  options.only = nullptr;  // Includes() selects the policies instead
+  // Anyone can set the labels of a generated object, so they are trusted only in requests from our
+  // own ServiceAccounts.
   const bool is_generated =
       !in_.state.own_accounts.empty() && request.user_info.is_map() &&
       request.user_info.StringAt("username").starts_with(in_.state.own_accounts) &&
       background::IsOfClusterPolicy(request.object);
-  // Kubernetes enforces a quota's status, and not its spec.
+  // Kubernetes enforces a ResourceQuota's status, not its spec, so namespaced policies must not
+  // mutate the status.
   const bool is_quota_status = request.sub_resource == "status" && request.resource.group.empty() &&
                                request.resource.resource == "resourcequotas";
   skips_tenants_ =
@@ -121,13 +125,14 @@ void Attempt::Comment(const match::AdmissionRequest& request, const engine::Opti
     webhooks::AddWarnings(EditWarnings(request.old_object, request.object), answer, in_.arena);
   if (!in_.records()) NameLimits(answer);
   if (answer.allowed) return CheckTtl(request, answer);
-  // The heavy tier has no memory to spare.
+  // Naming the denied fields takes a second evaluation, for which the heavy tier has no memory to
+  // spare.
   if (in_.review.tier != Tier::kHeavy && !WillBeRepeated(request, answer))
     NameDeniedFields(request, options, answer);
 }
 
-// Tells the client of the limits that its object has met. A retry would meet them again, so they
-// are errors of their policies, and no HTTP errors.
+// Tells the client which limits its object has hit. A retry would hit them again, so they are
+// reported as errors of the affected policies, not as HTTP errors.
 void Attempt::NameLimits(engine::Answer& answer) {
   has_named_limits_ = true;
   const auto enforces = [this](const policy::PolicyInfo& policy) {
@@ -139,7 +144,8 @@ void Attempt::NameLimits(engine::Answer& answer) {
   };
   std::vector<std::string> warnings;
   for (const PolicyMeter::Consumer& consumer : meter_.over_budget()) {
-    // A policy may get to its result before it notices the limit.
+    // A policy may reach its result before it notices the limit, so only policies with an error get
+    // a warning.
     const auto is_its_error = [&](const policy::ResultRow& row) {
       return row.policy == consumer.policy &&
              (row.outcome == policy::Outcome::kError || row.ignored_error);
@@ -176,9 +182,10 @@ bool Attempt::WillBeRepeated(const match::AdmissionRequest& request,
          });
 }
 
-// The second evaluation gets the CPU time that the first has left. It has a review and a meter of
-// its own, so whatever happens to it cannot change the verdict. For the same reason it never moves
-// to a worker, where the denial could time out in a queue.
+// Evaluates a denied request a second time, to add warnings that name the offending fields. The
+// second evaluation gets the CPU time that the first has left. It has its own Review and meter, so
+// it cannot change the verdict. It also never moves to a worker, where the denial could time out in
+// a queue.
 void Attempt::NameDeniedFields(const match::AdmissionRequest& request, engine::Options options,
                                engine::Answer& answer) {
   Review review = in_.review;
@@ -217,11 +224,13 @@ void Attempt::CheckTtl(const match::AdmissionRequest& request, engine::Answer& a
     return doc::MapAt(object, {"metadata", "labels"}).StringAt(policy::kyverno::kTtlLabel);
   };
   const std::string_view label = label_of(request.object);
-  // The label ends an exception even if nothing deletes it.
+  // A PolicyException needs no warning, because the TTL label makes it expire even if nothing
+  // deletes it.
   if (label.empty() || label == label_of(request.old_object) || !request.sub_resource.empty() ||
       request.kind.kind == "PolicyException" || state.is_kyverno_running)
     return;
-  // The controller brings a webhook that fails open. No other waits for its access reviews.
+  // If the TTL controller is enabled, only its own webhook, which fails open, checks the label. No
+  // other webhook should wait for the access reviews.
   const webhooks::KyvernoEndpoint* endpoint = in_.endpoint.kyverno();
   if (state.permissions->enabled.ttl && (endpoint == nullptr || !endpoint->checks_ttl())) return;
   const controllers::KindResource resource{
@@ -246,7 +255,8 @@ bool Attempt::Includes(const policy::PolicyInfo& policy) {
       std::ranges::count(review.undecided, &policy, &Review::Undecided::policy) != 0) {
     return false;
   }
-  // Their workers were not free. To wait again would use up the time of the other policies.
+  // The request could not get a worker for its low-priority policies. They are skipped, because
+  // waiting again would use up the time of the other policies.
   if (review.has_evicted_guests && !review.is_low_priority &&
       IsLowPriority(policy, in_.generation.routing->Find(policy))) {
     review.undecided.push_back({&policy, kWorkersAreBusy, telemetry::Refusal::kOverload});
@@ -261,7 +271,8 @@ bool Attempt::Includes(const policy::PolicyInfo& policy) {
 
 void Attempt::Start(const policy::PolicyInfo& policy) {
   const PolicyTraits* traits = in_.generation.routing->Find(policy);
-  // An Audit policy must not make a webhook time out that also has enforcing ones.
+  // An Audit policy gets only the first half of the time if its webhook also has enforcing
+  // policies, so that it cannot make that webhook time out.
   const bool yields = traits != nullptr && !traits->enforces && !in_.records() &&
                       (in_.hook == nullptr || in_.hook->enforces);
   const Time deadline = yields ? in_.review.half_time() : in_.review.deadline;

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_ATTEMPT_H_
 #define PORTCULLIS_SERVER_ATTEMPT_H_
 
-// One evaluation of an admission request: which policies take part, and with which providers and
-// budgets. One thread.
+// Runs one evaluation of an admission request. It chooses the policies that take part, and sets up
+// their providers and budgets. The class is not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -22,22 +22,28 @@ namespace portcullis::server {
 
 class Attempt final : private webhooks::RequestSetup, private policy::PolicyTimer {
  public:
-  // All is borrowed.
+  // Everything that the inputs refer to must outlive the attempt.
   struct Inputs {
     ServerState& state;
     const Generation& generation;
     const webhooks::Endpoint& endpoint;
-    const RoutedHook* hook;  // that the path's revision names, if the generation has it
+    // The webhook that the revision in the URL path names, or null if the generation does not know
+    // it.
+    const RoutedHook* hook;
     Review& review;
     base::Arena& arena;
-    input::SecretMask& secrets;  // learns what policies see, if the review asks for it
+    // Collects the Secret values that policies see, if `review.masks_secrets` is set.
+    input::SecretMask& secrets;
     std::uint64_t cpu_start;
-    std::optional<std::size_t> timed_by;         // the thread whose counters get each policy's time
-    std::vector<background::PolicyTime>* times;  // null, or gets the time of each policy too
+    // The index of the thread whose counters get each policy's time, if the policies are timed.
+    std::optional<std::size_t> timed_by;
+    // If this is not null, it also gets the time of each policy.
+    std::vector<background::PolicyTime>* times;
 
-    // The request is only matched against the rules that it may trigger.
+    // Returns true if the webhook only records requests for background rules. The request is then
+    // only matched against those rules.
     bool records() const { return endpoint.route() && endpoint.route()->records(); }
-    // Messages may quote a Secret that `secrets` has not learnt.
+    // Returns true if messages may quote a Secret value that `secrets` has not collected.
     bool HasUnmaskedSecrets(const match::AdmissionRequest& request) const {
       return !review.masks_secrets && (request.kind.kind == "Secret" || generation.has_secrets);
     }
@@ -46,11 +52,12 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   explicit Attempt(const Inputs& inputs)
       : in_(inputs), meter_(inputs.state.budgets, inputs.review, inputs.arena, inputs.cpu_start) {}
 
-  // Call it once. The reply may borrow from this.
+  // Evaluates the request. Call this only once. The reply may point into this object.
   webhooks::Reply Run(std::string_view body);
 
   const PolicyMeter& meter() const { return meter_; }
-  // Whether the answer itself says why that policy is left out, with a denial or a warning.
+  // Returns true if the response already explains, in a denial or a warning, why the policy of
+  // `item` was left out.
   bool HasAnsweredFor(const Review::Undecided& item) const {
     return has_named_limits_ && (item.denies || item.reason == telemetry::Refusal::kTooLarge);
   }
@@ -66,7 +73,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   void CheckPolicy(const doc::Value& policy, engine::Answer& answer) override;
   void Comment(const match::AdmissionRequest& request, const engine::Options& options,
                engine::Answer& answer) override;
-  // Whether the Reviewer will discard this denial and evaluate the request again.
+  // Returns true if the Reviewer will discard this denial and evaluate the request again.
   bool WillBeRepeated(const match::AdmissionRequest& request, const engine::Answer& denial) const;
   void NameDeniedFields(const match::AdmissionRequest& request, engine::Options options,
                         engine::Answer& answer);
@@ -83,17 +90,17 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   PolicyMeter meter_;
   std::optional<lookup::Session> session_;
   std::optional<lookup::ClusterProviders> cluster_;
-  std::optional<lookup::RemoteProviders> remote_;  // without a cluster
+  std::optional<lookup::RemoteProviders> remote_;  // used only when there is no cluster
   std::optional<world::SecretWatch> watch_;
   std::shared_ptr<const schema::TypeTable> types_;
   provider::Providers providers_;
   std::optional<RoutedPolicies> routed_;
   bool skips_tenants_ = false;  // namespaced policies must not mutate this object
-  bool is_late_ = false;        // the remaining time belongs to enforcing policies
+  bool is_late_ = false;        // If true, the remaining time is reserved for enforcing policies.
   bool has_named_limits_ = false;
   const policy::PolicyInfo* timed_ = nullptr;
-  // Each Start directly follows a Stop. If that has ended a policy, they share a reading of the
-  // clock.
+  // When the current policy began. Each Start() directly follows a Stop(), so the end time of one
+  // policy is reused as the start time of the next.
   std::optional<Time> timed_since_;
 };
 

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_BACKGROUND_LINK_H_
 #define PORTCULLIS_SERVER_BACKGROUND_LINK_H_
 
-// Connects the background controllers to the policies that a server loads. Create it after the
-// ClusterLink, and destroy it before.
+// Connects the background controllers to the policies that a server loads. Create this object after
+// the ClusterLink, and destroy it before the ClusterLink.
 
 #include <functional>
 
@@ -14,8 +14,9 @@ namespace portcullis::server {
 
 class BackgroundLink {
  public:
-  // `loop`, `options` and `state` are borrowed. `server` must not be shared with another client.
-  // `recorded` runs on `loop` when a waiting request may go on.
+  // `loop`, `options` and `state` must outlive this object. `server` must not be shared with
+  // another client. `recorded` is called on `loop` when a request that waits to be recorded may
+  // continue.
   BackgroundLink(uv_loop_t* loop, kube::ApiServer server, const ServerOptions& options,
                  ServerState& state, std::function<void()> recorded);
 

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_BUDGETS_H_
 #define PORTCULLIS_SERVER_BUDGETS_H_
 
-// Divides the memory limit of the process. Requests can take three quarters of it; the rest is for
-// policies and caches.
+// Divides the memory limit of the process into budgets. Requests can take three quarters of the
+// limit, and the rest is for policies and caches.
 
 #include <algorithm>
 #include <chrono>
@@ -12,25 +12,27 @@
 
 namespace portcullis::server {
 
-// Where a request is evaluated. One that outgrows a tier starts again in the next, so that it never
-// holds up cheaper ones.
+// The kind of thread that evaluates a request. A request that exceeds the budget of one tier starts
+// again in a higher tier, so that it never delays cheaper requests.
 enum class Tier : std::uint8_t {
-  kLoop,    // the event loop that read it
-  kMedium,  // a worker
-  kHeavy,   // one of few workers with much memory
+  kLoop,    // the event loop that read the request
+  kMedium,  // a worker thread
+  kHeavy,   // one of a few worker threads with much memory
 };
 
 struct TierBudget {
   std::size_t max_body = 0;          // larger requests skip the tier
-  std::chrono::milliseconds cpu{0};  // for a request; 0: until its deadline
-  std::size_t memory = 0;            // for a request
-  std::uint64_t max_work = 0;        // of a call that cannot be interrupted (base/work_meter.h)
+  std::chrono::milliseconds cpu{0};  // CPU time per request; 0 means until its deadline
+  std::size_t memory = 0;            // bytes per request
+  // The most work that one uninterruptible call may do (base/work_meter.h).
+  std::uint64_t max_work = 0;
 };
 
 struct Budgets {
   static constexpr std::size_t kMiB = std::size_t{1} << 20;
-  static constexpr std::size_t kDefaultLimit = 256 * kMiB;  // without a cgroup limit
-  // The parsed review of any update that etcd stores by default fits into this.
+  static constexpr std::size_t kDefaultLimit = 256 * kMiB;  // used when there is no cgroup limit
+  // This much memory holds the parsed AdmissionReview of an update to any object within etcd's
+  // default size limit.
   static constexpr std::size_t kStoredReview = 40 * kMiB;
 
   Budgets(std::size_t memory_limit, std::size_t threads, std::size_t max_body)
@@ -54,19 +56,20 @@ struct Budgets {
     return {std::numeric_limits<std::size_t>::max(), milliseconds(0), heavy_memory,
             std::numeric_limits<std::uint64_t>::max()};
   }
-  // For the values of one parsed review.
+  // Returns the memory that the parsed values of one AdmissionReview may take.
   std::size_t review_memory() const { return std::max(heavy_memory, kStoredReview); }
-  // Loops and workers. Each worker tier has one more thread, for namespaced and Audit policies.
+  // Returns the number of event loops and workers. Each worker tier has one extra thread, for
+  // namespaced and Audit policies.
   std::size_t threads() const { return 2 * loops + heavy_workers + 2; }
 
   std::size_t limit;
-  std::size_t loops;  // and as many medium workers
+  std::size_t loops;  // The number of event loops, which is also the number of medium workers.
   std::size_t heavy_workers;
-  std::size_t bodies;    // of requests that are incomplete or waiting
-  std::size_t look_ups;  // responses of the API server
-  std::size_t lists;     // pages that an API client is receiving
-  std::size_t cache;     // objects that are watched because policies read them
-  std::size_t watches;   // how many the controllers may hold; one takes about 80 KiB
+  std::size_t bodies;    // bytes for bodies of incomplete or waiting requests
+  std::size_t look_ups;  // bytes for the responses to lookups
+  std::size_t lists;     // bytes for the list pages that an API client is receiving
+  std::size_t cache;     // bytes for the watched objects that policies read
+  std::size_t watches;   // the controllers' limit of watches; each takes about 80 KiB
   std::size_t heavy_memory;
   std::size_t policy_memory;
   std::size_t light_memory;

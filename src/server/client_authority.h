@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_CLIENT_AUTHORITY_H_
 #define PORTCULLIS_SERVER_CLIENT_AUTHORITY_H_
 
-// The CAs of --client-ca, which are read again when their file changes. One thread calls Load, and
-// any thread may call Get.
+// Holds the CAs of --client-ca, and reloads them when their file changes. Only one thread may call
+// Load(), but any thread may call Get().
 
 #include <memory>
 #include <mutex>
@@ -15,14 +15,15 @@ namespace portcullis::server {
 
 class ClientAuthority {
  public:
-  // Reads the file, and returns whether it has changed. After an error, the last CAs stay. `name`
-  // is the common name that a client's certificate must have.
+  // Reads the file, and returns true if it has changed. After an error, the previous CAs stay in
+  // use. `name` is the common name that a client's certificate must have.
   base::Result<bool> Load(const std::string& file, const std::string& name);
-  // Null before the first Load, and then every client may post reviews.
+  // Returns the current CAs, or null before the first Load(). With null, every client may post
+  // reviews.
   std::shared_ptr<const transport::ClientTrust> Get() const;
 
  private:
-  std::string text_;  // of the CAs in use
+  std::string text_;  // the PEM text of the CAs in use
   mutable std::mutex mutex_;
   std::shared_ptr<const transport::ClientTrust> trust_;
 };

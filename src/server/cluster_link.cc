@@ -40,7 +40,8 @@ ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOp
 void ClusterLink::WatchKyverno(const ServerOptions& options, ServerState& state) {
   if (manager_) manager_->WaitForKyverno(true);
   kyverno_.emplace(client_, state.log, [this, &options, &state] {
-    // A tenant can create a Lease of that name, so only Kyverno's namespace pauses anything.
+    // A tenant could create a Lease with the same name, so only Leases in Kyverno's namespace pause
+    // the controllers.
     const auto is_held = [&](std::string_view lease) {
       return kyverno_->Holds(options.kyverno_namespace, lease);
     };
@@ -90,7 +91,8 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
   }
   registration.loaded = [this] {
     if (!native_) return Loaded();
-    // A new leader may have caught up before OnLoaded() says so.
+    // A new leader may have caught up before OnLoaded() is called, so the latest state is passed on
+    // here too.
     native_->OnLoaded(Loaded());
     return native_->state();
   };

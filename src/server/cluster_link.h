@@ -2,7 +2,7 @@
 #define PORTCULLIS_SERVER_CLUSTER_LINK_H_
 
 // Wires up all parts of a server that talk to the API server. They share one client on the main
-// loop. Destroy it after the threads that use it have ended.
+// event loop. Destroy this object only after the threads that use it have ended.
 
 #include <functional>
 #include <optional>
@@ -21,15 +21,17 @@ namespace portcullis::server {
 
 class ClusterLink {
  public:
-  // `loop`, `options` and `state` are borrowed; `state.cluster` must exist. `changed` runs when
-  // watched objects have changed, `fetched` when a waiting request may go on.
+  // `loop`, `options` and `state` must outlive this object, and `state.cluster` must be set.
+  // `changed` is called when watched objects have changed. `fetched` is called when a request that
+  // waits for a lookup may continue.
   ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOptions& options,
               ServerState& state, std::function<void()> changed, std::function<void()> fetched);
 
   ClusterSource& source() { return watch_; }
-  // The loader has finished a round.
+  // Call this each time the policy loader has finished a load.
   void OnLoaded();
-  // Lets another replica lead. The webhook configurations stay.
+  // Gives up leadership, so that another replica can lead. The webhook configurations stay
+  // registered.
   void Release() {
     if (manager_) manager_->election().Release();
   }
@@ -38,9 +40,10 @@ class ClusterLink {
  private:
   void StartControllers(const ServerOptions& options, ServerState& state);
   void WatchKyverno(const ServerOptions& options, ServerState& state);
-  // Null before the first load.
+  // Returns the loaded state for the controllers, or null before the first load.
   std::shared_ptr<const controllers::LoadedState> Loaded() const;
-  // The current generation. Tells `status_` if policies can do more or less in it than before.
+  // Returns the current generation of policies. It also notifies `status_` if the permissions or
+  // the allowed lookups differ from those of the previous generation.
   const Generation* Follow();
   void OnEntryRefreshed(const std::string& name);
 
@@ -50,7 +53,7 @@ class ClusterLink {
   telemetry::Complaints complaints_;
   const Publisher& publisher_;
   EntryPoller entries_;
-  // With --register.
+  // The remaining fields are used only with --register.
   std::shared_ptr<const Generation> followed_;
   lookup::OwnGrants grants_;
   std::optional<controllers::Manager> manager_;

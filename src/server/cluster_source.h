@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SERVER_CLUSTER_SOURCE_H_
 #define PORTCULLIS_SERVER_CLUSTER_SOURCE_H_
 
-// Where a PolicyFolder finds what a cluster has. Called by the thread that loads policies.
+// The interface through which a PolicyFolder gets the policies and objects of a cluster. The thread
+// that loads policies calls it.
 
 #include <cstdint>
 #include <memory>
@@ -20,21 +21,25 @@ namespace portcullis::server {
 using ClusterObjects = std::vector<std::shared_ptr<const controllers::ClusterObject>>;
 
 struct ClusterPolicies {
-  ClusterObjects objects;           // policies and CRDs: the same pointers while nothing changes
-  std::string kyverno_config = {};  // `data` of Kyverno's ConfigMap as JSON; empty: none
-  std::uint64_t epoch = 0;          // the last catch-up that they include (ClusterWatch::CatchUp)
-  std::vector<lookup::AllowedLookUp> role_look_ups = {};  // lookup/role_look_ups.h
-  std::string account = {};  // the user that this process runs as; empty: not known
+  ClusterObjects objects;  // The policies and CRDs. An unchanged object keeps the same pointer.
+  // The `data` of Kyverno's ConfigMap as JSON, or empty if there is none.
+  std::string kyverno_config = {};
+  // The number of the last ClusterWatch::CatchUp() whose results `objects` includes.
+  std::uint64_t epoch = 0;
+  std::vector<lookup::AllowedLookUp> role_look_ups = {};  // see lookup/role_look_ups.h
+  std::string account = {};  // the user that this process runs as, or empty if unknown
 };
 
 class ClusterSource {
  public:
   virtual ~ClusterSource() = default;
-  // Nullopt: the first lists are not complete.
+  // Returns the cluster's policies, or nullopt until the first lists are complete.
   virtual std::optional<ClusterPolicies> Policies() = 0;
-  // Watches `wanted` from now on, and returns what is known so far, without `roles`.
+  // Starts to watch `wanted`, and returns the objects that are known so far. Cache::roles is not
+  // set in the result.
   virtual lookup::Cache Objects(const lookup::WantedObjects& wanted) = 0;
-  // As PublishedSchemas::Follow. Empty: the cluster publishes none.
+  // Returns the source of the cluster's published schemas (see PublishedSchemas::Follow). It is
+  // empty if the cluster publishes none.
   virtual schema::ClusterSchemaSource Schemas(const std::set<std::string>& /*merged*/) {
     return {};
   }

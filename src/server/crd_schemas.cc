@@ -59,7 +59,8 @@ std::string CrdText(const Value& crd, bool with_schemas) {
   out.Set("kind", Value::String("CustomResourceDefinition"));
   out.Set("metadata", doc::WithEntry(arena, Value::EmptyMap(), "name",
                                      Value::String(kube::MetadataField(crd, "name"))));
-  // The address and the CA of a conversion webhook may change without a new generation.
+  // The conversion webhook is left out, so that a change to its address or CA does not cause a
+  // reload of the policies.
   const Value lean = doc::RemoveAt(arena, spec, doc::Path{"conversion", "webhook"}).value_or(spec);
   out.Set("spec", doc::WithEntry(arena, lean, "versions", versions.Build(arena)));
   return json::ToString(out.Build(arena));

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_CRD_SCHEMAS_H_
 #define PORTCULLIS_SERVER_CRD_SCHEMAS_H_
 
-// The schemas of a cluster's CRDs can take hundreds of megabytes, and only mutations need them, to
-// merge lists. They stay compressed until such a request arrives. Thread-safe.
+// Keeps the schemas of a cluster's CRDs compressed until a mutation needs one to merge lists.
+// Uncompressed, they can take hundreds of megabytes. The class is thread-safe.
 
 #include <map>
 #include <memory>
@@ -17,23 +17,24 @@
 
 namespace portcullis::server {
 
-// The parts of a CRD that the server needs, as JSON.
+// Returns the parts of a CRD that the server needs, as JSON.
 std::string CrdText(const doc::Value& crd, bool with_schemas);
-// Sets `text` and `packed`.
+// Stores the CRD in `out`: without schemas in `text`, and compressed with schemas in `packed`.
 void StoreCrd(const doc::Value& crd, controllers::ClusterObject& out);
 
 class CrdSchemas {
  public:
-  // `objects` includes the CRDs that `types` was made of.
+  // `objects` must include the CRDs from which `types` was built.
   CrdSchemas(std::shared_ptr<const schema::TypeTable> types,
              std::span<const std::shared_ptr<const controllers::ClusterObject>> objects);
 
-  // The kinds, with the schema of this custom resource. Null: it is none, or its schema is
-  // unusable.
+  // Returns a type table that includes the full schema of this custom resource. Returns null if the
+  // resource has no CRD, or if its schema is unusable.
   std::shared_ptr<const schema::TypeTable> TypesFor(
       const match::GroupVersionResource& resource) const;
 
-  // Answers from `crds`, and asks `published` about the kinds that have no CRD.
+  // Returns a schema source that answers from `crds`, and asks `published` about the kinds that
+  // have no CRD.
   static schema::ClusterSchemaSource SourceOf(std::shared_ptr<const CrdSchemas> crds,
                                               schema::ClusterSchemaSource published);
 

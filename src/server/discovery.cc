@@ -29,7 +29,8 @@ std::vector<lookup::ClusterResource> WantedResources(const kube::ApiDiscovery& d
     if (!is_wanted(one.group, api_version, one.kind) || !seen.emplace(one.group, one.kind).second)
       continue;
     out.push_back({api_version, one.kind, one.Path(),
-                   // Entries only hold what some policies read.
+                   // GlobalContextEntries are not required, because they only hold data that some
+                   // policies read.
                    families.Handles(api_version, one.kind) && one.kind != "GlobalContextEntry",
                    /*is_data=*/one.group == "rbac.authorization.k8s.io"});
   }

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SERVER_DISCOVERY_H_
 #define PORTCULLIS_SERVER_DISCOVERY_H_
 
-// Finds the policy kinds that the API server serves, and their versions. Thread of the loop only.
+// Finds out which policy kinds the API server serves, and in which versions. Use the Discovery
+// class only on the event loop's thread.
 
 #include <cstdint>
 #include <functional>
@@ -17,29 +18,34 @@
 
 namespace portcullis::server {
 
-// What to watch, each kind in the best version that can be loaded. Pure function.
+// Returns the resources to watch, each in the most preferred version that can be loaded. The
+// function has no side effects.
 std::vector<lookup::ClusterResource> WantedResources(const kube::ApiDiscovery& discovery,
                                                      bool native);
 
-// "clusterpolicies.kyverno.io": the same for all versions, and the name of the CRD.
+// Returns a name such as "clusterpolicies.kyverno.io". It is the same for all versions of the
+// resource, and is also the name of its CRD.
 std::string QualifiedName(const lookup::ClusterResource& resource);
 
 class Discovery {
  public:
-  // `client` and `complaints` are borrowed. `found` runs after each successful call.
+  // `client` and `complaints` must outlive this object. `found` is called after each successful
+  // discovery request.
   Discovery(kube::ApiClient& client, telemetry::Complaints& complaints, bool native,
             std::function<void()> found);
   ~Discovery() { client_.Cancel(call_); }
   Discovery(const Discovery&) = delete;
   Discovery& operator=(const Discovery&) = delete;
 
-  // By QualifiedName; empty before the first success.
+  // Returns the resources to watch, by QualifiedName(). The map is empty until discovery first
+  // succeeds.
   const std::map<std::string, lookup::ClusterResource>& resources() const { return resources_; }
   const ServedKinds& served() const { return served_; }
-  // As kube::Reflector::Relist.
+  // Repeats the discovery. Once epoch() has reached `epoch`, the result includes everything from
+  // before this call.
   void Refresh(std::uint64_t epoch);
   std::uint64_t epoch() const { return epoch_; }
-  // The result is expected to change soon.
+  // Repeats the discovery shortly. Call this when its result is expected to change.
   void Hurry();
 
  private:

@@ -13,7 +13,7 @@
 namespace portcullis::server {
 namespace {
 
-// In milliseconds.
+// Returns the `refreshInterval` of an `apiCall` in milliseconds, and at least one second.
 std::uint64_t RefreshInterval(const doc::Value& call) {
   constexpr std::int64_t kShortest = 1'000;
   std::int64_t nanoseconds = 0;
@@ -75,7 +75,8 @@ void EntryPoller::Step(const std::string& call) {
 void EntryPoller::Finish(const std::string& call, const doc::Value& settings,
                          const provider::Lookup& answer) {
   Poll& poll = polls_.at(call);
-  const std::unique_ptr<lookup::Memo> memo = std::move(poll.memo);  // `answer` borrows from it
+  // Keeps alive what `answer` points into.
+  const std::unique_ptr<lookup::Memo> memo = std::move(poll.memo);
   auto entry = std::make_shared<lookup::PolledEntry>();
   if (answer.found()) {
     poll.failures = 0;

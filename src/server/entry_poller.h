@@ -2,8 +2,8 @@
 #define PORTCULLIS_SERVER_ENTRY_POLLER_H_
 
 // Makes the `apiCall` of each GlobalContextEntry once per refreshInterval, on every replica, under
-// the same restrictions as a policy's own calls. After `retryLimit` failures in a row, policies get
-// the error instead of old data. Thread of the loop only.
+// the same restrictions as a policy's own calls. After `retryLimit` consecutive failures, policies
+// get the error instead of the old data. Use this class only on the event loop's thread.
 
 #include <chrono>
 #include <cstdint>
@@ -22,17 +22,17 @@ class EntryPoller {
  public:
   using Refreshed = std::function<void(const std::string& name)>;
 
-  // `loop` and `state` are borrowed; `state.cluster` must exist.
+  // `loop` and `state` must outlive the poller, and `state.cluster` must be set.
   EntryPoller(uv_loop_t* loop, ServerState& state, Refreshed refreshed);
 
-  // There may be a new generation.
+  // Call this after each policy load, to start and stop polls for the entries that have changed.
   void OnLoaded();
 
  private:
   struct Poll {
-    std::vector<std::string> names;  // of the entries with this call
+    std::vector<std::string> names;  // the names of the entries that make this call
     std::unique_ptr<net::Timer> timer;
-    std::unique_ptr<lookup::Memo> memo;  // while a call is under way
+    std::unique_ptr<lookup::Memo> memo;  // set while a call is under way
     std::chrono::steady_clock::time_point deadline;
     unsigned failures = 0;
   };
@@ -44,7 +44,7 @@ class EntryPoller {
   ServerState& state_;
   const Refreshed refreshed_;
   std::shared_ptr<const controllers::LoadedState> seen_;
-  std::map<std::string, Poll> polls_;  // by the key of PolledEntries
+  std::map<std::string, Poll> polls_;  // by the `apiCall` as JSON, as in PolledEntries
 };
 
 }  // namespace portcullis::server

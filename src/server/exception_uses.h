@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_EXCEPTION_USES_H_
 #define PORTCULLIS_SERVER_EXCEPTION_USES_H_
 
-// Counts the results in which each PolicyException exempted something. A copy shares its counters.
-// Thread-safe once it is made.
+// Counts the results in which each PolicyException exempted something. Copies of this object share
+// their counters. It is thread-safe after construction.
 
 #include <array>
 #include <atomic>
@@ -21,14 +21,15 @@ namespace portcullis::server {
 class ExceptionUses {
  public:
   ExceptionUses() = default;
-  // Has the exceptions that name a policy of the set, and goes on with the counts of `before`.
+  // Creates a counter for each exception that names a policy in `set`. Exceptions that are also in
+  // `before` keep their counts.
   ExceptionUses(const engine::PolicySet& set, const ExceptionUses& before);
 
   void Count(const policy::ResultRow& row) const;
   void AddMetrics(telemetry::MetricsText& out) const;
 
  private:
-  // By "namespace/name".
+  // Maps an exception's "namespace/name" to its counter.
   using Counts = std::map<std::string, std::shared_ptr<std::atomic<std::uint64_t>>, std::less<>>;
   std::array<Counts, 2> by_group_;
 };

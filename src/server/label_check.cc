@@ -13,7 +13,9 @@
 namespace portcullis::server {
 namespace {
 
-// The controllers ignore the labels of an object that has an owner, but it may lose that owner.
+// Returns the ID of the generate rule that the object's labels name. Owner references are removed
+// first: the controllers ignore the labels of an owned object, but the object may lose its owner
+// later.
 std::string RuleNamedByLabels(const doc::Value& object, const background::Catalog& catalog) {
   if (!object.is_map()) return {};
   base::Arena arena;
@@ -21,7 +23,8 @@ std::string RuleNamedByLabels(const doc::Value& object, const background::Catalo
   return background::Owner::Of(unowned, catalog).rule;
 }
 
-// Labels start no other rule, and a denial would lose the object in `kubectl replace --force`.
+// Returns true if the rule synchronizes its objects or can generate RBAC objects. For other rules
+// the labels trigger nothing, and a denial would lose the object during `kubectl replace --force`.
 bool HasProtectedLabels(const background::TriggerRule& rule) {
   return rule.synchronizes || rule.CanGenerateRbac();
 }
@@ -61,7 +64,8 @@ std::vector<webhooks::LabelledRule> LabelledRulesOf(const background::Catalog& c
 std::string DenialOfLabels(const background::Catalog& catalog,
                            const match::AdmissionRequest& request, bool namespaced) {
   const std::string id = RuleNamedByLabels(request.object, catalog);
-  // The match condition has checked this too, but a platform may have removed it.
+  // Unchanged labels are allowed. The match condition checks this too, but a platform may have
+  // removed it.
   if (id == RuleNamedByLabels(request.old_object, catalog) && !SetsGenerationLabel(request))
     return {};
   const auto rule = std::ranges::find_if(catalog.rules(), [&](const background::TriggerRule& one) {

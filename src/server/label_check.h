@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_LABEL_CHECK_H_
 #define PORTCULLIS_SERVER_LABEL_CHECK_H_
 
-// The server's part in protecting the labels of generate rules (webhooks/label_protection.h). Pure
-// functions.
+// Implements the server's part in protecting the labels that generate rules put on their objects
+// (webhooks/label_protection.h). The functions have no side effects.
 
 #include <string>
 #include <vector>
@@ -15,9 +15,10 @@ namespace portcullis::server {
 
 std::vector<webhooks::LabelledRule> LabelledRulesOf(const background::Catalog& catalog);
 
-// The message for a request that the match condition has selected, which means that its sender may
-// not write these labels. It is empty if they name no rule that can generate the object's kind.
-// `namespaced`: the call is from the webhook for namespaced policies.
+// Returns the denial message for a request whose sender may not write these labels, as the
+// webhook's match condition has already determined. Returns an empty string if the labels name no
+// rule that can generate the object's kind. `namespaced` is true if the call comes from the webhook
+// for namespaced policies.
 std::string DenialOfLabels(const background::Catalog& catalog,
                            const match::AdmissionRequest& request, bool namespaced);
 

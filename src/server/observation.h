@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SERVER_OBSERVATION_H_
 #define PORTCULLIS_SERVER_OBSERVATION_H_
 
-// `serve --observe`: counts and logs what would have become of requests. Thread-safe.
+// Counts and logs what would have happened to each request under `serve --observe`, had policies
+// been enforced. The class is thread-safe.
 
 #include <array>
 #include <atomic>
@@ -18,8 +19,8 @@ namespace portcullis::server {
 
 class Observation {
  public:
-  // `has_verdict`: enforcing, the server would have sent the reply. `is_complete`: every policy
-  // could be evaluated.
+  // Records one request. `has_verdict` is true if an enforcing server would have sent `reply`
+  // instead of an HTTP error. `is_complete` is true if every policy could be evaluated.
   void Add(const webhooks::Reply& reply, bool has_verdict, bool is_complete, telemetry::Log& log);
   void AddMetrics(telemetry::MetricsText& out) const;
 

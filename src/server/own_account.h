@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_OWN_ACCOUNT_H_
 #define PORTCULLIS_SERVER_OWN_ACCOUNT_H_
 
-// Finds out which user the API server takes this process for, because some of our webhooks name
-// that user. Nothing waits for the answer. Thread of the loop only.
+// Asks the API server which user this process is authenticated as, because some of our webhooks
+// name that user. Nothing blocks on the answer. Use this class only on the event loop's thread.
 
 #include <algorithm>
 #include <cstdint>
@@ -18,14 +18,14 @@ namespace portcullis::server {
 
 class OwnAccount {
  public:
-  // `client` is borrowed. `answered` runs once the name is known.
+  // `client` must outlive this object. `answered` is called once the user name is known.
   OwnAccount(kube::ApiClient& client, std::function<void()> answered)
       : client_(client), answered_(std::move(answered)) {}
   ~OwnAccount() { client_.Cancel(call_); }
   OwnAccount(const OwnAccount&) = delete;
   OwnAccount& operator=(const OwnAccount&) = delete;
 
-  // Empty until the API server has answered.
+  // Returns the user name, which is empty until the API server has answered.
   const std::string& name() const { return name_; }
 
   void Ask() {

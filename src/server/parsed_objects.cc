@@ -13,7 +13,8 @@ void ParsedObjects::Read(const ClusterObjects& objects, base::Arena& arena,
   known_.reserve(objects.size());
   out.reserve(out.size() + objects.size());
   for (const auto& object : objects) {
-    // Exceptions of the two API groups can have the same place. Only the first is remembered.
+    // Exceptions from the two API groups can have the same kind, namespace and name. Only the first
+    // one is remembered.
     const auto [known, is_first] = known_.try_emplace(object->place, Known{object});
     const auto old = before.find(object->place);
     if (is_first && old != before.end() && old->second.object == object &&
@@ -37,7 +38,8 @@ void ParsedObjects::Remember(const world::PolicySources& sources,
     const auto found = known_.find(source.document.file);
     if (found == known_.end() || !source.loaded) continue;
     Known& known = found->second;
-    // What replaces an invalid policy has its place, but another text.
+    // Compare the text too, because the stand-in for an invalid policy has the same name but a
+    // different text.
     if (source.document.source.text().data() != known.object->text.data() ||
         known.compiled == source.compiled ||
         (known.compiled == nullptr && with_diagnostics.contains(found->first)))

@@ -28,7 +28,8 @@ class PermissionChecker {
 
   controllers::Gaps Check(const controllers::PolicyRequirements& needs,
                           const Generation& generation) {
-    // A lane of their own keeps the reviews from delaying the lookups of admission requests.
+    // The access reviews get their own queue (lane), so that they do not delay the lookups of
+    // admission requests.
     policy::PolicyInfo lane;
     lane.kind = "permissions";
     session_.SetPolicy(&lane);

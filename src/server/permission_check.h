@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_SERVER_PERMISSION_CHECK_H_
 #define PORTCULLIS_SERVER_PERMISSION_CHECK_H_
 
-// Checks, when a policy or a TTL label is written, that the installation has what it needs.
-// Reviews are not cached, because a ClusterRole often comes just before its policy. One thread.
+// Checks, when a policy or a TTL label is written, that the installation has the permissions and
+// controllers that it needs. Access reviews are not cached, because a ClusterRole is often created
+// just before its policy. The functions are not thread-safe.
 
 #include <string>
 #include <vector>
@@ -24,18 +25,20 @@ struct PermissionSettings {
   registry::Options registry = {};
 };
 
-// The result borrows from `generation`.
+// Describes the installation for the checks of requirements. The result points into `generation`.
 controllers::Installed InstalledOf(const PermissionSettings& settings,
                                    const Generation& generation);
 
-// Adds a denial or warnings, also `others`, to `answer`, which is void if the session then waits. A
-// review that fails gives a warning, so that policies can always be repaired.
+// Adds a denial or warnings to `answer`, including the warnings in `others`. If the session is
+// waiting afterwards, the caller must discard `answer`. An access review that fails gives only a
+// warning, so that policies can always be repaired.
 void CheckPermissions(const doc::Value& policy, const PermissionSettings& settings,
                       const Generation& generation, lookup::Session& session,
                       const std::vector<std::string>& others, engine::Answer& answer);
 
-// Why a TTL label deletes no object of the resource, or that it does so without a permission of its
-// own. Otherwise empty. Void if the session waits.
+// Returns the warning for a TTL label on this resource, or an empty string. The warning says why
+// the label will delete nothing, or that it will delete a Namespace without a permission of its
+// own. If the session is waiting afterwards, the caller must discard the result.
 std::string TtlWarning(const controllers::KindResource& resource,
                        const PermissionSettings& settings, const Generation& generation,
                        lookup::Session& session);

@@ -11,11 +11,14 @@ namespace portcullis::server {
 namespace {
 
 constexpr std::size_t kCappedMemory = std::size_t{256} << 10;
-constexpr std::uint32_t kStepsPerCall = 8;  // for the work that no step counts
+// Each call of Spend() adds this many steps, to cover work that is not counted otherwise.
+constexpr std::uint32_t kStepsPerCall = 8;
 constexpr std::uint64_t kStepsPerCheck = 256;
-// A policy gets these whatever the others have left of the time.
+// A policy may always take this many steps, however little time the other policies have left.
 constexpr std::uint64_t kGuaranteedSteps = 20'000;
-constexpr std::uint64_t kLongCall = 1'000'000;  // units of work; such a call is not guaranteed
+// A call with at least this many units of work is refused once the policy's deadline has passed,
+// despite the guaranteed steps.
+constexpr std::uint64_t kLongCall = 1'000'000;
 constexpr std::string_view kInterrupted = "operation interrupted";
 
 }  // namespace
@@ -35,7 +38,8 @@ void PolicyMeter::Start(const policy::PolicyInfo& policy, bool is_low_priority, 
   freed_bytes = 0;
   is_late_ = false;
   first_byte_ = arena_.bytes_used();
-  // A review that is larger than any stored object takes the rest from the memory of its policies.
+  // If the AdmissionReview takes more than kStoredReview, the excess is deducted from the memory
+  // for its policies.
   if (ceiling_ == 0) ceiling_ = std::min(first_byte_, Budgets::kStoredReview) + tier_.memory;
   const bool is_capped = std::ranges::find(review_.capped, &policy) != review_.capped.end();
   const std::size_t own = first_byte_ + (is_capped ? kCappedMemory : budgets_.policy_memory);
@@ -54,7 +58,7 @@ void PolicyMeter::Start(const policy::PolicyInfo& policy, bool is_low_priority, 
 void PolicyMeter::CheckCpuTime(Time now) {
   const std::chrono::milliseconds cpu = TimeBudget().cpu;
   if (cpu.count() == 0 || now - review_.begun <= cpu || now < next_cpu_check_) return;
-  next_cpu_check_ = now + std::chrono::milliseconds(1);  // the check is a system call
+  next_cpu_check_ = now + std::chrono::milliseconds(1);  // reading the CPU time is a system call
   if (UsedCpuTime() > cpu) overrun_ = Overrun::kTime;
 }
 
@@ -73,7 +77,8 @@ std::string_view PolicyMeter::Spend(std::uint32_t steps) {
 bool PolicyMeter::Allows(std::uint64_t units) {
   if (overrun_ != Overrun::kNone) return false;
   const bool fits = units <= TimeBudget().max_work;
-  // The bound is usually far too high, so it only decides when to look at the clock.
+  // `units` is an upper bound that is usually far too high, so it only decides when to check the
+  // clock.
   if (fits && Spend(static_cast<std::uint32_t>(std::min(units / 64, kStepsPerCheck))).empty() &&
       (units < kLongCall || review_.tier != Tier::kHeavy ||
        std::chrono::steady_clock::now() < deadline_)) {
@@ -89,8 +94,9 @@ bool PolicyMeter::AllowsMore(std::uint64_t units) {
   counted_work_ += units;
   const Time now = std::chrono::steady_clock::now();
   CheckCpuTime(now);
-  // A policy that ends at its next step keeps the violations that it has found, and one that is
-  // refused here does not. So this waits until an eighth of the time is left for the others.
+  // A policy that stops at its next step keeps the violations that it has found, but one that is
+  // refused inside a call loses them. So the call is refused only when an eighth of the time is
+  // left for the other policies.
   if (overrun_ == Overrun::kNone && review_.tier == Tier::kHeavy && counted_work_ > kLongCall &&
       now >= deadline_ + share_ * 3 / 4) {
     Blame();
@@ -137,7 +143,7 @@ void PolicyMeter::Stop() {
   if (is_exhausted && !has_full_budget_ && overrun_ != Overrun::kDeadline &&
       overrun_ != Overrun::kSearch) {
     overrun_ = Overrun::kMemory;
-    cost += arena_.Room(ceiling_) / 16;  // it asked for more than was left
+    cost += arena_.Room(ceiling_) / 16;  // the policy asked for more memory than was left
   }
   if (std::exchange(is_guest_, false)) {
     cpu_of_earlier_guests_ += ThreadCpuTime() - guest_cpu_start_;

@@ -1,11 +1,13 @@
 #ifndef PORTCULLIS_SERVER_POLICY_METER_H_
 #define PORTCULLIS_SERVER_POLICY_METER_H_
 
-// Bounds the time and memory of each policy in one evaluation. A policy that exceeds its own budget
-// fails alone; an evaluation that exceeds that of its tier is aborted. One thread.
+// Limits the time and memory of each policy in one evaluation. A policy that exceeds its own budget
+// fails alone. An evaluation that exceeds the budget of its tier (budgets.h) is aborted. The class
+// is not thread-safe.
 //
-// A policy of low priority is a guest on the heavy workers of the other policies. Together, the
-// guests of a request get only the CPU time of the medium tier there.
+// A low-priority (namespaced or Audit) policy is called a guest while it runs on a heavy worker
+// that is meant for the other policies. Together, the guests of a request get only the CPU time of
+// the medium tier there.
 
 #include <chrono>
 #include <cstddef>
@@ -26,20 +28,21 @@ class PolicyMeter final : private base::WorkMeter {
  public:
   enum class Overrun : std::uint8_t {
     kNone,
-    kTime,      // of the tier, or of its guests
-    kMemory,    // of the tier
-    kDeadline,  // of the policy costliest(), inside a function call
+    kTime,      // the CPU time of the tier, or of its guests, is used up
+    kMemory,    // the memory of the tier is used up
+    kDeadline,  // the policy costliest() ran out of time inside a function call
     kSearch,    // the policy costliest() would search a text that is too long for it
   };
   // A policy that took much memory in the heavy tier.
   struct Consumer {
     const policy::PolicyInfo* policy = nullptr;
-    bool is_over_budget = false;  // its own
-    bool is_complete = false;     // it was not interrupted
+    bool is_over_budget = false;  // the policy exceeded its own memory budget
+    bool is_complete = false;     // the policy was not interrupted
     std::size_t bytes = 0;
   };
 
-  // All are borrowed. `cpu_start` is when the tier began to work on the request.
+  // All references must outlive the meter. `cpu_start` is the thread's CPU time when this tier
+  // began to work on the request.
   PolicyMeter(const Budgets& budgets, const Review& review, base::Arena& arena,
               std::uint64_t cpu_start)
       : budgets_(budgets),
@@ -51,20 +54,24 @@ class PolicyMeter final : private base::WorkMeter {
   PolicyMeter(const PolicyMeter&) = delete;
   PolicyMeter& operator=(const PolicyMeter&) = delete;
 
-  // As in policy::PolicyTimer. The policy gets half of the time until `deadline`.
+  // Start(), Spend() and Stop() work as in policy::PolicyTimer. The policy gets half of the time
+  // until `deadline`.
   void Start(const policy::PolicyInfo& policy, bool is_low_priority, Time deadline);
   std::string_view Spend(std::uint32_t steps);
   void Stop();
 
-  // After an overrun, the evaluation is void.
+  // Returns which limit was exceeded. Unless it is kNone, the result of the evaluation must be
+  // discarded.
   Overrun overrun() const { return overrun_; }
   const policy::PolicyInfo* costliest() const { return costliest_; }
   const std::vector<Consumer>& consumers() const { return consumers_; }
-  // For kDeadline and kSearch: which limit the policy has met, and what to do about it.
+  // After kDeadline or kSearch, returns a message that says which limit the policy hit and what to
+  // do about it.
   const std::string& why() const { return why_; }
-  // For kDeadline: whether that denies the request even under Ignore (base::CountFreed).
+  // After kDeadline, returns true if the request must be denied even with failurePolicy Ignore (see
+  // base::CountFreed).
   bool had_to_finish() const { return had_to_finish_; }
-  // The policies that have ended because they needed more than their own memory.
+  // Returns the policies that were stopped because they exceeded their own memory budget.
   const std::vector<Consumer>& over_budget() const { return over_budget_; }
   std::uint64_t guest_cpu() const { return cpu_of_earlier_guests_; }
 
@@ -73,19 +80,20 @@ class PolicyMeter final : private base::WorkMeter {
   bool AllowsMore(std::uint64_t units) override;
   bool AllowsSearch(std::uint64_t bytes, std::uint64_t instructions) override;
   void CheckCpuTime(Time now);
-  // Blames the current policy, which has no time left on this thread.
+  // Marks the current policy as the costliest, because it has no time left on this thread.
   void Blame();
   void RefuseAsLate();
   bool has_refused() const override { return overrun_ != Overrun::kNone; }
   TierBudget TimeBudget() const { return is_guest_ ? budgets_.Of(Tier::kMedium) : tier_; }
-  std::chrono::nanoseconds UsedCpuTime() const;  // of that budget
+  // Returns the CPU time that counts against TimeBudget().
+  std::chrono::nanoseconds UsedCpuTime() const;
 
   const Budgets& budgets_;
   const TierBudget tier_;
   const Review& review_;
   base::Arena& arena_;
   const std::uint64_t cpu_start_;
-  std::size_t ceiling_ = 0;      // of the arena
+  std::size_t ceiling_ = 0;      // the arena's size limit for the whole evaluation
   std::uint64_t unchecked_ = 0;  // steps since the last look at a clock
   Time next_cpu_check_;
   std::uint64_t cpu_of_earlier_guests_ = review_.guest_cpu;
@@ -97,14 +105,14 @@ class PolicyMeter final : private base::WorkMeter {
   std::string why_;
   bool had_to_finish_ = false;
 
-  // Of the current policy.
+  // The remaining fields describe the current policy.
   const policy::PolicyInfo* policy_ = nullptr;
   std::size_t first_byte_ = 0;
   bool has_full_budget_ = false;
   std::uint64_t steps_ = 0;
   std::uint64_t counted_work_ = 0;
   Time deadline_;
-  std::chrono::nanoseconds share_{0};  // of the time, which ends at `deadline_`
+  std::chrono::nanoseconds share_{0};  // the policy's share of time, which ends at `deadline_`
   bool is_late_ = false;
   bool is_guest_ = false;
   std::uint64_t guest_cpu_start_ = 0;

@@ -10,7 +10,8 @@ namespace fs = std::filesystem;
 
 constexpr int kMaxFolderDepth = 32;
 
-// The folder, those in it, and the same for links.
+// Adds `folder` and all its subdirectories to `out`, following symbolic links and skipping hidden
+// directories.
 void AddFolders(const fs::path& folder, int depth, std::set<std::string>& seen,
                 std::vector<std::string>& out) {
   std::error_code error;
@@ -36,7 +37,8 @@ std::vector<std::string> FoldersOf(const std::vector<std::string>& paths) {
       AddFolders(path, 0, seen, out);
       continue;
     }
-    // A file is replaced in its folder, or where it is a link to.
+    // A file can be replaced in its own directory or, if it is a symbolic link, in the directory of
+    // its target.
     for (const fs::path& file : {fs::absolute(path, error), fs::canonical(path, error)}) {
       const std::string folder = file.parent_path().string();
       if (!folder.empty() && seen.insert(folder).second) out.push_back(folder);

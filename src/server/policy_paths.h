@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_POLICY_PATHS_H_
 #define PORTCULLIS_SERVER_POLICY_PATHS_H_
 
-// What lies below the paths of --policies, besides the files that are read. The functions read the
-// file system and keep nothing.
+// Finds the directories and the unread files below the paths of --policies. The functions read the
+// file system and keep no state.
 
 #include <set>
 #include <string>
@@ -12,11 +12,12 @@
 
 namespace portcullis::server {
 
-// The directories in which a change can affect the policies of `paths`.
+// Returns the directories in which a change can affect the policies of `paths`.
 std::vector<std::string> FoldersOf(const std::vector<std::string>& paths);
 
-// The files in the directories among `paths` that are not among `read`. Hidden files count only if
-// they are named like manifests, because editors, git and the kubelet keep their own there.
+// Returns the files below the directories in `paths` that are not in `read`. Hidden files count
+// only if they are named like manifests, because editors, git and the kubelet keep their own hidden
+// files there.
 std::set<std::string> SkippedFiles(const std::vector<std::string>& paths,
                                    const std::vector<input::InputFile>& read);
 

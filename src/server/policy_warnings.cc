@@ -40,7 +40,8 @@ void AddClaimableGrants(const doc::Value& policy, const schema::TypeTable& types
   }
 }
 
-// For each policy whose terms a tenant's exception breaks, why it has no effect there.
+// Returns a warning for each policy to which a tenant's exception does not apply, because it breaks
+// the policy's terms for self-service.
 std::vector<std::string> BrokenTerms(const doc::Value& exception, policy::ExceptionUse use,
                                      const Generation& generation) {
   policy::FieldErrors told_by_loader;

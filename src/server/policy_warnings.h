@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SERVER_POLICY_WARNINGS_H_
 #define PORTCULLIS_SERVER_POLICY_WARNINGS_H_
 
-// Tells the author of a valid policy or exception why it will not work in this cluster. Pure.
+// Warns the author of a valid policy or exception that it will not work as intended in this
+// cluster. The functions have no side effects.
 
 #include <string>
 #include <vector>
@@ -12,12 +13,14 @@
 
 namespace portcullis::server {
 
-// Resources that do not exist, a rule through which any client could get access, and an exception
-// that is outside the trusted namespaces or breaks the terms of self-service.
+// Returns the warnings for a policy or an exception. They cover resources that do not exist, a rule
+// through which any client could gain access, and an exception that is outside the trusted
+// namespaces or breaks a policy's terms for self-service.
 std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
                                         const PermissionSettings& settings);
 
-// The random values that an update of a policy can replace. `before` is null for a new policy.
+// Returns warnings about generated random values that this update of a policy can replace. `before`
+// is null for a new policy.
 std::vector<std::string> EditWarnings(const doc::Value& before, const doc::Value& after);
 
 }  // namespace portcullis::server

@@ -20,8 +20,8 @@ using schema::OpenApiDocument;
 
 constexpr const char* kOpenApiIndex = "/openapi/v3";
 
-// The group version of a key in the index: "api/v1" or "apis/apps/v1". Others are "apis/apps" and
-// "version".
+// Parses a key of the OpenAPI index, such as "api/v1" or "apis/apps/v1". Returns nullopt for keys
+// without a group version, such as "apis/apps" and "version".
 std::optional<schema::GroupVersion> GroupVersionInIndex(std::string_view key) {
   if (key.starts_with("api/")) return schema::GroupVersion{{}, key.substr(4)};
   if (!key.starts_with("apis/") || std::ranges::count(key, '/') != 2) return std::nullopt;
@@ -53,10 +53,10 @@ void AddMergedGroups(const doc::Value& policy, std::set<std::string>& groups) {
 struct PublishedSchemas::Shared {
   struct Document {
     std::string group;
-    std::string url;  // Listed::url of `schemas`
+    std::string url;  // the Listed::url from which `schemas` was read
     std::shared_ptr<const OpenApiDocument> schemas;
     std::optional<base::ByteBudget::Share> memory;
-    std::string problem;  // of the last attempt to read it
+    std::string problem;  // the error of the last attempt to read the document
   };
 
   schema::ClusterSchema Find(schema::GroupVersion version, std::string_view kind) {
@@ -71,7 +71,7 @@ struct PublishedSchemas::Shared {
   }
 
   std::shared_ptr<base::ByteBudget> budget;
-  std::mutex mutex;                           // for all below
+  std::mutex mutex;                           // guards all fields below
   std::map<std::string, Document> documents;  // by path
   std::string index_problem;
   std::set<std::string> merged;
@@ -100,7 +100,7 @@ void PublishedSchemas::SetUnknownGroups(std::set<std::string> groups) {
 }
 
 schema::ClusterSchemaSource PublishedSchemas::Follow(const std::set<std::string>& merged) {
-  // No other policy can be loaded meanwhile.
+  // The wait is short, because no other policy can be loaded meanwhile.
   constexpr std::chrono::seconds kLongestWait(2);
   std::unique_lock lock(shared_->mutex);
   if (const auto before = std::exchange(shared_->merged, merged); before != merged) {
@@ -124,7 +124,7 @@ void PublishedSchemas::ReadIndex() {
     if (!shared_->merged.contains("*"))
       std::erase_if(needed_,
                     [this](const auto& group) { return !shared_->merged.contains(group); });
-    // A failure is remembered, so that nobody waits for that document again.
+    // A document that failed to load is kept, so that Follow() does not wait for it again.
     std::erase_if(shared_->documents, [this](const auto& item) {
       return item.second.problem.empty() && !needed_.contains(item.second.group);
     });
@@ -152,16 +152,19 @@ void PublishedSchemas::OnIndex(const kube::ApiAnswer& answer) {
     unlisted.erase(document.group);
     const bool has_hash = listed.url.find('?') != std::string::npos;
     if (has_hash && listed.url == document.url) continue;
-    // A server that hangs must not hold up the others.
+    // Documents that have failed before are read last, so that a server that hangs does not delay
+    // the others.
     unread_.insert(document.problem.empty() ? unread_.begin() : unread_.end(), std::move(listed));
   }
   lock.unlock();
-  // The API server publishes a new aggregated API a moment after it has begun to serve it.
+  // A group that is missing from the index is retried soon, because the API server lists a new
+  // aggregated API shortly after it begins to serve it.
   has_failed_ = !unlisted.empty();
   ReadNext();
 }
 
-// One at a time, because a document can take megabytes.
+// Reads the next changed document. Documents are read one at a time, because each can take
+// megabytes.
 void PublishedSchemas::ReadNext() {
   constexpr std::uint64_t kPeriod = 30'000;
   if (unread_.empty()) {

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SERVER_RBAC_WATCH_H_
 #define PORTCULLIS_SERVER_RBAC_WATCH_H_
 
-// Keeps the objects of one RBAC kind in a lookup::RbacIndex. Thread of the loop only.
+// Watches one RBAC kind and keeps its objects in a lookup::RbacIndex. Use this class only on the
+// event loop's thread.
 
 #include <functional>
 #include <memory>
@@ -16,11 +17,11 @@ namespace portcullis::server {
 
 class RbacWatch {
  public:
-  // Runs when the kind becomes readable or unreadable, and when a cluster-wide object has changed.
-  // A change of a Role or RoleBinding goes only to the index, so nothing is loaded again for it.
+  // This callback runs when the kind becomes readable or unreadable, and when a cluster-wide object
+  // has changed. A change to a Role or RoleBinding only updates the index, so it causes no reload.
   using Publish = std::function<void(std::shared_ptr<const lookup::CachedKind>)>;
 
-  // `client` and `complaints` are borrowed.
+  // `client` and `complaints` must outlive this object.
   RbacWatch(kube::ApiClient& client, telemetry::Complaints& complaints,
             lookup::ClusterResource resource, std::shared_ptr<lookup::RbacIndex> index,
             Publish publish);
@@ -30,7 +31,8 @@ class RbacWatch {
  private:
   struct Stored {
     lookup::RbacEntryPtr entry;
-    // Only of a ClusterRole that allows lookups (lookup/role_look_ups.h).
+    // The whole object. It is set only for a ClusterRole that allows lookups
+    // (lookup/role_look_ups.h).
     std::shared_ptr<const lookup::CachedObject> object;
     bool operator==(const Stored&) const = default;
   };
@@ -41,7 +43,7 @@ class RbacWatch {
   const lookup::ClusterResource resource_;
   const std::shared_ptr<lookup::RbacIndex> index_;
   const Publish publish_;
-  std::vector<lookup::RbacIndex::Change> changes_;  // that the index does not have yet
+  std::vector<lookup::RbacIndex::Change> changes_;  // the changes that the index does not have yet
   std::shared_ptr<const lookup::CachedKind> published_;
   kube::Informer<Stored> informer_;
 };

@@ -1,5 +1,5 @@
-// A reload keeps what it knows of unchanged documents. These tests check that nothing stale is
-// kept, and that a change reaches only the namespaces that it is about.
+// A reload reuses its results for unchanged documents. These tests check that nothing stale is
+// kept, and that a change causes a rescan only of the namespaces that it affects.
 
 #include <gtest/gtest.h>
 
@@ -50,7 +50,7 @@ class Reload : public testing::Test, public ClusterSource {
         "matchConstraints: {resourceRules: [{apiGroups: [''], apiVersions: [v1], operations: "
         "[CREATE], resources: [pods]}]}, validations: [{expression: 'false'}]");
   }
-  // `match` is a whole block, or its only filter.
+  // Adds a classic PolicyException. `match` is either a whole `match` block or a single filter.
   void PutClassicException(const std::string& match, const std::string& policy = "classic",
                            const std::string& ns = "trusted") {
     Put("kyverno.io/v2", "PolicyException", ns, "e",
@@ -71,7 +71,8 @@ class Reload : public testing::Test, public ClusterSource {
     return loaded_;
   }
 
-  // The namespaces to scan again since the last call; "" stands for the whole cluster.
+  // Reloads, and returns the namespaces that need a new scan since the last call. "" stands for the
+  // whole cluster.
   Scopes Rescanned(bool namespaced = true, std::int64_t now = 0) {
     const background::Catalog& catalog = *Load().catalog;
     std::map<std::string, std::uint64_t> before = std::exchange(digests_, {});

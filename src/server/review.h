@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_REVIEW_H_
 #define PORTCULLIS_SERVER_REVIEW_H_
 
-// What is kept of an admission request between its evaluations. Creating one does not allocate. One
-// thread at a time.
+// The state of an admission request that is kept between its evaluations. Creating a Review does
+// not allocate. Only one thread at a time may use it.
 
 #include <chrono>
 #include <cstdint>
@@ -27,33 +27,46 @@ inline std::uint64_t NanosecondsSince(Time start) {
 inline constexpr const char* kWorkersAreBusy = "too many costly requests are waiting";
 
 struct Review {
-  // A policy whose result nobody knows.
+  // A policy that could not be evaluated, so that its result is unknown.
   struct Undecided {
     const policy::PolicyInfo* policy = nullptr;
     std::string why;
     telemetry::Refusal reason = telemetry::Refusal::kLookUp;
-    bool denies = false;  // even under Ignore
+    bool denies = false;  // If true, the request is denied even with failurePolicy Ignore.
   };
 
   Time begun;
   Time deadline;
   Tier tier = Tier::kLoop;
-  std::uint64_t epoch = 0;  // the catch-up that it has asked for
-  Time resume_at;           // it waits until then
+  // The number of the catch-up with the cluster's policies that this request waits for
+  // (ClusterWatch::CatchUp).
+  std::uint64_t epoch = 0;
+  Time resume_at;  // the request is not evaluated again before this time
   lookup::Memo memo;
-  std::shared_ptr<const background::Receipt> receipt;  // once it is being recorded
+  // Set once the request is being recorded for background rules.
+  std::shared_ptr<const background::Receipt> receipt;
 
-  // Set once the evaluation is suspended: the policies below belong to it.
+  // The loaded policies that the request uses. This is set when the request is first suspended, and
+  // keeps alive the policies that the fields below point to.
   std::shared_ptr<const Generation> generation;
-  const policy::PolicyInfo* costliest = nullptr;  // when it outgrew a tier
-  bool is_low_priority = false;                   // that policy is namespaced or only audits
-  std::uint64_t guest_cpu = 0;                    // nanoseconds, in all attempts (policy_meter.h)
-  bool has_evicted_guests = false;                // from now on, they run only on their own workers
+  // The costliest policy at the time when the request exceeded the budget of a tier.
+  const policy::PolicyInfo* costliest = nullptr;
+  // True if the request runs on the workers for namespaced and Audit policies.
+  bool is_low_priority = false;
+  // The CPU nanoseconds that low-priority policies have used on the other policies' heavy workers,
+  // in all attempts (policy_meter.h).
+  std::uint64_t guest_cpu = 0;
+  // True once low-priority policies have used up their time on the other policies' heavy workers.
+  // From then on, they run only on the low-priority workers.
+  bool has_evicted_guests = false;
   std::vector<Undecided> undecided;
-  std::vector<const policy::PolicyInfo*> passed;  // left out to save their memory
-  std::vector<const policy::PolicyInfo*> capped;  // they get hardly any memory
+  // Policies that have already passed, and are left out of the next evaluation to save memory.
+  std::vector<const policy::PolicyInfo*> passed;
+  // Policies that get hardly any memory in the next evaluation.
+  std::vector<const policy::PolicyInfo*> capped;
   bool masks_secrets = false;
-  bool is_user_excluded = false;  // of a request that is recorded all the same
+  // True if the user is excluded from policies, but the request is recorded anyway.
+  bool is_user_excluded = false;
 
   Time half_time() const { return begun + (deadline - begun) / 2; }
 };

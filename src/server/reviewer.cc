@@ -35,9 +35,9 @@ bool IsPolicyWrite(const webhooks::Endpoint& endpoint) {
   return endpoint.kyverno() != nullptr && !endpoint.kyverno()->asks_policies();
 }
 
-// An arena does not take a policy's memory back. So when policies together exceed that of a
-// request, the next evaluation does without one of them, if possible one whose result does not
-// depend on it.
+// Reduces the memory that the next evaluation needs, after the policies together have exceeded a
+// request's budget. An arena does not free a finished policy's memory, so policies are left out or
+// capped instead. Policies for which this cannot change the verdict are chosen first.
 void FreeMemory(const Attempt::Inputs& in, const PolicyMeter& meter, const webhooks::Reply& reply) {
   Review& review = in.review;
   const std::size_t before = review.capped.size() + review.passed.size();
@@ -61,7 +61,8 @@ void FreeMemory(const Attempt::Inputs& in, const PolicyMeter& meter, const webho
                               Refusal::kMemory});
 }
 
-// Returns whether there were any.
+// Marks as undecided the policies that must be left out because a lookup got no answer. Returns
+// true if there were any.
 bool AddUndecided(std::span<const lookup::Unanswered> unanswered, const engine::Answer& answer,
                   Review& review) {
   const std::size_t before = review.undecided.size();
@@ -74,7 +75,8 @@ bool AddUndecided(std::span<const lookup::Unanswered> unanswered, const engine::
   return review.undecided.size() != before;
 }
 
-// Returns whether there were any.
+// Marks as undecided the policies that need the object in another API version. Returns true if
+// there were any.
 bool AddUnconverted(std::span<const policy::PolicyInfo* const> policies, Review& review) {
   for (const policy::PolicyInfo* policy : policies) {
     Review::Undecided& item = review.undecided.emplace_back();
@@ -86,13 +88,15 @@ bool AddUnconverted(std::span<const policy::PolicyInfo* const> policies, Review&
   return !policies.empty();
 }
 
-// A request that no rule requires waits for half of its time at most, and is then admitted.
+// Returns the state of the request's recording. If the recording is optional, the request waits for
+// at most half of its time, and then counts as stored.
 background::Recording RecordingOf(const Review& review, Time now) {
   return review.receipt->is_optional && now >= review.half_time() ? background::Recording::kStored
                                                                   : review.receipt->load();
 }
 
-// A Deployment does not recognize a ReplicaSet whose template was changed, and creates another.
+// Returns true if a policy has changed the Pod template of a new ReplicaSet that has an owner. The
+// Deployment does not recognize such a ReplicaSet, and creates another.
 bool ChangesOwnedReplicaSet(const webhooks::Reply& reply) {
   const match::AdmissionRequest& request = reply.request;
   if (!reply.answer.mutated || request.resource.resource != "replicasets" || request.dry_run ||
@@ -112,8 +116,8 @@ transport::HttpAnswer PlainAnswer(int status, std::string_view text) {
 
 transport::HttpAnswer Reviewer::NoVerdict(Refusal reason, std::string_view why) {
   counters_.refusal(reason).Add();
-  // The API server shows its client the text of a 500, such as a missing permission, but not of a
-  // 503.
+  // The API server shows its client the text of a 500, but not that of a 503. So errors that the
+  // user can fix, such as a missing permission, get a 500.
   transport::HttpAnswer answer =
       PlainAnswer(reason == Refusal::kLookUp || reason == Refusal::kTooLarge ? 500 : 503,
                   arena_.Join({why, "\n"}));
@@ -121,7 +125,7 @@ transport::HttpAnswer Reviewer::NoVerdict(Refusal reason, std::string_view why) 
   return answer;
 }
 
-// Logs it, and returns the text for the API server.
+// Logs that the policy could not be evaluated, and returns the error text for the API server.
 std::string_view Reviewer::ReportUndecided(const policy::PolicyInfo& policy, const std::string& why,
                                            const webhooks::Reply& reply,
                                            std::string_view traceparent) {
@@ -172,14 +176,16 @@ Reviewer::Step Reviewer::Run(const webhooks::Endpoint& endpoint,
                   "this replica has not caught up with the policies of the webhook configuration");
     return Step::kAnswered;
   }
-  // After IsBehind, so that it is at least as new as what that has seen.
+  // The generation is read after IsBehind(), so that it is at least as new as the one that
+  // IsBehind() has checked.
   const Generation& generation = review.generation != nullptr ? *review.generation : *Current();
   const RoutedHook* hook = generation.routing->HookOf(endpoint);
   const Tier tier = review.tier;
   if (tier == Tier::kLoop && (IsPolicyWrite(endpoint) ||
                               (hook != nullptr && review.begun < hook->blocking_until.load()))) {
     review.tier = Tier::kMedium;
-    // A tenant can hold the heavy worker of low priority, so only a costly policy leads there.
+    // A tenant can keep the low-priority heavy worker busy, so a request does not go there merely
+    // because its body is large.
     review.is_low_priority =
         IsPolicyWrite(endpoint) || request.body.size() <= state_.budgets.Of(Tier::kMedium).max_body;
   }
@@ -187,7 +193,8 @@ Reviewer::Step Reviewer::Run(const webhooks::Endpoint& endpoint,
     review.tier = review.tier == Tier::kLoop ? Tier::kMedium : Tier::kHeavy;
   Step step = Step::kOutgrown;
   if (review.tier == tier) {
-    // Reading the clock twice for each policy would be a tenth of what some of them take.
+    // On an event loop, only every eighth request is timed. Reading the clock twice would add a
+    // tenth to the time of some policies.
     constexpr std::uint64_t kTimedEvery = 8;
     const auto timed_by =
         tier != Tier::kLoop || ++runs_ % kTimedEvery == 0 ? std::optional(thread_) : std::nullopt;
@@ -262,7 +269,8 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       FreeMemory(inputs, meter, reply);
       continue;
     }
-    // The policy may need a CRD or a ClusterRole that was created just before it.
+    // A denied policy is checked once more after a short wait, because it may need a CRD or a
+    // ClusterRole that was created just before it.
     if (!reply.answer.allowed && IsPolicyWrite(inputs.endpoint) && state_.cluster &&
         review.resume_at == Time()) {
       review.resume_at =
@@ -271,7 +279,8 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       review.memo.counts.clear();
       return Step::kWaits;
     }
-    // A message may quote a Secret. The API server gets it as it is, the log does not.
+    // A message may quote a Secret. The API server gets the message unchanged, but the log needs it
+    // masked, which takes another evaluation.
     const bool has_results = std::ranges::any_of(reply.answer.rows, Failed) ||
                              (state_.background != nullptr && !reply.answer.rows.empty());
     const bool is_logged = !review.undecided.empty() || (has_results && !inputs.records());
@@ -310,8 +319,9 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
   }
   const lookup::Unanswered* cause =
       lookup::OnlyReason(attempt.unanswered(), reply.answer, enforces);
-  // An outdated Ignore webhook also evaluates Fail policies, whose own webhook handles the failure.
-  // Only the CEL kinds could have denied on an error in this one.
+  // An outdated webhook with failurePolicy Ignore also evaluates policies with Fail, and leaves
+  // their failed lookups to their own webhook. Kyverno's CEL kinds are the exception, because only
+  // they can deny on an error in an Ignore webhook.
   const bool is_outdated =
       inputs.endpoint.route() && inputs.endpoint.route()->is_pinned() && inputs.hook == nullptr;
   if (cause != nullptr &&
@@ -335,7 +345,8 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
           .body = reply.body};
 }
 
-// The request is allowed only once it is in the journal, so that no crash can lose it.
+// Records the request for background rules. The request is allowed only once it is in the journal,
+// so that no crash can lose it.
 Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::Reply& reply,
                                 std::string_view traceparent, transport::HttpAnswer& answer) {
   using background::Recording;

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_SERVER_REVIEWER_H_
 #define PORTCULLIS_SERVER_REVIEWER_H_
 
-// Evaluates an admission request until there is a verdict, there can be none, or the request must
-// wait. Counts and logs the result. No I/O; one for each loop and each worker.
+// Evaluates an admission request until it has a verdict, cannot get one, or must wait. The reviewer
+// counts and logs the result, and does no other I/O. Each event loop and each worker has its own
+// reviewer.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,27 +19,30 @@ class Reviewer {
  public:
   enum class Step : std::uint8_t {
     kAnswered,
-    kWaits,     // for the API server: run it again once CanResume
-    kOutgrown,  // run it again in the tier that it names now
+    kWaits,     // the request waits for the API server; run it again once CanResume() is true
+    kOutgrown,  // the request exceeded its tier; run it again in the new Review::tier
   };
 
-  // `thread` is the index of its counters.
+  // `thread` is the index of this thread's counters in ServerState::loops.
   Reviewer(ServerState& state, std::size_t thread)
       : state_(state),
         thread_(thread),
         counters_(*state.loops[thread]),
         subscription_(state.publisher) {}
 
-  // Policies must be loaded. `answer` is valid until Release. `cpu_start` is ThreadCpuTime().
+  // Evaluates the request, which requires that policies have been loaded. `answer` is valid until
+  // Release(). `cpu_start` is the value of ThreadCpuTime() when the work began.
   Step Run(const webhooks::Endpoint& endpoint, const transport::HttpRequest& request,
            Review& review, std::uint64_t cpu_start, transport::HttpAnswer& answer);
   bool CanResume(const Review& review) const;
-  // An HTTP error, after which the caller's failurePolicy decides.
+  // Counts and returns an HTTP error, after which the webhook's failurePolicy decides about the
+  // request.
   transport::HttpAnswer NoVerdict(telemetry::Refusal reason, std::string_view why);
   // Frees the memory of the last Run.
   void Release();
 
-  // Also lets go of older generations.
+  // Returns the current generation of policies, and releases any older one that this reviewer
+  // holds.
   const Generation* Current() { return subscription_.Get(); }
 
  private:

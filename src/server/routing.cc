@@ -10,7 +10,7 @@
 namespace portcullis::server {
 namespace {
 
-// These are kept with each document from one load to the next.
+// These two results are cached with each policy document from one load to the next.
 struct KnownReach {
   std::string problem;
 };
@@ -43,7 +43,8 @@ Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Sn
   }
   protections_ = webhooks::Protections(needs);
   if (!target) return;
-  absl::flat_hash_map<std::uint64_t, const engine::SetDocument*> compiled;  // by a root's address
+  // By the address of a document's root.
+  absl::flat_hash_map<std::uint64_t, const engine::SetDocument*> compiled;
   for (const world::PolicySource& source : builder.policies().all()) {
     if (!source.loaded) continue;
     for (const doc::Value& root : {source.document.root, source.compiled->value})
@@ -68,7 +69,8 @@ Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Sn
   });
   controllers::PartialPlanner::FullPlan full_plan;
   for (const webhooks::HookPlan& plan : plans) {
-    if (plan.call == webhooks::Route::Call::kAgain) continue;  // its path has no revision
+    // This webhook's path has no revision.
+    if (plan.call == webhooks::Route::Call::kAgain) continue;
     RoutedHook& hook = hooks_[plan.revision];
     for (const webhooks::PolicyNeed* need : plan.policies) {
       hook.policies.insert(need->policy);
@@ -89,12 +91,13 @@ Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Sn
 void Routing::Translate(std::vector<webhooks::PolicyNeed>& needs,
                         const std::vector<doc::Value>& attached, const schema::TypeTable& types,
                         bool is_enabled) {
-  // Their webhooks must fit into one object if all hand-overs fail.
+  // Each translated policy has its own webhook. The limit ensures that they all fit into one
+  // configuration, even if no native policy takes over.
   constexpr std::size_t kMaxTranslated = 200;
   std::size_t translated = 0;
   for (webhooks::PolicyNeed& need : needs) {
     const std::string place = need.policy->kind + " " + need.policy->name;
-    // A policy in a file cannot own an object.
+    // A policy that was loaded from a file cannot be the owner of a native policy.
     if (need.policy->span.file != place || !controllers::AsksForNativePolicy(need.document))
       continue;
     controllers::NativeForm& form = native_[place];

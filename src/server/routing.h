@@ -1,14 +1,16 @@
 #ifndef PORTCULLIS_SERVER_ROUTING_H_
 #define PORTCULLIS_SERVER_ROUTING_H_
 
-// Which webhook evaluates which policy. The path of a registered webhook carries a revision
-// (webhooks/route.h), and a replica is in one of three states:
+// Decides which webhook evaluates which policy. The URL path of a registered webhook contains a
+// revision (webhooks/route.h), and a replica handles a call in one of three ways:
 //
-//   it has that revision    it evaluates exactly the webhook's policies
-//   it is past it           it evaluates all validations, and the mutations that the path names
-//   it does not know it     it catches up first, which leads to one of the above
+// - If the replica has that revision, it evaluates exactly the webhook's policies.
+// - If it has moved past the revision, it evaluates all validations, and the mutations that the
+//   path names.
+// - If it does not know the revision, it first catches up, which leads to one of the cases above.
 //
-// So whatever the configuration's policies and the replica's both deny is denied. Immutable.
+// So a request is always denied if both the registered and the replica's version of the policies
+// deny it. A Routing is immutable.
 
 #include <atomic>
 #include <chrono>
@@ -39,28 +41,30 @@ namespace portcullis::server {
 
 // A registered webhook.
 struct RoutedHook {
-  // An evaluation could not be interrupted in time: until then, its requests skip the event loops.
+  // Until this time, the webhook's requests go straight to a worker, because an earlier evaluation
+  // blocked an event loop for too long.
   mutable std::atomic<std::chrono::steady_clock::time_point> blocking_until;
   absl::flat_hash_set<const policy::PolicyInfo*> policies;
-  bool enforces = false;  // one of them does
+  bool enforces = false;  // true if one of the policies can deny or change a request
 };
 
 struct PolicyTraits {
-  bool enforces = false;    // it can deny or change a request
-  bool uses_roles = false;  // of the requester
+  bool enforces = false;    // the policy can deny or change a request
+  bool uses_roles = false;  // the policy reads the requester's roles
   policy::kyverno::SelfService self_service;
 };
 
-// Namespaced and Audit policies must not delay the others (workers.h). `traits` may be null.
+// Returns true for namespaced and Audit policies, which must not delay the others (workers.h).
+// `traits` may be null.
 inline bool IsLowPriority(const policy::PolicyInfo& policy, const PolicyTraits* traits) {
   return !policy.ns.empty() || traits == nullptr || !traits->enforces;
 }
 
 class Routing {
  public:
-  // For the policies that `builder` has built. Without `target` there are no webhooks.
-  // Among builders with the same KnownDocuments, `settings_state` must change whenever `target` or
-  // `filter` does.
+  // Plans the webhooks for the policies that `builder` has built. Without `target`, there are no
+  // webhooks. Results are cached across builders that share their KnownDocuments, so
+  // `settings_state` must change whenever `target` or `filter` does.
   Routing(world::Builder& builder, const std::shared_ptr<const engine::Snapshot>& snapshot,
           const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes,
           std::vector<webhooks::PolicyNeed> recordings = {},
@@ -68,29 +72,31 @@ class Routing {
   Routing(const Routing&) = delete;
   Routing& operator=(const Routing&) = delete;
 
-  // As JSON, at most one of each kind.
+  // Returns the webhook configurations as JSON, with at most one of each kind.
   const std::vector<std::string>& configurations() const { return configurations_; }
-  // By revision.
+  // Returns the registered webhooks, by revision.
   const std::map<std::string, RoutedHook, std::less<>>& hooks() const { return hooks_; }
-  // By ClusterObject::place.
+  // Returns the generated native policies, by the ClusterObject::place of their Kyverno policy.
   const std::map<std::string, controllers::NativeForm>& native() const { return native_; }
-  // Why no request reaches the policy at that place; empty if one can.
+  // Returns the reason why no request can reach the policy named by `place`, or an empty string if
+  // one can.
   std::string WhyUnreachable(const std::string& place) const {
     const auto found = unreachable_.find(place);
     return found == unreachable_.end() ? std::string() : found->second;
   }
-  // Null without webhooks.
+  // Returns the settings for registering webhooks, or null if there are no webhooks.
   const webhooks::WebhookTarget* target() const { return target_ ? &*target_ : nullptr; }
-  // Plans the webhooks of only some of the policies. Null without webhooks.
+  // Returns the planner for webhooks that cover only some of the policies, or null if there are no
+  // webhooks.
   const std::shared_ptr<const controllers::PartialPlanner>& planner() const { return planner_; }
-  // Null: the policy does nothing at admission.
+  // Returns the policy's traits, or null if the policy does nothing at admission.
   const PolicyTraits* Find(const policy::PolicyInfo& policy) const {
     const auto found = traits_.find(&policy);
     return found == traits_.end() ? nullptr : &found->second;
   }
-  // The webhook whose revision the path names, or null.
+  // Returns the webhook whose revision is in the endpoint's path, or null if there is none.
   const RoutedHook* HookOf(const webhooks::Endpoint& endpoint) const;
-  // Whether a webhook records requests for the policy.
+  // Returns true if a webhook records requests for the policy's background rules.
   bool Records(const policy::PolicyInfo& policy) const { return recorded_.contains(&policy); }
   const webhooks::Protections& protections() const { return protections_; }
 
@@ -109,29 +115,31 @@ class Routing {
   webhooks::Protections protections_;
 };
 
-// The policies that one call evaluates. It borrows its arguments.
+// Selects the policies that one webhook call evaluates. The constructor's arguments must outlive
+// this object.
 class RoutedPolicies {
  public:
   RoutedPolicies(const Routing& routing, const webhooks::Endpoint& endpoint,
                  const match::AdmissionRequest& request);
   bool Includes(const policy::PolicyInfo& policy) const;
-  // Whether this call must decide for a policy that it cannot convert the object for. An outdated
-  // webhook and that for second runs leave it to the policy's own.
+  // Returns true if this call is responsible for a policy that needs the object in another API
+  // version. An outdated webhook, and the webhook that runs mutations a second time, leave such a
+  // policy to its own webhook.
   bool NeedsConversion() const;
 
  private:
   const Routing& routing_;
   const webhooks::Endpoint& endpoint_;
   const RoutedHook* hook_;
-  std::string_view namespace_;  // of the object; empty for a Namespace
+  std::string_view namespace_;  // the object's namespace; empty for a Namespace
   webhooks::Protections::Request protected_;
 };
 
-// The revisions that this replica is known to have reached. Thread-safe.
+// A thread-safe set of the webhook revisions that this replica is known to have caught up with.
 class ReachedRevisions {
  public:
   void Add(std::string_view revision) {
-    constexpr std::size_t kMax = 4096;  // one that is forgotten costs a catch-up
+    constexpr std::size_t kMax = 4096;  // a forgotten revision only costs another catch-up
     const std::lock_guard lock(mutex_);
     if (revisions_.size() >= kMax) revisions_.clear();
     revisions_.emplace(revision);

@@ -33,7 +33,8 @@ TEST(ServedKinds, GiveTheScopeOfEveryKindThatIsNotBuiltIn) {
   EXPECT_FALSE(types.FindKind("projectcalico.org/v3", "IPPool")->namespaced);
   EXPECT_TRUE(types.FindKind("projectcalico.org/v3", "NetworkSet")->namespaced);
 
-  // The same objects, so that nothing is loaded again; also during an outage of that API server.
+  // Unchanged kinds keep the same objects, so that nothing is reloaded. That also holds during an
+  // outage of their API server.
   EXPECT_EQ(ServedKindsOf(discovery(current), served), served);
   EXPECT_EQ(ServedKindsOf(discovery(R"({"version":"v3","freshness":"Stale"})"), served), served);
   EXPECT_TRUE(

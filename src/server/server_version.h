@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_SERVER_VERSION_H_
 #define PORTCULLIS_SERVER_SERVER_VERSION_H_
 
-// Makes the API server's version the target of this process. Nothing waits for the answer. Used on
-// the loop's thread.
+// Asks the API server for its version, and makes that the Kubernetes version that this process
+// targets. Nothing blocks on the answer. Use this class only on the event loop's thread.
 
 #include <cstdint>
 #include <functional>
@@ -18,14 +18,16 @@ namespace portcullis::server {
 
 class ServerVersion {
  public:
-  // `client` and `log` are borrowed. `answered` runs when the target has been set.
+  // `client` and `log` must outlive this object. `answered` is called when the target version has
+  // been set.
   ServerVersion(kube::ApiClient& client, telemetry::Log& log, std::function<void()> answered = {})
       : client_(client), log_(log), on_answer_(std::move(answered)) {}
   ~ServerVersion() { client_.Cancel(call_); }
   ServerVersion(const ServerVersion&) = delete;
   ServerVersion& operator=(const ServerVersion&) = delete;
 
-  // Asks once in each epoch, because an upgrade of the server begins a new one.
+  // Requests the version, unless it is already known for this `epoch`. An upgrade of the API server
+  // begins a new epoch.
   void Ask(std::uint64_t epoch) {
     if (answered_ == epoch) return;
     client_.Cancel(call_);

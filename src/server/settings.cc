@@ -62,7 +62,8 @@ bool Settings::Read(std::string_view key, std::string_view text) {
     if (!value.is_list() || !webhooks::IsValidFilter({{}, {}, value})) return false;
     hooks_.conditions = value;
   } else if (key == "webhooks") {
-    if (value.is_list() && value.size() != 0) value = value.as_list().front();  // of older charts
+    // Older charts write a list.
+    if (value.is_list() && value.size() != 0) value = value.as_list().front();
     webhooks::HookFilter filter = hooks_;
     if (const doc::Value* selector = doc::Member(value, "namespaceSelector"))
       filter.namespace_selector = *selector;

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SERVER_SETTINGS_H_
 #define PORTCULLIS_SERVER_SETTINGS_H_
 
-// The settings that can change while the server runs: those of its flags, combined with Kyverno's
-// ConfigMap under --kyverno-compat. Immutable.
+// An immutable snapshot of the settings that can change while the server runs. It combines the
+// server's flags with Kyverno's ConfigMap, which is read under --kyverno-compat.
 
 #include <string_view>
 
@@ -22,7 +22,8 @@ class Settings {
   const provider::KyvernoSettings& kyverno() const { return kyverno_; }
   bool success_events() const { return success_events_; }
   std::string_view success_actions() const { return success_actions_; }
-  // With the configured selectors, conditions and metadata, which borrow from this.
+  // Returns `target` with the configured selectors, match conditions, labels and annotations. These
+  // values point into this object.
   webhooks::WebhookTarget Completed(webhooks::WebhookTarget target) const;
 
  private:

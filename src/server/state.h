@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_SERVER_STATE_H_
 #define PORTCULLIS_SERVER_STATE_H_
 
-// What the threads of a server share. Thread-safe.
+// The state that the threads of a server share. It is thread-safe.
 
 #include <atomic>
 #include <cstddef>
@@ -39,7 +39,8 @@ struct ServerState {
       loops.push_back(std::make_unique<telemetry::LoopCounters>());
   }
 
-  // As controllers::Manager::CatchUp.
+  // Starts to catch up with the cluster's policies. Returns a function that returns true once that
+  // is done (see controllers::Manager::CatchUp).
   std::function<bool()> StartCatchUp() {
     return [this, wanted = catch_up()] { return epoch.load() >= wanted; };
   }
@@ -50,36 +51,45 @@ struct ServerState {
   Publisher publisher;
   transport::IdentityHolder identity;
   ClientAuthority clients;
-  std::vector<std::unique_ptr<telemetry::LoopCounters>> loops;  // of the loops, then of the workers
+  // The counters of each event loop, followed by those of each worker.
+  std::vector<std::unique_ptr<telemetry::LoopCounters>> loops;
 
-  // Set before the first loop starts.
+  // The fields from here to `is_webhook` are set before the first event loop starts.
   Workers* workers = nullptr;
-  background::Runtime* background = nullptr;  // with --controllers
+  background::Runtime* background = nullptr;  // set only with --controllers
   std::optional<lookup::ClusterAccess> cluster;
-  std::optional<lookup::ClusterAccess> standalone;  // without a cluster: registries and services
-  std::optional<PermissionSettings> permissions;    // with --register
-  std::function<std::uint64_t()> catch_up;          // ClusterWatch::CatchUp, if there is a cluster
-  std::string own_accounts;  // with --register: how the names of our ServiceAccounts begin
+  // Gives access to registries and services when there is no cluster.
+  std::optional<lookup::ClusterAccess> standalone;
+  std::optional<PermissionSettings> permissions;  // set only with --register
+  // Calls ClusterWatch::CatchUp. It is set only if there is a cluster.
+  std::function<std::uint64_t()> catch_up;
+  // With --register, this is the prefix of the user names of our own ServiceAccounts.
+  std::string own_accounts;
   bool ignores_failures = false;
-  std::optional<Observation> observation;  // with --observe
+  std::optional<Observation> observation;  // set only with --observe
   bool kyverno_compat = false;
-  std::unique_ptr<background::KyvernoMetrics> kyverno_metrics;  // with that, unless it observes
-  bool is_webhook = true;                                       // not only the controllers' Pod
+  // Set only with --kyverno-compat and without --observe.
+  std::unique_ptr<background::KyvernoMetrics> kyverno_metrics;
+  bool is_webhook = true;  // False in a Pod that runs only the controllers.
 
-  // Both are updated after the generation that they describe is published.
+  // `reached` and `epoch` are updated only after the generation that they describe has been
+  // published.
   ReachedRevisions reached;
   std::atomic<std::uint64_t> epoch{0};
 
-  std::atomic<bool> draining{false};               // about to stop: not ready any more
-  std::atomic<bool> stopped{false};                // evaluations are interrupted
-  std::atomic<std::uint64_t> turned_away{0};       // connections over the limit
-  std::atomic<std::uint64_t> load_nanoseconds{0};  // that the last load took
+  std::atomic<bool> draining{false};          // the server is about to stop, and is no longer ready
+  std::atomic<bool> stopped{false};           // evaluations are interrupted
+  std::atomic<std::uint64_t> turned_away{0};  // connections over the limit
+  std::atomic<std::uint64_t> load_nanoseconds{0};  // how long the last policy load took
   std::atomic<std::uint64_t> mutated_replica_sets{0};
   std::atomic<std::uint64_t> exempt_requests{0};
-  std::atomic<bool> lacks_kyverno_config{false};       // ClusterOptions::config_missing
-  std::atomic<std::optional<bool>> waits_for_kyverno;  // RuntimeOptions::waits_for_kyverno
-  std::atomic<bool> is_kyverno_running{false};         // KyvernoWatch
-  telemetry::Troubles sources;                         // what keeps policies from being read
+  // True if Kyverno's ConfigMap is missing (see ClusterOptions::config_missing).
+  std::atomic<bool> lacks_kyverno_config{false};
+  // True while the controllers are paused because Kyverno's are running (see
+  // RuntimeOptions::waits_for_kyverno).
+  std::atomic<std::optional<bool>> waits_for_kyverno;
+  std::atomic<bool> is_kyverno_running{false};  // set from KyvernoWatch
+  telemetry::Troubles sources;                  // The problems that keep policies from being read.
   net::ExpiringCache<std::string> ttl_warnings{std::size_t{64} << 10};  // by resource
   controllers::RegistrationStatus registration;
   controllers::OtherWriters other_writers{&log};

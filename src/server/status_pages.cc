@@ -14,7 +14,7 @@
 namespace portcullis::server {
 namespace {
 
-// For each policy with the condition Reachable=False, the reason.
+// Returns the reason for each policy that has the condition Reachable=False.
 std::vector<std::string_view> UnreachablePolicies(const Generation& generation) {
   std::vector<std::string_view> out;
   if (generation.for_controllers == nullptr) return out;
@@ -42,14 +42,15 @@ void AppendPolicies(const Generation& generation, std::string& out) {
   for (const std::string_view why : UnreachablePolicies(generation)) out.append(why).append("\n");
 }
 
-// Several policies may read the same resource.
+// Returns the number of resources that cannot be read. A resource counts once, even if several
+// policies need it.
 std::size_t UnreadableResources(const ServerState& state, const Generation& generation) {
   std::set<std::string_view> names;
   for (const lookup::Unreadable& item : generation.unreadable) names.insert(item.what);
   return names.size() + (state.background == nullptr ? 0 : state.background->unreadable_triggers());
 }
 
-// Null: it is ready.
+// Returns the reason why the server is not ready, or null if it is ready.
 const char* WhyNotReady(const ServerState& state, const Generation* generation) {
   if (generation == nullptr) return "no policies are loaded yet\n";
   if (state.draining.load(std::memory_order_relaxed)) return "stopping\n";
@@ -64,7 +65,8 @@ std::vector<registry::KmsKeys::Health> KmsHealth(const ServerState& state) {
   return access->remote->kms().HealthOfAll();
 }
 
-// The scripts of `migrate plan` stop at a line that starts with "the KMS key".
+// Appends the problems of KMS keys. The scripts of `migrate plan` stop at a line that starts with
+// "the KMS key", so that prefix must not change.
 void AppendKmsKeys(const ServerState& state, std::string& out) {
   for (const registry::KmsKeys::Health& key : KmsHealth(state)) {
     if (key.is_pending) out += "the KMS key " + key.address + " is still being fetched\n";

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_SERVER_STATUS_PAGES_H_
 #define PORTCULLIS_SERVER_STATUS_PAGES_H_
 
-// The bodies of /readyz and /metrics. Thread-safe.
+// Builds the response bodies of /readyz and /metrics. The functions are thread-safe.
 
 #include <string>
 
@@ -9,7 +9,8 @@
 
 namespace portcullis::server {
 
-// Starts with "ok" if the server is ready. `generation` is null before the first load.
+// Returns the body of /readyz, which starts with "ok" if the server is ready. `generation` is null
+// before the first load.
 std::string ReadyText(const ServerState& state, const Generation* generation, bool verbose);
 std::string MetricsPage(const ServerState& state, const Generation* generation);
 

@@ -19,7 +19,8 @@ namespace {
 
 using doc::Value;
 
-// The items of a list do not say what they are.
+// Returns the object with `apiVersion` and `kind`, which the items of a list lack, and without the
+// `dropped_metadata` fields.
 Value Typed(const lookup::ClusterResource& resource, const Value& object,
             std::initializer_list<std::string_view> dropped_metadata, base::Arena& arena) {
   const Value* found = doc::Member(object, "metadata");
@@ -57,7 +58,8 @@ struct ChargedObject : lookup::CachedObject {
   std::optional<base::ByteBudget::Share> share;
 };
 
-// With some room for padding, which depends on where an arena's blocks end.
+// Returns the arena size that a copy of `value` needs. It adds some room for padding, which depends
+// on where the arena's blocks end.
 std::size_t SizeOfCopy(const Value& value) {
   base::Arena trial;
   doc::DeepCopy(trial, value);
@@ -86,7 +88,7 @@ StoredDocument StoreDocument(const lookup::ClusterResource& resource, const Valu
         arena, Typed(resource, object, {"managedFields", "resourceVersion"}, arena), "status"));
     if (const Value* status = doc::Member(object, "status")) out.status = json::ToString(*status);
     base::ShrinkToFit(made.text, out.status);
-  } else if (name.ends_with(".kyverno.io")) {  // discovery says enough about these
+  } else if (name.ends_with(".kyverno.io")) {  // discovery describes Kyverno's kinds well enough
     out.defines_policies = DefinesPolicies(object);
     return out;
   } else {

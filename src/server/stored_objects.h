@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SERVER_STORED_OBJECTS_H_
 #define PORTCULLIS_SERVER_STORED_OBJECTS_H_
 
-// What informers keep of the objects of a cluster. Pure functions.
+// Converts the objects of a cluster into the form that informers cache. The functions have no side
+// effects.
 
 #include <memory>
 #include <string>
@@ -15,26 +16,30 @@
 namespace portcullis::server {
 
 struct StoredDocument {
-  std::shared_ptr<const controllers::ClusterObject> object;  // null: it is not needed
+  std::shared_ptr<const controllers::ClusterObject> object;  // null if the object is not needed
   std::string status;                                        // JSON
-  bool defines_policies = false;  // an established CRD of a kind that is evaluated
-  std::string why_outdated = {};  // of such a CRD: the fields that it drops or refuses
+  bool defines_policies = false;  // True for an established CRD of a policy kind that we evaluate.
+  // For a CRD of a policy kind, this names the fields that the CRD drops or rejects.
+  std::string why_outdated = {};
 };
 using DocumentInformer = kube::Informer<StoredDocument>;
 using DataInformer = kube::Informer<std::shared_ptr<const lookup::CachedObject>>;
 
-// Of a policy or a CRD. A change of status alone keeps the instance in `previous`.
+// Returns the cached form of a policy or a CRD. If only the status has changed, the result shares
+// its `object` with `previous`.
 StoredDocument StoreDocument(const lookup::ClusterResource& resource, const doc::Value& object,
                              const StoredDocument* previous);
 
-// Of an object that policies read. Unless `whole`, the metadata has only names and labels.
-// Null if there is a `budget` and it has no room. The object keeps its share until it is destroyed.
+// Returns the cached form of an object that policies read. Unless `whole` is set, the metadata
+// keeps only names and labels. If `budget` is given, the object is charged to it until it is
+// destroyed, and the result is null if there is no room.
 std::shared_ptr<const lookup::CachedObject> StoreData(
     const lookup::ClusterResource& resource, bool whole,
     const std::shared_ptr<base::ByteBudget>& budget, const doc::Value& object,
     const std::shared_ptr<const lookup::CachedObject>* previous);
 
-// What the informer has now; it may be null.
+// Returns a snapshot of the informer's current objects. If `informer` is null, the result has no
+// objects.
 std::shared_ptr<lookup::CachedKind> CachedKindOf(const lookup::ClusterResource& resource,
                                                  const DataInformer* informer);
 

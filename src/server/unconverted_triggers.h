@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_SERVER_UNCONVERTED_TRIGGERS_H_
 #define PORTCULLIS_SERVER_UNCONVERTED_TRIGGERS_H_
 
-// A request is recorded as it arrives, so the API server must convert it to the version that a rule
-// names. It does not if tenants that name different versions have to share a webhook.
+// A request that triggers background rules is recorded as it arrives, so the API server must
+// convert it to the version that a rule names. That fails if tenants whose rules name different
+// versions have to share a webhook.
 
 #include <vector>
 
@@ -12,7 +13,8 @@
 
 namespace portcullis::server {
 
-// The namespaced policies of a recording webhook that need the request only in other versions.
+// Returns the namespaced policies of a recording webhook that need this request, but only in
+// another API version.
 std::vector<const policy::PolicyInfo*> PoliciesNeedingAnotherVersion(
     const background::Catalog& catalog, const RoutedHook& hook,
     const match::AdmissionRequest& request);

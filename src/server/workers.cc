@@ -8,7 +8,7 @@
 namespace portcullis::server {
 namespace {
 
-// Copies the texts into `storage` and points them there.
+// Copies the texts into `storage`, and points each view at its copy.
 void Keep(std::initializer_list<std::string_view*> texts, std::string& storage) {
   std::size_t size = 0;
   for (const std::string_view* text : texts) size += text->size();

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_SERVER_WORKERS_H_
 #define PORTCULLIS_SERVER_WORKERS_H_
 
-// The threads for requests that are too costly for an event loop (budgets.h). Namespaced and Audit
-// policies have threads of their own, so that they cannot delay enforcement. Thread-safe.
+// Runs the requests that are too costly for an event loop (budgets.h) on worker threads. Namespaced
+// and Audit policies have threads of their own, so that they cannot delay enforcement. The Workers
+// class is thread-safe.
 
 #include <array>
 #include <atomic>
@@ -21,26 +22,28 @@
 
 namespace portcullis::server {
 
-// An admission request that is not answered at once. Its stage says which thread may touch it.
+// An admission request that cannot be answered at once. Its `stage` says which thread may access
+// it.
 struct Job {
   enum class Stage : std::uint8_t {
-    kWaiting,    // for the API server; its loop has it
-    kOffloaded,  // the workers have it
-    kAnswered,   // its loop has it
+    kWaiting,    // waiting for the API server; the job's event loop owns it
+    kOffloaded,  // the workers own the job
+    kAnswered,   // the job's event loop owns it again
   };
 
   Job(const transport::HttpRequest& the_request, Review the_review, std::function<void()> the_wake);
   Job(const Job&) = delete;
   Job& operator=(const Job&) = delete;
 
-  // Copies it.
+  // Stores a copy of the answer, and marks the job as answered.
   void SetAnswer(const transport::HttpAnswer& the_answer);
 
-  std::string text;  // of all fields of the request
+  std::string text;  // owns the text that the fields of `request` point to
   transport::HttpRequest request;
   Review review;
-  const std::function<void()> wake;  // its loop
-  Time queued_until;                 // when it is withdrawn from the workers
+  const std::function<void()> wake;  // wakes the job's event loop
+  // If no worker has started the job by this time, it is withdrawn from the queue.
+  Time queued_until;
   std::atomic<Stage> stage{Stage::kWaiting};
   std::string answer_text;
   transport::HttpAnswer answer;
@@ -55,8 +58,8 @@ class Workers {
 
   // Queues the job for the tier and the priority of its review.
   void Submit(const std::shared_ptr<Job>& job);
-  // Takes the job back if it is still queued after half of its remaining time, or if it has low
-  // priority and many are queued before it.
+  // Removes the job from its queue and returns true if it has waited for half of its remaining
+  // time, or if it has low priority and many jobs are ahead of it.
   bool WithdrawIfLate(const std::shared_ptr<Job>& job);
   // Interrupts the evaluations and waits for the threads. Queued jobs stay unanswered.
   void Stop();
@@ -78,7 +81,8 @@ class Workers {
   std::vector<std::thread> threads_;
 };
 
-// Runs the job on this thread, and passes it on to whoever continues it.
+// Runs the job on this thread. Afterwards the job is answered, waits for the API server, or is
+// queued for a higher tier.
 void Advance(const std::shared_ptr<Job>& job, Reviewer& reviewer, Workers& workers);
 
 }  // namespace portcullis::server
