@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_KUBE_CREDENTIAL_SOURCE_H_
 #define PORTCULLIS_KUBE_CREDENTIAL_SOURCE_H_
 
-// A login that has to be fetched and renewed: an exec plugin or an OpenID Connect provider.
-// The thread of one loop.
+// The interface to a login whose credentials have to be fetched and renewed, such as an exec plugin
+// or an OpenID Connect provider. Use it only on the thread of one event loop.
 
 #include <uv.h>
 
@@ -16,11 +16,12 @@
 
 namespace portcullis::kube {
 
-// How to show who we are.
+// The credentials with which the client authenticates to the API server.
 struct Credential {
-  std::string token;                             // empty: none
-  std::shared_ptr<const net::TlsOptions> trust;  // with our certificate; null: we have none
-  std::int64_t expires = 0;                      // seconds since 1970; 0: it does not
+  std::string token;  // empty if there is no bearer token
+  // TLS options that include the client certificate, or null if there is no such certificate.
+  std::shared_ptr<const net::TlsOptions> trust;
+  std::int64_t expires = 0;  // seconds since 1970, or 0 if it never expires
 };
 
 class CredentialSource {
@@ -31,11 +32,11 @@ class CredentialSource {
   CredentialSource& operator=(const CredentialSource&) = delete;
 
   using Reader = std::function<void(const base::Result<Credential>& credential)>;
-  // Calls `reader` once, maybe from here.
+  // Calls `reader` once with the credential or an error, possibly before this function returns.
   virtual void Get(uv_loop_t* loop, Reader reader) = 0;
-  // The server rejected the credential.
+  // Discards the cached credential. Call this when the server has rejected it.
   virtual void Forget() = 0;
-  // Releases the loop. Waiting readers get an error.
+  // Stops using the event loop. Readers that are still waiting get an error.
   virtual void Stop() = 0;
 };
 

@@ -26,7 +26,7 @@ struct DiscoveredResource {
   std::vector<std::string> subresources;
 
   bool Allows(std::string_view verb) const;
-  // Of the collection in all namespaces.
+  // Returns the URL path that lists this resource in all namespaces.
   std::string Path() const;
 };
 
@@ -38,12 +38,13 @@ class ApiDiscovery {
   // Adds the groups of an APIGroupDiscoveryList. Any other document adds nothing.
   void Add(const doc::Value& list);
 
-  // In the order of the response, which has the preferred version of each group first.
+  // Returns all resources in the order of the response, which has the preferred version of each
+  // group first.
   const std::vector<DiscoveredResource>& resources() const { return resources_; }
-  // In its preferred version. Null: it is not served.
+  // Returns the resource in its preferred version, or null if it is not served.
   const DiscoveredResource* Find(std::string_view group, std::string_view plural) const;
-  // The groups with a version whose aggregated API server is down. Their resources may be missing
-  // from resources(), which does not mean that they were removed.
+  // Returns the groups that have a version whose aggregated API server is down. Their resources may
+  // be missing from resources(), although they have not been removed.
   const std::set<std::string, std::less<>>& stale_groups() const { return stale_groups_; }
 
  private:

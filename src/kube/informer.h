@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_KUBE_INFORMER_H_
 #define PORTCULLIS_KUBE_INFORMER_H_
 
-// A cache of one API collection, kept current by a Reflector. Thread of the loop only.
+// A cache of one API collection, which a Reflector keeps up to date. Use it only on the event
+// loop's thread.
 
 #include <concepts>
 #include <cstdint>
@@ -27,7 +28,8 @@ class Informer final : public Reflector {
   };
   using Key = std::pair<std::string, std::string>;  // namespace, name
   using Entries = std::map<Key, Entry>;
-  // Keeps the fields that are needed. `previous` is what was kept of an earlier version, or null.
+  // A function that extracts the fields to cache from an object. `previous` is the cached value of
+  // an earlier version, or null.
   using Transform = std::function<Stored(const doc::Value& object, const Stored* previous)>;
 
   Informer(ApiClient& client, telemetry::Complaints& complaints, WatchTarget target,
@@ -37,15 +39,18 @@ class Informer final : public Reflector {
 
   const Entries& entries() const { return entries_; }
 
-  // Tells `observer` of each object that is added (`before` is null), changed or deleted (`after`
-  // is null), once entries() has the change. During the first list, is_synced() is false.
+  // An observer is called for each object that is added (`before` is null), changed or deleted
+  // (`after` is null), after entries() reflects the change. During the first list, is_synced() is
+  // false.
   using Observer = std::function<void(const Key& key, const Stored* before, const Stored* after)>;
   void Observe(Observer observer) { observer_ = std::move(observer); }
 
-  // While the observer is told of a deletion: the last state of the object, or null after a list.
+  // Returns the last state of the deleted object while the observer is being called for a deletion.
+  // The value is null if a list, not an event, revealed the deletion.
   const doc::Value& deleted() const { return deleted_; }
 
-  // Also takes the response to a write, ahead of its event. Older events are then ignored.
+  // Applies a watch event to the cache. Callers may also pass the response to a write before its
+  // event arrives, and older events are then ignored.
   bool Apply(const doc::Value& object, bool deleted) override {
     const Key key = KeyOf(object);
     const auto known = entries_.find(key);
@@ -76,7 +81,8 @@ class Informer final : public Reflector {
             transform_(object, known == entries_.end() ? nullptr : &known->second.stored)};
   }
 
-  // After etcd has been restored, a version can come again with other content.
+  // Compares the content as well as the resourceVersion, because after a restore of etcd the same
+  // version can have different content.
   static bool IsSame(const Entry& a, const Entry& b) {
     if constexpr (std::equality_comparable<Stored>) {
       if (a.stored != b.stored) return false;
@@ -89,7 +95,8 @@ class Informer final : public Reflector {
     differing_.clear();
   }
 
-  // Only differences wait for the end of the list, so that it does not double the memory.
+  // Only new and changed objects are set aside until the list ends, so that a list does not double
+  // the memory in use.
   void AddListed(const doc::Value& object) override {
     Key key = KeyOf(object);
     if (key.second.empty()) return;

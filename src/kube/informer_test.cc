@@ -1,4 +1,5 @@
-// What an informer holds and tells while it lists, with scripted answers.
+// Tests what an informer caches and reports to its observer during a list, using scripted
+// responses.
 
 #include "kube/informer.h"
 
@@ -14,7 +15,7 @@
 namespace portcullis::kube {
 namespace {
 
-// An informer has one call at a time.
+// A fake transport that remembers only the last call, since an informer makes one call at a time.
 struct LastCall final : net::HttpTransport {
   CallId Start(net::HttpRequest request, net::HttpCallbacks given) override {
     url = request.url;

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_KUBE_KUBECONFIG_FILE_H_
 #define PORTCULLIS_KUBE_KUBECONFIG_FILE_H_
 
-// One kubeconfig file as a document. Thread-safe.
+// Reads one kubeconfig file as a document. The functions are thread-safe.
 
 #include <filesystem>
 #include <string>
@@ -13,13 +13,15 @@
 
 namespace portcullis::kube {
 
-// Always a map. An empty file gives an empty one.
+// Parses the file. The result is always a map, and an empty file gives an empty map.
 base::Result<doc::Value> ParseKubeconfig(const std::string& path, base::Arena& arena);
 
-// The item of the list `kind`s that has this name, such as one of `users`; null if there is none.
+// Returns the item with this name from one of the kubeconfig's lists, or null if there is none.
+// `kind` is the singular of the list's name, such as "user" for `users`.
 const doc::Value* FindNamed(const doc::Value& owner, std::string_view kind, std::string_view name);
 
-// `NAME-data` in base64, or the file that `NAME` names, relative to `folder`.
+// Returns the decoded base64 content of the field `<name>-data`, or else the content of the file
+// named in the field `<name>`. That path is relative to `folder`.
 base::Result<std::string> DataOrFile(const doc::Value& owner, const std::string& name,
                                      const std::filesystem::path& folder);
 

@@ -28,7 +28,8 @@ base::Error OidcError(const std::string& why) {
   return {base::ErrorCode::kInvalid, "the oidc login: " + why};
 }
 
-// Whether a JWT is good for another ten seconds. The API server checks the rest.
+// Returns true if the JWT is valid for another ten seconds. Only the expiry is checked here, and
+// the API server checks the rest.
 bool IsCurrent(std::string_view token) {
   token.remove_prefix(token.find('.') + 1);
   const std::string claims =
@@ -67,7 +68,8 @@ class OidcLogin final : public CredentialSource {
     Discover(issuer_ + "/.well-known/openid-configuration", 5);
   }
 
-  void Forget() override {}  // a token that has not expired would be renewed with the same claims
+  // A rejected token is kept until it expires, because a renewed one would have the same claims.
+  void Forget() override {}
 
   void Stop() override {
     http_.reset();
@@ -86,14 +88,15 @@ class OidcLogin final : public CredentialSource {
     return doc::MapAt(doc::MapAt(doc::MapAt(entry, "user"), "auth-provider"), "config");
   }
 
-  // Another client may have renewed the tokens, which can use up our refresh token.
+  // Reads the tokens from the kubeconfig again. Another client may have renewed them, which can
+  // invalidate our refresh token.
   void Reread() {
     if (std::error_code error; !std::filesystem::is_regular_file(path_, error)) return;
     base::Arena arena;
     const doc::Value file = ParseKubeconfig(path_, arena).value_or({});
     const doc::Value* entry = FindNamed(file, "user", user_);
     if (entry == nullptr || !is_stored_) return;
-    // Tokens of another provider must not reach this one.
+    // If the file now names another provider, its tokens must not be sent to this one.
     const doc::Value config = ConfigOf(*entry);
     const std::string_view issuer = config.StringAt("idp-issuer-url");
     if (issuer == issuer_ || issuer == issuer_ + "/") TakeTokens(config);
@@ -136,7 +139,8 @@ class OidcLogin final : public CredentialSource {
     });
   }
 
-  // Providers want the client's login either in a header or in the form, and do not say which.
+  // Exchanges the refresh token for new tokens. Providers expect the client's credentials either in
+  // a header or in the form, and do not say which, so both are tried.
   void Refresh(const std::string& url, bool in_header) {
     net::HttpRequest request;
     request.url = url;
@@ -171,7 +175,7 @@ class OidcLogin final : public CredentialSource {
     return Credential{id_token_, nullptr, 0};
   }
 
-  // kubectl holds the same lock file while it writes.
+  // Writes the tokens to the kubeconfig, while holding the same lock file that kubectl uses.
   base::Result<void> Store() const {
     if (std::error_code error; !std::filesystem::is_regular_file(path_, error))
       return base::Error(base::ErrorCode::kIo, path_ + " is not a file");
@@ -214,13 +218,13 @@ class OidcLogin final : public CredentialSource {
   const std::string path_;
   const std::string user_;
   std::string issuer_;
-  const std::string client_;  // escaped, as is the next
+  const std::string client_;  // `client_` and `secret_` are URL-escaped
   const std::string secret_;
-  const std::shared_ptr<const net::TlsOptions> tls_;  // one of these two is null
+  const std::shared_ptr<const net::TlsOptions> tls_;  // either `tls_` or `trust_` is null
   const std::shared_ptr<transport::TrustStore> trust_;
   std::string id_token_;
   std::string refresh_token_;
-  bool is_stored_ = true;  // otherwise the file has older tokens than these
+  bool is_stored_ = true;  // false if the kubeconfig still has older tokens
   std::vector<Reader> readers_;
   std::optional<net::HttpClient> http_;
 };
@@ -232,7 +236,8 @@ base::Result<std::shared_ptr<CredentialSource>> ReadOidcLogin(const doc::Value& 
   for (const char* name : {"idp-issuer-url", "client-id"}) {
     if (config.StringAt(name).empty()) return OidcError(std::string(name) + " is missing");
   }
-  // kubectl takes this path, unlike the others, from the working directory.
+  // Unlike other paths in a kubeconfig, kubectl resolves this one relative to the working
+  // directory.
   PC_ASSIGN(const std::string authorities, DataOrFile(config, "idp-certificate-authority", {}));
   std::shared_ptr<const net::TlsOptions> tls;
   std::shared_ptr<transport::TrustStore> trust;

@@ -1,10 +1,10 @@
 #ifndef PORTCULLIS_KUBE_OIDC_LOGIN_H_
 #define PORTCULLIS_KUBE_OIDC_LOGIN_H_
 
-// A kubeconfig user with `auth-provider: {name: oidc}`.
+// Logs in as a kubeconfig user that has `auth-provider: {name: oidc}`.
 //
-// The ID token is used until it expires, and is then renewed with the refresh token. As kubectl
-// does, this writes the new tokens to the kubeconfig, because a refresh token may work only once.
+// The ID token is used until it expires, and is then renewed with the refresh token. Like kubectl,
+// this code writes the new tokens to the kubeconfig, because a refresh token may work only once.
 
 #include <memory>
 #include <string>
@@ -15,7 +15,8 @@
 
 namespace portcullis::kube {
 
-// `config` is the provider's map of the user `user` in the file `path`.
+// Creates the login from `config`, which is the auth provider's `config` map for `user` in the
+// kubeconfig file at `path`.
 base::Result<std::shared_ptr<CredentialSource>> ReadOidcLogin(const doc::Value& config,
                                                               std::string path, std::string user);
 

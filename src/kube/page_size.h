@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_KUBE_PAGE_SIZE_H_
 #define PORTCULLIS_KUBE_PAGE_SIZE_H_
 
-// Bounds the pages of a list in bytes, although the API can only limit their number of objects. A
-// page that outgrows its bytes is abandoned, and asked for again with fewer objects. One thread.
+// Limits the size of a list's pages in bytes, although the API can limit only their number of
+// objects. A page that grows too large is abandoned and requested again with fewer objects. The
+// class is not thread-safe.
 
 #include <algorithm>
 #include <cstddef>
@@ -12,21 +13,24 @@ namespace portcullis::kube {
 
 class PageSize {
  public:
-  // `budget` is for all pages that a client receives at a time.
+  // `budget` is the total number of bytes for all pages that a client receives at the same time.
   explicit PageSize(std::size_t budget) : budget_(budget) {}
 
-  // How many objects to ask for, where `most` would do if they are small.
+  // Returns how many objects to request for the next page, up to `most`.
   int Limit(int most) const { return std::min(most, limit_); }
-  // For a page with that limit. A single object may take the whole budget, and so may the list of a
-  // server that ignores the limit.
+  // Returns the largest allowed size of a page that was requested with this `limit`. With a limit
+  // of 1, the page may take the whole budget. That allows for one large object, and for a server
+  // that ignores the limit.
   std::size_t MaxBytes(int limit) const { return limit == 1 ? budget_ : budget_ / kPages; }
 
-  // A page with that limit was too large. False: it cannot be smaller.
+  // Lowers the limit after a page with this `limit` was too large. Returns false if the limit was
+  // already 1.
   bool Shrink(int limit) {
     limit_ = std::max(limit / 8, 1);
     return limit > 1;
   }
-  // A page has arrived. The next aims at half of its bytes, and at most doubles.
+  // Adjusts the limit after a page has arrived. The next page aims at half of the allowed bytes,
+  // and the limit at most doubles.
   void Learn(std::size_t objects, std::size_t bytes) {
     if (objects == 0) return;
     const std::size_t fitting = budget_ / kPages / 2 / (bytes / objects + 1);

@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::size_t kListBudget = std::size_t{32} << 20;
 
-// Returns the number of requests.
+// Simulates listing objects of these sizes. Returns the number of requests, or -1 if an object does
+// not fit.
 int ReadAll(const std::vector<std::size_t>& objects) {
   PageSize size(kListBudget);
   int requests = 0;

@@ -18,11 +18,12 @@ constexpr std::uint64_t kHeartbeatSeconds = 24;  // plus jitter
 constexpr std::uint64_t kBookmarksMissedAfter = 150'000;
 constexpr std::uint64_t kDeadAfter = 40'000;
 constexpr std::uint64_t kStableWatch = 5'000;  // a watch this long resets the backoff
-// No etcd is restored, and no API server started on it, in less time.
+// Restoring etcd and starting an API server on it takes at least this many milliseconds, so a
+// shorter gap cannot hide a restore.
 constexpr std::uint64_t kRestart = 5'000;
 constexpr int kGone = 410;
 
-// The failure in the Status of an ERROR event.
+// Converts the Status object of a watch's ERROR event into a failed response.
 ApiAnswer FailureOf(const doc::Value& status) {
   ApiAnswer out;
   out.status = static_cast<int>(doc::IntegerAt(status, "code", 500));
@@ -115,7 +116,8 @@ void Reflector::StartList() {
   List({});
 }
 
-// Polling a resource without objects costs next to nothing, and rarely delays anything.
+// Resources that have had objects get watches first. Polling an empty resource costs almost
+// nothing, and rarely delays anything.
 int Reflector::rank() const { return (has_had_objects_ ? 2 : 0) + (target_.is_urgent ? 1 : 0); }
 
 std::string Reflector::api_group() const { return target_.path.substr(0, target_.path.rfind('/')); }
@@ -152,7 +154,8 @@ void Reflector::List(const std::string& page) {
 void Reflector::OnPage(const std::string& page, int limit, const ApiAnswer& answer) {
   if (answer.is_too_large && page_size_.Shrink(limit)) return List(page);
   const std::string next(MetadataField(answer.object, "continue"));
-  // Starting again would never end if every list takes longer than its token lasts.
+  // If the continue token has expired, go on with the one that the server offers. Starting again
+  // would never end if every list takes longer than its token lasts.
   if (answer.status == kGone && !page.empty() && !next.empty() && next != page) return List(next);
   if (!answer.ok()) return Retry(answer);
   const std::string_view version = MetadataField(answer.object, "resourceVersion");
@@ -197,10 +200,12 @@ void Reflector::Watch() {
                           [this](net::HttpResponse& response) { OnWatchEnd(response); }});
 }
 
-// One event on each line; the last line may be incomplete.
+// Processes the watch events that have arrived. Each line is one event, and the last line may be
+// incomplete.
 void Reflector::OnEvents(net::HttpResponse& response) {
   if (response.status != 200) return;
-  // A proxy may have held the request until a new API server was there.
+  // If the response began late, list again. A proxy may have held the request until a new API
+  // server had started, possibly on a restored etcd.
   if (!std::exchange(is_answered_, true) && uv_now(client_.loop()) - watch_began_ > kRestart)
     return Retry({0, {}, {}});
   if (uv_now(client_.loop()) - watch_began_ >= kStableWatch) failures_ = 0;
@@ -246,7 +251,8 @@ void Reflector::StopWatching() {
   std::erase(client_.watches().all, this);
 }
 
-// The successor lists, because its watch may have failed too, without a sign.
+// Passes the heartbeat role to another reflector. That reflector lists again, because its watch may
+// also have failed without notice.
 void Reflector::HandOverHeartbeat() {
   OpenWatches& watches = client_.watches();
   if (watches.heartbeat != this) return;
@@ -269,7 +275,7 @@ void Reflector::OnWatchEnd(const net::HttpResponse& response) {
 void Reflector::Retry(const ApiAnswer& failure) {
   client_.Cancel(call_);
   StopWatching();
-  // The other connections may be lost too, without a sign.
+  // If the heartbeat has lost its connection, the other watches may have silently lost theirs too.
   if (client_.watches().heartbeat == this && failure.status == 0 && !failure.problem.empty())
     client_.watches().Distrust();
   HandOverHeartbeat();

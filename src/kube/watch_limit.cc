@@ -7,7 +7,8 @@
 namespace portcullis::kube {
 namespace {
 
-// The other files are for the connections of the webhook and its lookups.
+// Caps `watches` at a quarter of the limit of open files. The rest is left for the connections of
+// the webhook and its lookups.
 std::size_t WithinFileLimit(std::size_t watches) {
   rlimit files{};
   if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return watches;

@@ -1,13 +1,13 @@
 #ifndef PORTCULLIS_KUBE_WATCH_LIMIT_H_
 #define PORTCULLIS_KUBE_WATCH_LIMIT_H_
 
-// Bounds the connections of a group of reflectors. Each watch holds one, with its TLS buffers, so
-// one watch for each of thousands of resources would exceed the memory limit.
+// Limits the number of connections of a group of reflectors. Each watch holds a connection with its
+// TLS buffers, so watching thousands of resources would exceed the memory limit.
 //
-// Lists take turns, so that a burst of them cannot delay the renewal of a Lease. After its list, a
-// reflector claims a watch. One that gets none is polled: it lists its objects again whenever its
-// turn comes. Its user sees the same changes as after a broken watch, only later. Thread of the
-// loop only.
+// Only a few lists run at a time, so that a burst of them cannot delay the renewal of a Lease.
+// After its list, a reflector claims a watch. A reflector that gets no watch is polled: it lists
+// its objects again whenever its turn comes. Its user sees the same changes as after a broken
+// watch, only later. Use this class only on the event loop's thread.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,16 +23,19 @@ namespace portcullis::kube {
 
 class WatchLimit {
  public:
-  // What the limit needs of a reflector.
+  // The interface through which the limit controls a reflector.
   class Member {
    public:
-    // A member takes the watch of one with a lower rank.
+    // Returns the member's priority. A member may take over the watch of a member with a lower
+    // rank.
     virtual int rank() const = 0;
-    // Members with the same value share an API server, and may all hang together.
+    // Returns the member's API group. Members of one group share an API server, and may all hang
+    // together.
     virtual std::string api_group() const = 0;
-    // It has lost its watch, and must call Poll.
+    // Called when the member has lost its watch. The member must then call Poll().
     virtual void YieldWatch() = 0;
-    // Its turn has come. Afterwards it must call Claim, Poll or Remove.
+    // Called when it is the member's turn to list. Afterwards the member must call Claim(), Poll()
+    // or Remove().
     virtual void StartList() = 0;
 
    protected:
@@ -41,20 +44,22 @@ class WatchLimit {
 
   static constexpr std::size_t kListsAtOnce = 32;
   static constexpr std::size_t kListsOfGroup = 4;
-  static constexpr std::uint64_t kPollSpacing = 50;  // milliseconds between two polls, at least
+  static constexpr std::uint64_t kPollSpacing = 50;  // the minimum milliseconds between two polls
 
-  // `watches` is lowered to a quarter of the limit of open files. A member is polled once in
-  // `period` milliseconds, or as often as kPollSpacing allows. This must outlive its members.
+  // `watches` is the maximum number of watches, and is capped at a quarter of the limit of open
+  // files. Each polled member lists once every `period` milliseconds, or as often as kPollSpacing
+  // allows. The limit must outlive its members.
   WatchLimit(uv_loop_t* loop, std::size_t watches, std::uint64_t period);
 
   std::size_t watches() const { return watches_; }
   std::size_t polled() const { return polled_.size(); }
 
-  // Whether the member may watch. If not, it must call Poll.
+  // Returns true if the member may watch. Otherwise the member must call Poll().
   bool Claim(Member& member);
-  // The member gives up its watch. It lists in the next round, or as soon as possible if `is_due`.
+  // Releases the member's watch and schedules a list, either in the next polling round or, if
+  // `is_due`, as soon as possible.
   void Poll(Member& member, bool is_due);
-  // It gives up its watch, its turn or its place in the round.
+  // Releases the member's watch, and cancels any list that it is running or waiting for.
   void Remove(Member& member);
 
  private:
@@ -66,13 +71,13 @@ class WatchLimit {
 
   const std::size_t watches_;
   const std::uint64_t period_;
-  // Each member is in at most one of these four.
+  // Each member is in at most one of the next four containers.
   std::vector<Member*> watching_;
   std::deque<Member*> waiting_;
   std::map<std::string, std::deque<Member*>> due_;  // by API group
   std::map<Member*, std::string> listing_;          // with its API group
-  std::set<Member*> polled_;                        // those that have been refused a watch
-  std::string last_group_;  // whose list has started last; the groups take turns
+  std::set<Member*> polled_;                        // the members that were refused a watch
+  std::string last_group_;  // The API group whose list started last. The groups take turns.
   net::Timer tick_;
   net::Timer start_;
 };

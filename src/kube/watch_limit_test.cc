@@ -14,7 +14,7 @@
 namespace portcullis::kube {
 namespace {
 
-// Behaves as a reflector whose lists end when the test says so.
+// A fake reflector whose lists end when the test says so.
 struct LimitedResource final : WatchLimit::Member {
   LimitedResource(WatchLimit& the_limit, int the_rank, std::string the_group)
       : limit(the_limit), own_rank(the_rank), group(std::move(the_group)) {
@@ -92,7 +92,7 @@ TEST_F(WatchLimitTest, AGroupThatHangsHoldsUpNoOther) {
   limit_.emplace(&loop_, 0, 1);
   for (int i = 0; i < 100; ++i) all_.emplace_back(*limit_, 1, "a");
   LimitedResource& healthy = all_.emplace_back(*limit_, 1, "b");
-  // Its second list is a poll.
+  // The healthy resource's second list comes from polling.
   for (int step = 0; step < 100 && healthy.lists < 2; ++step) {
     uv_run(&loop_, UV_RUN_ONCE);
     if (healthy.is_listing) healthy.EndList();
