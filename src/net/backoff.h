@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_NET_BACKOFF_H_
 #define PORTCULLIS_NET_BACKOFF_H_
 
-// Exponential backoff with jitter. Thread-safe.
+// Computes exponential backoff with jitter. The functions are thread-safe.
 
 #include <algorithm>
 #include <cstdint>
@@ -10,13 +10,14 @@
 
 namespace portcullis::net {
 
-// A random time between `milliseconds` and half as much again.
+// Returns a random time between `milliseconds` and 1.5 times that value.
 inline std::uint64_t Jitter(std::uint64_t milliseconds) {
   return milliseconds + functions::RandomSource()() % (milliseconds / 2 + 1);
 }
 
-// Milliseconds to wait after `failures` earlier failures in a row. It stays within 3 s for about
-// two minutes, so that recovery from a restart is quick, and then grows to 30 s.
+// Returns the milliseconds to wait after `failures` earlier consecutive failures. The wait is at
+// most 3 s for about two minutes, so that recovery from a restart is quick, and then grows to at
+// most 30 s.
 inline std::uint64_t Backoff(unsigned failures) {
   constexpr unsigned kQuickRetries = 50;
   const std::uint64_t longest = failures < kQuickRetries ? 2'000 : 20'000;

@@ -8,8 +8,8 @@
 
 namespace portcullis::net {
 
-// libcurl keeps the socket in the multi handle. It reuses it only for a request with the same
-// address, proxy and TLS options.
+// One reusable connection. libcurl keeps the socket in the multi handle, and reuses it only for a
+// request with the same address, proxy and TLS options.
 struct ConnectionPool::Connection {
   explicit Connection(std::string to) : origin(std::move(to)) {
     PC_CHECK(multi != nullptr && easy != nullptr);

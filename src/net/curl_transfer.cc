@@ -168,7 +168,7 @@ std::size_t CurlTransfer::OnBody(char* data, std::size_t /*one*/, std::size_t si
 }
 
 void CurlTransfer::Configure() {
-  constexpr long kMaxIdleSeconds = 20;  // of a pooled connection
+  constexpr long kMaxIdleSeconds = 20;  // the longest idle time of a pooled connection
   curl_easy_setopt(easy_, CURLOPT_URL, request_.url.c_str());
   curl_easy_setopt(easy_, CURLOPT_PATH_AS_IS, 1L);
   curl_easy_setopt(easy_, CURLOPT_CUSTOMREQUEST, request_.method.c_str());
@@ -203,7 +203,8 @@ void CurlTransfer::Configure() {
   curl_easy_setopt(easy_, CURLOPT_CONNECT_TO, connect_to_.get());
   if (!request_.resolve.empty()) Append(resolve_, request_.resolve);
   curl_easy_setopt(easy_, CURLOPT_RESOLVE, resolve_.get());
-  // If libcurl does resolve a name itself, removing the transfer must not wait for that.
+  // If libcurl resolves a name itself, removing the transfer must not wait for the DNS lookup to
+  // end.
   curl_easy_setopt(easy_, CURLOPT_QUICK_EXIT, 1L);
   if (request_.accepts_gzip) curl_easy_setopt(easy_, CURLOPT_ACCEPT_ENCODING, "gzip");
   if (request_.tls != nullptr) SetTls(easy_, *request_.tls);
@@ -223,11 +224,13 @@ HttpResponse& CurlTransfer::Response() {
   return response_;
 }
 
-// The same text for the same problem: libcurl's own for a failed connect contains a duration.
+// Returns an error text that is always the same for the same problem. libcurl's own text for a
+// failed connection is avoided, because it contains a duration.
 std::string CurlTransfer::ErrorOf(CURLcode code) const {
   if (code == CURLE_OK) return {};
   if (code == CURLE_OPERATION_TIMEDOUT) return kIdleTimeoutError;
-  // The details can quote the proxy's URL, with its password.
+  // libcurl's detailed message is not used here, because it can quote the proxy's URL with its
+  // password.
   if (code == CURLE_COULDNT_RESOLVE_PROXY) return curl_easy_strerror(code);
   if (code != CURLE_COULDNT_CONNECT)
     return details_[0] != 0 ? details_.data() : curl_easy_strerror(code);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_NET_CURL_TRANSFER_H_
 #define PORTCULLIS_NET_CURL_TRANSFER_H_
 
-// One HTTP request and its response on a libcurl handle. HttpClient drives it from an event loop,
-// and ConnectionPool on the calling thread. One thread at a time.
+// Runs one HTTP request on a libcurl handle. HttpClient drives the transfer from an event loop, and
+// ConnectionPool drives it on the calling thread. Only one thread at a time may use a transfer.
 
 #include <curl/curl.h>
 
@@ -29,26 +29,29 @@ struct Peer {
   std::string host;  // without brackets; empty if the URL is invalid
   std::string port;
 
-  // libcurl itself knows that `localhost` is the loopback address.
+  // Returns false for IP addresses and for `localhost`, which libcurl resolves by itself.
   bool needs_dns() const;
 };
 
-// Where the connection of a request goes: to its proxy, to `connect_to`, or to the URL's host.
+// Returns the host and port to which the request connects: its proxy, its `connect_to`, or else the
+// URL's host.
 Peer FirstHop(const HttpRequest& request);
 
 // Makes libcurl connect to one of `addresses` in place of `peer`, and try them all within `time`.
 void UseAddresses(const Peer& peer, const Addresses& addresses, std::chrono::milliseconds time,
                   HttpRequest& request);
 
-// For messages.
+// Returns the name by which messages refer to the DNS lookup of `host`.
 inline std::string DnsOf(const std::string& host) { return "DNS (for " + host + ")"; }
-// " (through the proxy HOST:PORT)", or empty.
+// Returns " (through the proxy HOST:PORT)" for error messages, or an empty string if the request
+// uses no proxy.
 std::string ProxyNote(const HttpRequest& request);
 
 class CurlTransfer {
  public:
-  // Adds `easy` to `multi`, or sets the response's error if the request is invalid. All three are
-  // borrowed. `on_progress` runs inside libcurl whenever bytes arrive.
+  // Adds `easy` to `multi`, or sets the response's error if the request is invalid. `multi`, `easy`
+  // and `request` must outlive the transfer. `on_progress` is called from inside libcurl whenever
+  // bytes arrive.
   CurlTransfer(CURLM* multi, CURL* easy, const HttpRequest& request,
                std::function<void()> on_progress);
   // Leaves the handle ready for another transfer.
@@ -56,7 +59,7 @@ class CurlTransfer {
   CurlTransfer(const CurlTransfer&) = delete;
   CurlTransfer& operator=(const CurlTransfer&) = delete;
 
-  // What has arrived so far.
+  // Returns the part of the response that has arrived so far.
   HttpResponse& Response();
   // These record why the transfer ended. The first error is kept.
   void End(CURLcode code);

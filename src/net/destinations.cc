@@ -10,7 +10,8 @@
 namespace portcullis::net {
 namespace {
 
-// The IPv4 address inside an IPv4-mapped, IPv4-compatible, NAT64 or 6to4 address.
+// Returns the IPv4 address inside an IPv4-mapped, IPv4-compatible, NAT64 or 6to4 address. Any other
+// address is returned unchanged.
 go::IpAddress Unmapped(const go::IpAddress& address) {
   static const go::IpPrefix nat64 = *go::ParseIpPrefix("64:ff9b::/96");
   static const go::IpPrefix compatible = *go::ParseIpPrefix("::/96");
@@ -71,8 +72,8 @@ bool IsLoopbackHost(std::string_view host) {
 }
 
 bool IsReservedAddress(const go::IpAddress& address) {
-  // "This network", and the metadata services of AWS, Google, Azure and Alibaba that are not
-  // link-local.
+  // These ranges are 0.0.0.0/8 ("this network") and the metadata services of AWS, Google, Azure and
+  // Alibaba that are not link-local.
   static const HostList others = *HostList::Parse(
       {"0.0.0.0/8", "fd00:ec2::/32", "fd20:ce::254/128", "168.63.129.16/32", "100.100.100.200/32"});
   const go::IpAddress plain = Unmapped(address);

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_NET_DESTINATIONS_H_
 #define PORTCULLIS_NET_DESTINATIONS_H_
 
-// Where a request may go when a policy, an image name or a response chose its URL. Pure functions.
+// Restricts where a request may go when its URL comes from a policy, an image name or a response.
+// The functions have no side effects.
 
 #include <cstdint>
 #include <optional>
@@ -22,22 +23,24 @@ struct Endpoint {
 
   bool is_tls() const { return url.scheme == "https"; }
   std::string Origin() const { return url.scheme + "://" + url.host; }
-  // Without the query, which may hold credentials.
+  // Returns the URL for messages. It omits the query, which may hold credentials.
   std::string Shown() const { return Origin() + url.EscapedPath(); }
 };
 
 // Accepts only http and https URLs whose host every parser reads the same way.
 base::Result<Endpoint> ParseEndpoint(std::string_view url);
-// The same for a Location or Link, which may be relative to `from`.
+// Resolves the URL of a Location or Link header, which may be relative to `from`, and checks it
+// like ParseEndpoint().
 base::Result<Endpoint> ResolveLocation(const Endpoint& from, std::string_view location);
 
-// `localhost` or a loopback address.
+// Returns true for `localhost` and for loopback addresses.
 bool IsLoopbackHost(std::string_view host);
-// Link-local, multicast and unspecified addresses, and cloud metadata services.
+// Returns true for link-local, multicast and unspecified addresses, and for cloud metadata
+// services.
 bool IsReservedAddress(const go::IpAddress& address);
 
-// An allowlist. Entries are `HOST`, `*.DOMAIN` or `*`, each with an optional `:PORT`, and networks
-// in CIDR notation.
+// An allowlist of hosts. An entry is `HOST`, `*.DOMAIN` or `*`, each with an optional `:PORT`, or a
+// network in CIDR notation.
 class HostList {
  public:
   static base::Result<HostList> Parse(const std::vector<std::string>& entries);
@@ -55,16 +58,19 @@ class HostList {
   std::vector<go::IpPrefix> networks_;
 };
 
-// The rules for one request and its redirects.
+// Decides which hosts and addresses one request and its redirects may reach.
 struct Guard {
-  // Null: the operator chose the URL, so any address is allowed, but no redirect.
+  // The allowed hosts. Null means that the operator chose the URL, so any address is allowed, but
+  // no redirect is.
   const HostList* hosts = nullptr;
-  std::string_view flag = {};  // that sets `hosts`, for messages
-  // The registry that an image names. It may be on loopback, and if its name says so, then so may
-  // the hosts that it refers to. Other loopback addresses must be listed explicitly.
+  std::string_view flag = {};  // the flag that sets `hosts`, for messages
+  // The registry that the image names. This registry may be on a loopback address. If its name is a
+  // loopback name, the hosts that it refers to may be on loopback too. Other loopback addresses
+  // must be listed explicitly.
   std::string origin = {};
 
-  // Before name resolution, so that a forbidden name does not even reach DNS.
+  // Checks the host name. Call this before name resolution, so that a forbidden name does not even
+  // reach DNS.
   base::Result<void> CheckName(const Endpoint& endpoint) const;
   base::Result<void> CheckAddress(const Endpoint& endpoint, const go::IpAddress& address) const;
   base::Error NotListed(const Endpoint& endpoint) const;

@@ -12,7 +12,7 @@
 
 namespace portcullis::net {
 
-// Closes a handle that was allocated with `new`; the loop frees it.
+// Closes a libuv handle that was allocated with `new`. The event loop frees it later.
 struct HandleCloser {
   template <typename Handle>
   void operator()(Handle* handle) const {
@@ -23,7 +23,7 @@ struct HandleCloser {
 template <typename Handle>
 using OwnedHandle = std::unique_ptr<Handle, HandleCloser>;
 
-// A one-shot timer. Its callback may destroy it.
+// A one-shot timer. The callback is allowed to destroy the timer.
 class Timer {
  public:
   Timer(uv_loop_t* loop, std::function<void()> callback)

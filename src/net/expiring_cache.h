@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_NET_EXPIRING_CACHE_H_
 #define PORTCULLIS_NET_EXPIRING_CACHE_H_
 
-// A cache whose entries expire. When it is full, the least recently used ones go. Thread-safe.
+// A thread-safe cache whose entries expire. When it is full, the least recently used entries are
+// evicted.
 
 #include <chrono>
 #include <cstddef>
@@ -30,7 +31,7 @@ class ExpiringCache {
     return found->second->value;
   }
 
-  // `bytes` is the heap memory that `value` holds.
+  // Stores `value` for the duration `life`. `bytes` is the heap memory that `value` holds.
   void Put(const std::string& key, T value, Clock::duration life, std::size_t bytes = 0) {
     const std::lock_guard lock(mutex_);
     Remove(key);

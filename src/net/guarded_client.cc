@@ -40,11 +40,13 @@ base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpR
                                                  const Guard& guard, TaskBudget& budget) {
   PC_TRY(guard.CheckName(endpoint));
   if (budget.is_late()) return base::Error(base::ErrorCode::kIo, "no time is left");
-  // Before any name is resolved, because it configures the resolver.
+  // The pool must be created before any name is resolved, because creating it configures the
+  // system's resolver.
   std::call_once(started_, [this] { connections_ = std::make_unique<ConnectionPool>(); });
   request.url = endpoint.url.ToString();
   if (request.tls == nullptr) request.trust = trust_;
-  // Plain HTTP without a host list goes to a cloud's agent on the node, whose tokens no proxy sees.
+  // Plain HTTP without a host list goes to a cloud's agent on the node. It bypasses the proxy,
+  // which must not see the agent's tokens.
   if (endpoint.is_tls() || guard.hosts != nullptr) {
     PC_ASSIGN(request.proxy, ProxyFromEnvironment(endpoint.host, endpoint.port, endpoint.is_tls()));
   }
@@ -63,7 +65,8 @@ base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpR
     if (guard.hosts == nullptr && is_direct) return addresses.TakeError();
     return base::Error(base::ErrorCode::kIo, addresses.error().message);
   }
-  // With `*`, libcurl asks DNS for nothing, however it spells the host.
+  // The host `*` makes libcurl use these addresses without asking DNS, however it spells the host
+  // name.
   UseAddresses({"*", peer.port}, *addresses, budget.TimeLeft() * 2 / 3, request);
   budget.WaitFor(endpoint.url.host + ProxyNote(request));
   // A pooled connection must lead to one of the addresses that were checked for this request.

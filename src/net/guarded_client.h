@@ -2,8 +2,8 @@
 #define PORTCULLIS_NET_GUARDED_CLIENT_H_
 
 // A blocking HTTP client for tasks, and for URLs that the operator did not choose. It resolves each
-// name itself, checks the addresses, and connects to exactly those, on every redirect too. All
-// callers share one connection pool. Thread-safe.
+// host name itself, checks the addresses, and connects to exactly those addresses. It does the same
+// for every redirect. The client is thread-safe, and all callers share one connection pool.
 
 #include <functional>
 #include <memory>
@@ -21,25 +21,29 @@ namespace portcullis::net {
 
 class ConnectionPool;
 
-// Whether an HTTP status says that the server was busy or broken. Proxies send 499 for a timeout.
+// Returns true if the HTTP status says that the server was busy or broken. Proxies send 499 for a
+// timeout.
 inline bool IsWorthRepeating(int status) { return status == 408 || status == 429 || status >= 499; }
 
-// Recognises a service's own way of saying "too many requests" in the body of a status 400.
+// A function that returns true if the body of a 400 response is a service's own way of saying "too
+// many requests".
 using IsThrottled = bool (*)(std::string_view body);
 
 class GuardedClient {
  public:
-  // Without a `resolver`, the system's is used.
+  // If `resolver` is empty, the system's resolver is used.
   explicit GuardedClient(std::shared_ptr<transport::TrustStore> trust, Resolver resolver = {});
   ~GuardedClient();
 
-  // A complete response of any status, or an error: kIo if none came, otherwise the request is not
-  // allowed. Follows redirects, but not from HTTPS to HTTP. Another origin gets no body and no
-  // header except Accept, and its login challenges are dropped. Without a host list in `guard`, the
-  // error is kNotFound if the host does not exist.
+  // Returns the complete response, whatever its status. The error is kIo if no response came. If
+  // `guard` has no host list, it is kNotFound for a host that does not exist. Any other error means
+  // that the request is not allowed.
+  //
+  // Redirects are followed, but not from HTTPS to HTTP. Another origin gets no body and no header
+  // except Accept, and its login challenges are dropped.
   base::Result<HttpResponse> Send(HttpRequest request, const Guard& guard, TaskBudget& budget);
-  // The same, with retries after 429, 5xx and connection failures. A throttled call counts as a
-  // 429.
+  // Works like Send(), but retries after 429, 5xx and connection failures. A response that
+  // `is_throttled` recognises counts as a 429.
   base::Result<HttpResponse> SendWithRetries(HttpRequest request, const Guard& guard,
                                              TaskBudget& budget,
                                              IsThrottled is_throttled = nullptr);

@@ -18,7 +18,7 @@ Deadline InAMinute() { return Deadline::clock::now() + std::chrono::minutes(1); 
 
 class Guarded : public testing::Test {
  protected:
-  // The status, or the error.
+  // Sends a GET, and returns the HTTP status as text, or the error message.
   std::string Get(const std::string& url, const std::string& allowed,
                   const std::string& origin = "") {
     const HostList hosts = *HostList::Parse({allowed});
@@ -97,7 +97,7 @@ TEST(NameCache, SilentNamesTakeOnlyTheThreadsOfTheirLane) {
   EXPECT_TRUE(names.Find("silent199", "tenant", kPatience));
 }
 
-// Classification only: nothing connects.
+// This test only classifies addresses, and makes no connection.
 TEST(Destinations, ReservedAddressesCannotBeAllowed) {
   const HostList all = *HostList::Parse({"*", "0.0.0.0/0", "::/0"});
   const auto allows = [&](const char* address) {

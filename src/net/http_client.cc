@@ -29,7 +29,8 @@ CURLM* NewMulti() {
 
 }  // namespace
 
-// Easy handles of finished transfers. A new one takes dozens of allocations.
+// A pool of libcurl easy handles from finished transfers. Creating a new handle takes dozens of
+// allocations.
 class HttpClient::Handles {
  public:
   std::shared_ptr<CURL> Lend() {
@@ -73,9 +74,9 @@ struct HttpClient::Transfer {
   Timer idle;
   const std::shared_ptr<CURL> easy = client.handles_->Lend();
   bool has_several_addresses = false;
-  std::string name;                  // that had to be resolved, if any
-  std::string dns_error;             // why it has no address so far
-  std::optional<CurlTransfer> curl;  // once it has one
+  std::string name;                  // the host name that had to be resolved, if any
+  std::string dns_error;             // why the host has no address yet
+  std::optional<CurlTransfer> curl;  // set once the host's address is known
 };
 
 HttpClient::HttpClient(uv_loop_t* loop)
@@ -105,7 +106,7 @@ HttpClient::HttpClient(uv_loop_t* loop)
   curl_multi_setopt(multi_, CURLMOPT_SOCKETDATA, this);
   curl_multi_setopt(multi_, CURLMOPT_TIMERFUNCTION, on_timer);
   curl_multi_setopt(multi_, CURLMOPT_TIMERDATA, this);
-  // By default, the pool shrinks to four connections between two bursts.
+  // Without this setting, libcurl's pool would shrink to four connections between two bursts.
   constexpr long kBulkConnections = 16;
   curl_multi_setopt(bulk_, CURLMOPT_MAXCONNECTS, kBulkConnections);
 }
@@ -190,7 +191,8 @@ void HttpClient::Drive(int socket, int events) {
   int running = 0;
   curl_multi_socket_action(multi_, socket, events, &running);
   Deliver(multi_);
-  // libuv's clock is coarser than libcurl's, which does not ask again for a timer that fired early.
+  // Restart the timer. libuv's clock is coarser than libcurl's, so a timer can fire early, and
+  // libcurl does not ask for it again.
   long milliseconds = -1;
   curl_multi_timeout(multi_, &milliseconds);
   if (milliseconds >= 0) timer_.StartWithin(static_cast<std::uint64_t>(milliseconds) + 1);

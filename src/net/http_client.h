@@ -1,11 +1,12 @@
 #ifndef PORTCULLIS_NET_HTTP_CLIENT_H_
 #define PORTCULLIS_NET_HTTP_CLIENT_H_
 
-// An asynchronous HTTP client: libcurl's multi interface on a libuv loop, with pooled connections.
+// An asynchronous HTTP client with pooled connections, which runs libcurl's multi interface on a
+// libuv event loop.
 //
-// It speaks HTTP/1.1, so that a call that times out takes only its own connection with it:
-// libcurl's multi interface cannot ping an HTTP/2 connection. Redirects are not followed. Thread of
-// the loop only.
+// It uses HTTP/1.1, so that a call that times out closes only its own connection. libcurl's multi
+// interface cannot ping an HTTP/2 connection to check it. Redirects are not followed. Use the
+// client only on the event loop's thread.
 
 #include <cstddef>
 #include <cstdint>
@@ -26,9 +27,9 @@ namespace portcullis::net {
 
 class NameCache;
 
-// PEM texts.
+// The certificates and the key for a TLS connection, all as PEM text.
 struct TlsOptions {
-  std::string ca;  // empty: the server's certificate is not verified
+  std::string ca;  // if this is empty, the server's certificate is not verified
   std::string certificate;
   std::string key;
 };
@@ -36,34 +37,39 @@ struct TlsOptions {
 struct HttpRequest {
   std::string url;
   std::string method = "GET";
-  std::vector<std::string> headers;  // "Name: value"
+  std::vector<std::string> headers;  // each has the form "Name: value"
   std::string body;
-  std::shared_ptr<const TlsOptions> tls;  // null: the system's CAs
-  std::string proxy;                      // a URL; empty: none, whatever the environment says
-  std::string connect_to;                 // HOST:PORT to connect to instead of that of the URL
-  std::uint64_t idle_timeout = 10'000;    // milliseconds without a byte from the server
-  bool new_connection = false;            // do not use a pooled one, which may be dead
-  std::size_t max_buffered = std::size_t{256} << 20;  // of the response body
-  std::shared_ptr<transport::TrustStore> trust =
-      {};                             // in place of the system's CAs; one per client
-  std::uint64_t connect_timeout = 0;  // milliseconds; 0: only `idle_timeout` applies
-  // Nobody is waiting for it, so the loop collects such responses in batches: every 20 ms, or every
-  // 250 ms from a quiet stream. Waking up for each one costs more CPU time than handling it.
+  std::shared_ptr<const TlsOptions> tls;  // if null, the system's CAs are used
+  // The proxy's URL. If it is empty, no proxy is used, whatever the environment variables say.
+  std::string proxy;
+  std::string connect_to;  // A HOST:PORT to connect to instead of the URL's host and port.
+  std::uint64_t idle_timeout = 10'000;  // milliseconds without a byte from the server
+  // If true, the request does not use a pooled connection, which may be dead.
+  bool new_connection = false;
+  std::size_t max_buffered = std::size_t{256} << 20;  // the size limit of the response body
+  // The CAs to trust instead of the system's. All requests of one client must use the same store.
+  std::shared_ptr<transport::TrustStore> trust = {};
+  std::uint64_t connect_timeout = 0;  // in milliseconds; if 0, only `idle_timeout` applies
+  // True if the response is not urgent. The event loop collects such responses in batches, every 20
+  // ms, or every 250 ms for a quiet stream. Waking up for each one would cost more CPU time than
+  // handling it.
   bool is_bulk = false;
-  // GuardedClient returns a redirect to another origin, with an absolute `location`.
+  // If true, GuardedClient does not follow a redirect to another origin, but returns it with an
+  // absolute `location`.
   bool stays_at_origin = false;
   bool accepts_gzip = false;  // `max_buffered` counts the bytes after decompression
-  // HOST:PORT:ADDRESS,... in place of DNS, which the clients set. The host `*` stands for any.
+  // Addresses to use instead of DNS, as HOST:PORT:ADDRESS,... The HTTP clients set this field
+  // themselves. The host `*` stands for any host.
   std::string resolve = {};
 };
 
 struct HttpResponse {
-  int status = 0;                 // 0: no response
+  int status = 0;                 // 0 if there was no response
   std::uint64_t retry_after = 0;  // milliseconds
   std::string body;
   std::string error;            // why the response is missing or incomplete
   bool is_unreachable = false;  // no connection was made, so nothing was sent
-  // Headers; repeated ones are joined by commas.
+  // The next five fields hold response headers. Repeated headers are joined by commas.
   std::string location = {};
   std::string challenges = {};  // WWW-Authenticate
   std::string links = {};
@@ -71,26 +77,30 @@ struct HttpResponse {
   std::string content_digest = {};  // Docker-Content-Digest
   bool has_retry_after = false;
   bool is_cut_off = false;    // the connection was closed or reset before the response was complete
-  bool is_too_large = false;  // for HttpRequest::max_buffered
-  bool hit_own_limit = false;  // `error` is due to a limit of ours, and not to the server
-  std::string address = {};    // of the server or proxy that has sent the response
+  bool is_too_large = false;  // the body exceeded HttpRequest::max_buffered
+  bool hit_own_limit = false;  // True if one of our own limits caused `error`, not the server.
+  std::string address = {};    // the IP address of the server or proxy that responded
 };
 
 struct HttpCallbacks {
-  // The headers or more of the body have arrived; erase what was consumed. Optional.
+  // This optional callback runs when the headers or more of the body have arrived. It should erase
+  // from the body what it has consumed.
   std::function<void(HttpResponse&)> on_data;
   std::function<void(HttpResponse&)> on_end;
 };
 
-// Carries HTTP calls. The simulation of the controllers has one without a network.
+// The interface for sending HTTP calls. The simulation of the controllers implements it without a
+// network.
 class HttpTransport {
  public:
   using CallId = std::uint64_t;  // never 0
 
   virtual ~HttpTransport() = default;
-  // Callbacks never run from here. They may start and cancel calls, including their own.
+  // Starts a call. The callbacks never run before this returns. They may start and cancel calls,
+  // including their own.
   virtual CallId Start(HttpRequest request, HttpCallbacks callbacks) = 0;
-  // No callback of the call runs afterwards. A call that has ended is ignored.
+  // Cancels a call, so that none of its callbacks runs afterwards. Does nothing if the call has
+  // ended.
   virtual void Cancel(CallId id) = 0;
 };
 
@@ -119,8 +129,8 @@ class HttpClient final : public HttpTransport {
   void Finish(CallId id, std::string error);
 
   uv_loop_t* loop_;
-  void* multi_;  // CURLM
-  void* bulk_;   // CURLM, whose sockets are not watched
+  void* multi_;  // a CURLM handle
+  void* bulk_;   // a CURLM handle for bulk requests, whose sockets are polled by a timer
   Timer timer_;
   Timer bulk_timer_;
   Timer dns_timer_;

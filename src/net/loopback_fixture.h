@@ -16,7 +16,7 @@
 
 namespace portcullis::net {
 
-// Gives every connection the same response.
+// Answers every connection with the same response.
 class LoopbackServer {
  public:
   explicit LoopbackServer(const std::string& head, const std::string& body = "") {
@@ -30,7 +30,7 @@ class LoopbackServer {
     port = std::to_string(ntohs(address.sin_port));
     thread_ = std::thread([this, text = "HTTP/1.0 " + head + "\r\n\r\n" + body] {
       while (!is_stopped_) {
-        // Only on Linux does shutdown() end an accept() that waits.
+        // Poll with a timeout, because shutdown() ends a waiting accept() only on Linux.
         pollfd waiting{socket_, POLLIN, 0};
         if (::poll(&waiting, 1, 10) <= 0) continue;
         const int client = ::accept(socket_, nullptr, nullptr);

@@ -19,7 +19,8 @@ namespace {
 constexpr std::size_t kMaxQueries = 128;
 constexpr std::ptrdiff_t kQueriesPerLane = 16;
 constexpr std::chrono::milliseconds kAddressLife(30'000);
-constexpr std::chrono::milliseconds kFailureLife(100);  // for all who wait to see the failure
+// A failure is cached just long enough for all waiting callers to see it.
+constexpr std::chrono::milliseconds kFailureLife(100);
 constexpr std::chrono::milliseconds kWaitForRefresh(300);
 constexpr std::chrono::hours kStaleLife(24);
 
@@ -73,7 +74,7 @@ struct NameCache::State {
   using Clock = std::chrono::steady_clock;
   struct Entry {
     Addresses addresses;
-    base::ErrorCode problem;  // if there are none
+    base::ErrorCode problem;  // why `addresses` is empty, if it is
     Clock::time_point refresh_at;
   };
   struct Query {
@@ -82,8 +83,8 @@ struct NameCache::State {
     Clock::time_point begun = Clock::now();
   };
 
-  // The resolver has no timeout over TCP, so a query can hang for good. Another one then follows
-  // it, after twice as long each time.
+  // Returns true if a new query for the host may start. The resolver has no timeout over TCP, so a
+  // query can hang forever. Another query then starts after a delay that doubles each time.
   bool MayStart(const std::string& host, const std::string& lane) const {
     if (queries.size() == kMaxQueries ||
         std::ranges::count(queries, lane, &Query::lane) == kQueriesPerLane)
@@ -118,7 +119,7 @@ struct NameCache::State {
   }
 
   Resolver resolver;
-  std::mutex mutex;  // for all below, and the fields of the entries
+  std::mutex mutex;  // guards all fields below, and the fields of the entries
   std::condition_variable answered;
   ExpiringCache<std::shared_ptr<Entry>> entries{std::size_t{512} << 10};
   std::list<Query> queries;  // oldest first; each has a thread

@@ -1,11 +1,11 @@
 #ifndef PORTCULLIS_NET_NAME_CACHE_H_
 #define PORTCULLIS_NET_NAME_CACHE_H_
 
-// Resolves host names, and remembers their addresses. Thread-safe.
+// Resolves host names and caches their addresses. The cache is thread-safe.
 //
-// The system's resolver cannot be interrupted, so it runs on threads that nobody joins. libcurl
-// would start one for each transfer, without a limit. Here all callers share one for each name.
-// While DNS does not answer, the last known addresses stay in use, as in RFC 8767.
+// The system's resolver cannot be interrupted, so it runs on detached threads. libcurl would start
+// one such thread for each transfer, without a limit. Here, all callers share one thread for each
+// name. While DNS does not answer, the last known addresses stay in use, as in RFC 8767.
 
 #include <chrono>
 #include <functional>
@@ -21,25 +21,27 @@ namespace portcullis::net {
 
 using Addresses = std::vector<go::IpAddress>;
 
-// The addresses of a host name, best first. Empty: there are none.
+// A function that returns the addresses of a host name, best first, or an empty list if there are
+// none.
 using Resolver = std::function<Addresses(const std::string& host)>;
 
-// Empty if `host` is a name. Accepts the spellings that only the C library knows, such as 127.1.
+// Parses `host` as an IP address, and returns an empty list if it is a name. It also accepts
+// spellings that only the C library knows, such as 127.1.
 Addresses LiteralAddresses(const std::string& host);
-// As in HttpRequest::resolve: "192.0.2.1,[2001:db8::1]".
+// Formats the addresses for HttpRequest::resolve, for example "192.0.2.1,[2001:db8::1]".
 std::string AddressList(const Addresses& addresses);
 
 class NameCache {
  public:
-  // Without a `resolver`, the system's is used.
+  // If `resolver` is empty, the system's resolver is used.
   explicit NameCache(Resolver resolver = {});
 
-  // At least one address, or an error: kNotFound if the name does not exist, and kIo if DNS has
-  // failed. Nullopt: no answer has come within `patience`, so ask again. The names of one `lane`
-  // cannot take all threads.
+  // Returns at least one address, or an error: kNotFound if the name does not exist, and kIo if DNS
+  // has failed. Returns nullopt if no answer came within `patience`, and the caller should then ask
+  // again. `lane` names a group of callers, and no group can occupy all resolver threads.
   std::optional<base::Result<Addresses>> Find(const std::string& host, const std::string& lane,
                                               std::chrono::milliseconds patience);
-  // Puts first the address that has accepted a connection.
+  // Moves `address`, which has accepted a connection, to the front of the host's addresses.
   void Prefer(const std::string& host, const std::string& address);
 
  private:
