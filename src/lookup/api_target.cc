@@ -50,7 +50,8 @@ base::Result<std::string> ResourceTarget(const world::ApiName& name, std::string
       resource.resource == "proxy") {
     return Forbidden("a version and a resource are required");
   }
-  // Others run commands, read logs or reach into Pods and Nodes.
+  // Only `status` and `scale` are allowed. Other subresources run commands, read logs or reach into
+  // Pods and Nodes.
   if (!resource.subresource.empty() && (name.name.empty() || (resource.subresource != "status" &&
                                                               resource.subresource != "scale"))) {
     return Forbidden("the subresource " + std::string(resource.subresource) +
@@ -82,7 +83,8 @@ base::Result<std::string> PathTarget(std::string_view url_path, std::string_view
   PC_TRY(CheckAllowed(name, allowed));
   PC_ASSIGN(std::string out, ResourceTarget(name, tenant));
   if (question == std::string_view::npos) return out;
-  // The parser would drop such a parameter, and with it a selector.
+  // A malformed parameter is an error, because the query parser would silently drop it, and it
+  // might be a selector.
   const std::string_view query = url_path.substr(question + 1);
   if (query.find(';') != std::string_view::npos || !go::QueryUnescape(query).ok())
     return Forbidden("invalid query " + std::string(query));

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_LOOKUP_API_TARGET_H_
 #define PORTCULLIS_LOOKUP_API_TARGET_H_
 
-// Turns what a policy asks for into a request to the API server. Paths contain text from admission
-// requests, so a target is built from the checked parts and never copied. Pure functions.
+// Turns a policy's lookup into a request target for the API server. Paths can contain text from
+// admission requests, so a target is always built from checked parts and never copied. The
+// functions have no side effects.
 
 #include <span>
 #include <string>
@@ -14,16 +15,18 @@
 
 namespace portcullis::lookup {
 
-// The request target for reading what `name` names, with every part escaped. `tenant` is the
-// namespace of a namespaced policy, otherwise empty. Error: the read is not permitted.
+// Returns the request target that reads the object or collection `name`, with every part escaped,
+// or an error if the read is not permitted. `tenant` is the namespace of a namespaced policy, and
+// is otherwise empty.
 base::Result<std::string> ResourceTarget(const world::ApiName& name, std::string_view tenant);
 
-// The same for the `urlPath` of an apiCall, which may have a query and must also be allowed.
-// `/version` and discovery are open to all cluster-wide policies.
+// Returns the request target for the `urlPath` of an apiCall, which may have a query. The path must
+// pass the checks of ResourceTarget() and CheckAllowed(). All cluster-wide policies may read
+// `/version` and the discovery endpoints.
 base::Result<std::string> PathTarget(std::string_view url_path, std::string_view tenant,
                                      std::span<const AllowedLookUp> allowed);
 
-// Error: --look-up does not allow it.
+// Returns an error if --look-up does not allow reading `name`.
 base::Result<void> CheckAllowed(const world::ApiName& name, std::span<const AllowedLookUp> allowed);
 
 }  // namespace portcullis::lookup

@@ -11,7 +11,7 @@
 namespace portcullis::lookup {
 namespace {
 
-// The strings in fields such as `image`, `images` and `sidecarImage`.
+// Calls `take` for each string in fields such as `image`, `images` and `sidecarImage`.
 void ForEachImageField(const doc::Value& value, absl::FunctionRef<void(std::string_view)> take,
                        std::string_view field = {}) {
   if (value.is_map()) {
@@ -59,7 +59,7 @@ void BlockingRunner::Prefetch(const doc::Value& resource, absl::FunctionRef<void
   std::size_t images = 0;
   ForEachImageField(resource, [&](std::string_view /*image*/) { ++images; });
   if (images < 2) return;
-  constexpr int kRounds = 3;  // tags, signatures, attestations
+  constexpr int kRounds = 3;  // one round each for tags, signatures and attestations
   for (int round = 0; round < kRounds; ++round) {
     base::Arena kept = std::exchange(arena_, base::Arena());
     is_prefetching_ = true;

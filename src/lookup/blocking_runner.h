@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_LOOKUP_BLOCKING_RUNNER_H_
 #define PORTCULLIS_LOOKUP_BLOCKING_RUNNER_H_
 
-// Runs registry and service tasks for a command, which waits for each. Results are kept for the
-// whole run, so a tag has one digest in all resources.
+// Runs registry and service tasks for a CLI command, which blocks until each one finishes. Results
+// are kept for the whole run, so a tag resolves to the same digest in all resources.
 
 #include <memory>
 #include <string>
@@ -13,21 +13,22 @@
 
 namespace portcullis::lookup {
 
-// The service for a command's flags; null if they allow no network access.
+// Creates the registry and HTTP service for a command's flags. Returns null if the flags allow no
+// network access.
 base::Result<std::shared_ptr<registry::Service>> NewCommandService(
     const registry::Options& options);
 
 class BlockingRunner final : public TaskRunner {
  public:
   explicit BlockingRunner(std::shared_ptr<registry::Service> service);
-  // A runner for another thread, which shares the results.
+  // Returns a runner for another thread. Both runners share their results.
   std::unique_ptr<BlockingRunner> Fork() const;
 
-  // Notes the images of a resource that will be evaluated later.
+  // Tells the service about the images of a resource that will be evaluated later.
   void Expect(const doc::Value& resource) const;
-  // Calls `evaluate` without blocking in it, so that the tasks it needs run in parallel. The caller
-  // discards what it computes. Each call costs an evaluation, so there is none unless `resource`
-  // names several images.
+  // Calls `evaluate` with lookups that do not block, so that the tasks it needs run in parallel.
+  // The caller must discard the result of `evaluate`. Since this costs extra evaluations, nothing
+  // is done unless `resource` names several images.
   void Prefetch(const doc::Value& resource, absl::FunctionRef<void()> evaluate);
 
   registry::Service* service() const override { return service_.get(); }
@@ -43,7 +44,7 @@ class BlockingRunner final : public TaskRunner {
   std::shared_ptr<Results> results_;
   mutable base::Arena arena_;
   bool is_prefetching_ = false;
-  std::vector<std::string> pending_;  // keys
+  std::vector<std::string> pending_;  // the keys of tasks that Prefetch() has to wait for
 };
 
 }  // namespace portcullis::lookup

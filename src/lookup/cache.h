@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_LOOKUP_CACHE_H_
 #define PORTCULLIS_LOOKUP_CACHE_H_
 
-// The watched objects that policies read. They change more often than policies do, so each object
-// and each unchanged kind is shared between states. Immutable once shared, apart from the
-// RbacIndex.
+// The cache of watched objects that policies read. These objects change more often than policies
+// do, so successive versions of the cache share all unchanged objects and kinds. A cache never
+// changes once it has been shared, apart from its RbacIndex.
 
 #include <memory>
 #include <optional>
@@ -21,9 +21,9 @@ struct AllowedLookUp;
 class RbacIndex;
 
 struct CachedObject {
-  std::string ns;  // empty: cluster-scoped
+  std::string ns;  // empty for a cluster-scoped object
   std::string name;
-  doc::Value value;  // in `memory`
+  doc::Value value;  // allocated in `memory`
   base::Arena memory;
 };
 
@@ -31,15 +31,18 @@ struct CachedObject {
 struct CachedKind {
   std::string group;
   std::string version;
-  std::string resource;               // "deployments"
-  std::string kind;                   // "Deployment"
-  std::string ns;                     // the only namespace that is watched; empty: all
-  bool is_synced = false;             // `objects` has been listed
-  bool is_too_large = false;          // for the cache: every read goes to the API server
-  std::optional<bool> is_namespaced;  // from discovery, for a kind that the snapshot may not know
-  std::string problem;                // why the last list or watch failed
-  std::vector<std::shared_ptr<const CachedObject>> objects;  // by namespace and name
-  // The four RBAC kinds share this. Their `objects` are only the ClusterRoles of role_look_ups.h.
+  std::string resource;    // such as "deployments"
+  std::string kind;        // such as "Deployment"
+  std::string ns;          // the only watched namespace, or empty for all
+  bool is_synced = false;  // `objects` has been listed
+  // True if the objects do not fit into the cache. Every read then goes to the API server.
+  bool is_too_large = false;
+  // The scope according to API discovery, since the snapshot may not know the kind.
+  std::optional<bool> is_namespaced;
+  std::string problem;                                       // why the last list or watch failed
+  std::vector<std::shared_ptr<const CachedObject>> objects;  // sorted by namespace and name
+  // The index that the four RBAC kinds share. For these kinds, `objects` has only the ClusterRoles
+  // that role_look_ups.h needs.
   std::shared_ptr<const RbacIndex> rbac;
 
   const CachedObject* Find(std::string_view in, std::string_view name) const;
@@ -47,14 +50,18 @@ struct CachedKind {
 using CachedKinds = std::vector<std::shared_ptr<const CachedKind>>;
 
 struct Cache {
-  CachedKinds params;    // in the order of WantedObjects
-  CachedKinds look_ups;  // the same, followed by Namespaces and RBAC objects
-  std::shared_ptr<const provider::Authorizer> roles;  // null: the cluster has no RBAC
-  std::string roles_problem;                          // why they are not known
-  // What cluster-wide policies may look up: --look-up, and what roles add. Null: only the former.
+  CachedKinds params;  // The kinds that policies use as parameters, in the order of WantedObjects.
+  // The kinds that policies look up, in the order of WantedObjects, followed by Namespaces and the
+  // RBAC kinds.
+  CachedKinds look_ups;
+  std::shared_ptr<const provider::Authorizer> roles;  // null if the cluster has no RBAC
+  std::string roles_problem;                          // why the RBAC objects are not known
+  // The resources that cluster-wide policies may look up: the entries of --look-up, plus those that
+  // ClusterRoles add (role_look_ups.h). If this is null, only --look-up applies.
   std::shared_ptr<const std::vector<AllowedLookUp>> allowed;
 
-  // The synced objects of the resource in `ns`, or null.
+  // Returns the cached kind that covers the resource in `ns`, or null if there is none or it has
+  // not been listed yet.
   const CachedKind* Find(const provider::ResourceName& resource, std::string_view ns) const;
   // Sets `roles` from `look_ups`. The pointer stays that of `previous` until a ClusterRole or
   // ClusterRoleBinding changes, so controllers can tell when to check their permissions again.

@@ -18,7 +18,8 @@ using provider::ResourceName;
 
 constexpr const char* kNoSuchPath = "the server could not find the requested resource";
 
-// Nullopt: a label would be read as part of the selector's syntax.
+// Returns the `labelSelector` query for `labels`, or nullopt if a label is invalid and could be
+// misread as selector syntax.
 std::optional<std::string> SelectorQuery(const Value& labels) {
   if (!labels.is_map() || labels.size() == 0) return "";
   std::string selector;
@@ -34,7 +35,7 @@ std::optional<std::string> SelectorQuery(const Value& labels) {
   return "?labelSelector=" + go::QueryEscape(selector);
 }
 
-// False for a resource that a built-in API group lacks.
+// Returns false if the resource is in a built-in API group that has no such resource.
 bool MayExist(const ResourceName& resource) {
   return resource.group.find('.') != std::string_view::npos ||
          schema::TypeTable::Builtin().PreferredResource(resource.group, resource.resource) !=
@@ -50,7 +51,7 @@ Lookup MustExist(Lookup answer, const std::string& detail = {}) {
 
 const CachedKind* ClusterContext::Cached(const ResourceName& resource, std::string_view ns) const {
   const bool uses_cache = in_global_entry_ || session_.access().cached;
-  // The cache does not have RBAC objects whole.
+  // The cache does not hold complete RBAC objects.
   if (resource.group == "rbac.authorization.k8s.io") return nullptr;
   return uses_cache && resource.subresource.empty() ? cache_.Find(resource, ns) : nullptr;
 }
@@ -101,7 +102,7 @@ Lookup ClusterContext::ApiPath(std::string_view url_path, base::Arena& arena) co
                                                   : Lookup::Failed(target.error().message);
   }
   if (is_resource && Cached(name.resource, name.ns) != nullptr) {
-    // It fails for queries other than label equality.
+    // The cache supports only queries for label equality. Other queries go on to the API server.
     if (Lookup cached = DocumentKyvernoContext::ApiPath(url_path, arena); cached.found())
       return cached;
   }

@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_LOOKUP_CLUSTER_CONTEXT_H_
 #define PORTCULLIS_LOOKUP_CLUSTER_CONTEXT_H_
 
-// The lookups of Kyverno policies in a cluster, for one evaluation. They go to the API server, so
-// that they see the previous write. GlobalContextEntries and --cached-look-ups use the cache, and
-// the API server for what the cache lacks. One thread.
+// Answers the lookups of Kyverno policies from a cluster, for one evaluation. Lookups go to the API
+// server, so that they see the latest write. GlobalContextEntries and --cached-look-ups use the
+// cache instead, and ask the API server only for what the cache lacks. The class is not
+// thread-safe.
 
 #include <string_view>
 
@@ -15,8 +16,8 @@ namespace portcullis::lookup {
 
 class ClusterContext final : public world::DocumentKyvernoContext {
  public:
-  // All are borrowed. `files` has the GlobalContextEntries, and stands in for resources that
-  // --look-up does not allow.
+  // All arguments must outlive the context. `files` has the GlobalContextEntries, and also answers
+  // lookups of resources that --look-up does not allow.
   ClusterContext(const world::DocumentKyvernoContext& files, const Cache& cache,
                  const provider::Authorizer& authorizer, Session& session)
       : DocumentKyvernoContext(files, nullptr),
@@ -32,7 +33,8 @@ class ClusterContext final : public world::DocumentKyvernoContext {
   provider::Lookup ApiPath(std::string_view url_path, base::Arena& arena) const override;
   provider::Lookup GlobalReference(std::string_view name, std::string_view projection,
                                    base::Arena& arena) const override;
-  // The only write is a SubjectAccessReview. RemoteProviders adds services and registries.
+  // The only object that a policy may create is a SubjectAccessReview. Calls to services and
+  // registries fail here, and RemoteProviders handles them.
   provider::Lookup PostResource(const provider::ResourceName& resource, std::string_view ns,
                                 const doc::Value& payload, base::Arena& arena) const override;
   provider::Lookup Http(const provider::HttpCall& call, base::Arena& arena) const override;
@@ -44,7 +46,7 @@ class ClusterContext final : public world::DocumentKyvernoContext {
 
  private:
   provider::Lookup EntryResponse(const std::string& call, base::Arena& arena) const override;
-  // Null: the API server must be asked.
+  // Returns the cached objects of the resource, or null if the API server must be asked.
   const CachedKind* Cached(const provider::ResourceName& resource, std::string_view ns) const;
 
   const world::DocumentKyvernoContext& files_;

@@ -26,7 +26,8 @@ provider::Lookup ClusterContext::EntryResponse(const std::string& call, base::Ar
   const doc::Value parsed = *json::Parse(call, arena);
   const std::string_view path = parsed.StringAt("urlPath");
   const std::size_t query = path.find('?');
-  // A watch has newer data than the last poll, but answers only label equality among queries.
+  // Prefer the watch cache, which is newer than the last poll. The only queries that it supports
+  // are for label equality.
   if (world::ApiName name; parsed.StringAt("method", "GET") == "GET" &&
                            world::ReadApiPath(path.substr(0, query), &name) &&
                            Cached(name.resource, name.ns) != nullptr) {

@@ -31,8 +31,8 @@ Lookup ClusterProviders::Find(std::string_view name) const {
     return Lookup::Found(found->value);
   const base::Result<std::string> target = ResourceTarget({kNamespaces, {}, name}, {});
   if (!target.ok()) return Lookup::Failed(target.error().message);
-  // NotFound would fail the whole request, also one that creates the Namespace. Unknown fails the
-  // policies that depend on it.
+  // A missing Namespace is reported as Unknown, which fails only the policies that depend on it.
+  // NotFound would fail the whole request, even one that creates the Namespace.
   Lookup answer = session_.Get(*target, /*is_context=*/true);
   return answer.found() ? std::move(answer) : Lookup::Unknown();
 }
@@ -44,8 +44,9 @@ const CachedKind* ClusterProviders::ParamKind(std::string_view api_version, std:
     if (known->kind != kind || known->group != name.group || known->version != name.version)
       continue;
     if (!known->is_synced && !known->is_too_large && AreInFiles(api_version, kind))
-      return nullptr;  // files stand in
-    // That a cluster-wide policy has such parameters does not open them to tenants.
+      return nullptr;  // the parameters from files are used instead
+    // A namespaced policy needs --look-up to allow the kind, even if it is already cached for a
+    // cluster-wide policy.
     const world::ApiName read{{known->group, known->version, known->resource, {}}, ns, {}};
     return session_.tenant().empty() || CheckAllowed(read, session_.allowed()).ok() ? known.get()
                                                                                     : nullptr;
@@ -65,7 +66,8 @@ std::optional<bool> ClusterProviders::Namespaced(std::string_view api_version,
   return std::nullopt;
 }
 
-// Without a name the caller asks whether List can be trusted.
+// An empty `name` asks whether the result of List() can be trusted. NotFound then means that it
+// can.
 Lookup ClusterProviders::Find(std::string_view api_version, std::string_view kind,
                               std::string_view ns, std::string_view name) const {
   const auto failed = [kind](const std::string& why) {

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_LOOKUP_CLUSTER_PROVIDERS_H_
 #define PORTCULLIS_LOOKUP_CLUSTER_PROVIDERS_H_
 
-// The providers of one evaluation in a cluster. Namespaces and parameters come from the cache, but
-// a cache miss is not an answer: the API server is asked. One thread.
+// Supplies Namespaces, parameters and authorization to one evaluation in a cluster. Namespaces and
+// parameters come from the cache, and the API server is asked after a cache miss. The class is not
+// thread-safe.
 
 #include <optional>
 #include <span>
@@ -18,7 +19,8 @@ class ClusterProviders final : private provider::Namespaces,
                                private provider::Params,
                                private provider::Authorizer {
  public:
-  // All are borrowed. `files` and `context` are those of the snapshot.
+  // All arguments must outlive this object. `files` and `context` come from the snapshot of the
+  // loaded policies.
   ClusterProviders(const provider::Providers& files, const world::DocumentKyvernoContext& context,
                    const Cache& cache, Session& session)
       : files_(files),
@@ -27,10 +29,11 @@ class ClusterProviders final : private provider::Namespaces,
         context_(context, cache, *this, session),
         remote_(context_, session) {}
 
-  // They borrow from this.
+  // Returns the providers, which point into this object and must not outlive it.
   provider::Providers providers() const;
-  // Answers `authorizer` from RBAC objects. A request that is itself an access review must not
-  // lead to another one, which would come back here.
+  // Makes CEL's `authorizer` use the cached RBAC objects instead of access reviews. An admission
+  // request for an access review must not send another review, which would come back to this
+  // webhook.
   void AvoidAccessReviews() { sends_reviews_ = false; }
 
  private:
@@ -44,7 +47,7 @@ class ClusterProviders final : private provider::Namespaces,
                                        std::string_view ns) const override;
   std::optional<bool> Namespaced(std::string_view api_version,
                                  std::string_view kind) const override;
-  // Whether parameters of this kind are among the files.
+  // Returns true if parameters of this kind were loaded from files.
   bool AreInFiles(std::string_view api_version, std::string_view kind) const {
     return files_.params->Namespaced(api_version, kind).has_value();
   }
@@ -54,7 +57,8 @@ class ClusterProviders final : private provider::Namespaces,
   void VisitRolesIn(std::string_view request_ns, std::string_view username,
                     std::span<const std::string_view> groups, RoleVisitor visit) const override;
 
-  // Null: the parameters of the current policy do not come from the cluster.
+  // Returns the cached parameters of this kind, or null if the current policy does not get them
+  // from the cluster.
   const CachedKind* ParamKind(std::string_view api_version, std::string_view kind,
                               std::string_view ns) const;
   const provider::Authorizer* roles() const {

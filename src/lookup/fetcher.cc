@@ -16,9 +16,11 @@ constexpr std::size_t kCallsPerLane = 16;
 constexpr unsigned kMaxFailures = 3;
 constexpr int kTooManyRequests = 429;
 constexpr int kGatewayTimeout = 504;
-// A pooled connection may be dead, so the first attempt of a GET does not get all the time.
+// The first attempt of a GET gives up after this many milliseconds of silence, because a pooled
+// connection may be dead.
 constexpr std::uint64_t kFirstAttempt = 1'500;
-// The last attempt is ended by the fetch's deadline, and not by the connection's own timeout.
+// The last attempt's timeout is this many milliseconds past the fetch's deadline, so that the
+// deadline ends the attempt first.
 constexpr std::uint64_t kAfterDeadline = 1'000;
 constexpr std::uint64_t kMemoryPoll = 25;
 
@@ -53,7 +55,8 @@ bool IsListCall(const Fetch& fetch) {
          name.name.empty();
 }
 
-// What must be free for a response of this size. Large ones leave room for the others.
+// Returns how many bytes must be free to accept a response of this size. A large response must
+// leave room for other responses.
 std::size_t RoomFor(std::size_t bytes, const base::ByteBudget& budget) {
   constexpr std::size_t kSmall = std::size_t{16} << 10;
   return bytes <= kSmall ? bytes : bytes + budget.limit() / 32;
@@ -77,7 +80,7 @@ kube::ApiAnswer Fetch::Read(base::Arena& arena) const {
   return out;
 }
 
-// A fetch that is not done.
+// A fetch that is still waiting for its response.
 struct Fetcher::Waiter {
   Waiter(Fetcher& owner, std::uint64_t number, std::shared_ptr<Fetch> what)
       : id(number),
@@ -87,11 +90,11 @@ struct Fetcher::Waiter {
   const std::uint64_t id;
   const std::shared_ptr<Fetch> fetch;
   net::Timer deadline;
-  Call* call = nullptr;  // null while it is queued, and for a task
+  Call* call = nullptr;  // null while the fetch is queued, and for a task
   std::shared_ptr<const net::TaskBudget> task;
 };
 
-// The attempts to get one response from the API server.
+// One API call, including its retries, and the fetches that wait for its response.
 struct Fetcher::Call {
   Call(Fetcher& owner, const Fetch& first)
       : client(*owner.client_),
@@ -105,7 +108,7 @@ struct Fetcher::Call {
     reader.reset();
     received.reset();
   }
-  // The one with the most time left.
+  // Returns the waiting fetch that has the latest deadline.
   const Fetch& fetch() const {
     const auto deadline = [](const Waiter* waiter) { return waiter->fetch->deadline; };
     return *std::ranges::max(waiters, {}, deadline)->fetch;
@@ -121,16 +124,18 @@ struct Fetcher::Call {
   net::Timer retry;
   unsigned attempts = 0;
   unsigned failures = 0;   // the attempts that failed with anything but a 429
-  std::string last_error;  // of those
-  std::size_t needed = 0;  // the size at which the response did not fit; 0: that has not happened
+  std::string last_error;  // the error of the last attempt that is being retried
+  // The size at which the response did not fit into memory, or 0 if that has not happened.
+  std::size_t needed = 0;
 
-  // Of the attempt that is under way.
+  // The remaining fields describe the attempt that is under way.
   kube::ApiClient::CallId sent = 0;
-  std::shared_ptr<ParsedList> received;  // its share of the budget also covers the text
+  std::shared_ptr<ParsedList> received;  // its memory share also covers the unparsed text
   std::optional<ListReader> reader;
 };
 
-// What other threads hand to the loop. Tasks may outlive the Fetcher.
+// Holds the fetches and task results that other threads pass to the event loop. It is shared with
+// the tasks, which may outlive the Fetcher.
 struct Fetcher::Mailbox {
   std::mutex mutex;
   net::Wakeup* wakeup = nullptr;
@@ -230,7 +235,8 @@ bool Fetcher::Assign(Waiter& waiter, Lane& lane) {
   waiter.call = &call;
   call.waiters.push_back(&waiter);
   if (is_being_listed) {
-    // That response may be too old for this fetch. Others can join until it ends, or is slow.
+    // The list that is under way may be too old for this fetch. The new call waits until that list
+    // ends or proves slow, and other fetches can join it meanwhile.
     call.retry.Start(MillisecondsLeft(fetch) / 8);
   } else {
     Send(call);
@@ -248,7 +254,8 @@ bool Fetcher::IsReceivingMuch(const base::ByteBudget& budget) const {
 }
 
 void Fetcher::Send(Call& call) {
-  // Responses that did not fit take turns, or they would push each other out again.
+  // Responses that did not fit into memory are retried one at a time, so that they do not crowd
+  // each other out again.
   if (call.needed != 0 &&
       (call.budget.available() < RoomFor(call.needed, call.budget) || IsReceivingMuch(call.budget)))
     return call.retry.Start(kMemoryPoll);
@@ -256,7 +263,8 @@ void Fetcher::Send(Call& call) {
   ++call.attempts;
   const bool has_failed = call.failures != 0;
   const bool is_get = fetch.body.empty();
-  // A large list is slow to begin, and asking again would only add to the API server's load.
+  // A list gets longer for its first attempt. A large list is slow to begin, and asking again would
+  // only add to the API server's load.
   const std::uint64_t first_attempt =
       std::max(kFirstAttempt, call.is_list ? MillisecondsLeft(fetch) / 2 : 0);
   call.received = std::make_shared<ParsedList>(call.budget);
@@ -294,7 +302,8 @@ void Fetcher::WaitForMemory(Call& call, std::size_t bytes) {
 }
 
 void Fetcher::OnResponse(Call& call, net::HttpResponse& response) {
-  constexpr unsigned kLongestBackoff = 10;  // a call lasts as long as new fetches join it
+  // The backoff is capped, because a call lasts for as long as new fetches join it.
+  constexpr unsigned kLongestBackoff = 10;
   const Fetch& fetch = call.fetch();
   // After a 429 the API server has done nothing, so a POST can be sent again too.
   const bool repeats =

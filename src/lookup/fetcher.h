@@ -1,14 +1,15 @@
 #ifndef PORTCULLIS_LOOKUP_FETCHER_H_
 #define PORTCULLIS_LOOKUP_FETCHER_H_
 
-// Makes the API calls and starts the tasks that admission requests wait for. After a 429, a call
-// is repeated until its deadline. After another transient failure, a GET is tried twice more and a
-// POST is not. A response that does not fit into the memory for lookups waits for its turn.
+// Makes the API calls and starts the tasks that admission requests wait for. After a 429, a call is
+// repeated until its deadline. After another transient failure, a GET is tried twice more, and a
+// POST is not repeated. A response that does not fit into the memory for lookups is requested again
+// when there is room.
 //
-// Fetches of one list share a call, but only one that is sent after they were submitted. So each
-// sees every write that had completed by then.
+// Fetches of the same list share one API call, but only a call that is sent after they were
+// submitted. So each fetch sees every write that had completed before it was submitted.
 //
-// Thread of the client's loop, except for Submit.
+// Use the fetcher only on the thread of the client's event loop, except for Submit().
 
 #include <atomic>
 #include <chrono>
@@ -34,40 +35,46 @@ struct ParsedList;
 struct Fetch {
   explicit Fetch(base::ByteBudget& budget) : memory(budget) {}
 
-  // Charges the call and a response of this size to the budget. False: it does not fit.
+  // Charges the call and a response of this size to the memory budget. Returns false if they do not
+  // fit.
   bool Reserve(std::size_t bytes) {
     return memory.Resize(2 * (sizeof(Fetch) + target.size() + body.size()) + bytes);
   }
-  // The response as an object, with typed items if it is a list. It lives in `arena` and in this.
+  // Returns the parsed response. The items of a list get their `apiVersion` and `kind`. The result
+  // points into both `arena` and this Fetch.
   kube::ApiAnswer Read(base::Arena& arena) const;
 
   std::string target;
-  std::string body;  // not empty: a POST
-  std::string lane;  // calls of one lane queue behind each other, and behind no others
+  std::string body;  // if this is not empty, the call is a POST
+  // The name of the call's queue. A call waits only for other calls in the same lane.
+  std::string lane;
   std::chrono::steady_clock::time_point deadline;
-  // If set, `task` runs there in place of an API call. Its result is a response with the status
-  // 200, 403 for a refusal, or an error.
+  // If `pool` is set, `task` runs in that pool instead of an API call. The task's result becomes a
+  // response with status 200, status 403 for a refusal, or an error.
   net::TaskPool* pool = nullptr;
   net::Task task;
-  bool waits_for_memory = true;  // otherwise it fails at once if the response does not fit
+  // If false, the fetch fails at once when its response does not fit into memory.
+  bool waits_for_memory = true;
 
   std::atomic<bool> done{false};
-  net::HttpResponse response;              // immutable once `done`
-  std::shared_ptr<const ParsedList> list;  // of a large list, in place of the response's body
+  net::HttpResponse response;  // immutable once `done`
+  // A large list is stored here, already parsed, instead of in the response's body.
+  std::shared_ptr<const ParsedList> list;
   base::ByteBudget::Share memory;
 };
 
 class Fetcher {
  public:
-  // `client` is borrowed. `finished` runs on its loop whenever a fetch is done.
+  // `client` must outlive the fetcher. `finished` is called on the client's event loop whenever a
+  // fetch is done.
   Fetcher(kube::ApiClient& client, std::function<void()> finished);
-  // For tasks only.
+  // Creates a fetcher that runs only tasks and makes no API calls.
   Fetcher(uv_loop_t* loop, std::function<void()> finished);
   ~Fetcher();
   Fetcher(const Fetcher&) = delete;
   Fetcher& operator=(const Fetcher&) = delete;
 
-  // Any thread. The fetch is done by its deadline.
+  // Starts the fetch, which will be done by its deadline. This may be called from any thread.
   void Submit(std::shared_ptr<Fetch> fetch);
 
  private:
@@ -83,10 +90,11 @@ class Fetcher {
   void StartTask(Waiter& waiter);
   void EndTask(Waiter& waiter, net::HttpResponse response);
   void StartQueued(const std::string& name);
-  // Lets the waiter join a call, or starts one. False: the lane is full.
+  // Adds the waiter to an existing call, or starts a new call. Returns false if the lane is full.
   bool Assign(Waiter& waiter, Lane& lane);
   void Send(Call& call);
-  // Charges what has arrived. False: it did not fit, and the attempt is over.
+  // Charges the bytes received so far to the memory budget. If they do not fit, this ends the
+  // attempt and returns false.
   bool Charge(Call& call, const net::HttpResponse& response);
   void WaitForMemory(Call& call, std::size_t bytes);
   bool IsReceivingMuch(const base::ByteBudget& budget) const;
@@ -94,7 +102,7 @@ class Fetcher {
   void Deliver(Call& call, const net::HttpResponse& response,
                const std::shared_ptr<const ParsedList>& list);
   void OnDeadline(Waiter& waiter);
-  // A call ends with its last waiter.
+  // Completes one fetch. If it was the last one waiting for its API call, the call ends too.
   void Finish(std::uint64_t id, net::HttpResponse response);
   void EndCall(const Call& call, const Fetch& fetch);
 
@@ -108,9 +116,10 @@ class Fetcher {
   const std::shared_ptr<Mailbox> mailbox_;
 };
 
-// Whether the response says nothing about what was asked, so that another attempt may succeed.
+// Returns true if the call failed for a reason that may be temporary, so that another attempt may
+// succeed.
 bool IsTransient(const net::HttpResponse& response);
-// Whether the API server has turned the call away or has kept it waiting until its deadline, or
+// Returns true if the API server has throttled the call or has not answered by the deadline, or if
 // there was no memory for the response.
 bool IsOverloaded(const net::HttpResponse& response);
 

@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::size_t kMegabyte = std::size_t{1} << 20;
 
-// Each item has about 1 kB, most of which the others repeat unless `is_varied`.
+// Returns a PodList whose items have about 1 kB each. Most of that text is the same in all items,
+// unless `is_varied` is set.
 std::string ListText(int count, bool is_varied) {
   std::string out = R"({"kind":"PodList","apiVersion":"v1","metadata":{},"items":[)";
   for (int i = 0; i < count; ++i) {
@@ -26,7 +27,7 @@ std::string ListText(int count, bool is_varied) {
   return out + "]}";
 }
 
-// The test answers each call when it chooses to.
+// A fake transport that holds each call until the test answers it.
 class HeldCalls final : public net::HttpTransport {
  public:
   CallId Start(net::HttpRequest /*request*/, net::HttpCallbacks callbacks) override {
@@ -76,7 +77,7 @@ class Fetching : public testing::Test {
     uv_run(&loop_, UV_RUN_NOWAIT);
     return fetch;
   }
-  // Waits for the call of that number.
+  // Waits until the call with this number has started, and answers it with `body`.
   void Answer(std::uint64_t call, const std::string& body) {
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
     while (calls_->started < call && std::chrono::steady_clock::now() < end)

@@ -28,7 +28,7 @@ bool StartsNextItem(std::string_view text) {
 doc::Value WithTypedItems(const doc::Value& list, base::Arena& arena) {
   const std::span<const doc::Value> items = doc::Items(list, "items");
   const doc::Value* metadata = doc::Member(list, "metadata");
-  // Neither an APIGroupList nor an object whose kind happens to end so.
+  // This check excludes an APIGroupList, and a single object whose kind happens to end in "List".
   const bool is_collection = metadata != nullptr && metadata->Find("name") == nullptr;
   const bool is_complete = items.empty() ? !is_collection : items.front().Find("kind") != nullptr;
   if (!list.StringAt("kind").ends_with("List") || is_complete) return list;
@@ -37,7 +37,8 @@ doc::Value WithTypedItems(const doc::Value& list, base::Arena& arena) {
   return doc::WithEntry(arena, list, "items", typed.Build(arena));
 }
 
-// The API server writes no other array before `items`. The parser confirms that this is the one.
+// Finds the start of `items`, assuming that it is the first array, as it is in the API server's
+// responses. Parsing the text up to there confirms the assumption.
 bool ListReader::FindItems(std::string_view text) {
   const std::size_t bracket = text.find('[');
   if (bracket == std::string_view::npos) return false;
@@ -61,7 +62,8 @@ void ListReader::TakeItems(std::string& text) {
     }
     text.erase(items_at_, text.size() - items_at_ - rest.size());
   }
-  wanted_ = 2 * text.size();  // or a large item would be parsed again for each packet
+  // Wait until the text has doubled, or a large item would be parsed again for each packet.
+  wanted_ = 2 * text.size();
 }
 
 bool ListReader::Finish(std::string& text) {

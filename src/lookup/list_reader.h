@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_LOOKUP_LIST_READER_H_
 #define PORTCULLIS_LOOKUP_LIST_READER_H_
 
-// Parses a large list of the API server while it arrives, so that its text is never held whole and
-// no evaluation has to parse it again. One thread.
+// Parses a large list from the API server while it arrives, so that its whole text is never in
+// memory and no evaluation has to parse it again. The reader is not thread-safe.
 
 #include <cstddef>
 #include <memory>
@@ -17,29 +17,32 @@
 
 namespace portcullis::lookup {
 
-// The items of a built-in list do not say what they are, and Kubernetes 1.30 leaves `items` out of
-// some empty lists. This completes both. Other objects are returned as they are.
+// Returns `list` with `apiVersion` and `kind` added to each item, which lists of built-in kinds
+// omit. It also adds `items`, which Kubernetes 1.30 leaves out of some empty lists. Objects that
+// are not lists are returned unchanged.
 doc::Value WithTypedItems(const doc::Value& list, base::Arena& arena);
 
-// Immutable once it is read, so requests share it.
+// A parsed list. It does not change once it is complete, so several requests can share it.
 struct ParsedList {
   explicit ParsedList(base::ByteBudget& budget) : memory(budget) {}
 
-  doc::Value value;  // in `arena`, with typed items
+  doc::Value value;  // allocated in `arena`; each item has `apiVersion` and `kind`
   base::Arena arena;
   base::ByteBudget::Share memory;
 };
 
 class ListReader {
  public:
-  // `out` is borrowed.
+  // `out` must outlive the reader.
   explicit ListReader(ParsedList& out) : out_(out), copier_(out.arena) {}
 
-  // `text` is what has arrived and was not taken yet. Removes the items that another follows, so
-  // that it stays the beginning of a valid list. A small response is left alone.
+  // Parses the complete items in `text`, the part of the response that has not been consumed yet,
+  // and removes them from it. The last item is always left, so that `text` remains the beginning of
+  // a valid list. A small response is left alone.
   void TakeItems(std::string& text);
   bool has_items() const { return !items_.empty(); }
-  // Sets the list's value from the items taken and the remaining `text`. False: it is not JSON.
+  // Sets the list's value from the items parsed so far and the remaining `text`. Returns false if
+  // the text is not valid JSON.
   bool Finish(std::string& text);
 
   std::size_t bytes() const {
@@ -52,9 +55,10 @@ class ListReader {
   ParsedList& out_;
   SharingCopier copier_;
   base::Arena scratch_;
-  doc::Value head_;                              // the fields before `items`
-  std::size_t items_at_ = 0;                     // the offset behind the bracket; 0: not found yet
-  std::size_t wanted_ = std::size_t{256} << 10;  // the size of `text` that is worth another look
+  doc::Value head_;           // the fields before `items`
+  std::size_t items_at_ = 0;  // the offset after the `[` of `items`, or 0 until it is found
+  // The size that the text must reach before TakeItems() looks at it again.
+  std::size_t wanted_ = std::size_t{256} << 10;
   std::vector<doc::Value> items_;
 };
 

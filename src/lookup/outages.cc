@@ -7,7 +7,8 @@
 namespace portcullis::lookup {
 namespace {
 
-// A verdict that the policy reached without the missing answer stands.
+// Returns true if `row` is an error from an outage that `failurePolicy: Ignore` excuses. A verdict
+// that the policy reached without the missing response still counts.
 bool IsIgnoredOutage(const Unanswered& item, const policy::ResultRow& row) {
   return item.is_remote && item.policy->fails_open && row.policy == item.policy &&
          row.outcome == policy::Outcome::kError;

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_LOOKUP_OUTAGES_H_
 #define PORTCULLIS_LOOKUP_OUTAGES_H_
 
-// Turns lookups that got no answer into the answer to a request. The server, `review` and `apply`
-// all decide here, so that they agree about an outage (docs/images.md, "Registry outages").
+// Decides how an admission request is answered when some lookups got no response. The server,
+// `review` and `apply` all use this code, so that they treat an outage alike (docs/images.md,
+// "Registry outages").
 
 #include <span>
 #include <vector>
@@ -14,36 +15,43 @@
 
 namespace portcullis::lookup {
 
-// Whether the request must be evaluated again without the policy of `item`, because its result in
-// `answer` means nothing or would deny despite `failurePolicy: Ignore`.
+// Returns true if the request must be evaluated again without the policy of `item`. That is needed
+// if the policy's result in `answer` is meaningless, or would deny the request despite
+// `failurePolicy: Ignore`.
 bool MustBeLeftOut(const Unanswered& item, const engine::Answer& answer);
 
-// Whether the caller must get an HTTP error instead of `answer`, which lacks an enforcing policy.
-// Its own failurePolicy then decides. `caller_fails_closed`: it would deny the request.
+// Returns true if the webhook must respond with an HTTP error instead of `answer`, which was
+// computed without the enforcing policy `left_out`. The webhook's failurePolicy then decides.
+// `caller_fails_closed` is true if the API server would deny the request after such an error.
 bool WithholdsVerdict(const policy::PolicyInfo& left_out, const engine::Answer& answer,
                       bool caller_fails_closed);
 
-// The failed lookup that is the only reason for a denial, or null.
+// Returns the failed lookup that is the only reason why `answer` denies the request, or null if
+// there is none.
 const Unanswered* OnlyReason(std::span<const Unanswered> unanswered, const engine::Answer& answer,
                              absl::FunctionRef<bool(const policy::PolicyInfo&)> enforces);
 
-// Follows the evaluations of one request in a command. One thread.
+// Tracks the unanswered lookups across the evaluations of one request in a CLI command. The class
+// is not thread-safe.
 class OutageWatch final : private policy::PolicyTimer {
  public:
-  // `runner` is borrowed, and null if the command contacts nothing.
+  // `runner` must outlive this object. It is null if the command makes no network calls.
   explicit OutageWatch(TaskRunner* runner) : runner_(runner) {}
 
-  // For engine::Limits.
+  // Returns the timer to set in engine::Limits, through which this object learns which policy is
+  // running.
   policy::PolicyTimer* timer() { return runner_ != nullptr ? this : nullptr; }
 
-  // For a webhook's answer. True: the next evaluation lacks more policies, so run it.
+  // Excludes the policies for which MustBeLeftOut() is true, as the webhook does. Returns true if
+  // it excluded any, in which case the caller must evaluate the request again.
   bool LeaveOut(const engine::Answer& answer);
   std::span<const Unanswered> left_out() const { return left_out_; }
-  // Of the evaluation that LeaveOut saw last.
+  // Returns the unanswered lookups of the evaluation that was last passed to LeaveOut().
   std::span<const Unanswered> unanswered() const { return unanswered_; }
 
-  // For a report, which keeps a result for each policy: an error that `failurePolicy: Ignore`
-  // excuses becomes a skip with ResultRow::ignored_error. The new rows live in `arena`.
+  // Turns each outage error that `failurePolicy: Ignore` excuses into a skip with
+  // ResultRow::ignored_error. This is for reports, which keep a result for every policy. The new
+  // rows are allocated in `arena`.
   void MarkIgnored(engine::Answer& answer, base::Arena& arena);
 
  private:

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_LOOKUP_POLLED_ENTRIES_H_
 #define PORTCULLIS_LOOKUP_POLLED_ENTRIES_H_
 
-// The latest responses to the `apiCall`s of GlobalContextEntries. Thread-safe.
+// Stores the latest responses to the `apiCall`s of GlobalContextEntries. The store is thread-safe.
 
 #include <map>
 #include <memory>
@@ -15,14 +15,15 @@
 namespace portcullis::lookup {
 
 struct PolledEntry {
-  provider::Lookup answer;  // in `memory`
+  provider::Lookup answer;  // allocated in `memory`
   base::Arena memory;
 };
 
-// Keyed by the `apiCall` as JSON, so a changed entry never gets the data of its earlier version.
+// Responses are keyed by the `apiCall` as JSON, so a changed entry never gets the data of its
+// earlier version.
 class PolledEntries {
  public:
-  // Null: the call has not been made yet.
+  // Returns the latest response, or null if the call has not been made yet.
   std::shared_ptr<const PolledEntry> Find(const std::string& call) const {
     const std::lock_guard lock(mutex_);
     const auto found = entries_.find(call);

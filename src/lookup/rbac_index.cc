@@ -106,7 +106,8 @@ class RbacIndex::Reader final : public provider::Authorizer {
     });
   }
 
-  // Hands the user's few bindings, and their roles, to the offline authorizer.
+  // Decides the request by giving only the user's own bindings and their roles to the offline RBAC
+  // authorizer.
   provider::AuthorizationDecision Authorize(
       const provider::AuthorizationRequest& request) const override {
     const std::vector<std::string_view> groups(request.user.groups.begin(),
@@ -116,7 +117,9 @@ class RbacIndex::Reader final : public provider::Authorizer {
     VisitBindings(request.ns, request.user.username, groups, [&](const RbacBinding& binding) {
       if (binding.cluster || binding.ns == request.ns) bindings.push_back(&binding);
     });
-    std::ranges::sort(bindings, {}, &RbacBinding::name);  // the reason names the first that allows
+    // The bindings are sorted because the decision's reason names the first one that allows the
+    // request.
+    std::ranges::sort(bindings, {}, &RbacBinding::name);
     auto authorizer = apiserver::RbacAuthorizer::WithoutBuiltins();
     for (const RbacBinding* binding : bindings) {
       authorizer.AddBinding(*binding);

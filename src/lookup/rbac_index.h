@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_LOOKUP_RBAC_INDEX_H_
 #define PORTCULLIS_LOOKUP_RBAC_INDEX_H_
 
-// What is kept of a cluster's RBAC objects (docs/spec/cli-and-server.md 3.3). There can be tens of
-// thousands, so the index is changed in place instead of being copied. Thread-safe.
+// An index of the parts of a cluster's RBAC objects that policies need (docs/spec/cli-and-server.md
+// 3.3). There can be tens of thousands of objects, so the index is changed in place instead of
+// being copied. It is thread-safe.
 
 #include <cstddef>
 #include <memory>
@@ -23,10 +24,10 @@
 
 namespace portcullis::lookup {
 
-// A Role or ClusterRole. Its rules are read only where no access review can be sent, so they stay
-// text. Those of an aggregated ClusterRole have been filled in by the cluster.
+// A Role or ClusterRole. Its rules stay unparsed, because they are needed only when no access
+// review can be sent. For an aggregated ClusterRole, the cluster has already filled in the rules.
 struct StoredRole {
-  std::string ns;  // empty: a ClusterRole
+  std::string ns;  // empty for a ClusterRole
   std::string name;
   std::string rules;  // JSON
   bool operator==(const StoredRole&) const = default;
@@ -34,35 +35,38 @@ struct StoredRole {
 using RbacEntry = std::variant<StoredRole, apiserver::RbacBinding>;
 using RbacEntryPtr = std::shared_ptr<const RbacEntry>;
 
-// `kind` is one of the four RBAC kinds; the items of a list do not name theirs.
+// Converts an RBAC object into an index entry. `kind` is one of the four RBAC kinds, and is passed
+// separately because the items of a list have no `kind` field.
 RbacEntry RbacEntryOf(std::string_view kind, const doc::Value& object);
 
 class RbacIndex {
  public:
   struct Change {
-    RbacEntryPtr before;  // null: the object is new
-    RbacEntryPtr after;   // null: it was deleted
+    RbacEntryPtr before;  // null if the object is new
+    RbacEntryPtr after;   // null if the object was deleted
   };
-  // Readers see all of the changes or none.
+  // Applies the changes atomically, so that readers see all of them or none.
   void Apply(std::span<const Change> changes);
 
-  // Answers from the index as it is at the time of each call.
+  // Returns an authorizer that always answers from the current content of `index`.
   static std::shared_ptr<const provider::Authorizer> AuthorizerOf(
       std::shared_ptr<const RbacIndex> index);
 
-  // Changes with the rules that ClusterRoleBindings give to the service accounts of a namespace.
+  // Returns a hash of the rules that ClusterRoleBindings grant to the service accounts of the
+  // namespace `ns`.
   std::size_t DigestOfGrantsTo(const std::string& ns) const;
 
  private:
   class Reader;
 
-  // A subject's kind, namespace and name, and the only namespace in which the binding counts, if
-  // there is one. The key of a role has just its namespace and name.
+  // For a binding, the key is a subject's kind, namespace and name, followed by the only namespace
+  // in which the binding counts, if there is one. For a role, the key has only the role's namespace
+  // and name.
   using Key = std::tuple<std::string_view, std::string_view, std::string_view, std::string_view>;
   // A role, or one subject of a binding.
   struct Item {
     RbacEntryPtr entry;
-    const apiserver::RbacSubject* subject = nullptr;  // in `entry`
+    const apiserver::RbacSubject* subject = nullptr;  // points into `entry`
     Key key() const;
   };
   struct ByKey {
@@ -77,12 +81,14 @@ class RbacIndex {
   std::set<Item, ByKey> items_;
 };
 
-// Tells a controller when to ask about its permissions again. One thread.
+// Detects changes to the installation's own RBAC grants, so that a controller knows when to check
+// its permissions again. The class is not thread-safe.
 class OwnGrants {
  public:
   // `ns` is the namespace of the installation's service accounts.
   explicit OwnGrants(std::string ns) : ns_(std::move(ns)) {}
-  // Whether their cluster-wide roles differ from those at the last call.
+  // Returns true if the cluster-wide roles of those service accounts have changed since the last
+  // call.
   bool HaveChanged(const Cache& cache);
 
  private:

@@ -1,4 +1,5 @@
-// The index of a cluster's RBAC objects answers as the offline authorizer does.
+// Tests that the index of a cluster's RBAC objects gives the same answers as the offline
+// authorizer.
 
 #include "lookup/rbac_index.h"
 

@@ -28,7 +28,8 @@ std::vector<std::string> StringsIn(const Value& object, std::string_view field) 
   return out;
 }
 
-// `found` is the result of registry::FindVerified.
+// Returns where and when an attestation was stored. `found` is the result of
+// registry::FindVerified.
 provider::AttestationPlace PlaceIn(const Value& found) {
   const auto number = [&](std::string_view name) {
     const Value* value = found.Find(name);
@@ -42,13 +43,14 @@ provider::AttestationPlace PlaceIn(const Value& found) {
           doc::BoolAt(found, "is_guessed")};
 }
 
-// The attestor's public key, or its address. Empty if it has neither.
+// Returns the attestor's public key or the key's address, or an empty string if it has neither.
 std::string_view KeyTextOf(const Value& attestor) {
   const Value key = doc::MapAt(doc::MapAt(attestor, "cosign"), "key");
   return key.StringAt(key.StringAt("data").empty() ? "kms" : "data");
 }
 
-// Verdicts are cached by attestor. With the key itself in there, they end when the key changes.
+// Returns the attestor with the key's address replaced by the key `pem`. Verdicts are cached by
+// attestor, so a cached verdict no longer applies once the key changes.
 Value WithPublicKey(const Value& attestor, std::string_view pem, const Value& from_kms,
                     base::Arena& arena) {
   const Value cosign = doc::MapAt(attestor, "cosign");
@@ -103,7 +105,8 @@ TaskAnswer RemoteImages::LoadCredentials(const registry::ImageName& image, const
   const registry::Options& options = runner_.service()->options();
   const std::string_view tenant = TenantOf(given);
   const bool is_trusted = tenant.empty();
-  // A tenant must neither enable the server's cloud identity nor expose its logins over HTTP.
+  // A namespaced policy must not enable the server's cloud identity, or expose the server's logins
+  // over plain HTTP.
   out.allow_insecure =
       options.allow_insecure || (is_trusted && doc::BoolAt(given, "allowInsecureRegistry"));
   if (is_trusted) out.providers = StringsIn(given, "providers");
@@ -123,7 +126,8 @@ TaskAnswer RemoteImages::LoadCredentials(const registry::ImageName& image, const
                 user == SecretUser::kPod ? Owner::kPod : Owner::kAdministrator);
       } else if (read.state == TaskState::kRefused ||
                  (read.state == TaskState::kUndecided && user == SecretUser::kPod)) {
-        // A Pod could name Secrets that are too large to read, so that is no outage either.
+        // A Pod could deliberately name Secrets that are too large to read, so an unreadable Secret
+        // of a Pod does not count as an outage.
         out.unusable.push_back(source);
       } else {
         result = read;
@@ -183,7 +187,8 @@ TaskAnswer RemoteImages::Ask(const registry::ImageName& image,
   registry::Service& service = *runner_.service();
   if (!MaySend(question, runner_.arena()) || !MaySend({credentials}, runner_.arena()))
     return Refused(kCallTooLarge);
-  // It has the names of Secrets and not their content, so that a hit needs no API call.
+  // The cache key has the names of Secrets and not their content, so that a cache hit needs no API
+  // call.
   base::Scratch key;
   key->append(TenantOf(credentials))
       .append(" ")
@@ -283,7 +288,8 @@ ImageCheck RemoteImages::VerifyAttestation(std::string_view image, const Value& 
     if (answer.state == TaskState::kRefused) runner_.NoteUnreadableImage();
     return error(answer.text);
   };
-  // The key comes first, so that a forbidden one denies even while the registry is down.
+  // The key is loaded first, so that a forbidden key denies the request even while the registry is
+  // down.
   Value signer = attestor;
   const TaskAnswer key = LoadKmsKey(signer, TenantOf(credentials));
   if (key.state == TaskState::kRefused) return {ImageCheck::State::kRefused, std::string(key.text)};
@@ -293,9 +299,10 @@ ImageCheck RemoteImages::VerifyAttestation(std::string_view image, const Value& 
   // An image that cannot be read fails a classic rule, and is an error in CEL.
   const bool must_exist = !is_blob && attestor.Find("classic") == nullptr;
   if (!answer.is_done() && must_exist) return unreadable(answer);
-  // An image without any signature fails whatever the key is, so an outage of the KMS does not
-  // excuse it. The attestor still has the key's address, which keeps that result apart in the
-  // cache. If only the key's state is missing, the key still rules out the signatures of others.
+  // The image is checked even during an outage of the KMS, because an image without any signature
+  // fails whatever the key is. The attestor then still has the key's address instead of the key, so
+  // that result is cached separately. If the KMS returned the key but not its state, the key is
+  // still used to reject signatures by other keys.
   const bool is_outage = key.state == TaskState::kUndecided;
   const bool lacks_key = is_outage && signature::HasKmsScheme(KeyTextOf(signer));
   const bool can_refuse = is_outage && (!lacks_key || !is_blob);

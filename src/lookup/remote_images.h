@@ -1,11 +1,12 @@
 #ifndef PORTCULLIS_LOOKUP_REMOTE_IMAGES_H_
 #define PORTCULLIS_LOOKUP_REMOTE_IMAGES_H_
 
-// Answers the questions of image policies from registries. A tag is resolved once, and everything
-// else is asked and cached by digest. One thread.
+// Verifies images and fetches their digests and metadata from registries, for image policies. A tag
+// is resolved once, and everything else is requested and cached by digest. The class is not
+// thread-safe.
 //
-// Besides the fields of a policy, `credentials` may have `podSecrets` (a list of namespace/name),
-// `useCache` and `tenant` (the namespace of a namespaced policy).
+// Besides a policy's own credential fields, the `credentials` arguments may have `podSecrets` (a
+// list of namespace/name), `useCache` and `tenant` (the namespace of a namespaced policy).
 
 #include <functional>
 #include <map>
@@ -23,7 +24,8 @@ namespace portcullis::lookup {
 
 class RemoteImages final : public provider::ImageVerifier {
  public:
-  // Both are borrowed. `files` has the Secrets when there is no cluster, and may be null.
+  // Both arguments must outlive this object. `files` supplies the Secrets when there is no cluster,
+  // and may be null.
   RemoteImages(TaskRunner& runner, const provider::KyvernoContext* files)
       : runner_(runner), files_(files) {}
 
@@ -38,7 +40,8 @@ class RemoteImages final : public provider::ImageVerifier {
                            base::Arena& /*arena*/) const override {
     return provider::Lookup::Failed("payloads are returned by the check that verifies them");
   }
-  // NotFound, with an `error`: the registry has no such image, or denies access.
+  // Returns the image's digest. The result is NotFound, with an `error`, if the registry has no
+  // such image or denies access.
   provider::Lookup Digest(std::string_view image, const doc::Value& credentials,
                           base::Arena& arena) const override;
   provider::Lookup Metadata(std::string_view image, const doc::Value& credentials,
@@ -47,28 +50,31 @@ class RemoteImages final : public provider::ImageVerifier {
  private:
   using MakeTask = absl::FunctionRef<net::Task(const registry::Credentials&)>;
 
-  // The namespace to which the asking policy is confined, if any. A command's runner does not know
-  // it.
+  // Returns the namespace to which the current policy is confined, or an empty string. A CLI
+  // command's runner does not know the namespace, so it is then read from `credentials`.
   std::string_view TenantOf(const doc::Value& credentials) const {
     return runner_.tenant().empty() ? credentials.StringAt("tenant") : runner_.tenant();
   }
-  // From this request, the cache if `is_cached`, or a new task. `question` must determine the task.
+  // Returns the result of a registry task. The result comes from an earlier task of this request,
+  // from the cache if `is_cached`, or from a new task. `question` is part of the cache key, so it
+  // must hold everything else that the task depends on.
   TaskAnswer Ask(const registry::ImageName& image, std::initializer_list<doc::Value> question,
                  const doc::Value& credentials, bool is_cached, MakeTask make) const;
   TaskAnswer AskDigest(const registry::ImageName& image, const doc::Value& credentials) const;
-  // Parses `image` into `out`, with its digest.
+  // Parses `image` into `out`, and resolves its tag to a digest if it has none.
   TaskAnswer Resolve(std::string_view image, const doc::Value& credentials,
                      registry::ImageName& out) const;
-  // `lacks_key` is that of registry::Verification.
+  // Verifies a signature or an attestation of the image. See registry::Verification for
+  // `lacks_key`.
   TaskAnswer Verify(registry::ImageName image, const doc::Value& attestation, doc::Value attestor,
                     doc::Value credentials, bool lacks_key) const;
-  // Replaces a `k8s://` reference by the key in that Secret.
+  // Replaces a `k8s://` key reference in the attestor with the public key from that Secret.
   TaskAnswer LoadSecretKey(doc::Value& attestor, std::string_view tenant) const;
-  // The same for the address of a key in a KMS.
+  // Replaces a KMS address in the attestor with the public key from that KMS.
   TaskAnswer LoadKmsKey(doc::Value& attestor, std::string_view tenant) const;
   TaskAnswer LoadCredentials(const registry::ImageName& image, const doc::Value& given,
                              registry::Credentials& out) const;
-  // `name` is `namespace/name` or a bare name.
+  // Reads a Secret into `out`. `name` is either `namespace/name` or a bare name.
   TaskAnswer LoadSecret(std::string_view name, SecretUser user, std::string_view tenant,
                         doc::Value& out) const;
   TaskAnswer Refused(std::string_view why) const {
@@ -77,7 +83,8 @@ class RemoteImages final : public provider::ImageVerifier {
 
   TaskRunner& runner_;
   const provider::KyvernoContext* files_;
-  // By tag, so that policies with different credentials agree even while a tag moves.
+  // The resolved digests, by image name and tag. Sharing them makes policies with different
+  // credentials agree even while a tag moves.
   mutable std::map<std::string, std::string> digests_;
 };
 

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_LOOKUP_REMOTE_PROVIDERS_H_
 #define PORTCULLIS_LOOKUP_REMOTE_PROVIDERS_H_
 
-// Adds registries and services to other providers. Image data and HTTP responses that those have
-// from files take precedence. One thread.
+// Wraps other providers and adds access to registries and HTTP services. Image data and HTTP
+// responses that the wrapped providers have from files take precedence. The class is not
+// thread-safe.
 
 #include <optional>
 #include <string_view>
@@ -13,11 +14,12 @@ namespace portcullis::lookup {
 
 class RemoteProviders final : private provider::KyvernoContext {
  public:
-  // Both are borrowed.
+  // Both arguments must outlive this object.
   RemoteProviders(const provider::KyvernoContext& inner, TaskRunner& runner)
       : inner_(inner), runner_(runner), images_(runner, &inner) {}
 
-  // `providers` then borrows from this. Does nothing if the runner has no service.
+  // Installs this object in `providers`, which must not outlive it. Does nothing if the runner has
+  // no network service.
   void AddTo(provider::Providers& providers) const;
 
  private:

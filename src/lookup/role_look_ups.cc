@@ -11,7 +11,8 @@
 
 namespace portcullis::lookup {
 
-// The selectors of Kyverno's own aggregated ClusterRole, and of the chart's.
+// These labels are the aggregation selectors of Kyverno's own ClusterRole and of the one in our
+// chart.
 bool IsForKyvernoAdmission(const doc::Value& role) {
   const doc::Value* labels = doc::LookupKeys(role, {"metadata", "labels"});
   if (labels == nullptr) return false;

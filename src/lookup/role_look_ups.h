@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_LOOKUP_ROLE_LOOK_UPS_H_
 #define PORTCULLIS_LOOKUP_ROLE_LOOK_UPS_H_
 
-// Kyverno's users ship a policy with a ClusterRole that is labelled for its admission controller.
-// With --kyverno-compat, that role also stands in for --look-up. Pure functions.
+// Kyverno's users ship a policy with a ClusterRole that is labelled for Kyverno's admission
+// controller. With --kyverno-compat, such a role allows lookups just as --look-up does. The
+// functions have no side effects.
 
 #include <vector>
 
@@ -11,11 +12,12 @@
 
 namespace portcullis::lookup {
 
-// Whether the ClusterRole has such labels.
+// Returns true if the ClusterRole is labelled for Kyverno's admission controller.
 bool IsForKyvernoAdmission(const doc::Value& role);
 
-// The resources that such roles name for reading, sorted. Secrets, wildcards and subresources are
-// left out, because a policy's messages can reveal what it reads.
+// Returns the sorted resources that ClusterRoles for Kyverno's admission controller allow reading.
+// Secrets, wildcards and subresources are left out, because a policy's messages can reveal what it
+// reads.
 std::vector<AllowedLookUp> LookUpsOfRoles(const CachedKind& cluster_roles);
 
 }  // namespace portcullis::lookup

@@ -19,7 +19,8 @@ using provider::Lookup;
 
 constexpr std::size_t kMaxServiceResponse = 10'000'000;
 
-// Those that frame or route a request could reach past the allowed host.
+// Returns true if a policy may set this header. Headers that frame or route a request are refused,
+// because they could make it reach a host that is not allowed.
 bool IsSettableHeader(std::string_view lowercase) {
   constexpr std::string_view kReserved[] = {
       "", "host", "content-length", "transfer-encoding", "connection", "upgrade"};
@@ -88,7 +89,8 @@ Lookup CallService(const provider::HttpCall& call, TaskRunner& runner, base::Are
   key.append(call.ca_bundle);
   std::optional<TaskAnswer> answer = runner.FindTask(key);
   if (!answer) {
-    // While other lookups are pending, the body may be made of their defaults.
+    // A POST waits while other lookups are pending, because its body may have been built from their
+    // default values.
     answer = call.method == "POST" && runner.is_waiting()
                  ? TaskAnswer()
                  : runner.StartTask(key, runner.service()->Call(*request, endpoint->url.host));

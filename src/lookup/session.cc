@@ -11,7 +11,7 @@
 namespace portcullis::lookup {
 namespace {
 
-constexpr std::size_t kMaxCallsPerLane = 500;  // in one request
+constexpr std::size_t kMaxCallsPerLane = 500;  // per admission request
 
 net::HttpResponse StoppedByLimit(const char* why) {
   net::HttpResponse out{0, 0, {}, why};
@@ -28,8 +28,8 @@ bool Memo::is_complete() const {
 bool Session::IsRandomCall() {
   Memo::RandomCalls& calls = memo_.random_calls[policy_];
   std::size_t& refused = refused_random_calls_[policy_];
-  // All other calls up to the awaited one are in the memo, so the random ones are the first to
-  // start.
+  // Every call up to the awaited one that has no random value is already in the Memo. So the first
+  // new calls of this evaluation are the random ones.
   if (refused == calls.count) {
     if (calls.awaited == nullptr || is_waiting_) return false;
     calls = {nullptr, calls.count + 1};
@@ -67,12 +67,14 @@ const net::HttpResponse* Session::Start(const std::string& target, const std::st
     fetch->pool = &access_.remote->pool();
     fetch->task = std::move(*task);
     if (is_tenant) {
-      // However many hosts a tenant names, it has one lane, and nobody else waits in it.
+      // All tasks of a namespace's policies share one lane, however many hosts they name, and no
+      // other tasks wait in that lane.
       fetch->task.lane = "a host of namespace " + policy_->ns;
       if (!fetch->task.key.empty()) fetch->task.key.insert(0, policy_->ns + ":");
     }
   }
-  // A call that hangs leaves time for the other policies.
+  // A call gets only two thirds of the remaining time, so that one that hangs leaves time for the
+  // other policies.
   fetch->deadline = now + (deadline_ - now) * 2 / 3;
   memo_.fetches.emplace(std::pair(target, body), fetch);
   if (may_be_random && !is_waiting_) memo_.random_calls[policy_].awaited = fetch.get();
@@ -99,13 +101,13 @@ const net::HttpResponse* Session::Call(const std::string& target, const std::str
   return &fetch.response;
 }
 
-// In the memo, a task has no target, and its key in place of a body.
+// The Memo stores a task under an empty target, with the task's key in place of the body.
 std::optional<TaskAnswer> Session::FindTask(const std::string& key) {
   using State = TaskAnswer::State;
   if (memo_.fetches.empty() || !memo_.fetches.contains({"", key})) return std::nullopt;
   const net::HttpResponse* response = Call("", key);
   if (response == nullptr) return TaskAnswer();
-  // Results may outlive the memo, but not the arena.
+  // The text is copied into the arena, because results may outlive the Memo.
   if (!response->error.empty())
     return TaskAnswer{State::kUndecided, arena_.CopyString(response->error),
                       response->hit_own_limit};
@@ -128,15 +130,16 @@ provider::Lookup Session::ReadSecret(std::string_view ns, std::string_view name,
     return Lookup{Lookup::State::kNotFound, {}, std::move(why)};
   };
   const world::ApiName secret{{"", "v1", "secrets", {}}, ns, name};
-  // Policies never see these Secrets, so RBAC alone limits what administrators name.
+  // Policies never see the content of these Secrets, so only RBAC limits the Secrets that
+  // administrators name, and --look-up does not.
   const bool is_trusted =
       user == SecretUser::kOperator || (user == SecretUser::kPolicy && tenant().empty());
   if (!is_trusted && !CheckAllowed(secret, access_.allowed).ok()) return unusable(kNotAllowed);
   const base::Result<std::string> target = ResourceTarget(secret, {});
   if (!target.ok() || ns.empty() || !schema::IsDns1123Subdomain(name))
     return unusable("invalid name");
-  // A Pod could name Secrets that fill the memory. That must neither use up its time nor count as
-  // overload.
+  // A Pod could name Secrets that fill the memory for lookups. Reading them must neither use up the
+  // request's time nor count as overload.
   const bool is_of_pod = user == SecretUser::kPod;
   const net::HttpResponse* response =
       Call(*target, {}, /*is_shared=*/false, /*waits_for_memory=*/!is_of_pod);
@@ -161,7 +164,7 @@ provider::Lookup Session::Get(const std::string& target, bool is_context) {
   const net::HttpResponse* response = Call(target, {}, is_context);
   if (response == nullptr) return provider::Lookup::Failed("waiting for the API server");
   const auto fetch = memo_.fetches.find({target, {}});
-  if (fetch == memo_.fetches.end()) {  // Start has refused it
+  if (fetch == memo_.fetches.end()) {  // Start() has refused the call.
     if (is_context) NoteUnanswered(response->error, /*was_error=*/false);
     return RefuseAtLimit(response->error);
   }
@@ -174,14 +177,16 @@ provider::Lookup Session::Get(const std::string& target, bool is_context) {
   const kube::ApiAnswer& answer = parsed_[response];
   if (answer.ok()) return provider::Lookup::Found(answer.object);
   if (answer.is_absent()) return provider::Lookup::NotFound();
-  // A CEL policy has no `default` and sees the error, so a violation that it finds anyway stands.
+  // A validating CEL policy with failurePolicy Ignore is simply given the error. It has no
+  // `default` that could hide the error, so a violation that it finds anyway still counts.
   if (!is_context && IsOverloaded(*response) && policy_ != nullptr && policy_->fails_open &&
       policy_->type->family == policy::Family::kKyvernoCel &&
       policy_->type->verb == policy::Verb::kValidate) {
     NoteUndecided("GET " + target + ": " + answer.problem);
     return provider::Lookup::Failed(answer.problem);
   }
-  // Anybody can overload the API server or fill our memory, so neither may choose a `default`.
+  // Anyone can overload the API server or fill our memory. The policy's result is then discarded,
+  // so that an attacker cannot force it to use a lookup's `default`.
   const bool voids_result = is_context || IsOverloaded(*response);
   if (voids_result || IsTransient(*response) || answer.status == 403)
     NoteUnanswered("GET " + target + ": " + answer.problem, /*was_error=*/!voids_result);

@@ -1,11 +1,13 @@
 #ifndef PORTCULLIS_LOOKUP_SESSION_H_
 #define PORTCULLIS_LOOKUP_SESSION_H_
 
-// The one way in which a request waits for the network: suspend, fetch, evaluate again.
+// Lets an admission request wait for the network. The request is suspended, the responses are
+// fetched, and the request is evaluated again. Requests have no other way to wait.
 //
-// Evaluation is synchronous. A lookup that has no response yet starts a fetch and fails, and the
-// evaluation goes on, so that independent lookups run in parallel. Its result is discarded. The
-// next evaluation finds the responses in the Memo. One thread at a time.
+// Evaluation is synchronous. A lookup that has no response yet starts a fetch and fails. The
+// evaluation continues, so that independent lookups run in parallel, but its result is discarded.
+// The next evaluation finds the responses in the Memo. Only one thread at a time may use a Memo or
+// a Session.
 
 #include <chrono>
 #include <cstddef>
@@ -26,7 +28,8 @@
 
 namespace portcullis::lookup {
 
-// What all requests share. Thread-safe once it is set up.
+// The lookup settings and resources that all requests share. The struct is thread-safe once it has
+// been set up.
 struct ClusterAccess {
   ClusterAccess(telemetry::Log& log, std::size_t bytes)
       : reviews(log), memory(bytes - bytes / 4), tenant_memory(bytes / 4) {}
@@ -34,12 +37,12 @@ struct ClusterAccess {
   std::function<void(std::shared_ptr<Fetch>)> submit;  // Fetcher::Submit
   std::vector<AllowedLookUp> allowed;
   bool cached = false;                        // --cached-look-ups
-  bool has_api_server = true;                 // false: `submit` takes only tasks
+  bool has_api_server = true;                 // if false, `submit` accepts only tasks
   std::shared_ptr<registry::Service> remote;  // registries and services; may be null
   AccessReviews reviews;
   std::shared_ptr<PolledEntries> polled = std::make_shared<PolledEntries>();
   base::ByteBudget memory;         // for responses
-  base::ByteBudget tenant_memory;  // the same for namespaced policies
+  base::ByteBudget tenant_memory;  // for the responses to namespaced policies
 };
 
 // The API calls of one admission request, kept from one evaluation of it to the next.
@@ -47,27 +50,30 @@ struct Memo {
   std::map<std::pair<std::string, std::string>, std::shared_ptr<Fetch>> fetches;  // by target, body
   std::map<std::string, std::size_t> counts;                                      // by lane
   std::map<std::string, AccessAnswer> decisions;
-  std::map<std::string, std::shared_ptr<const PolledEntry>>
-      polled;  // as the request first saw them
-  // Fixed at its first use, or a call that contains the time would be a new one in each evaluation.
+  // The responses for GlobalContextEntries, as the request first saw them.
+  std::map<std::string, std::shared_ptr<const PolledEntry>> polled;
+  // The current time, fixed at its first use. Otherwise a call that contains the time would look
+  // like a new call in each evaluation.
   std::optional<std::int64_t> now;
 
-  // A call that contains a random value is a new one in each evaluation, so it would never finish.
+  // Detects a policy's calls that contain a random value. Such a call looks new in each evaluation,
+  // so the request would never finish.
   struct RandomCalls {
     // A call that the policy started when all earlier ones had their responses. Unless it contains
     // a random value, the next evaluation asks for it again before it starts another.
     const Fetch* awaited = nullptr;
     std::size_t count = 0;  // how many of the policy's calls were not asked for again
   };
-  std::map<const policy::PolicyInfo*, RandomCalls> random_calls;  // of policies that call `random`
+  // Has entries for the policies that call `random`.
+  std::map<const policy::PolicyInfo*, RandomCalls> random_calls;
 
   bool is_complete() const;
 };
 
-// One evaluation of a request.
+// Answers the lookups of one evaluation of an admission request.
 class Session final : public TaskRunner, private provider::Clock {
  public:
-  // All are borrowed; responses are parsed into `arena`.
+  // All references must outlive the session. Responses are parsed into `arena`.
   Session(ClusterAccess& access, Memo& memo, base::Arena& arena,
           std::chrono::steady_clock::time_point deadline)
       : access_(access), memo_(memo), arena_(arena), deadline_(deadline) {}
@@ -78,27 +84,30 @@ class Session final : public TaskRunner, private provider::Clock {
     if (reads_everything_) return every;
     return cluster_allowed_ != nullptr && tenant().empty() ? *cluster_allowed_ : access_.allowed;
   }
-  // Cache::allowed, which is borrowed.
+  // Sets what cluster-wide policies may look up. `allowed` is Cache::allowed, and must outlive the
+  // session.
   void AllowForCluster(const std::vector<AllowedLookUp>* allowed) { cluster_allowed_ = allowed; }
-  // Lifts --look-up. A namespaced policy still reads only its namespace.
+  // Removes the restrictions of --look-up. A namespaced policy still reads only its own namespace.
   void AllowEveryResource() { reads_everything_ = true; }
   Memo& memo() const { return memo_; }
   base::Arena& arena() const override { return arena_; }
 
-  // For calls that start from now on.
+  // Sets the deadline for calls that start from now on.
   void SetDeadline(std::chrono::steady_clock::time_point deadline) { deadline_ = deadline; }
   std::string_view tenant() const override {
     return policy_ == nullptr ? std::string_view() : policy_->ns;
   }
 
-  // The response, or null if the call is still under way. `is_shared`: all policies need it.
+  // Returns the response to an API call, and starts the call if necessary. Returns null while the
+  // call is under way. `is_shared` is true if all policies need the response.
   const net::HttpResponse* Call(const std::string& target, const std::string& body,
                                 bool is_shared = false, bool waits_for_memory = true);
-  // A GET as a lookup. `is_context`: it is the Namespace of the request, whose failure policies
-  // cannot see.
+  // Sends a GET and returns the response as a lookup result. `is_context` is true for the request's
+  // own Namespace, which policies need but whose errors they cannot handle.
   provider::Lookup Get(const std::string& target, bool is_context = false);
 
-  // The evaluation is void: wait until the memo is complete, and evaluate again.
+  // Returns true if a lookup had no response yet. The caller must then discard the result, wait
+  // until the Memo is complete, and evaluate again.
   bool is_waiting() const override { return is_waiting_; }
 
   // Gives `providers` a clock that shows the same time in all evaluations of the request.
@@ -111,11 +120,12 @@ class Session final : public TaskRunner, private provider::Clock {
 
  private:
   std::int64_t NowNanoseconds() const override;
-  // Starts a fetch, or a `task` if that is not null. Returns why it cannot, or null.
+  // Starts an API call, or `task` if that is not null. Returns null on success, and otherwise an
+  // error response that says why it could not start.
   const net::HttpResponse* Start(const std::string& target, const std::string& body, bool is_shared,
                                  net::Task* task, bool waits_for_memory);
 
-  // Whether the call that the current policy is about to start contains a random value.
+  // Returns true if the call that the current policy is about to start contains a random value.
   bool IsRandomCall();
 
   const provider::Clock* clock_ = nullptr;

@@ -17,7 +17,8 @@ std::string_view BytesOfHandles(std::span<T> handles) {
 }  // namespace
 
 doc::Value SharingCopier::Remember(Copies& copies, std::string_view bytes, const doc::Value& copy) {
-  // Most entries are of values that never come again. The others are soon back.
+  // The table is cleared when it is full. Most of its values never occur again, and the frequent
+  // ones are soon added back.
   constexpr std::size_t kMaxEntries = 4096;
   if (copies.size() == kMaxEntries) copies.clear();
   copies.emplace(bytes, copy);
@@ -25,7 +26,7 @@ doc::Value SharingCopier::Remember(Copies& copies, std::string_view bytes, const
 }
 
 doc::Value SharingCopier::CopyAt(const doc::Value& value, int depth) {
-  constexpr int kMaxDepth = 64;  // DeepCopy needs no stack
+  constexpr int kMaxDepth = 64;  // Deeper values go to DeepCopy, which does not recurse.
   if (depth > kMaxDepth) return doc::DeepCopy(arena_, value);
   if (value.is_string()) return CopyString(value);
   if (value.is_list()) return value.size() == 0 ? doc::Value::List({}) : CopyList(value, depth);

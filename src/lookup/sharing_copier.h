@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_LOOKUP_SHARING_COPIER_H_
 #define PORTCULLIS_LOOKUP_SHARING_COPIER_H_
 
-// Copies JSON documents so that equal parts are stored once. The objects of one list repeat their
-// keys, most of their managedFields, and often whole containers. One thread.
+// Copies JSON documents so that equal parts are stored only once. The objects of one list repeat
+// their keys, most of their managedFields, and often whole containers. The class is not
+// thread-safe.
 
 #include <string_view>
 #include <unordered_map>
@@ -21,8 +22,9 @@ class SharingCopier {
   doc::Value Copy(const doc::Value& value) { return CopyAt(value, 0); }
 
  private:
-  // By the bytes of a string, or those of the handles in a list or map. Members are copied first,
-  // so equal members have equal handles.
+  // Maps content to its existing copy. The key is the bytes of a string, or the bytes of the
+  // doc::Value handles in a list or map. Members are copied first, so equal members have equal
+  // handles.
   using Copies = std::unordered_map<std::string_view, doc::Value>;
 
   doc::Value CopyAt(const doc::Value& value, int depth);

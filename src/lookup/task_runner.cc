@@ -16,7 +16,8 @@ void TaskRunner::NoteUnanswered(std::string why, bool was_error, bool is_access_
 }
 
 provider::Lookup TaskRunner::RefuseAtLimit(std::string why) {
-  // Under Ignore the result stands, because the policy's other rules may still deny the request.
+  // With failurePolicy Ignore the policy's result is kept, because its other rules may still deny
+  // the request.
   NoteUnanswered(why, /*was_error=*/policy_ != nullptr && policy_->fails_open);
   return provider::Lookup::Refused(std::move(why));
 }
@@ -27,7 +28,8 @@ void TaskRunner::NoteUndecided(std::string_view why) {
   for (Unanswered& item : unanswered_) item.is_remote = item.is_remote || item.policy == policy_;
 }
 
-// That error stands, so another image's outage must not hand the policy to failurePolicy.
+// An unreadable image is a definite error. So the policy's outages for other images are dropped, or
+// failurePolicy could excuse that error too.
 void TaskRunner::NoteUnreadableImage() {
   policy_with_unreadable_image_ = policy_;
   std::erase_if(unanswered_, [this](const Unanswered& item) {
