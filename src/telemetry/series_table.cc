@@ -12,7 +12,8 @@ std::uint64_t Chained(std::uint64_t hash, std::uint64_t next) {
 
 }  // namespace
 
-// Each label has its place, so only the values count. An empty one is no label.
+// Each label has a fixed position, so only the values are hashed. An empty value counts as a
+// missing label.
 std::uint64_t SeriesTable::HashOf(MetricsText::Labels labels) {
   std::uint64_t hash = 0;
   std::uint64_t place = 0;

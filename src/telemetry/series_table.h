@@ -1,12 +1,14 @@
 #ifndef PORTCULLIS_TELEMETRY_SERIES_TABLE_H_
 #define PORTCULLIS_TELEMETRY_SERIES_TABLE_H_
 
-// A bounded number of series whose labels come from requests and policies. A table that fills up
-// loses detail, never counts: new series lack their optional labels once it is half full, and also
-// the labels of their owner once it is full. Tenants fill at most half as much.
+// Holds a limited number of metric series whose labels come from requests and policies. A table
+// that fills up loses labels, but never counts. Once it is half full, new series omit their
+// `optional` labels. Once it is full, they also omit their `owner` labels. For tenants' series,
+// both limits are half as high.
 //
-// Series with detail labels have a second capacity of the same size, so that they crowd out no
-// others. Once that is used up, new series lack those labels. One thread at a time.
+// Series with `detail` labels have a separate capacity of the same size, so that they do not crowd
+// out others. Once that capacity is used up, new series omit those labels. Only one thread at a
+// time may use a table.
 
 #include <array>
 #include <cstddef>
@@ -25,52 +27,57 @@ namespace portcullis::telemetry {
 class SeriesTable {
  public:
   struct Key {
-    std::string_view metric;       // a constant
-    MetricsText::Labels fixed;     // these have few values
-    MetricsText::Labels owner;     // these name a policy
-    MetricsText::Labels optional;  // these have any number of values
+    std::string_view metric;       // the metric's name, which must be a constant
+    MetricsText::Labels fixed;     // labels with few possible values
+    MetricsText::Labels owner;     // labels that name a policy
+    MetricsText::Labels optional;  // labels with any number of values
     bool is_tenant = false;
-    MetricsText::Labels detail = {};  // these multiply the series, and are dropped first
+    // Labels that multiply the number of series, and are dropped first.
+    MetricsText::Labels detail = {};
   };
-  // Upper bounds of a histogram, in milliseconds.
+  // The upper bounds of the histogram buckets, in milliseconds.
   static constexpr std::array<std::uint64_t, 15> kBounds = {
       5, 10, 25, 50, 100, 250, 500, 1'000, 2'500, 5'000, 10'000, 15'000, 20'000, 25'000, 30'000};
 
   class Series {
    public:
     void Count() { ++count_; }
-    // Counts, and adds a duration to the histogram.
+    // Increments the count, and adds a duration to the histogram.
     void Observe(std::uint64_t nanoseconds);
 
    private:
     friend class SeriesTable;
     std::uint64_t count_ = 0;
     std::uint64_t nanoseconds_ = 0;
-    std::unique_ptr<std::array<std::uint64_t, kBounds.size()>> slower_;  // than each bound
+    // For each of kBounds, the number of durations above that bound.
+    std::unique_ptr<std::array<std::uint64_t, kBounds.size()>> slower_;
     std::string_view metric_;
     std::string labels_;
-    std::uint64_t owner_ = 0;  // 0: none
+    std::uint64_t owner_ = 0;  // a hash of the owner labels, or 0 if there are none
     bool has_detail_ = false;
   };
 
   explicit SeriesTable(std::size_t capacity) : capacity_(capacity) {}
 
-  // The series that counts for this key, until the next call of KeepOwners.
+  // Returns the series to update for this key. The reference is valid until the next call of
+  // KeepOwners().
   Series& Find(const Key& key);
   void Count(const Key& key) { Find(key).Count(); }
   void Observe(const Key& key, std::uint64_t nanoseconds) { Find(key).Observe(nanoseconds); }
 
   static std::uint64_t HashOf(MetricsText::Labels labels);
-  // Ends the series whose owner's labels do not have one of these hashes.
+  // Deletes the series of owners that no longer exist. `owners` has the HashOf() of each remaining
+  // owner's labels.
   void KeepOwners(const std::unordered_set<std::uint64_t>& owners);
 
-  // Write the series whose Key::metric is `metric`, as samples of the metric that `out` has begun.
+  // These write the series whose Key::metric is `metric`, as samples of the metric that `out` has
+  // begun.
   void AddCounts(std::string_view metric, MetricsText& out) const;
   void AddHistograms(std::string_view metric, MetricsText& out) const;
 
  private:
   const std::size_t capacity_;
-  std::size_t detailed_ = 0;                          // series that have detail labels
+  std::size_t detailed_ = 0;                          // the number of series with detail labels
   std::unordered_map<std::uint64_t, Series> series_;  // by a hash of the labels
 };
 

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_TRANSPORT_IDENTITY_HOLDER_H_
 #define PORTCULLIS_TRANSPORT_IDENTITY_HOLDER_H_
 
-// The certificate that new connections see. Thread-safe.
+// Holds the TLS certificate that the server presents to new connections. The class is thread-safe.
 
 #include <memory>
 #include <mutex>
@@ -18,7 +18,8 @@ class IdentityHolder {
     identity_ = std::move(identity);
     offered_ = nullptr;
   }
-  // The next certificate, which waits until whoever knows that clients trust it calls Set().
+  // Stores the next certificate without using it yet. It takes effect when a caller that knows that
+  // clients trust it passes it to Set().
   void Offer(std::shared_ptr<const TlsIdentity> identity) {
     const std::lock_guard lock(mutex_);
     offered_ = std::move(identity);

@@ -59,7 +59,8 @@ void TrustStore::AddSystemCas() {
   X509_STORE* store = store_.get();
   if (const char* file = std::getenv("SSL_CERT_FILE")) X509_STORE_load_file(store, file);
   if (const char* directory = std::getenv("SSL_CERT_DIR")) X509_STORE_load_path(store, directory);
-  // OpenSSL reads a hashed directory on demand, but a bundle all at once.
+  // A hashed directory is preferred, because OpenSSL reads it on demand, but reads a bundle all at
+  // once.
   if (IsHashedDirectory("/etc/ssl/certs")) {
     X509_STORE_load_path(store, "/etc/ssl/certs");
   } else {
@@ -73,10 +74,11 @@ void TrustStore::AddSystemCas() {
 
 bool TrustStore::Install(void* ssl_context) {
   const std::lock_guard lock(mutex_);
-  // While a file is half written, the CAs that it had stay in use.
+  // If a file cannot be read, for example because it is half written, the previous CAs stay in use.
   if (FileVersions() != versions_) static_cast<void>(LoadFiles());
   if (!std::exchange(has_system_cas_, true)) AddSystemCas();
-  // libcurl sets this mode, which allocates and frees 16 KiB for every record.
+  // Turn off this mode, which libcurl sets, because it allocates and frees 16 KiB for every TLS
+  // record.
   SSL_CTX_clear_mode(static_cast<SSL_CTX*>(ssl_context), SSL_MODE_RELEASE_BUFFERS);
   return SSL_CTX_set1_verify_cert_store(static_cast<SSL_CTX*>(ssl_context), store_.get()) == 1;
 }

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_TRANSPORT_TRUST_STORE_H_
 #define PORTCULLIS_TRANSPORT_TRUST_STORE_H_
 
-// The CAs that outgoing connections trust. Parsing a CA bundle costs far more than a handshake, so
-// connections share one store, which is made again when one of its files changes. Thread-safe.
+// Holds the CAs that outgoing connections trust. Parsing a CA bundle costs far more than a
+// handshake, so connections share one store, which is rebuilt when one of its files changes. The
+// class is thread-safe.
 
 #include <memory>
 #include <mutex>
@@ -17,7 +18,8 @@ namespace portcullis::transport {
 
 class TrustStore {
  public:
-  // The system's CAs, those of SSL_CERT_FILE and SSL_CERT_DIR, and those in the PEM `files`.
+  // Creates a store with the system's CAs, those of SSL_CERT_FILE and SSL_CERT_DIR, and those in
+  // the PEM `files`.
   static base::Result<std::shared_ptr<TrustStore>> Create(const std::vector<std::string>& files);
 
   // Makes an OpenSSL SSL_CTX verify servers against this store.
@@ -25,13 +27,13 @@ class TrustStore {
 
  private:
   void AddSystemCas();
-  // Changes when one of `files_` or SSL_CERT_FILE is written or replaced.
+  // Returns a text that changes when one of `files_` or SSL_CERT_FILE is written or replaced.
   std::string FileVersions() const;
   // Replaces the store by one with the CAs of `files_`, unless one of them cannot be read.
   base::Result<void> LoadFiles();
 
   std::vector<std::string> files_;
-  std::mutex mutex_;  // for all below
+  std::mutex mutex_;  // guards all fields below
   std::string versions_;
   std::shared_ptr<x509_store_st> store_;
   bool has_system_cas_ = false;
