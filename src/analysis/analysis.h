@@ -29,10 +29,11 @@
 
 namespace portcullis::analysis {
 
-// Replaces the part of a string that is known only at run time. For example, the analysis records
-// "team-{{ request.namespace }}" as "team-" followed by kUnknown.
+// This marker replaces the part of a string that is known only at run time. For example, the
+// analysis records "team-{{ request.namespace }}" as "team-" followed by kUnknown.
 inline constexpr std::string_view kUnknown = "\U0010FFFF";
-// Replaces a step of a path that is known only at run time, such as the computed key of a label.
+// This marker replaces a step of a path that is known only at run time, such as the computed key of
+// a label.
 inline constexpr std::string_view kAnyStep = "*";
 
 // Returns the member `name` of `map`, or a null value if it is missing.
@@ -45,9 +46,9 @@ inline bool IsKnown(std::string_view text) { return text.find(kUnknown) == text.
 
 using Texts = std::set<std::string, std::less<>>;
 
-// How a rule uses the field at one path.
+// Describes how a rule uses one field of its input, such as "object/spec/hostPID".
 struct Read {
-  // The places of the rule that read this field.
+  // The parts of the rule that read this field, such as "preconditions/any/key".
   Texts places;
   // The constants that the field is compared with. Numbers and booleans are stored as text.
   Texts constants;
@@ -55,30 +56,30 @@ struct Read {
   // when one of them is edited.
   std::size_t fingerprint = 0;
   bool is_list = false;
-  // Whether the rule reads the field's size.
+  // True if the rule reads the field's size.
   bool is_counted = false;
-  // Whether the rule converts the field to upper or lower case.
+  // True if the rule converts the field to upper or lower case.
   bool is_folded = false;
-  // Whether the rule selects a member of the field by a computed key.
+  // True if the rule selects a member of the field by a computed key.
   bool is_indexed = false;
-  // Whether the field is an image that the rule reads in parts, through the variable `images`.
+  // True if the field is an image that the rule reads in parts, through the variable `images`.
   bool is_image = false;
-  // Whether the field is an operand of a JMESPath function or comparison.
+  // True if the field is an operand of a JMESPath function or comparison.
   bool is_operand = false;
   bool is_compared_with_null = false;
-  // Whether the result depends on more than the field equalling or starting with one of
-  // `constants`. Trying those constants then does not reach every outcome of the rule. Messages do
-  // not count.
+  // True if the rule does more with the field than test that it equals or starts with one of
+  // `constants`. Trying those constants then does not reach every outcome of the rule. Uses in
+  // messages do not count.
   bool has_other_tests = false;
 
-  // The remaining members say how much of a map or list can affect the result, besides the fields
-  // in it that have a Read of their own.
+  // The remaining members say how much of a map or list can affect the rule's result, besides the
+  // nested fields that have a Read of their own.
   //
-  // Whether all of it matters, because it is compared or passed to a function.
+  // True if the whole value matters, because it is compared or passed to a function.
   bool is_whole = false;
-  // Whether it is counted or iterated, so that a map's keys or a list's length matter.
+  // True if the rule counts or iterates the value, so that a map's keys or a list's length matter.
   bool is_enumerated = false;
-  // Whether the order matters, because an item is selected by its position.
+  // True if the order of the list matters, because an item is selected by its position.
   bool is_ordered = false;
   // The keys whose presence the rule tests with `in`.
   Texts tested_keys;
@@ -90,7 +91,8 @@ struct Item {
   std::string list;
   // The item's name, or kAnyStep if it may be any item.
   std::string name;
-  // Whether a merge names the item without an anchor, and so adds it if it is missing.
+  // True if a strategic merge patch names the item without an anchor, and so adds it if it is
+  // missing.
   bool may_be_new = false;
 };
 
@@ -103,46 +105,49 @@ struct Write {
   std::optional<std::string> value = {};
   // The constants that occur in the value of a merge.
   std::vector<std::string> constants = {};
-  // Whether `path` is a list, and the JSON Patch addresses an item by an index or by `-`.
+  // True if `path` is a list, and the JSON Patch addresses an item by an index or by `-`.
   bool is_by_position = false;
-  // Whether the anchor `+( )` sets the field only if it is missing.
+  // True if the patch uses the anchor `+( )`, which sets the field only if it is missing.
   bool is_default = false;
 };
 
-// An API resource that a rule looks up. Either member may contain kUnknown.
+// An API resource that a rule looks up. In both strings, kUnknown marks a part that is computed at
+// run time.
 struct Resource {
   std::string api_version;
-  std::string name;  // "deployments"
+  std::string name;  // the plural, such as "deployments"
   auto operator<=>(const Resource&) const = default;
 };
 
-// Describes objects that a CEL expression builds or looks up. Any member may contain kUnknown.
+// Describes objects that a CEL expression builds or looks up. In each string, kUnknown marks a part
+// that is computed at run time.
 struct Objects {
   std::string api_version;
-  // It is set if the expression builds the objects.
+  // The kind is set if the expression builds the objects.
   std::string kind = {};
-  // It is set if the expression looks the objects up.
+  // The resource is set if the expression looks the objects up.
   std::string resource = {};
-  // It is empty for all namespaces, and for cluster-scoped objects.
+  // The namespace is empty for a lookup in all namespaces, and for cluster-scoped objects.
   std::string ns = {};
-  // It is empty for all objects of the resource.
+  // The name is empty if all objects of the resource are meant.
   std::string name = {};
   auto operator<=>(const Objects&) const = default;
 };
 
-// What a policy uses outside the cluster's API.
+// Lists the registries, services and credentials that a policy uses to reach outside the cluster's
+// API.
 struct Outside {
-  // Whether the policy verifies images, or reads their metadata from a registry.
+  // True if the policy verifies images, or reads their metadata from a registry.
   bool images = false;
-  // Whether the policy calls a service.
+  // True if the policy calls an HTTP service.
   bool http = false;
-  // Whether the host of such a call is known only at run time.
+  // True if the host of an HTTP call is known only at run time.
   bool has_unknown_host = false;
-  // The hosts that it calls, as HOST or HOST:PORT.
+  // The hosts that the policy calls, as HOST or HOST:PORT.
   std::set<std::string> hosts;
-  // Its pull secrets and the Secrets with its keys, as NAME or NAMESPACE/NAME.
+  // The policy's pull secrets and the Secrets with its keys, as NAME or NAMESPACE/NAME.
   std::set<std::string> secrets;
-  // The cloud providers through which it logs in to registries.
+  // The cloud providers through which the policy logs in to registries.
   std::set<std::string> providers;
 };
 
@@ -169,35 +174,35 @@ struct Rule {
   // The fields that the rule reads, by path. The parents of each field have an entry too.
   std::map<std::string, Read, std::less<>> reads;
   std::vector<Write> writes;
-  // The functions that it calls, such as "semver_compare" or "resource.get".
+  // The functions that the rule calls, such as "semver_compare" or "resource.get".
   Texts calls;
-  // All strings in its fields and expressions, apart from messages.
+  // All strings in the rule's fields and expressions, apart from messages.
   Texts constants;
-  // The kinds or resources that it generates, or mutates as targets.
+  // The kinds or resources that the rule generates, or mutates as targets.
   Texts products;
   bool checks_pod_security = false;
-  // Whether it may read fields of the object that are not in `reads`.
+  // True if the rule may read fields of the object that are not in `reads`.
   bool has_unknown_reads = false;
 
-  // The resources that its lookups name, as in `resource.Get('v1', 'configmaps', ...)`.
+  // The resources that the rule's lookups name, as in `resource.Get('v1', 'configmaps', ...)`.
   std::set<Resource> resources;
-  // The API paths to which it sends a GET.
+  // The API paths to which the rule sends a GET.
   Texts api_paths;
-  // The API paths or resources to which it sends a POST.
+  // The API paths or resources to which the rule sends a POST.
   Texts posts;
-  // The namespace and name of each ConfigMap that it reads.
+  // The namespace and name of each ConfigMap that the rule reads.
   std::set<std::pair<std::string, std::string>> config_maps;
   // The same lookups as in `resources`, with their namespaces and names.
   std::set<Objects> looked_up;
-  // The objects that its CEL expressions generate, or compute as targets.
+  // The objects that the rule's CEL expressions generate, or compute as targets.
   std::set<Objects> written;
-  // The `roleRef` of each RoleBinding or ClusterRoleBinding that it builds.
+  // The `roleRef` of each RoleBinding or ClusterRoleBinding that the rule builds.
   std::set<Objects> bound_roles;
-  // The names of the GlobalContextEntries that it reads.
+  // The names of the GlobalContextEntries that the rule reads.
   Texts global_entries;
   Outside outside;
 
-  // Whether the rule uses the value at `path` itself, and not only members of it.
+  // Returns true if the rule uses the value at `path` itself, and not only members of that value.
   bool ReadsWhole(std::string_view path) const;
   bool ReadsClock() const;
   bool IsRandom() const;
@@ -221,7 +226,8 @@ bool HasConstantWith(const doc::Value& document, std::string_view part);
 
 // Returns whether `path` is `parent` or a field below it. kAnyStep matches any step.
 bool IsWithin(std::string_view path, std::string_view parent);
-// Returns whether `place` is a message, which cannot change the rule's result.
+// Returns true if `place`, the path of a field in a rule, is a message. A message cannot change the
+// rule's result.
 bool IsMessage(std::string_view place);
 
 }  // namespace portcullis::analysis

@@ -1,4 +1,4 @@
-// The part of flow.h that reads CEL.
+// Implements the part of Tracker (flow.h) that analyses CEL expressions.
 
 #include <algorithm>
 
@@ -11,7 +11,7 @@
 namespace portcullis::analysis {
 namespace {
 
-// "a%sb" becomes "a", kUnknown, "b".
+// Replaces each verb of a format string, such as `%s`, with the marker kUnknown.
 std::string WithoutVerbs(std::string_view format) {
   std::string out;
   for (std::size_t at = 0; at < format.size(); ++at) {
@@ -55,7 +55,8 @@ class CelReader {
   }
 
  private:
-  // The name of a library or of `variables`, unless a loop has taken it.
+  // Returns the identifier at `id`, such as a library's name or `variables`. Returns "" if the node
+  // is not an identifier, or a loop variable hides the name.
   std::string_view GlobalName(cel::ExprId id) const {
     const cel::Expr& expr = ast_.node(id);
     if (expr.kind != cel::ExprKind::kIdent || tracker_.scope.contains(expr.name)) return {};
@@ -88,7 +89,8 @@ class CelReader {
     return out;
   }
 
-  // Before two flows are combined: if only one has known objects, the other may hold any.
+  // Call this before combining two values. If only one of them holds known Kubernetes objects, the
+  // other may hold any object, so an unknown object is added to `into`.
   static void AddOpaqueObjects(Flow& into, const Flow& other) {
     if (into.objects.empty() == other.objects.empty()) return;
     const Flow& opaque = into.objects.empty() ? into : other;
@@ -98,7 +100,7 @@ class CelReader {
 
   Flow Collection(const cel::Expr& expr) {
     Flow out;
-    Tracker::Scope members;  // of a map
+    Tracker::Scope members;  // filled only for a map literal
     std::optional<std::string> key;
     for (const cel::Child& child : ast_.children(expr)) {
       Flow part = Visit(child.expr);
@@ -112,7 +114,8 @@ class CelReader {
       }
     }
     if (expr.kind == cel::ExprKind::kList) return out.Nested(1);
-    // What is later selected from the map is no member of its values.
+    // Later selections from this map literal cannot be traced to the fields in it, so those fields
+    // count as used whole.
     tracker_.UseWhole(out);
     out.objects.clear();
     if (!members.contains("kind")) return out;
@@ -143,13 +146,14 @@ class CelReader {
       if (child.field == "path") path = part;
       if (child.field == "value") value = ConstantAt(child.expr);
     }
-    // An Object{} in its value is part of this operation, and no merge.
+    // An `Object{}` literal in the operation's value is not a merge, so drop the writes that it
+    // recorded.
     tracker_.rule.writes.resize(known);
     tracker_.AddPatchOperation(op, path, value);
     return {};
   }
 
-  // `Object.spec{hostPID: false}` names fields of the object.
+  // Records each field of a literal such as `Object.spec{hostPID: false}` as a write to the object.
   Flow Struct(const cel::Expr& expr) {
     const bool is_object = expr.name == "Object" || expr.name.starts_with("Object.");
     std::string path = "object" + std::string(is_object ? expr.name.substr(6) : "");
@@ -184,7 +188,7 @@ class CelReader {
     }
   }
 
-  // A function of one of Kyverno's libraries.
+  // Records a call to one of Kyverno's CEL libraries. Returns nullopt for any other function.
   std::optional<Flow> LibraryCall(const std::string& name, const std::vector<Flow>& args) {
     Rule& rule = tracker_.rule;
     const auto arg = [&](std::size_t i) { return i < args.size() ? args[i] : Flow(); };
@@ -227,7 +231,7 @@ class CelReader {
     const std::string_view library = args[0].is_http ? "http" : GlobalName(expr.target);
     if (library != "http" && std::ranges::count(kLibraries, library) == 0)
       return std::string(expr.name);
-    // Kyverno knows both Get and get.
+    // Kyverno accepts both `Get` and `get`, so the name is recorded in lower case.
     return std::string(library) + "." + go::ToLower(expr.name);
   }
 
@@ -261,14 +265,16 @@ class CelReader {
     return out;
   }
 
-  // Whether the value is certainly one of its constants. A long list of those was cut short.
+  // Returns true if the value is certainly one of `value.constants`. A long list of constants does
+  // not count, because it may have been truncated.
   static bool IsConstant(const Flow& value) {
     constexpr std::size_t kMostConstants = 100;
     return !value.is_computed && value.reads.empty() && !value.constants.empty() &&
            value.constants.size() <= kMostConstants;
   }
 
-  // Notes how much of its arguments a function or comparison can see.
+  // Records whether a function or comparison depends on its whole arguments, or only on their size
+  // or keys.
   void UseArguments(std::string_view name, const std::vector<Flow>& args) {
     if (name == "orValue" || name == "or") return;
     const auto is_null = [](const Flow& arg) { return arg.is_null && arg.reads.empty(); };
@@ -307,7 +313,7 @@ class CelReader {
       args[0].Append(args[1]);
       return args[0];
     }
-    // Without a schema, only the default tells that a field is a list.
+    // There is no schema here, so only a default like `orValue([])` shows that a field is a list.
     const bool defaults_to_list =
         name == "orValue" && args.size() == 2 &&
         ast_.node(ast_.children(expr).back().expr).kind == cel::ExprKind::kList;
@@ -320,7 +326,7 @@ class CelReader {
     UseArguments(name, args);
     Flow out;
     for (const Flow& arg : args) out.Add(arg);
-    if (name == "size") out.nestings.clear();  // a number holds nothing of the value
+    if (name == "size") out.nestings.clear();  // a size contains no part of the measured value
     const bool selects = name == "orValue" || name == "or";
     const bool tests_equality = name == "_==_" || name == "_!=_" || name == "@in" ||
                                 (name == "startsWith" && args.back().reads.empty());

@@ -11,7 +11,8 @@ namespace {
 using doc::Value;
 using match::Operation;
 
-// Kyverno matches the old object with the operation and the user of the request that removes it.
+// Kyverno deletes the generated objects if the rule matches the old trigger, using the operation
+// and the user of the request that removes the trigger.
 Deletes DeletesOfClassicRule(const Value& rule, const Value& spec, Operation operation) {
   using policy::kyverno::classic::Block;
   using policy::kyverno::classic::Filter;
@@ -39,7 +40,7 @@ Deletes DeletesOfClassicRule(const Value& rule, const Value& spec, Operation ope
 Deletes DeletesOn(Operation operation, const Value& document, const Value& rule) {
   const Value spec = FieldOf(document, "spec");
   if (!doc::Items(spec, "rules").empty()) return DeletesOfClassicRule(rule, spec, operation);
-  // Kyverno does not notice when a trigger leaves a selector.
+  // Kyverno does not notice when an update makes a trigger stop matching a label selector.
   const auto has = [&](std::string_view name) {
     const Value selector = FieldOf(FieldOf(spec, "matchConstraints"), name);
     return selector.is_map() && selector.size() != 0;

@@ -15,13 +15,15 @@ std::string Framed(const std::string& path, std::string_view frame) {
   return std::string(kRoot).append(frame).append("/").append(path.substr(kRoot.size()));
 }
 
-// The path of a read as that of a write. A rule with targets writes what it reads as `target`.
+// Converts the path of a read so that it can be compared with the paths of writes. A
+// mutate-existing rule reads its target under "target", but its writes are recorded under "object".
 std::string AsWritten(const Rule& rule, const std::string& path) {
   if (rule.type != Type::kMutateExisting || !IsWithin(path, "target")) return path;
   return "object" + path.substr(std::string_view("target").size());
 }
 
-// The paths whose values decide what the rule does. A loop only reads the members that it uses.
+// Returns the paths whose values decide what the rule does. The list of a `foreach` does not count,
+// only the members that the loop uses.
 std::vector<std::string> DecidingPaths(const Rule& rule) {
   std::vector<std::string> out;
   for (const auto& [path, read] : rule.reads) {
@@ -35,7 +37,7 @@ std::vector<std::string> DecidingPaths(const Rule& rule) {
   return out;
 }
 
-// Whether one path leads to or below the other.
+// Returns true if the two paths are equal, or one is below the other.
 bool Touches(const std::string& written, const std::string& path) {
   return IsWithin(path, written) || IsWithin(written, path);
 }
@@ -49,7 +51,7 @@ bool MayBeOneItem(const Write& a, const Write& b) {
   return true;
 }
 
-// Whether a constant has a member at this path, in any item of its lists.
+// Returns true if `value` has a member at the path `steps`. In a list, any item may have it.
 bool HasMember(const doc::Value& value, std::span<const std::string> steps) {
   if (steps.empty()) return true;
   if (value.is_list())
@@ -60,16 +62,17 @@ bool HasMember(const doc::Value& value, std::span<const std::string> steps) {
          (member != nullptr && HasMember(*member, steps.subspan(1)));
 }
 
-// Whether `write`, which leads to `written`, changes what is read at `path`.
+// Returns true if `write`, whose full path is `written`, changes the value that a rule reads at
+// `path`.
 bool Affects(const Write& write, const std::string& written, const std::string& path,
              bool is_counted) {
   if (!Touches(written, path)) return false;
   const auto depth = [](const std::string& one) { return std::ranges::count(one, '/'); };
-  // A change within items that exist leaves their number alone.
+  // A change inside existing list items does not change the number of items.
   if (depth(written) > depth(path))
     return !is_counted || write.items.empty() || write.items.front().may_be_new;
   if (depth(written) == depth(path) || !write.is_by_position) return true;
-  // The members of the other items stay as they are.
+  // Removing one list item does not change the fields of the other items.
   if (write.op == "remove") return false;
   if (!write.value) return true;
   base::Arena arena;
@@ -93,7 +96,7 @@ Repetition RepetitionOf(const Rule& rule) {
     return write.is_by_position && write.op != "replace" && !is_read(write);
   };
   if (std::ranges::any_of(rule.writes, is_blind)) return Repetition::kAlways;
-  // A constant cannot grow, even where a condition reads it.
+  // Writing a constant gives the same result each time, even if a condition reads that field.
   const bool feeds_back = std::ranges::any_of(rule.writes, is_read);
   const bool is_settled = std::ranges::all_of(rule.writes, [&](const Write& write) {
     return write.op == "merge" && (!feeds_back || (write.value.has_value() &&
@@ -120,7 +123,8 @@ std::vector<std::string> ContestedPaths(const Rule& rule, const Rule& other,
   for (const Write& own : rule.writes) {
     const std::string path = Framed(own.path, frame);
     for (const Write& theirs : other.writes) {
-      // Inserted items only change their order, and a default gives way in either order.
+      // Two writes do not conflict if one addresses a list position, as inserted items only change
+      // their order. A default (`+( )`) also loses to a plain write in either order.
       const bool agree =
           own.is_by_position || theirs.is_by_position || own.is_default != theirs.is_default ||
           (own.value.has_value() && own.value == theirs.value && path == theirs.path);

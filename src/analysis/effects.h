@@ -13,13 +13,13 @@
 
 namespace portcullis::analysis {
 
-// Whether a mutation changes an object again when it runs on its own result.
+// Says whether a mutation changes an object again when it runs on its own result.
 enum class Repetition : std::uint8_t {
-  // It only merges, and reads no field that it writes.
+  // The mutation only merges, and reads no field that it writes.
   kNever,
-  // It depends on the object, so try the mutation with Settle.
+  // The answer depends on the object, so try the mutation with Settle().
   kUnknown,
-  // It inserts or removes a list item by position, without reading that list first.
+  // The mutation inserts or removes a list item by position, without reading that list first.
   kAlways,
 };
 Repetition RepetitionOf(const Rule& rule);
@@ -29,7 +29,7 @@ struct Settled {
   doc::Value object;
   // The object before its last change, or null if no run has changed it.
   doc::Value before = {};
-  // Whether the last run changed nothing.
+  // True if the last run changed nothing.
   bool is_at_rest = false;
 };
 // Applies `mutate` to its own result until a run changes nothing, at most `runs` times. With two
@@ -42,8 +42,9 @@ Settled Settle(const doc::Value& object, int runs,
 // Otherwise it is empty.
 std::vector<std::string> ContestedPaths(const Rule& rule, const Rule& other,
                                         std::string_view frame = {});
-// Returns the paths that `writer` sets and that affect what `reader` does. Each frame is the path
-// of a Pod template or empty, as above.
+// Returns the paths that `writer` sets and that affect what `reader` does. If one rule is for Pods
+// and the other for their controller, the Pod rule's frame is the path of the Pod template, such as
+// "spec/template". Otherwise a frame is empty.
 std::vector<std::string> DependentPaths(const Rule& reader, std::string_view reader_frame,
                                         const Rule& writer, std::string_view writer_frame);
 

@@ -1,4 +1,4 @@
-// The part of flow.h that walks the fields of a rule.
+// Walks the fields of a rule, and passes each expression, pattern and patch to Tracker (flow.h).
 
 #include <algorithm>
 #include <utility>
@@ -40,7 +40,8 @@ class RuleReader {
   }
 
  private:
-  // For expressions that are not in the policy. The namespace is named because callers ask for it.
+  // Records that the rule may read any field, for rules whose expressions are not in the policy.
+  // "request/namespace" is listed explicitly because callers look up that path.
   void ReadAnything() {
     const Inside inside(*this, "context", Value::String(model::kTemplatesAnnotation));
     rule_.has_unknown_reads = true;
@@ -52,7 +53,7 @@ class RuleReader {
     }
   }
 
-  // Reads a field, for as long as it lives.
+  // Makes `key` the field of the rule that is being analysed, until this object is destroyed.
   class Inside {
    public:
     Inside(RuleReader& reader, std::string_view key, const Value& value)
@@ -88,7 +89,7 @@ class RuleReader {
     }
   }
 
-  // Data, in which only `{{ }}` counts.
+  // Analyses a value that is plain data, in which only `{{ }}` variables are evaluated.
   Flow Data(const Value& value) {
     if (value.is_string()) {
       return rule_.family == Family::kKyvernoClassic ? tracker_.Template(value.as_string())
@@ -105,7 +106,9 @@ class RuleReader {
         Data(key);
         out.Add(Data(member));
       }
-      tracker_.UseWhole(out);  // what is later selected from the map is no member of its values
+      // Later selections from this map cannot be traced to the fields in it, so those fields count
+      // as used whole.
+      tracker_.UseWhole(out);
     }
     --depth_;
     return out;
@@ -140,7 +143,8 @@ class RuleReader {
     });
   }
 
-  // A field that has no meaning here, though its members may.
+  // Analyses a field that has no special meaning: its maps go to `read`, and the rest counts as
+  // data.
   void Other(const Value& value, void (RuleReader::*read)(const Value&)) {
     (this->*read)(value);
     if (!value.is_list() && !value.is_map()) Data(value);
@@ -150,7 +154,7 @@ class RuleReader {
     }
   }
 
-  // The template of a GeneratingPolicy.
+  // Analyses the YAML documents in the template of a GeneratingPolicy.
   void Documents(const Value& written) {
     base::Arena arena;
     yaml::Splitter splitter(written.StringAt("value"));
@@ -198,7 +202,7 @@ class RuleReader {
   void ClassicFields(const Value& fields) {
     ForMaps(fields, [&](const Value& map) {
       if (map.Find("operator") != nullptr && map.Find("key") != nullptr) return Condition(map);
-      // What a loop defines ends with it.
+      // Variables that a `foreach` defines end with the loop, so the outer scope is restored later.
       std::optional<Tracker::Scope> outer;
       if (const Value list = FieldOf(map, "list"); list.is_string()) {
         outer = tracker_.scope;
@@ -292,7 +296,7 @@ class RuleReader {
                                                      : Flow{.is_computed = true};
         const std::string named =
             Data(FieldOf(source, key == "imageRegistry" ? "reference" : "name")).OnlyText();
-        // A projection follows the dot.
+        // In a reference such as "entry.projection", the GlobalContextEntry's name ends at the dot.
         if (key == "globalReference") rule_.global_entries.insert(named.substr(0, named.find('.')));
         const std::string_view credentials = "imageRegistryCredentials";
         AddOutside(credentials, FieldOf(source, credentials));
@@ -337,7 +341,7 @@ class RuleReader {
       rule_.outside.secrets.emplace(name);
   }
 
-  // The fields about registries and keys.
+  // Records the use of registries, Secrets and cloud providers, if the field `key` names any.
   void AddOutside(std::string_view key, const Value& value) {
     if (constexpr std::string_view kScheme = "k8s://";
         value.is_string() && go::TrimSpace(value.as_string()).starts_with(kScheme))
@@ -357,7 +361,8 @@ class RuleReader {
     });
   }
 
-  // The fields that select requests. False: it is another one.
+  // Analyses a field that selects requests, such as a label selector. Returns false if `key` is not
+  // such a field.
   bool Matching(std::string_view key, const Value& value) {
     if (key == "selector" || key == "objectSelector" || key == "namespaceSelector") {
       const Flow labels = tracker_.At(key == "namespaceSelector" ? "namespaceObject/metadata/labels"
@@ -403,7 +408,7 @@ class RuleReader {
     tracker_.Relate(sides);
   }
 
-  // The name of a key, with kUnknown for variables and wildcards.
+  // Returns the name of a map key, with the marker kUnknown in place of each `{{ }}` variable.
   std::string KeyOf(std::string_view key) { return Data(Value::String(key)).texts.front(); }
 
   void Pattern(const Value& pattern, const Flow& at) {
@@ -427,7 +432,8 @@ class RuleReader {
     --depth_;
   }
 
-  // `at` is the write that leads to `patch`.
+  // Records the writes of a strategic merge patch. `at` holds the path and the list items that lead
+  // to `patch`.
   void Merge(const Value& patch, Write at) {
     if (depth_ > kMaxDepth) return;
     ++depth_;
@@ -452,7 +458,7 @@ class RuleReader {
     at.items.push_back(
         {at.path, is_one ? name : std::string(kAnyStep), is_one && item.Find("name") != nullptr});
     for (const auto& [key, value] : item.as_map()) {
-      // The name says which item is meant.
+      // `name` only identifies the list item, so it counts as a write only if it is the only field.
       if (key.as_string() != "name" || item.size() == 1) MergeField(key.as_string(), value, at);
     }
   }
@@ -468,7 +474,8 @@ class RuleReader {
     Merge(value, std::move(at));
   }
 
-  // Reads the value, too.
+  // Returns `value` as JSON if it is a constant, or else nullopt. Also records the fields that it
+  // reads.
   std::optional<std::string> ConstantOf(const Value& value) {
     SetSource(value);
     const Flow flow = Data(value);

@@ -10,7 +10,8 @@
 namespace portcullis::analysis {
 namespace {
 
-// Variables can double what flows at each step.
+// These limits keep the analysis small, because each variable of a policy can double the number of
+// possible values.
 constexpr std::size_t kMaxParts = 200;
 constexpr std::size_t kMaxTexts = 16;
 constexpr std::size_t kMaxTextSize = 4096;
@@ -32,7 +33,7 @@ void Bound(std::vector<std::string>& texts) {
   }
 }
 
-// Empty: it is not written out.
+// Returns the HOST or HOST:PORT of an HTTP(S) URL, or "" if the URL has no valid literal host.
 std::string HostOf(std::string_view url) {
   const std::string lower = go::ToLower(go::TrimSpace(url));
   if (!lower.starts_with("http://") && !lower.starts_with("https://")) return {};
@@ -45,7 +46,8 @@ std::string HostOf(std::string_view url) {
   return has_valid_port && schema::IsDns1123Subdomain(host.substr(0, colon)) ? host : "";
 }
 
-// Only a request tells whether a computed step is an index or a key; the name of the field does.
+// Returns true if the field at `path` is known by its name to be a map. That tells whether a
+// computed step of a JSON Patch path is a key or a list index.
 bool HasKeys(std::string_view path) {
   constexpr std::string_view kMaps[] = {"labels",       "annotations", "data",   "stringData",
                                         "nodeSelector", "matchLabels", "limits", "requests",
@@ -183,7 +185,7 @@ void Tracker::UseWhole(const Flow& value) const {
   for (const Flow::Nesting& nesting : value.nestings) nesting.entry->second.is_whole = true;
 }
 
-// A path has no step for an item, so what enumerates an item uses the whole list.
+// Paths have no step for a list item, so iterating over one item counts as using the whole list.
 void Tracker::Enumerate(const Flow& value, bool by_position) const {
   if (IsMessage(place)) return;
   if (value.nestings.size() == kMaxParts) rule.has_unknown_reads = true;

@@ -17,7 +17,7 @@
 
 namespace portcullis::analysis {
 
-// The values that an expression may have, as far as they are known without a request.
+// Describes the values that an expression may have, as far as they are known without a request.
 struct Flow {
   using Entry = std::pair<const std::string, Read>;
 
@@ -31,7 +31,7 @@ struct Flow {
 
   // The fields that the value depends on, as entries of Rule::reads.
   std::vector<Entry*> reads = {};
-  // Those of the fields whose content the value may hold.
+  // The subset of `reads` whose content may be part of the value.
   std::vector<Nesting> nestings = {};
   std::vector<std::string> constants = {};
   // The Kubernetes objects that the value may be.
@@ -39,35 +39,36 @@ struct Flow {
   // The strings that the value may be, with kUnknown for their computed parts.
   std::vector<std::string> texts = {std::string(kUnknown)};
   bool is_null = false;
-  // Whether the value is CEL's `http`, or a client that was made from it.
+  // True if the value is CEL's `http`, or a client that was made from it.
   bool is_http = false;
-  // Whether it has `Object{}` literals, whose fields are already recorded as writes.
+  // True if the value has `Object{}` literals, whose fields are already recorded as writes.
   bool is_patch = false;
-  // Whether it may be something other than one of `reads` and `constants`.
+  // True if the value may be something other than a field in `reads` or one of `constants`.
   bool is_computed = false;
 
   static Flow Of(const doc::Value& constant);
   static Flow Of(Entry& read) { return {.reads = {&read}, .nestings = {{&read, 0}}}; }
   // Returns the value as a string, or kUnknown if it may be one of several.
   std::string OnlyText() const { return texts.size() == 1 ? texts.front() : std::string(kUnknown); }
-  // Returns a list of such values if `depth` is 1, and an item of this list if it is -1.
+  // Returns a list of values like this one if `depth` is 1, and an item of this list if `depth` is
+  // -1.
   Flow Nested(int depth) const;
   // Makes this value depend on all that `other` depends on. It does not change `texts`.
   void Add(const Flow& other);
   // Turns this value into the concatenation `*this + other`.
   void Append(const Flow& other);
-  // Lets this value also be `other`, as for the two branches of a conditional.
+  // Adds `other` as an alternative to this value, as for the two branches of a conditional.
   void Join(const Flow& other);
 };
 
-// Walks the expressions of one rule. The Rule must outlive it.
+// Walks the expressions of one rule. The Rule must outlive the Tracker.
 class Tracker {
  public:
   using Scope = std::map<std::string, Flow, std::less<>>;
 
   explicit Tracker(Rule& the_rule) : rule(the_rule) {}
 
-  // These record a read of a path, a member or a variable, and return its value.
+  // These three functions record a read of a path, a member or a variable, and return its value.
   Flow At(std::string_view path);
   Flow Select(const Flow& from, std::string_view name);
   Flow Variable(std::string_view name);
@@ -76,7 +77,8 @@ class Tracker {
   void Relate(const Flow& parts, bool tests_equality = true) const;
   // Sets Read::has_other_tests for each field that `value` depends on.
   void NoteOtherTest(const Flow& value) const;
-  // These set Read::is_whole, and Read::is_enumerated or Read::is_ordered.
+  // UseWhole sets Read::is_whole for the fields in `value`. Enumerate records that they are counted
+  // or iterated, normally in Read::is_enumerated and Read::is_ordered.
   void UseWhole(const Flow& value) const;
   void Enumerate(const Flow& value, bool by_position = false) const;
   Flow Constant(const doc::Value& value);
@@ -101,7 +103,7 @@ class Tracker {
   std::string here;
   // The field of the rule that is being analysed.
   std::string place;
-  // A hash of that field, for Read::fingerprint.
+  // A hash of the rule's field that is being analysed. It is added to Read::fingerprint.
   std::size_t source = 0;
 
  private:
@@ -111,7 +113,7 @@ class Tracker {
 // Fills in the rest of `rule`. The caller must have set its `document`, `spec` and `family`.
 void ReadFields(Rule& rule);
 
-// Returns `path` with the step `name` appended. Each kUnknown in it becomes kAnyStep.
+// Returns `path` with the step `name` appended. Computed parts (kUnknown) become the wildcard `*`.
 std::string Below(std::string_view path, std::string_view name);
 
 }  // namespace portcullis::analysis

@@ -1,4 +1,4 @@
-// The part of flow.h that reads JMESPath and `{{ }}`.
+// Implements the part of Tracker (flow.h) that analyses JMESPath and `{{ }}` variables.
 
 #include <algorithm>
 
@@ -13,11 +13,12 @@ static_assert(kUnknown == jmespath::kHole);
 
 class JmespathReader {
  public:
-  // `holes` are the variables inside of the expression.
+  // `holes` are the values of the `{{ }}` variables that are nested in the expression.
   JmespathReader(Tracker& tracker, const std::vector<Flow>& holes)
       : tracker_(tracker), holes_(holes) {}
 
-  // `current` is null at the root, whose members are variables.
+  // Analyses `node` as applied to `current`. `current` is null at the root, where a field name
+  // refers to a variable.
   Flow Visit(const jmespath::syntax::Node& node, const Flow* current) {
     using Kind = jmespath::syntax::Kind;
     switch (node.kind) {
@@ -42,7 +43,9 @@ class JmespathReader {
         if (node.kind == Kind::kIndexExpression) tracker_.Enumerate(left, /*by_position=*/true);
         if (projects || node.kind == Kind::kIndexExpression) left = left.Nested(-1);
         if (node.kind == Kind::kFilterProjection)
-          tracker_.Enumerate(Visit(*node.children[2], &left));  // an empty map is false
+          // The filter's condition depends on the size of its value, because JMESPath treats an
+          // empty map as false.
+          tracker_.Enumerate(Visit(*node.children[2], &left));
         Flow out;
         out.Add(Visit(*node.children[1], &left));
         return projects ? out.Nested(1) : out;
@@ -61,7 +64,7 @@ class JmespathReader {
     return {};
   }
 
-  // Notes how much of its operands a node can see.
+  // Records whether a JMESPath node depends on its whole operands, or only on their size.
   void UseOperands(const jmespath::syntax::Node& node, const Flow& operands, bool has_null) {
     using Kind = jmespath::syntax::Kind;
     const bool is_call = node.kind == Kind::kFunctionExpression;
@@ -74,7 +77,7 @@ class JmespathReader {
     }
   }
 
-  // A string with variables in it.
+  // Analyses a string literal that contains `{{ }}` variables.
   Flow Quoted(const jmespath::syntax::Node& node) const {
     Flow out{.is_computed = true};
     const auto first = static_cast<std::size_t>(node.hole);
@@ -96,7 +99,8 @@ class JmespathReader {
       out.Add(part);
     }
     UseOperands(node, out, has_null);
-    if (is_call && node.name == "length") out.nestings.clear();  // a number holds nothing of it
+    // A length contains no part of the measured value.
+    if (is_call && node.name == "length") out.nestings.clear();
     if (node.kind == Kind::kMultiSelectList) out = out.Nested(1);
     if (node.kind == Kind::kFlatten) {
       for (Flow::Nesting& nesting : out.nestings) nesting.depth = std::min(nesting.depth, 0);
@@ -137,7 +141,8 @@ Flow ReadPieces(Tracker& tracker, const std::vector<variables::Piece>& pieces,
   const auto tree = jmespath::syntax::Parse(text);
   if (tree.ok() && text != kUnknown)
     return JmespathReader(tracker, holes).Visit((*tree)->root(), current);
-  // A variable supplies a part of the expression itself.
+  // The expression cannot be parsed, for example because a `{{ }}` variable supplies part of its
+  // syntax, so it may read anything.
   if (!IsMessage(tracker.place)) tracker.rule.has_unknown_reads = true;
   for (const Flow& hole : holes) out.Add(hole);
   return out;

@@ -24,7 +24,8 @@ class KeyFinder {
     const doc::Value spec = doc::MapAt(document_, "spec");
     Each(spec, "spec", "attestors", &KeyFinder::CelAttestor);
     Each(spec, "spec", "rules", &KeyFinder::RuleOfClassicPolicy);
-    // Most computed keys are PEM from a ConfigMap, so the policy must show some sign of a KMS.
+    // Most computed keys are PEM text from a ConfigMap. So a computed key counts as a KMS address
+    // only if the policy has another string with a KMS scheme.
     if (computes_key_ && MentionsOtherAddress()) out_.computes_kms_address = true;
     if (is_namespaced_) out_.computes_kms_address = false;
     return std::move(out_);
@@ -68,7 +69,8 @@ class KeyFinder {
   }
 
   void AttestorSet(const doc::Value& set, const std::string& path) {
-    constexpr int kDeepest = 16;  // a policy that nests them deeper does not load
+    // A policy that nests attestor sets deeper than this does not load.
+    constexpr int kDeepest = 16;
     if (depth_ > kDeepest) return;
     ++depth_;
     Each(set, path, "entries", &KeyFinder::ClassicAttestor);
@@ -94,7 +96,7 @@ class KeyFinder {
     if (field == "kms" || signature::HasKmsScheme(text)) out_.computes_kms_address = true;
   }
 
-  // `text` is PEM or an address.
+  // Checks one key, where `text` is either PEM or the address of a key.
   void AddKey(std::string_view text, const std::string& path) {
     if (text.find("-----BEGIN ") == text.npos) return AddAddress(text, path);
     if (const auto loaded = signature::Verifier::Create({.key = std::string(text)}); !loaded.ok())

@@ -34,7 +34,7 @@ bool RunsFor(const Rule& rule, match::Operation operation) {
   if (!doc::BoolAt(doc::MapAt(rule.document, "spec"), "admission", true)) return false;
   if (operation == match::Operation::kUpdate)
     return DeletesOn(operation, rule.document, rule.spec) != Deletes::kNever;
-  // A classic rule runs for the other operations only if it names them.
+  // For DELETE and CONNECT, a classic rule runs only if it lists the operation explicitly.
   const classic::Block block = classic::Block::Compile(doc::MapAt(rule.spec, "match"));
   return std::ranges::any_of(block.filters(), [operation](const classic::Filter& filter) {
     return std::ranges::count(filter.operations, operation) != 0;
@@ -54,7 +54,8 @@ bool ReadsRequester(const Rule& rule) {
   return std::ranges::any_of(rule.reads, [&](const auto& read) {
     const std::string_view path = read.first;
     if (path == "request") return rule.ReadsWhole(path);
-    // The parents of each field have an entry too, and the first two steps decide.
+    // Only the first two steps of a path matter. Deeper paths need no handling, because their
+    // parents are in `reads` too.
     const std::size_t slash = path.find('/');
     std::vector<std::string_view> steps = {path.substr(0, slash)};
     if (slash != std::string_view::npos) steps.push_back(path.substr(slash + 1));
