@@ -14,7 +14,7 @@
 namespace portcullis::autogen {
 namespace {
 
-// Such as "object/metadata/name".
+// The paths of the fields that are known to exist, such as "object/metadata/name".
 using PresentFields = std::set<std::string, std::less<>>;
 
 bool IsOneOf(std::string_view name, std::initializer_list<std::string_view> names) {
@@ -49,7 +49,8 @@ PresentFields FieldsOfEveryRequest(const doc::Value& policy) {
        doc::Items(constraints == nullptr ? doc::Value() : *constraints, "resourceRules")) {
     has_object = has_object && !ListsAny(rule, "operations", {"*", "DELETE", "CONNECT"});
     has_namespace = has_namespace && IsNamespacedRule(rule);
-    // The API server generates a name after mutation, and controllers leave these names to it.
+    // Pods and Jobs may have no name during mutation: controllers use `generateName` for them, and
+    // the API server fills in the name afterwards.
     has_name = has_name && !(policy.StringAt("kind") == "MutatingPolicy" &&
                              ListsAny(rule, "resources", {"*", "*/*", "pods", "jobs"}));
   }
@@ -107,7 +108,8 @@ class FailureSearch {
                                  "hasValue", "startsWith", "endsWith", "contains"}) &&
              AreOperandsSafe(call, present);
     }
-    // A later operand matters only if the earlier ones do not decide.
+    // An operand of `&&` or `||` matters only if the earlier ones do not decide, so it can rely on
+    // their guards.
     PresentFields guarded = present;
     return std::ranges::all_of(ast_.children(call), [&](const cel::Child& child) {
       const bool is_safe = IsSafe(child.expr, guarded);
@@ -116,7 +118,7 @@ class FailureSearch {
     });
   }
 
-  // Adds the fields that are present if the expression has this value.
+  // Adds to `present` the fields that must exist if the expression `id` evaluates to `value`.
   void AddGuarded(cel::ExprId id, bool value, PresentFields& present) const {
     const cel::Expr& node = ast_.node(id);
     const auto operands = ast_.children(node);
@@ -132,7 +134,7 @@ class FailureSearch {
     if (!field.empty()) present.insert(std::move(field));
   }
 
-  // Empty: the expression is not a field.
+  // Returns the path of the field that the expression selects, or "" if it is not a field.
   std::string FieldOf(cel::ExprId id) const {
     const cel::Expr& node = ast_.node(id);
     if (node.kind == cel::ExprKind::kIdent) return std::string(node.name);
@@ -164,7 +166,9 @@ class OrValueSearch {
     }
   }
 
-  // The error of a messageExpression changes no verdict. Readers bound the depth.
+  // Returns the first expression below `part` that may misuse `orValue`. It skips
+  // messageExpression, whose errors change no verdict. The document parsers limit the recursion
+  // depth.
   std::string_view Find(const doc::Value& part, std::string_view field = {}) const {
     if (part.is_string() && IsOneOf(field, {"expression", "valueExpression"}))
       return IsLenient(part.as_string()) ? part.as_string() : "";
@@ -182,7 +186,8 @@ class OrValueSearch {
   bool IsLenient(std::string_view expression) const {
     cel::Ast ast;
     cel::Issues issues;
-    if (!cel::Parse(expression, {}, ast, issues)) return false;  // the loader reports that
+    // The policy loader reports syntax errors.
+    if (!cel::Parse(expression, {}, ast, issues)) return false;
     for (cel::ExprId id = 1; id < ast.size(); ++id) {
       const cel::Expr& node = ast.node(id);
       if (node.kind == cel::ExprKind::kCall && node.name == "orValue" &&
@@ -192,7 +197,7 @@ class OrValueSearch {
     return false;
   }
 
-  // True only if its form shows it.
+  // Returns true only if the syntax shows that the expression is an optional.
   bool IsOptional(const cel::Ast& ast, cel::ExprId id) const {
     const cel::Expr& node = ast.node(id);
     if (node.kind == cel::ExprKind::kSelect) {

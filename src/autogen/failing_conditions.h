@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_AUTOGEN_FAILING_CONDITIONS_H_
 #define PORTCULLIS_AUTOGEN_FAILING_CONDITIONS_H_
 
-// Finds expressions that can end in an error in a native policy, but not in its source. Such an
-// error denies a compliant object, or under failurePolicy Ignore admits any object. Pure.
+// Finds expressions that can end in an error in a native policy, but not in the Kyverno policy from
+// which it is generated. Such an error denies a compliant object, or under failurePolicy Ignore
+// admits any object. The functions are pure.
 
 #include <string>
 #include <string_view>
@@ -11,13 +12,13 @@
 
 namespace portcullis::autogen {
 
-// For the condition of a PolicyException, whose error CEL cannot turn into false.
-// False only if `condition` compares fields that every request for `policy` has, or that it guards
-// with has(), `in` or `.?`. `policy` is a whole ValidatingPolicy or MutatingPolicy.
+// Returns true if the `condition` of a PolicyException may end in an error, which CEL cannot turn
+// into false. Returns false only if each field that it compares is in every request for `policy`,
+// or is guarded with has(), `in` or `.?`. `policy` is a whole ValidatingPolicy or MutatingPolicy.
 bool MayFail(std::string_view condition, const doc::Value& policy);
 
-// Kyverno allows `orValue` on any value, and the API server only on an optional one. Gives the
-// first expression in the `spec` of a native policy that may rely on that, or nothing.
+// Returns the first expression in a native policy's `spec` that may call `orValue` on a value that
+// is not optional, or "" if there is none. Kyverno allows such a call, but the API server does not.
 std::string FindLenientOrValue(const doc::Value& spec);
 
 }  // namespace portcullis::autogen

@@ -1,4 +1,4 @@
-// PolicyExceptions as parts of a native policy.
+// Translates PolicyExceptions into parts of a native policy.
 
 #include <algorithm>
 
@@ -17,7 +17,7 @@ using cel::TokenType;
 
 namespace {
 
-// A CEL string literal.
+// Returns `text` as a CEL string literal.
 std::string Quoted(std::string_view text) {
   std::string quoted = "'";
   for (const char c : text) {
@@ -47,10 +47,10 @@ bool IgnoresFailures(const doc::Value& policy) {
   return doc::FieldAt(policy, "spec").StringAt("failurePolicy") == "Ignore";
 }
 
-// All conditions of an exception as one.
+// All conditions of an exception, joined with `&&`.
 struct Conjunction {
-  std::string expression;  // empty if there are none
-  std::string name;        // of the only one
+  std::string expression;  // empty if there are no conditions
+  std::string name;        // the condition's name, used only if `count` is 1
   std::size_t count = 0;
 };
 
@@ -71,7 +71,7 @@ Conjunction ConditionsOf(const doc::Value& spec) {
   return all;
 }
 
-// What a native policy cannot do for an exception; empty if there is nothing.
+// Returns why a native policy cannot express the exception, or "" if it can.
 std::string WhyNotNative(const doc::Value& exception) {
   const doc::Value spec = doc::FieldAt(exception, "spec");
   const model::Exception decoded = model::DecodeException(exception);
@@ -94,7 +94,8 @@ std::string WhyNotNative(const doc::Value& exception) {
   return {};
 }
 
-// The same for Fidelity::kExact.
+// Returns why a native policy cannot reproduce the exception exactly (Fidelity::kExact), or "" if
+// it can.
 std::string WhyNotExact(const doc::Value& spec, const doc::Value& policy) {
   if (!doc::Items(spec, "validations").empty())
     return " has validations, whose messages a native policy cannot show";

@@ -75,8 +75,8 @@ std::string UntranslatedPolicyField(const doc::Value& policy) {
 }
 
 std::string UntranslatedExceptionField(const doc::Value& exception) {
-  // Our own annotations narrow an exception where its kind has no field for that. Only one of
-  // them is translated.
+  // `portcullis/` annotations narrow an exception where its kind has no field for that purpose.
+  // Only `portcullis/pod-metadata` can be translated.
   const doc::Value* annotations = doc::LookupKeys(exception, {"metadata", "annotations"});
   if (annotations != nullptr && annotations->is_map()) {
     for (const doc::MapEntry& entry : annotations->as_map()) {

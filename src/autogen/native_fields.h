@@ -1,10 +1,10 @@
 #ifndef PORTCULLIS_AUTOGEN_NATIVE_FIELDS_H_
 #define PORTCULLIS_AUTOGEN_NATIVE_FIELDS_H_
 
-// The fields of Kyverno's CEL kinds that the translation to native policies has been written for:
-// it translates them, refuses some of their values, or knows that they decide no verdict. These
-// tables are apart from those of the loaders on purpose. A field that is added there has no native
-// form until it is added here. Pure.
+// Lists the fields of Kyverno's CEL kinds that the translation to native policies knows. For each,
+// it translates the field, refuses some of its values, or knows that it affects no verdict. These
+// tables are separate from the loaders' tables on purpose: a field that is added to a loader is not
+// translated until it is added here. The functions are pure.
 
 #include <string>
 
@@ -12,7 +12,7 @@
 
 namespace portcullis::autogen {
 
-// The path of the first field that is not among them; empty if there is none.
+// Returns the path of the first field that the translation does not know, or "" if there is none.
 // `policy` is a ValidatingPolicy or a MutatingPolicy.
 std::string UntranslatedPolicyField(const doc::Value& policy);
 std::string UntranslatedExceptionField(const doc::Value& exception);

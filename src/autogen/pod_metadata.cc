@@ -8,7 +8,8 @@
 namespace portcullis::autogen {
 namespace {
 
-// "false" if the annotation is missing, and empty if it is not a string.
+// Returns the value of the pod-metadata annotation: "false" if it is missing, and "" if it is not a
+// string.
 std::string_view PodMetadataValue(const doc::Value& exception) {
   const doc::Value annotations = doc::MapAt(exception, {"metadata", "annotations"});
   return annotations.Find(kPodMetadataAnnotation) == nullptr
@@ -16,7 +17,7 @@ std::string_view PodMetadataValue(const doc::Value& exception) {
              : annotations.StringAt(kPodMetadataAnnotation);
 }
 
-// Empty if the annotation is in effect.
+// Returns why the pod-metadata annotation has no effect, or "" if it is in effect.
 std::string_view WhyNoPodMetadata(const doc::Value& exception) {
   if (PodMetadataValue(exception) != "true") return R"(its value must be the string "true")";
   if (!exception.StringAt("apiVersion").starts_with("policies.kyverno.io/"))

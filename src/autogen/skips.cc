@@ -30,7 +30,7 @@ bool IsObjectUpdate(const match::AdmissionRequest& request) {
          request.object.is_map() && request.old_object.is_map();
 }
 
-// Whether two maps are equal in all keys but these.
+// Returns true if `a` and `b` are maps that are equal apart from `keys`.
 bool AreEqualExcept(const doc::Value& a, const doc::Value& b,
                     std::initializer_list<std::string_view> keys) {
   const auto covers = [keys](const doc::Value& one, const doc::Value& other) {
@@ -56,8 +56,9 @@ bool ChangesFinalizersOrOwners(const match::AdmissionRequest& request) {
          !IsUnchanged(request, {"metadata", "ownerReferences"});
 }
 
-// Whether the Deployment controller is believed: its Deployment has passed the same check. A
-// mutation must believe it in any case, or it would replace its ReplicaSet for ever.
+// Returns true if the rule may skip the Deployment controller's requests for ReplicaSets. A
+// validation may if the Deployment has passed the same check. A mutation always must, or the
+// controller would replace its ReplicaSet forever.
 bool BelievesController(const GeneratedRule& rule) {
   return rule.covers_deployments || rule.effect != Effect::kChecks;
 }
@@ -66,7 +67,7 @@ bool IsOwnedReplicaSet(const GeneratedRule& rule, const match::AdmissionRequest&
   if (!IsKind(request, "apps", "ReplicaSet") ||
       !(HasController(request.object) || HasController(request.old_object)))
     return false;
-  // Manifests and scans have no requester.
+  // The user is empty when manifests are checked, and in background scans.
   const std::string_view user = request.user_info.StringAt("username");
   return rule.sees_every_pod || user.empty() || request.object.is_null() ||
          KeepsTemplate(request, rule.group) ||
@@ -77,7 +78,8 @@ bool WindsDown(const match::AdmissionRequest& request) {
   if (!IsObjectUpdate(request)) return false;
   const doc::Value spec = doc::FieldAt(request.object, {"spec"});
   const doc::Value old_spec = doc::FieldAt(request.old_object, {"spec"});
-  // How far the workload runs: its two counts, and 0 if it is suspended.
+  // Returns the settings that scale a workload: replicas, parallelism, and 0 if it is suspended or
+  // else 1.
   const auto level = [](const doc::Value& of) {
     const auto count = [&of](std::string_view key) {
       const doc::Value value = doc::FieldAt(of, {key});
@@ -94,8 +96,9 @@ bool WindsDown(const match::AdmissionRequest& request) {
          AreEqualExcept(spec, old_spec, {"replicas", "parallelism", "suspend"});
 }
 
-// A request that changes an immutable part of the template fails unless a mutation changes it back,
-// as when a manifest is applied again. Any other request could only be harmed by a mutation.
+// Returns true if a Job update leaves the immutable parts of its Pod template alone. A mutation
+// could only make such an update fail. An update that changes those parts needs the mutation to
+// change them back, as when a manifest is applied again.
 bool KeepsImmutableJobTemplate(const match::AdmissionRequest& request) {
   if (!IsKind(request, "batch", "Job") || !IsObjectUpdate(request)) return false;
   return KeepsTemplate(request, Group::kDefaults) ||
@@ -105,7 +108,8 @@ bool KeepsImmutableJobTemplate(const match::AdmissionRequest& request) {
                          {"nodeSelector", "affinity", "tolerations", "schedulingGates"}));
 }
 
-// AreEqualExcept in CEL. `keys` is a list literal.
+// Returns CEL that tests whether the map at `path` is unchanged apart from `keys`, which is a list
+// literal.
 std::string EqualExceptText(std::string_view path, std::string_view keys) {
   const std::string a = std::string("dyn(object.").append(path).append(")");
   const std::string b = std::string("dyn(oldObject.").append(path).append(")");
@@ -129,9 +133,11 @@ bool SparesControllers(const doc::Value& policy) {
 }
 
 Effect MutationEffectOf(const Variant& variant) {
-  // Kyverno 1.19 leaves these templates alone, and a change of the engine must start no rollout.
+  // Kyverno 1.19 does not mutate Pod templates for such a policy, and switching from Kyverno must
+  // not start a rollout.
   if (variant.is_beside_debugging) return Effect::kMutatesChanges;
-  // Kyverno replaces text, so the spelling decides.
+  // Kyverno rewrites expressions by text replacement, so their spelling decides whether its
+  // generated rule works.
   const auto fails_in_kyverno = [](const Note& note) {
     const auto has = [&note](std::string_view text) {
       return note.before.find(text) != std::string::npos;

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_AUTOGEN_SKIPS_H_
 #define PORTCULLIS_AUTOGEN_SKIPS_H_
 
-// The requests that a rule generated for Pod controllers leaves alone, so that it never gets in the
+// Decides which requests a rule generated for Pod controllers skips, so that it never gets in the
 // way of Kubernetes' controllers (docs/autogen.md, "What generated rules skip"). The rule for Pods
-// still decides on every Pod. Pure functions that do not allocate, SkipConditions apart.
+// still decides on every Pod. The functions are pure, and only SkipConditions allocates.
 
 #include <cstdint>
 #include <string>
@@ -17,45 +17,51 @@ namespace portcullis::autogen {
 
 struct GeneratedRule {
   enum class Effect : std::uint8_t {
-    kChecks,          // validates, or verifies images
-    kMutates,         // on every update, as Kyverno does
-    kMutatesChanges,  // only on updates that change the Pod template
+    kChecks,          // the rule validates, or verifies images
+    kMutates,         // the rule mutates on every update, as Kyverno does
+    kMutatesChanges,  // it mutates only if an update changes the Pod template
     kMutatesStored,   // mutate-existing, on the object itself
     kTriggers,        // mutate-existing, on other objects
   };
   Group group = Group::kDefaults;
   Effect effect = Effect::kChecks;
-  // False if the rule for Pods may exempt the ReplicaSet controller. Anybody can write an owner
-  // reference, so only the Deployment controller is then believed.
+  // False if the rule for Pods may exempt the ReplicaSet controller. An owner reference is then not
+  // enough to skip a new ReplicaSet template, as any user can write one. The request must come from
+  // the Deployment controller.
   bool sees_every_pod = true;
   bool covers_deployments = true;
-  bool is_beside_debugging = false;  // as in Variant; mutate-existing then leaves templates alone
+  // True if the rule for Pods also lists `pods/ephemeralcontainers`. A mutate-existing rule then
+  // does not change Pod templates.
+  bool is_beside_debugging = false;
 };
 
-// With this annotation set to "true", a CEL policy that names Pod controllers itself skips what a
-// generated rule does. Kyverno ignores it, and its generated rules skip nothing either.
+// With this annotation set to "true", a CEL policy that matches Pod controllers explicitly skips
+// the same requests as a generated rule. Kyverno ignores the annotation, and its own generated
+// rules skip nothing.
 inline constexpr std::string_view kSparesControllers = "portcullis/spare-controllers";
 bool SparesControllers(const doc::Value& policy);
 
-// Of a MutatingPolicy: kMutates if Kyverno's rewriting gives a rule that works, and else
-// kMutatesChanges (docs/spec/kyverno-cel-policies.md 9.6).
+// Returns when the rule generated from a MutatingPolicy applies. That is kMutates if Kyverno's own
+// rewriting for Pod controllers gives a working rule, and otherwise kMutatesChanges
+// (docs/spec/kyverno-cel-policies.md 9.6).
 GeneratedRule::Effect MutationEffectOf(const Variant& variant);
 
-// Whether one of the owners of the object is its controller.
+// Returns true if the object has an owner reference with `controller: true`.
 bool HasController(const doc::Value& object);
 
-// Why the rule skips the request; empty if it does not.
+// Returns why the rule skips the request, or "" if it does not.
 std::string_view WhySkipped(const GeneratedRule& rule, const match::AdmissionRequest& request);
 
-// The same as match conditions of a native policy: all are true if the request is not skipped.
+// A match condition that makes a native policy skip the same requests as WhySkipped. A request is
+// evaluated only if all these conditions are true.
 struct SkipCondition {
   std::string_view name;
   std::string expression;
 };
 std::vector<SkipCondition> SkipConditions(const GeneratedRule& rule);
 
-// Whether the request updates a Pod, changes its finalizers or owners, and leaves its spec alone.
-// A mutation of the spec would make such a request fail, and the Pod could then never go.
+// Returns true if the request updates a Pod's finalizers or owners, and leaves its spec alone. A
+// mutation of the spec would make such a request fail, and the Pod could then never be deleted.
 bool ReleasesPod(const match::AdmissionRequest& request);
 
 }  // namespace portcullis::autogen
