@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CONVERT_CEL_FIXTURE_H_
 #define PORTCULLIS_CONVERT_CEL_FIXTURE_H_
 
-// For tests: evaluates the CEL that the converter writes.
+// A test fixture that evaluates the CEL that the converter writes.
 
 #include <gtest/gtest.h>
 
@@ -23,7 +23,8 @@ class CelFixture : public testing::Test {
     return yaml::Parse(arena.CopyString(text), arena).value();
   }
 
-  // As JSON, or "error". `value` is both `object` and `request`.
+  // Evaluates `expression` with `value` as both `object` and `request`. Returns the result as JSON,
+  // or "error".
   std::string ResultOf(const std::string& expression, const doc::Value& value) {
     cel::CompileFailure failure;
     const auto program = cel::Compile(cel::EnvironmentByName("k8s-admission"), expression, failure);

@@ -23,20 +23,21 @@ using search::Admission;
 
 world::Options WorldOptions() {
   world::Options options;
-  // A real clock is not at a whole second either.
+  // The fixed time has a fraction of a second, as the time of a real clock does.
   options.clock = std::make_shared<provider::FixedClock>(1'767'225'600'250'000'000);
   return options;
 }
 
-// No node can pull such an image. A classic image rule fails on it whatever its patterns are.
+// Returns true if the object has an invalid image reference, which no node can pull. A classic
+// image rule fails on such an image whatever its patterns are.
 bool HasInvalidImage(const Value& object) {
   base::Arena arena;
   policy::kyverno::FoundImages found(arena);
   return !found.Find(object, {}) || !found.FindVolumes(object, {});
 }
 
-// It names no Secret. A classic patch whose name is empty adds another one, and a conversion does
-// not.
+// Returns true if `part` has an `imagePullSecrets` item without a name. A classic patch with an
+// empty name adds a second such item, but a converted policy does not.
 bool HasNamelessPullSecret(const Value& part) {
   const auto is_nameless = [](const Value& item) { return item.StringAt("name").empty(); };
   return part.is_map() &&
@@ -44,7 +45,8 @@ bool HasNamelessPullSecret(const Value& part) {
           std::ranges::any_of(part.as_map(), HasNamelessPullSecret, &doc::MapEntry::value));
 }
 
-// The differences that docs/convert.md lists, none of which admits a new object that was denied.
+// Recognises the expected differences between a policy and its conversion, which docs/convert.md
+// lists. None of them admits a new object that the original denied.
 class KnownDifferences {
  public:
   KnownDifferences(const Drafts& drafts, const engine::Snapshot& snapshot, bool is_native)
@@ -68,10 +70,12 @@ class KnownDifferences {
     const auto has_error = [](const search::Decision& decision) {
       return std::ranges::any_of(decision.objections, &search::Objection::is_error);
     };
-    // Nothing excuses a denial that failurePolicy Ignore turns into an admission. Images are the
-    // exception, because without a registry every one of them ends in an error.
+    // It is never acceptable that an error under failurePolicy Ignore admits what the original
+    // denied. Image policies are exempt from this, because the search has no registry and so every
+    // image ends in an error.
     if (was_denied && !is_denied && has_error(after) && !verifies_images_) return false;
-    // Where the original cannot be evaluated, only the admission must be the same.
+    // If the original ends in an error, the conversion only has to admit or deny alike, with the
+    // same effects.
     const bool has_same_effects =
         std::ranges::none_of(search::Compare(before, after), [](search::Change change) {
           return change >= search::Change::kDeleted && change != search::Change::kError;
@@ -79,7 +83,8 @@ class KnownDifferences {
     if (has_error(before) && has_same_effects &&
         (was_denied == is_denied || example.operation == match::Operation::kDelete))
       return true;
-    // The search has no registry, and CEL leaves out a lookup that cannot change the result.
+    // These errors of the original are expected: the search has no registry, and CEL skips a lookup
+    // that cannot change the result.
     if ((verifies_images_ || looks_up_) && has_error(before)) return true;
     if (verifies_images_ &&
         (DiffersForSkippedImages(before, after) || HasInvalidImage(example.object)))
@@ -87,12 +92,13 @@ class KnownDifferences {
     if (before.admission == after.admission && !before.effects.empty() &&
         HasNamelessPullSecret(example.object))
       return true;
-    // Every real requester is in a group, if only in system:unauthenticated.
+    // Ignore unrealistic users: every real user is in a group, if only in system:unauthenticated.
     const Value groups = doc::FieldAt(example.user_info, "groups");
     if (has_error(before) && groups.is_list() &&
         (groups.size() == 0 || !std::ranges::all_of(groups.as_list(), &Value::is_string)))
       return true;
-    // An API server removes null from a custom resource before any policy sees it.
+    // Ignore custom resources with null values, which an API server removes before any policy sees
+    // them.
     const bool is_guess = snapshot_.types->FindKindOf(example.object) == nullptr;
     if (is_guess && (search::HasNull(example.object) || search::HasNull(example.old_object)))
       return true;
@@ -107,20 +113,24 @@ class KnownDifferences {
         engine::RequestOf(snapshot_, example.object, example.old_object, arena, how).value_or({});
     if (is_native_ && autogen::ReleasesPod(request) && after.effects.empty() && !is_denied)
       return true;
-    // A report of an Audit override lists an existing violation if an update changes nothing.
+    // In namespaces with an Audit override, the original also reports a violation that existed
+    // before the update. The conversion need not.
     if (has_overrides_ && before.admission == Admission::kAudited &&
         after.admission == Admission::kAdmitted && example.operation == match::Operation::kUpdate)
       return true;
-    // An object without a schema may have a type or lack a field that no real one does.
+    // An object without a schema may have a wrong type or a missing field that no real object has,
+    // so an error in place of a violation is accepted.
     if ((is_guess || example.operation == match::Operation::kDelete) && has_error(after) &&
         !before.objections.empty() && was_denied == is_denied)
       return true;
-    // A check that can tell Pods from controllers does not believe every owner reference.
+    // A converted check that can tell Pods from controllers does not trust every owner reference,
+    // so it may check an owned ReplicaSet that the original skipped.
     if (has_controllers_ && !is_native_ && request.kind.kind == "ReplicaSet" &&
         autogen::HasController(example.object) && before.objections.empty() &&
         after.effects.empty() && before.effects.empty())
       return true;
-    // An update that releases a ReplicaSet and changes its template is mutated.
+    // The conversion may mutate an update that removes a ReplicaSet's controlling owner and changes
+    // its template.
     const bool releases = request.kind.kind == "ReplicaSet" && before.effects.empty() &&
                           !autogen::HasController(example.object) &&
                           autogen::HasController(example.old_object);
@@ -130,7 +140,9 @@ class KnownDifferences {
   }
 
  private:
-  // A classic rule notes them in its annotations, and would pin them if the search had a registry.
+  // Returns true if the decisions differ only because of `skipImageReferences`. A classic rule
+  // lists skipped images in an annotation, and would pin them to a digest if the search had a
+  // registry.
   bool DiffersForSkippedImages(const search::Decision& before,
                                const search::Decision& after) const {
     const auto only_annotates = [](const search::Effect& effect) {
@@ -243,7 +255,8 @@ CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies
   wanted.max_objects = options.max_objects;
   wanted.max_counterexamples = 1;
   wanted.operations = {match::Operation::kCreate};
-  // A policy that is off for admission sees only stored objects, which count as creations.
+  // A policy with admission turned off sees only stored objects, which are tested as CREATE
+  // requests.
   if (TakesRequests(original.snapshot())) {
     if (tries_updates) wanted.operations.push_back(match::Operation::kUpdate);
     if (std::ranges::any_of(
@@ -266,7 +279,7 @@ CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies
   out.difference->message.append("; ").append(kCorrectDraft);
   out.mutates_differently = !example.before.effects.empty() || !example.after.effects.empty();
   if (example.after.by_error) {
-    // CEL has no other way to name the field.
+    // Only the text of the CEL error says which field is missing.
     constexpr std::string_view kWords = "no such key: ";
     const std::string& message = example.after.objections[0].message;
     if (const std::size_t at = message.rfind(kWords); at != std::string::npos)
@@ -290,7 +303,8 @@ std::optional<base::Error> CheckSubstituted(const LoadedPolicies& original,
     const auto [text, is_new] = tried.insert(text_of(original, substitute));
     if (!is_new) continue;
     const LoadedPolicies before(*text, crds);
-    if (!before.errors().empty()) continue;  // these values are meant for other files
+    // Skip values that make the original invalid, as they are meant for other files.
+    if (!before.errors().empty()) continue;
     const LoadedPolicies after(text_of(LoadedPolicies(converted, crds), substitute), crds);
     if (!after.errors().empty()) return base::Error(base::ErrorCode::kUnsupported, "it is invalid");
     CheckResult result = CheckConversion(before, after, drafts, options, true);
@@ -304,14 +318,15 @@ std::set<DifferenceNote> DifferencesFromKyverno(std::span<const doc::Value> orig
                                                 base::Arena& arena) {
   static const differences::Finder kFinder =
       differences::Finder::Compile(differences::Table::BuiltIn()).value();
-  // The converter has a more exact note for these.
+  // These known differences are left out, because the converter has a more exact note for each.
   std::set<std::string_view> left_out = {"list-order", "repeated-items", "failing-preconditions"};
-  // These are about webhooks, and change no verdict of a policy.
+  // These differences concern webhooks, and change no policy's verdict.
   left_out.insert({"deletions-in-outages", "housekeeping-in-outages"});
   if (std::ranges::any_of(converted, autogen::SparesControllers)) left_out.insert("workload-skips");
   const std::vector<differences::Match> before = kFinder.Find(originals, arena).value_or({});
   const std::vector<differences::Match> after = kFinder.Find(converted, arena).value_or({});
-  // What is true of both versions is up to the engine that runs them.
+  // A difference that applies to both the original and the conversion comes from the engine and not
+  // from converting, so it gets no note.
   const auto is_news = [&](const differences::Row* row,
                            const std::vector<differences::Match>& other) {
     return !left_out.contains(row->id) && row->undetected.empty() &&
@@ -325,7 +340,8 @@ std::set<DifferenceNote> DifferencesFromKyverno(std::span<const doc::Value> orig
   for (const differences::Match& match : before) {
     if (is_news(match.row, after)) add("A difference from Kyverno's classic engine", *match.row);
   }
-  // A policy for a kind without a CRD matches `*`, but its match condition rules these out.
+  // A converted policy for a kind without a CRD matches `*`, which would suggest these differences.
+  // Its match condition rules them out.
   left_out.insert({"no-lock-out", "health-taints", "finished-deletions"});
   for (const differences::Match& match : after) {
     const bool only_words = match.row->directions.size() == 1 && match.row->Has("other-message");

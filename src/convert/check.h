@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_CHECK_H_
 #define PORTCULLIS_CONVERT_CHECK_H_
 
-// Loads policies as `apply` does, and searches for a request on which a conversion differs from its
-// original. One thread.
+// Loads policies as `apply` does, and searches for a request on which a converted policy differs
+// from its original. This code is single-threaded.
 
 #include <memory>
 #include <optional>
@@ -20,7 +20,7 @@ namespace portcullis::convert {
 class LoadedPolicies {
  public:
   LoadedPolicies(std::span<const input::Document> documents, std::span<const input::Document> crds);
-  // From YAML, which is copied.
+  // Loads the policies from YAML text, and keeps its own copy of the text.
   LoadedPolicies(std::string text, std::span<const input::Document> crds);
 
   const base::ErrorList& errors() const { return errors_; }
@@ -38,13 +38,15 @@ class LoadedPolicies {
   base::ErrorList errors_;
 };
 
-// What to do about a translation that is invalid, or differs from its original.
+// The hint for a translation that is invalid, or that behaves differently from its original.
 inline constexpr std::string_view kCorrectDraft =
     "pass --drafts to see the translation, and correct it by hand";
 
 struct CheckResult {
-  std::optional<base::Error> difference;  // its path is in the original
-  std::string absent_field;               // if it is that the conversion cannot read this field
+  // The difference that was found. Its path refers to the original policy.
+  std::optional<base::Error> difference;
+  // Set if the difference is that the converted policy fails to read this missing field.
+  std::string absent_field;
   bool mutates_differently = false;
   std::size_t objects = 0;
   std::string unchecked;
@@ -53,15 +55,17 @@ struct CheckResult {
 CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies& converted,
                             const Drafts& drafts, const Options& options, bool tries_updates);
 
-// The same search with each of `options.substitutions` applied to both sides. `converted` is YAML.
+// Runs the search of CheckConversion with each of `options.substitutions` applied to both the
+// original and the converted policies. `converted` is YAML.
 std::optional<base::Error> CheckSubstituted(const LoadedPolicies& original,
                                             const std::string& converted,
                                             std::span<const input::Document> crds,
                                             const Drafts& drafts, const Options& options);
 
-// A conversion does what Portcullis' classic engine does, wherever it runs. So this gives a note
-// for each row of the table of differences that is about `originals`: a policy and its exceptions.
-// It also gives one for each row that only the `converted` policies meet, if Kyverno runs them.
+// Returns a note for each known difference from Kyverno (src/differences/table) that applies to
+// `originals`, a policy and its exceptions. These matter because a converted policy behaves like
+// Portcullis' classic engine, wherever it runs. Also returns the differences that apply only when
+// Kyverno runs the `converted` policies.
 std::set<DifferenceNote> DifferencesFromKyverno(std::span<const doc::Value> originals,
                                                 std::span<const doc::Value> converted,
                                                 base::Arena& arena);

@@ -35,7 +35,8 @@ bool LacksNamespace(const input::Document& policy) {
   return !policy.kind.starts_with("Cluster") && policy.namespace_name().empty();
 }
 
-// A Policy is only valid in the namespace into which it generates.
+// Returns the policy's namespace, or "" if it is cluster-scoped. A Policy without one gets the
+// namespace into which it generates, because it is only valid there, or else "default".
 std::string NamespaceOf(const input::Document& policy) {
   if (policy.kind.starts_with("Cluster")) return {};
   if (!LacksNamespace(policy)) return std::string(policy.namespace_name());
@@ -47,7 +48,8 @@ std::string NamespaceOf(const input::Document& policy) {
   return "default";
 }
 
-// A rule's name as a part of a policy's: `Check Image` is `check-image`.
+// Turns a rule's name into part of a policy's name. For example, `Check Image` becomes
+// `check-image`.
 std::string AsNamePart(std::string_view name) {
   std::string out;
   for (const char c : name) {
@@ -62,16 +64,18 @@ std::string AsNamePart(std::string_view name) {
   return out;
 }
 
-// The same for the same text in every run and release, since clusters know policies by it (FNV-1a).
+// Returns a short FNV-1a hash of `text`. It becomes part of policy names in clusters, so it must be
+// the same in every run and release.
 std::string MarkOf(std::string_view text) {
   std::uint32_t hash = 2'166'136'261U;
   for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 16'777'619U;
   return std::to_string(hash % 100'000);
 }
 
-// A policy that is the only one of its kind keeps the classic name. The others add their rule's.
+// Names the new policies. If all come from one rule, they are named after the classic policy.
+// Otherwise the rule's name is appended.
 void NameDrafts(Drafts& drafts, const Source& source) {
-  // Kyverno puts the name into labels.
+  // Kyverno puts a policy's name into label values, which have at most 63 characters.
   constexpr std::size_t kLongest = 63;
   std::set<std::string> taken;
   for (Draft& draft : drafts) {
@@ -94,7 +98,7 @@ void NameDrafts(Drafts& drafts, const Source& source) {
   }
 }
 
-// Rules that mutate the same kinds, in their order.
+// Groups the mutate rules that match overlapping kinds.
 std::vector<std::vector<Rule>> MutationGroups(const std::vector<Rule>& rules) {
   std::vector<std::vector<Rule>> groups;
   for (const Rule& rule : rules) {
@@ -168,17 +172,21 @@ Drafts DraftsOf(const Source& source, Job& job) {
   for (const std::vector<Rule>& group : MutationGroups(mutations)) {
     if (!job.refusal()) ConvertMutate(group, source, job, out);
   }
-  // In the order of the rules. A longer path has a greater index.
+  // Sort the drafts in the order of their rules. Comparing lengths first puts `rules[10]` after
+  // `rules[9]`.
   std::ranges::stable_sort(out, {}, [](const Draft& draft) {
     return std::pair(draft.rules[0].path.size(), draft.rules[0].path);
   });
   return out;
 }
 
-// The CRDs of the kinds that the policy names. Compiling all of a cluster's would take seconds.
+// Returns the CRDs of the kinds that the policy names. Compiling all CRDs of a cluster would take
+// seconds.
 std::vector<input::Document> CrdsFor(const input::Document& policy,
                                      std::span<const input::Document> crds) {
-  analysis::Texts words;  // the parts of "apps/v1/Deployment" and of "/apis/apps/v1/deployments?a"
+  // The policy's strings split at `/`, `.` and `?`, so that kinds and plurals are found in
+  // "apps/v1/Deployment" and in API paths.
+  analysis::Texts words;
   for (const analysis::Rule& rule : analysis::RulesOf(policy.root)) {
     for (std::string_view rest : rule.constants) {
       for (std::size_t end = 0; end != rest.npos;
@@ -188,7 +196,8 @@ std::vector<input::Document> CrdsFor(const input::Document& policy,
   }
   std::vector<input::Document> out;
   for (const input::Document& crd : crds) {
-    // With some kinds of these groups known, the policy's own kind would count as unknown.
+    // Skip Kyverno's own CRDs. If only some kinds of these groups were known, the policy's own kind
+    // would count as unknown.
     const std::string_view group = MapAt(crd.root, "spec").StringAt("group");
     if (group == "kyverno.io" || group == "policies.kyverno.io") continue;
     const Value names = MapAt(MapAt(crd.root, "spec"), "names");
@@ -236,15 +245,18 @@ class PolicyConverter {
     Job job(arena_, *original.snapshot().types);
     Source source = SourceOf(original);
     job.has_context = HasContext(source.spec);
-    // Only with the tolerance can updates be compared.
+    // Updates can be compared with the original only if the conversion also tolerates existing
+    // violations, so that is on for the first check.
     source.keeps_tolerance = true;
-    // The search names the fields that the author's own CEL must guard, one at a time.
+    // Each comparison may find one missing field that CEL from the original policy must guard
+    // against. The translation is then repeated with that guard.
     constexpr std::size_t kMostGuards = 6;
     for (;; out_ = {}) {
       if (!Translate(source, job)) return out_;
       const CheckResult result = Check(original, true);
       if (out_.state == Conversion::State::kConverted) break;
-      // The difference may be what the API server itself adds, such as a token.
+      // The difference may come from what the API server itself adds, such as a token volume, so
+      // try again with reinvocation.
       if (result.mutates_differently && !std::exchange(source.needs_reinvocation, true)) continue;
       if (result.absent_field.empty() || source.absent_fields.size() == kMostGuards ||
           !source.absent_fields.insert(result.absent_field).second)
@@ -255,7 +267,8 @@ class PolicyConverter {
     const std::string checked = out_.text;
     if (!source.keeps_tolerance && Translate(source, job) && out_.text != checked)
       Check(original, false);
-    // These differ from the original on purpose, so they come after the search.
+    // Exemptions and literal values differ from the original on purpose, so they are added after
+    // the comparison.
     has_exemptions_ = source.is_native;
     job.takes_values_literally = options_.takes_values_literally;
     if ((has_exemptions_ || job.takes_values_literally) &&
@@ -329,7 +342,8 @@ class PolicyConverter {
     if (reads_kind_ && std::ranges::any_of(drafts_, checks_controllers))
       job.Differs(difference::kOwnedReplicaSets);
     if (!out_.hand_over.empty()) job.Differs(difference::kStaleObjects);
-    // A note about what stays as it was has no row, and is a sentence already.
+    // Most notes are IDs in the table of differences. A note about unchanged behaviour is not in
+    // the table, and is already a sentence.
     const std::vector<differences::Row>& rows = differences::Table::BuiltIn().rows();
     for (const std::string& note : job.differences()) {
       const auto row = std::ranges::find(rows, note, &differences::Row::id);
@@ -454,7 +468,8 @@ class PolicyConverter {
     return true;
   }
 
-  // The policy and its binding, under the policy's own name.
+  // Replaces `objects` with a native policy and its binding, both named after the new policy.
+  // Returns false if it declines the policy.
   bool MakeNative(Draft& draft, const std::vector<Value>& exemptions, std::vector<Value>& objects) {
     const Value metadata = MapAt(objects[0], "metadata");
     const autogen::NativeForm form = autogen::ToNative(objects[0], exemptions, arena_).front();
@@ -496,11 +511,11 @@ class PolicyConverter {
     return true;
   }
 
-  // Null if the conversion does not compile, which declines the policy.
+  // Compiles the converted policies. If that fails, declines the policy and returns null.
   std::unique_ptr<LoadedPolicies> Load() {
     auto loaded = std::make_unique<LoadedPolicies>(WholeText(), crds_);
     if (loaded->errors().empty()) return loaded;
-    // The message begins with the whole expression.
+    // A compile error begins with the whole expression, so drop that part.
     std::string message = loaded->errors()[0].message;
     if (const std::size_t at = message.find("ERROR: "); at != std::string::npos)
       message.erase(0, at);
@@ -514,7 +529,7 @@ class PolicyConverter {
     return nullptr;
   }
 
-  // Declines the policy if the search finds a difference.
+  // Compares the conversion with the original, and declines the policy if they differ.
   CheckResult Check(const LoadedPolicies& original, bool tries_updates) {
     const std::unique_ptr<LoadedPolicies> converted = Load();
     if (converted == nullptr) return {};
@@ -536,10 +551,11 @@ class PolicyConverter {
   std::vector<input::Document> crds_;
   base::Arena arena_;
   Drafts drafts_;
-  std::vector<Value> made_;  // the policies of `drafts_`
-  std::string variables_;    // of Flux, as a list for messages
+  std::vector<Value> made_;  // the policy documents built from `drafts_`
+  std::string variables_;    // the names of the Flux variables, joined for messages
   bool has_exemptions_ = false;
-  bool reads_kind_ = false;  // so the new policies can tell Pods from their controllers
+  // True if the new policies read the object's kind, and so can tell Pods from their controllers.
+  bool reads_kind_ = false;
   Conversion out_;
 };
 
@@ -583,7 +599,7 @@ Conversion Convert(const input::Document& policy, std::span<const input::Documen
   if (is_implied)
     out.notes.push_back("metadata.namespace is set to " + OneLine(ns) + ", where it generates.");
   for (base::Error& problem : out.problems) {
-    // Lookups, and the checks of a policy, depend on its namespace.
+    // Mention the assumed namespace, because lookups and the validity of a policy depend on it.
     if (LacksNamespace(policy) && problem.hint.empty() &&
         (out.state == Conversion::State::kInvalid || HasContext(policy.root)))
       problem.hint = "metadata.namespace is missing, so " + ns + " was assumed";

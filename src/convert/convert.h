@@ -1,15 +1,15 @@
 #ifndef PORTCULLIS_CONVERT_CONVERT_H_
 #define PORTCULLIS_CONVERT_CONVERT_H_
 
-// Converts one classic policy, with its exceptions, to CEL (docs/convert.md).
+// Converts one classic policy, with its exceptions, to CEL (docs/convert.md). The parts are:
 //
 //   tree       the syntax tree of the CEL that is written, its simplifier and printer
-//   language   JMESPath, variables, conditions and patterns as such trees
-//   rules      each kind of rule as a policy
+//   language   translates JMESPath, variables, conditions and patterns into such trees
+//   rules      translates each kind of rule into a policy
 //   repository the files that `convert` reads and writes, and the work that it leaves to its user
 //   check.cc   the search for an object on which the result differs from the original
 //
-// One thread for each call. A result owns all that it holds.
+// Each call runs on one thread. A result owns all its data.
 
 #include <functional>
 #include <set>
@@ -23,45 +23,56 @@
 
 namespace portcullis::convert {
 
-// The requests that the installation keeps from its policies. The values are borrowed.
+// Describes the requests that the installation exempts from all policies. The doc::Values are
+// borrowed.
 struct Exemptions {
   std::vector<std::string> namespaces;
   doc::Value config = doc::Value::EmptyMap();  // the data of Kyverno's ConfigMap
-  doc::Value flags = doc::Value::EmptyMap();   // those of `serve`, under the keys of that ConfigMap
+  // The flags of `serve`, stored under the same keys as in Kyverno's ConfigMap.
+  doc::Value flags = doc::Value::EmptyMap();
 };
 
 struct Options {
   bool is_native = false;
-  // Keeps admitting updates of objects that already violate an enforcing rule.
+  // If true, the new policy keeps admitting updates of objects that already violate an enforcing
+  // rule.
   bool keeps_tolerance = true;
-  // Converts a merge after which Kyverno runs the init containers in another order.
+  // If true, a merge is converted even if Kyverno would then run the init containers in another
+  // order.
   bool keeps_init_order = false;
-  // `*` and `?` in the values of a request are no wildcards for the set operators.
+  // If true, set operators such as AnyIn do not treat `*` and `?` in a request's values as
+  // wildcards.
   bool takes_values_literally = false;
-  std::size_t max_objects = 1500;  // of the search
+  // The largest number of objects on which the original and the conversion are compared.
+  std::size_t max_objects = 1500;
   std::uint64_t seed = 1;
   std::span<const input::Document> crds;
-  Exemptions exemptions;  // for native policies
-  // Converts conditions on attestations, although CEL checks only one attestation of a type.
+  Exemptions exemptions;  // used only for native policies
+  // If true, conditions on attestations are converted, although CEL checks only one attestation of
+  // a type.
   bool checks_one_attestation = false;
-  // Each gives the Flux variables in a YAML text one set of values. The search tries all of them.
+  // Each function replaces the Flux variables in a YAML text with one set of values. The original
+  // and the conversion are compared under each set.
   std::vector<std::function<std::string(const std::string&)>> substitutions = {};
 };
 
-// A policy that one or more classic rules have become.
+// Describes a new policy that was converted from one or more classic rules.
 struct NewPolicy {
   std::string kind;
   std::string name;
-  std::vector<std::string> rules;  // their names, also those for Pod controllers
-  std::vector<std::string> kinds;  // that it matches
+  // The names of the classic rules, including the generated rules for Pod controllers.
+  std::vector<std::string> rules;
+  std::vector<std::string> kinds;  // the kinds that the policy matches
 
-  bool validates() const;  // objects or images; the other kinds write or delete objects
+  // Returns true if the policy validates objects or images. Other policies write or delete objects.
+  bool validates() const;
 };
 
-// One way in which a new policy differs, in words that policies share.
+// Describes one way in which a new policy differs from its original. The same text is used for
+// every policy with that difference.
 struct DifferenceNote {
   std::string text;
-  // For a note that needs no action: what the summary shows instead of the text.
+  // If the note needs no action, the summary shows this title instead of the text.
   std::string title = {};
   std::string link = {};
 
@@ -72,18 +83,27 @@ struct Conversion {
   enum class State : std::uint8_t { kConverted, kDeclined, kInvalid };
 
   State state = State::kConverted;
-  base::ErrorList problems;  // why it is declined or invalid, with file and line
+  base::ErrorList problems;  // Why the policy is declined or invalid, with file and line.
   std::string text;          // the YAML of the new policies, with their notes as comments
-  std::string draft;         // the same, of a policy that was declined after its translation
-  std::vector<std::string> exceptions;  // the YAML for each exception that was given; may be empty
+  std::string draft;  // The YAML of the new policies if they were translated, but then declined.
+  // The converted YAML of each given exception. An entry may be empty.
+  std::vector<std::string> exceptions;
   std::vector<NewPolicy> policies;
   std::vector<std::string> notes;
-  std::vector<std::string> hand_over;    // the lines that say how to keep the generated objects
-  std::set<DifferenceNote> differences;  // from the original
-  std::set<std::string> kinds_without_group;  // which no longer mean unknown kinds of these names
-  std::size_t objects = 0;  // on which the search compared both; 0 if neither applied to any
-  std::string unchecked;    // what the search could not exercise; empty if nothing
-  // The names of the synchronized rules for claims, volumes, Namespaces or passwords.
+  // The lines that tell the user how to keep the objects that the classic policy generated.
+  std::vector<std::string> hand_over;
+  std::set<DifferenceNote> differences;  // how the new policies differ from the original
+  // Kinds that the policy names without an API group. After conversion they no longer match unknown
+  // kinds of the same name.
+  std::set<std::string> kinds_without_group;
+  // The number of objects on which the original and the conversion were compared, or 0 if neither
+  // applied to any.
+  std::size_t objects = 0;
+  // Names what the comparison could not exercise, such as "signatures". It is empty if nothing was
+  // left out.
+  std::string unchecked;
+  // The names of the synchronized generate rules whose objects cannot be recreated:
+  // PersistentVolumeClaims, PersistentVolumes, Namespaces and passwords.
   std::vector<std::string> unsafe_in_kyverno;
 
   bool is_converted() const { return state == State::kConverted; }
@@ -91,7 +111,8 @@ struct Conversion {
 
 bool IsClassicPolicy(const input::Document& document);
 bool IsClassicException(const input::Document& document);
-// Whether a classic exception, or one of its references, names the policy.
+// These two functions return true if one reference of a classic exception, or any of its
+// references, names the policy.
 bool Names(const model::PolicyReference& reference, const input::Document& policy);
 bool RefersTo(const input::Document& exception, const input::Document& policy);
 

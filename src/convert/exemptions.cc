@@ -22,7 +22,7 @@ using Filter = webhooks::RequestFilter::Resource;
 
 constexpr std::string_view kNameLabel = "kubernetes.io/metadata.name";
 
-// The API server leaves out the fields that are empty.
+// Reads a string field of `request` with the default "", because the API server omits empty fields.
 Expr RequestText(std::string_view field) {
   return OrValue(Select(Name("request"), field, true, Type::kString), Text(""));
 }
@@ -43,7 +43,8 @@ bool IsWholeNamespace(const Filter& filter) {
          !base::HasWildcard(filter.ns);
 }
 
-// It mirrors RequestFilter::Resource::Matches.
+// Returns CEL that is true if `filter` matches the request. It must agree with
+// RequestFilter::Resource::Matches.
 Expr IsFiltered(const Filter& filter, std::span<const Resource> resources) {
   const Expr kind = Select(Name("request"), "kind");
   const auto fits = [&](const Expr& text, const std::string& pattern,
@@ -68,7 +69,8 @@ Expr IsFiltered(const Filter& filter, std::span<const Resource> resources) {
                                    MatchesWildcard(RequestText("name"), filter.name)))});
 }
 
-// Whether the requester is among the items that have a `!`, or among those that have none.
+// Returns CEL that is true if the requesting user is in the filter's usernames or groups. With
+// `negated`, only the entries that start with `!` count, and otherwise only the others.
 Expr IsListed(const webhooks::RequestFilter& filter, bool negated) {
   const auto patterns = [negated](const std::vector<std::string>& items) {
     std::vector<std::string> out;
@@ -117,7 +119,8 @@ class ExemptionWriter {
         filtered.push_back(IsFiltered(one, resources));
     }
     Require("not-filtered", Not(Or(filtered)));
-    // A role with `!` can cancel any other exemption, and a native policy does not know roles.
+    // Users are exempted only if no excluded role starts with `!`. Such a role can cancel the
+    // exemption, and a native policy cannot see roles.
     const auto cancels = [](const std::string& role) { return role.starts_with('!'); };
     if (std::ranges::none_of(filter_.roles(), cancels) &&
         std::ranges::none_of(filter_.cluster_roles(), cancels))
@@ -164,7 +167,7 @@ class ExemptionWriter {
   Value hooks_;
   webhooks::RequestFilter filter_;
   std::set<std::string> namespaces_;
-  std::vector<Value> other_terms_;  // of the namespace selector
+  std::vector<Value> other_terms_;  // the other matchExpressions of the namespaceSelector
   KeptExemptions out_;
 };
 

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CONVERT_EXEMPTIONS_H_
 #define PORTCULLIS_CONVERT_EXEMPTIONS_H_
 
-// A webhook never sees the requests that its installation exempts. The API server shows a native
-// policy all of them, so that must carry the exemptions itself. Pure.
+// Adds the installation's exemptions, such as excluded namespaces, to a native policy. A webhook
+// never evaluates exempt requests, but the API server passes all requests to a native policy. The
+// function is pure.
 
 #include <span>
 #include <string>
@@ -13,14 +14,16 @@
 
 namespace portcullis::convert {
 
-// What a native policy needs for the exemptions that concern it. Values live in the arena.
+// The fields that give one native policy the exemptions that concern it. The values live in the
+// arena.
 struct KeptExemptions {
-  doc::Value match_resources;          // of the binding; an empty map if there are none
-  std::vector<doc::Value> conditions;  // of the policy
+  doc::Value match_resources;  // The binding's `matchResources`, or an empty map if it needs none.
+  std::vector<doc::Value> conditions;  // match conditions to add to the policy
   bool is_complete = true;
 };
 
-// `resources` are those that the policy matches, and `ns` is that of a Policy.
+// Returns the exemptions for a policy that matches `resources`. `ns` is the namespace of a
+// namespaced Policy, and otherwise empty.
 KeptExemptions KeepExemptions(const Exemptions& exemptions, std::span<const Resource> resources,
                               const std::string& ns, base::Arena& arena);
 

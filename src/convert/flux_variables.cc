@@ -11,7 +11,8 @@
 namespace portcullis::convert {
 namespace {
 
-// Names tie exceptions to policies and rules, so they must stay equal. Metadata is copied.
+// Returns true if Flux variables at `path` must be traced through the translation. Metadata is
+// simply copied, and policy and rule names must stay equal because exceptions refer to them.
 bool DecidesBehaviour(doc::PathView path) {
   if (path[0].key != "spec")
     return path.back().key == "pod-policies.kyverno.io/autogen-controllers";
@@ -78,7 +79,8 @@ doc::Value VariableUses::MarkText(std::string_view text, const input::Document& 
     text.remove_prefix(open + 2);
     const std::string_view name = text.substr(0, text.find_first_not_of(kNameCharacters));
     const std::size_t close = text.find('}');
-    // `${1}` is a group of a regular expression.
+    // Skip text such as `${1}`, which refers to a group of a regular expression and is not a Flux
+    // variable.
     if (name.empty() || base::IsDigit(name[0]) || close == text.npos) continue;
     const std::string marked = PrefixOfUse(uses_.size()).append(text.substr(0, close + 1));
     uses_.push_back(

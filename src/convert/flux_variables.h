@@ -2,7 +2,8 @@
 #define PORTCULLIS_CONVERT_FLUX_VARIABLES_H_
 
 // Follows each `${NAME}` of a policy through its translation (docs/convert.md, "Flux variables").
-// Flux replaces it afterwards, so it must reach the new policy as it is written. One thread.
+// Flux replaces the variable afterwards, so it must reach the new policy unchanged. This code is
+// single-threaded.
 
 #include <set>
 #include <span>
@@ -15,7 +16,7 @@
 
 namespace portcullis::convert {
 
-// False if a label or annotation turns the substitution off.
+// Returns true unless a label or annotation of the object turns off Flux's variable substitution.
 bool IsSubstitutedByFlux(const doc::Value& object);
 
 class VariableUses {
@@ -23,17 +24,18 @@ class VariableUses {
   struct Use {
     const input::Document* document = nullptr;
     std::string path;
-    std::string name;    // `${MAX}`
-    std::string marked;  // as it stands in the result of Mark
+    std::string name;    // the variable, such as `${MAX}`
+    std::string marked;  // the renamed variable in the result of Mark()
   };
 
   // `ns` is the namespace of the policy, which a namespaced CEL policy need not repeat.
   VariableUses(std::string_view ns, base::Arena& arena) : ns_(ns), arena_(arena) {}
 
-  // A copy in which each use has a name of its own, so that one in a message cannot stand in for
-  // one in a condition. `document` must outlive this object.
+  // Returns a copy of `document` in which each use of a Flux variable has a unique name. A use in a
+  // message then cannot hide the loss of a use in a condition. `document` must outlive this object.
   input::Document Mark(const input::Document& document);
-  // The first use that the translation of those copies has dropped or changed, or null.
+  // Returns the first use of a Flux variable that is dropped or changed in `translation`, which was
+  // made from the results of Mark(). Returns null if all are kept.
   const Use* FindLost(std::span<const doc::Value> translation) const;
   std::set<std::string> names() const;
 

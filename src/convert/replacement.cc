@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::string_view kDocumentStart = "---\n";
 
-// Outside of scalars, every `#` starts a comment.
+// Returns the comments in YAML text that contains no scalars, where every `#` starts a comment.
 std::string CommentsBetweenScalars(std::string_view text) {
   std::string out;
   while (!text.empty()) {
@@ -30,7 +30,8 @@ std::string CommentsBetweenScalars(std::string_view text) {
   return out;
 }
 
-// One line for each comment. A JSON patch is YAML in a string, so its comments count too.
+// Returns the comments of a YAML document, one on each line. A JSON Patch is YAML inside a string,
+// so its comments are included.
 std::string CommentsInDocument(std::string_view text, bool is_patch = false) {
   const base::Result<yaml::SyntaxTree> tree = yaml::SyntaxTree::Read(text);
   if (!tree.ok()) return CommentsBetweenScalars(text);
@@ -42,7 +43,8 @@ std::string CommentsInDocument(std::string_view text, bool is_patch = false) {
       continue;
     out += CommentsBetweenScalars(text.substr(done, node.begin - done));
     std::string_view scalar = text.substr(node.begin, node.end - node.begin);
-    while (scalar.starts_with('&') || scalar.starts_with('!')) {  // an anchor or a tag
+    // Skip a YAML anchor or tag before the scalar.
+    while (scalar.starts_with('&') || scalar.starts_with('!')) {
       scalar.remove_prefix(
           std::min(scalar.find_first_not_of(' ', scalar.find(' ')), scalar.size()));
     }
@@ -61,7 +63,7 @@ std::string_view WithoutDocumentStart(std::string_view text) {
   return text.substr(text.starts_with(kDocumentStart) ? kDocumentStart.size() : 0);
 }
 
-// The YAML of a List without its replaced items; empty if no item is left.
+// Returns the YAML of a List without its replaced items, or "" if no item is left.
 std::string RestOfList(std::string_view source, std::span<const Replacement* const> items) {
   input::DocumentStream stream({input::TextInput("list", source)},
                                {.shape = input::Shape::kValues});
@@ -78,7 +80,7 @@ std::string RestOfList(std::string_view source, std::span<const Replacement* con
              : yaml::ToString(rest);
 }
 
-// What takes the place of one document, or of one List. `parts` are in the order of the text.
+// Returns the text that takes the place of one document or List. `parts` must be in file order.
 std::string ReplacedSource(std::span<const Replacement* const> parts) {
   const std::string_view source = parts[0]->document.source.text();
   std::string added;
@@ -95,7 +97,8 @@ std::size_t OffsetInFile(const input::Document& document, std::string_view file)
   return static_cast<std::size_t>(document.source.text().data() - file.data());
 }
 
-// JSON values may follow each other without a separator, but YAML needs one.
+// Appends `text` to `out`, with a `---` between them if needed. A JSON file has no such separators
+// to reuse.
 void AppendDocuments(std::string& out, std::string_view text) {
   const auto is_separator = [](std::string_view line) { return line.starts_with("---"); };
   std::string_view first;
@@ -141,7 +144,7 @@ std::string WithCommentsOf(const input::Document& document, std::string_view fil
   for (std::string_view rest = file.substr(0, OffsetInFile(document, file)); !rest.empty();) {
     const std::string_view line = yaml::TakeLine(rest);
     if (!line.starts_with("---") && yaml::HasContent(line)) {
-      header.clear();  // it belongs to an earlier document
+      header.clear();  // these comments belong to an earlier document
       break;
     }
     header += CommentsBetweenScalars(line);

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_REPLACEMENT_H_
 #define PORTCULLIS_CONVERT_REPLACEMENT_H_
 
-// Puts new documents into the text of a file (docs/convert.md, "Replace your files"). Whatever is
-// not replaced stays as it is written, even if it cannot be parsed. Pure functions.
+// Puts new documents into the text of a file (docs/convert.md, "Replace your files"). Text that is
+// not replaced stays as written, even if it cannot be parsed. The functions are pure.
 
 #include <span>
 #include <string>
@@ -13,21 +13,23 @@
 namespace portcullis::convert {
 
 struct Replacement {
-  input::Document document;     // its source is a view into the file's text
-  std::string text;             // YAML documents that each begin with `---`, or only comments
-  bool keeps_original = false;  // then `text` follows it
+  input::Document document;  // The document to replace. Its source is a view into the file's text.
+  std::string text;          // YAML documents that each begin with `---`, or only comments
+  // If true, the original document stays, and `text` is inserted after it.
+  bool keeps_original = false;
 };
 
-// The comments of a replaced document move above its replacement. An item of a List is taken out
-// of the List.
+// Returns `file` with the replacements applied. The comments of a replaced document move above its
+// replacement. A replaced item of a List is taken out of the List.
 std::string WithReplacements(std::string_view file, std::span<const Replacement> replacements);
 
-// `text` with the comments of `document`, and with a header that a `---` separates from it.
+// Returns `text` with the comments of `document` in front. If `document` is the first in `file`,
+// the file's header comments above its `---` are included.
 std::string WithCommentsOf(const input::Document& document, std::string_view file,
                            std::string_view text);
 
-// One JSON object, which is a List if there are several documents. Text that cannot be parsed is
-// returned as it is.
+// Converts YAML documents to one JSON object, which is a List if there are several. Text that
+// cannot be parsed is returned unchanged.
 std::string AsJsonFile(const std::string& text);
 
 }  // namespace portcullis::convert

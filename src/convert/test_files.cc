@@ -46,19 +46,21 @@ class TestConverter {
   }
 
  private:
-  // One resource of a classic result.
+  // One resource of one entry in the classic test's `results`.
   struct TestCase {
     Value result;
     std::string name;
-    // A rule may have become one policy for each action, or for each group of kinds. None: the
-    // result is not about a classic policy.
+    // The new policies that the rule has become: there may be one for each action, or for each
+    // group of kinds. The list is empty if the result is not about a classic policy.
     std::vector<const NewPolicy*> candidates;
-    std::size_t first_probe = 0;  // there is one for each candidate
+    // The index in `probes_` of the first candidate's trial result. The other candidates' follow
+    // it.
+    std::size_t first_probe = 0;
   };
 
   Value WithResults(const std::vector<Value>& results) const {
     doc::MapBuilder out(test_.test);
-    // Kyverno 1.19 refuses the old form.
+    // Add `apiVersion` and `kind` to an old Test, because Kyverno 1.19 refuses a Test without them.
     if (out.Find("kind") == nullptr) {
       out.Set("apiVersion", Value::String("cli.kyverno.io/v1alpha1"));
       out.Set("kind", Value::String("Test"));
@@ -97,7 +99,8 @@ class TestConverter {
     });
   }
 
-  // Kyverno's CLI makes up the Namespace of a resource for classic rules only.
+  // Returns the `namespaces` for the test's values, adding any that the new policies need.
+  // Kyverno's CLI invents a resource's Namespace only for classic rules.
   Value Namespaces() const {
     const bool gives_some = !doc::FieldAt(test_.values, "namespaces").is_null() ||
                             !doc::FieldAt(test_.values, "namespaceSelector").is_null() ||
@@ -114,7 +117,8 @@ class TestConverter {
     return out.Build(arena_);
   }
 
-  // Of one resource, if the values give it an operation of its own.
+  // Returns the operation that the test's values set for this resource, or else the operation of
+  // `result`.
   std::string_view OwnOperation(const Value& result, std::string_view resource) const {
     for (const Value& policy : doc::Items(test_.values, "policies")) {
       if (policy.StringAt("name") != LastSegment(result.StringAt("policy"))) continue;
@@ -126,21 +130,24 @@ class TestConverter {
     return result.StringAt("operation");
   }
 
-  // A name can mean several resources. If their results differ, the actual one is empty.
+  // Records what a new policy actually returned. One name can match several resources, and if their
+  // results differ, "" is recorded.
   void NoteActual(const testfile::Row& row) {
     const std::string_view result = row.reason == "Excluded" ? kNoResult : row.actual;
     std::string& known = actual_.try_emplace(row.path, kNoResult).first->second;
     if (result != kNoResult) known = known == kNoResult || known == result ? result : "";
   }
 
-  // What the new policy says about the resource; empty if that is not known.
+  // Returns what the new policy returned in the trial with index `probe`, or "" if that is not
+  // known.
   std::string_view Actual(std::size_t probe) const {
     const auto found = actual_.find(Indexed("results", probe));
     return found == actual_.end() ? std::string_view() : found->second;
   }
 
-  // CEL policies pass some objects that classic rules skip, and fail those on which they err.
-  // No other expectation changes, so a test that fails after the conversion shows a difference.
+  // Returns the result that the converted test expects. CEL policies pass some objects that classic
+  // rules skip, and report `fail` where those report `error`. No other expectation follows
+  // `actual`, so a test that fails after the conversion shows a real difference.
   static std::string_view Expected(const Value& result, const NewPolicy& policy,
                                    std::string_view actual) {
     const auto admits = [](std::string_view word) { return word == "pass" || word == "skip"; };
@@ -150,7 +157,8 @@ class TestConverter {
         result.Find("patchedResources") != nullptr || result.Find("patchedResource") != nullptr;
     if (actual == kNoResult && expects_patch) return classic;
     if (actual == kNoResult) actual = "skip";
-    // For these, `skip` in the place of `pass` means that an object is no longer generated.
+    // For a GeneratingPolicy, `skip` instead of `pass` means that an object is no longer generated,
+    // so the old expectation stays.
     if (policy.kind.ends_with("GeneratingPolicy") && actual == "skip")
       return classic == "error" ? actual : classic;
     return (admits(classic) && admits(actual)) || (classic == "error" && actual == "fail")
@@ -158,7 +166,7 @@ class TestConverter {
                : classic;
   }
 
-  // The result for a new policy, without its resources.
+  // Returns the entry of `results` for a new policy, without its `resources`.
   Value EntryFor(const Value& result, const NewPolicy& policy, const std::string& name,
                  std::string_view expected) const {
     doc::MapBuilder entry(result);
@@ -178,7 +186,7 @@ class TestConverter {
     return entry.Build(arena_);
   }
 
-  // A result whose only purpose is to learn what the policy says.
+  // Returns a trial entry of `results`, which is run only to learn what the new policy returns.
   Value ProbeFor(const Value& result, const NewPolicy& policy, const std::string& name) const {
     doc::MapBuilder probe(EntryFor(result, policy, name, "skip"));
     probe.Remove("patchedResource");
@@ -190,7 +198,7 @@ class TestConverter {
   void Append(const TestCase& one) {
     const auto& [result, name, candidates, first_probe] = one;
     if (candidates.empty()) return results_.push_back(result);
-    std::size_t chosen = 0;  // the first that applies
+    std::size_t chosen = 0;  // the first candidate that applies to the resource
     for (std::size_t i = candidates.size(); i-- > 0;) {
       const std::string_view actual = Actual(first_probe + i);
       if (actual != "skip" && actual != kNoResult) chosen = i;
@@ -198,7 +206,7 @@ class TestConverter {
     const NewPolicy& policy = *candidates[chosen];
     const Value common =
         EntryFor(result, policy, name, Expected(result, policy, Actual(first_probe + chosen)));
-    // Resources with one expectation share an entry.
+    // Resources with the same expectation share one entry of `results`.
     const auto same = std::ranges::find_if(results_, [&](const Value& other) {
       return doc::DataEqual(doc::WithoutEntry(arena_, other, "resources"), common);
     });
@@ -241,7 +249,8 @@ class TestConverter {
   base::Arena& arena_;
   std::vector<TestCase> cases_;
   std::vector<Value> probes_;
-  std::map<std::string, std::string> actual_;  // by the path of a probe
+  // The actual result of each trial entry, by its path, such as "results[0]".
+  std::map<std::string, std::string> actual_;
   std::vector<Value> results_;
 };
 

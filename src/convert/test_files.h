@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_TEST_FILES_H_
 #define PORTCULLIS_CONVERT_TEST_FILES_H_
 
-// Rewrites a kyverno-test.yaml for the policies that its classic ones have become. It reads and
-// writes no file. One thread.
+// Rewrites a kyverno-test.yaml so that it tests the converted policies instead of the classic ones.
+// This code reads and writes no file, and is single-threaded.
 
 #include <functional>
 #include <map>
@@ -17,24 +17,28 @@ namespace portcullis::convert {
 
 struct TestToConvert {
   doc::Value test;
-  doc::Value values;                  // its Values document; null if it has none
-  std::vector<doc::Value> resources;  // under test
-  // The conversions of its classic policies, by `name` or `namespace/name`.
+  doc::Value values;                  // the test's Values document, or null
+  std::vector<doc::Value> resources;  // the resources under test
+  // The conversions of the test's classic policies, by `name` or `namespace/name`.
   std::map<std::string, const Conversion*> policies;
-  std::map<std::string, doc::Value> classic;  // those policies themselves, by the same names
-  std::string exceptions;                     // the YAML of its converted exceptions
-  std::vector<doc::Value> context;            // what lookups find; see WithValuesAsObjects
+  // The classic policies themselves, under the same keys as `policies`.
+  std::map<std::string, doc::Value> classic;
+  std::string exceptions;  // the YAML of the converted exceptions
+  // The objects that lookups find. WithValuesAsObjects fills this in.
+  std::vector<doc::Value> context;
 };
 
 struct ConvertedTest {
-  doc::Value test;     // with its values inline, and with the paths of files as they were
-  doc::Value context;  // the Context that it must name; null if it needs none
+  doc::Value test;  // The new Test, with its values inline and its file paths unchanged.
+  // The Context document that the Test must refer to, or null if it needs none.
+  doc::Value context;
 };
 
-// Runs a test with the new policies and exceptions in the place of those that it names.
+// Runs a test with the converted policies and exceptions instead of the files that the test lists.
 using TestRunner = std::function<std::vector<testfile::Row>(const ConvertedTest&)>;
 
-// Several, if its cases need different objects of one name. The path of an error is in the test.
+// Converts a test. Returns several tests if its cases need different objects with the same name.
+// The path of an error refers to the test.
 base::Result<std::vector<ConvertedTest>> ConvertTest(const TestToConvert& test,
                                                      const Options& options, const TestRunner& run,
                                                      base::Arena& arena);

@@ -21,8 +21,9 @@ namespace {
 
 using doc::Value;
 
-// What the lookups of some cases must find, by kind, namespace and name. Null: no value says
-// anything about that object, so it must stay as the test has it.
+// The objects that the lookups of some test cases must find, by kind, namespace and name. A null
+// entry means that the test's values do not mention that object, so it must stay as the test has
+// it.
 using NeededObjects = std::map<std::string, Value>;
 
 bool CanShareContext(const NeededObjects& a, const NeededObjects& b) {
@@ -77,7 +78,8 @@ class ValuesConverter {
                    ", which a CEL policy reads from objects; give it those in a Context");
   }
 
-  // Every value must be for an entry in the `context` of a rule, or be one of the request.
+  // Checks that each value sets an entry in a rule's `context`, `request.operation` or
+  // `request.namespace`.
   base::Result<void> CheckNames() const {
     std::set<std::string_view> entries;
     for (const auto& [name, policy] : test_.classic) {
@@ -104,7 +106,8 @@ class ValuesConverter {
     return {};
   }
 
-  // Puts each case of the result into the first group whose objects suit it.
+  // Puts each resource of `result` into the first group whose objects do not conflict with those
+  // that it needs.
   base::Result<void> Add(const Value& result) {
     std::vector<std::string> names = doc::StringsAt(result, "resources");
     if (names.empty() && !result.StringAt("resource").empty())
@@ -171,8 +174,8 @@ class ValuesConverter {
     return text.ok() && text.value.is_string() ? text.value.as_string() : std::string_view();
   }
 
-  // Makes the object that the entry reads give it `value`. False: the entry reads no single object,
-  // or it is not plain which of its fields would give that value.
+  // Adds to `out` an object from which the context entry reads `value`. Returns false if the entry
+  // does not read a single object, or if it is unclear which field would supply the value.
   bool AddObjectOf(const Value& entry, const std::optional<Value>& value, variables::Scope& scope,
                    NeededObjects& out) const {
     const Value call = MapAt(entry, "apiCall");
@@ -211,7 +214,8 @@ class ValuesConverter {
     return gives_value();
   }
 
-  // The object as the test has it without the value.
+  // Returns the object before any value is applied: a Namespace from the test's values, or else an
+  // object with only its kind and name.
   Value Stored(const schema::Kind& kind, const world::ApiName& place) const {
     for (const Value& one : values_.namespaces) {
       if (kind.kind == "Namespace" && MapAt(one, "metadata").StringAt("name") == place.name)

@@ -2,8 +2,8 @@
 #define PORTCULLIS_CONVERT_TEST_VALUES_H_
 
 // The Values of a classic test set the variables of `context` entries. A CEL policy has no
-// variables that a test could set, so this finds the objects from which it reads the same values.
-// One thread.
+// variables that a test could set, so this code builds objects from which the policy reads the same
+// values. It is single-threaded.
 
 #include <string>
 #include <string_view>
@@ -16,19 +16,21 @@
 
 namespace portcullis::convert {
 
-// The one value that a test can also give a CEL policy.
+// The only variable that a test's Values can also set for a CEL policy.
 inline constexpr std::string_view kOperationValue = "request.operation";
 
-// The test with those objects in `context`, and the Namespaces among them also in its values. It is
-// split where two cases need different objects of one name. Error: no object gives some value.
+// Returns the test with its values turned into objects in `context`. Namespaces among them are also
+// added to its values. The test is split if two cases need different objects with the same name.
+// Returns an error if no object can supply some value.
 base::Result<std::vector<TestToConvert>> WithValuesAsObjects(const TestToConvert& test,
                                                              const engine::Snapshot& kinds,
                                                              base::Arena& arena);
 
-// The entry of `test.policies` that a result is about; null if it is about another policy.
+// Returns the entry of `test.policies` that `result` refers to, or null if it refers to another
+// policy.
 const std::pair<const std::string, const Conversion*>* PolicyOfResult(const TestToConvert& test,
                                                                       const doc::Value& result);
-// The resource that a result names as `name` or `namespace/name`; null if there is none.
+// Returns the resource that `result` names as `name` or `namespace/name`, or null if there is none.
 const doc::Value* ResourceOfResult(const TestToConvert& test, const doc::Value& result,
                                    std::string_view name);
 

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_YAML_TEXT_H_
 #define PORTCULLIS_CONVERT_YAML_TEXT_H_
 
-// A policy as people write it: short lists on one line, and expressions without doubled quotes.
+// Formats a policy as people write YAML: lists of strings on one line, and expressions without
+// doubled quotes.
 
 #include <string>
 
@@ -9,7 +10,7 @@
 
 namespace portcullis::convert {
 
-// `document` is a map.
+// Returns the YAML text of `document`, which must be a map.
 std::string PolicyYaml(const doc::Value& document);
 
 }  // namespace portcullis::convert

@@ -19,7 +19,8 @@ Shape CommonShape(const Shape& a, const Shape& b) {
   out.is_duration = a.is_duration && b.is_duration;
   out.has_any_name = a.has_any_name || b.has_any_name;
   out.is_json = a.is_json || b.is_json;
-  if (a.member_of && b.member_of) out.member_of = a.member_of;  // only images have it
+  // Only images have `member_of`, so both sides have the same function.
+  if (a.member_of && b.member_of) out.member_of = a.member_of;
   if (!a.schemas.empty() && !b.schemas.empty()) {
     out.schemas = a.schemas;
     for (const schema::Schema* schema : b.schemas) {
@@ -34,7 +35,7 @@ Shape CommonShape(const Shape& a, const Shape& b) {
 
 bool IsEmptyList(const Case& one) { return one.value->op == Op::kList && one.value->args.empty(); }
 
-// Drops the cases that cannot occur, and joins those with one result.
+// Drops the cases that cannot occur, and merges the cases that have the same result.
 Cases Normalized(const Cases& cases) {
   Cases out;
   for (Case one : cases) {

@@ -25,40 +25,41 @@ namespace portcullis::convert {
 struct Case;
 using Cases = std::vector<Case>;
 
-// What is known about a value before it is evaluated.
+// Describes what is known about a value before it is evaluated.
 struct Shape {
   Type type = Type::kAny;
-  // Whether it is a string such as 500Mi, which a manifest may also write as a number.
+  // True for a quantity string such as 500Mi, which a manifest may also write as a number.
   bool is_quantity = false;
-  // Whether a value of Type::kAny is known to be an integer or a string.
+  // True if a value of Type::kAny is known to be an integer or a string.
   bool is_scalar = false;
-  // Whether the API server forbids wildcards and pattern operators in it, as in a label's value.
-  // For a list or map, this describes its values.
+  // True if the API server forbids wildcards and pattern operators in the value, as in a label's
+  // value. For a list or map, this describes its values.
   bool is_plain = false;
-  // Whether it is a plain string that is never compared as a quantity.
+  // True for a string without wildcards that is never compared as a quantity, such as a name.
   bool is_name = false;
-  // Whether it is a duration in CEL, where a classic policy has a string.
+  // True if the value is a duration in CEL, where a classic policy has a string.
   bool is_duration = false;
-  // Whether it is an object whose name may contain wildcards, such as a Role.
+  // True for an object whose name may contain wildcards, such as a Role.
   bool has_any_name = false;
-  // It comes from an attestation or a service, so no API server has checked it. Each part may be
-  // null or have any type, and Kyverno holds its whole numbers as doubles.
+  // True if the value comes from an attestation or a service, so no API server has checked it. Each
+  // part may be null or have any type, and Kyverno holds its whole numbers as doubles.
   bool is_json = false;
-  // Its schema in each kind that it may come from. The list is empty if none is known.
+  // The value's schema in each kind that it may come from. The list is empty if no schema is known.
   std::vector<const schema::Schema*> schemas;
-  // The shape of the items, if it is a computed list.
+  // The shape of the items, if the value is a computed list.
   std::shared_ptr<const Shape> item;
-  // The items themselves, if it is a list that is written as `[a, b]`.
+  // The items themselves, if the value is a list that is written as `[a, b]`.
   std::shared_ptr<const std::vector<Cases>> items;
-  // Translates a member that is no field of the CEL value. If it returns nullopt, the field of that
-  // name is selected.
+  // Translates a member that exists in the classic value, but is not a field of the CEL value. If
+  // this function returns nullopt, the field of that name is selected.
   std::function<std::optional<Cases>(const Expr& key)> member;
-  // Like `member`, for a translation that needs the value itself, as for the items of a list.
+  // Translates a member as `member` does, but also receives the value itself, which the items of a
+  // list need.
   std::function<Cases(const Expr& value, const Expr& key)> member_of;
-  // Translates the list of all values of a map that has such members.
+  // Translates the list of all values of a map whose members are translated by `member`.
   std::function<Cases()> values;
-  // CEL always has some maps that a classic rule may find missing. For those, this is the condition
-  // under which they are missing. Otherwise it is null.
+  // Some maps always exist in CEL, but can be missing for a classic rule. For such a map, this is
+  // the condition under which it counts as missing. Otherwise it is null.
   Expr is_absent;
 
   static Shape Of(Type type);
@@ -74,9 +75,10 @@ enum class State : std::uint8_t {
   kValue,
   kNull,
   kMissing,
-  // A function has failed. JMESPath's filters and `[]` treat that as null.
+  // A JMESPath function has failed. Filters and `[]` treat that error as null.
   kError,
-  // A variable has failed, which no operator can hide. When(cases, kError) includes this state.
+  // A variable has failed to load, an error that no operator can hide. When(cases, kError) includes
+  // this state.
   kFatal,
 };
 
@@ -84,7 +86,7 @@ struct Case {
   // The condition under which this case occurs.
   Expr when;
   State state = State::kValue;
-  // It is null unless `state` is kValue.
+  // The CEL for the value. It is null unless `state` is kValue.
   Expr value;
   Shape shape;
 
@@ -99,7 +101,7 @@ struct Verdict {
   Expr error = Bool(false);
 };
 
-// These return a value that has a single case.
+// The Always functions return a value that has a single case.
 Cases Always(const Expr& value, Shape shape);
 // This overload takes the shape from the expression.
 Cases Always(const Expr& value);
@@ -112,11 +114,11 @@ using Step = std::function<Cases(const Case&)>;
 Cases Each(const Cases& cases, const Step& step);
 // Applies `step` to values and nulls, and leaves missing values and errors unchanged.
 Cases Then(const Cases& cases, const Step& step);
-// Returns an error whenever `part` has one, and `otherwise` if it has none. `where` turns the
-// condition for an error of `part` into that for the result, for example by wrapping it in a loop.
+// Returns a value that is an error whenever `part` is, and `otherwise` in all other cases. `where`
+// adapts the condition for an error of `part` to the result, for example by wrapping it in a loop.
 Cases FailingWith(const Cases& part, const std::function<Expr(const Expr&)>& where,
                   const Cases& otherwise);
-// Turns missing values into null. With `forgives`, it does the same with kError.
+// Turns missing values into null. If `forgives` is true, function errors (kError) become null too.
 Cases OrNull(const Cases& cases, bool forgives = false);
 
 // Returns the condition under which the value has this state.
@@ -126,8 +128,8 @@ Expr When(const Cases& cases, State state);
 Expr WhenUnusable(const Cases& cases);
 // Returns the condition under which the value is usable and satisfies `test`.
 Expr Where(const Cases& cases, const std::function<Expr(const Case&)>& test);
-// Returns the value as one expression. Cases without a value give `otherwise`. If that is null,
-// their result is unspecified.
+// Returns the value as one CEL expression. Cases without a value give `otherwise`, or an
+// unspecified result if `otherwise` is null.
 Expr ValueOf(const Cases& cases, const Expr& otherwise = nullptr);
 // Returns the shape that the values of all cases have in common.
 Shape ShapeOf(const Cases& cases);
@@ -141,7 +143,8 @@ Expr IsTruthy(const Case& one);
 // Splits a value of unknown type into a case for each of `types`, and one of Type::kAny for the
 // rest.
 Cases ByType(const Case& one, std::initializer_list<Type> types);
-// Turns JSON of any other type into null, as JMESPath does where it needs a list or a map.
+// Turns schemaless JSON that is not of `type` into null, as JMESPath does where it needs a list or
+// a map.
 Cases NullUnless(Type type, const Cases& value);
 // Returns the cases of `value`, which include null if Shape::is_json is set.
 Cases MaybeNull(const Expr& value, const Shape& shape);

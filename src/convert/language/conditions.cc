@@ -16,7 +16,7 @@ using pattern::Operator;
 
 bool IsNumber(const Case& one) { return one.is(Type::kInt) || one.is(Type::kDouble); }
 
-// The number that a constant string spells; null if none.
+// Parses `text` as a number and returns it as a CEL constant, or null if it is not a number.
 Expr NumberIn(const std::string& text) {
   std::int64_t whole = 0;
   double number = 0;
@@ -26,7 +26,8 @@ Expr NumberIn(const std::string& text) {
   return is_number ? Literal(doc::Value::Double(number)) : nullptr;
 }
 
-// One way to read a scalar: when it can be read so, and what it then is.
+// One interpretation of a scalar, such as a number or a duration: the condition under which it is
+// possible, and the converted value.
 struct Reading {
   Expr is_possible = Bool(false);
   Expr value = Null();
@@ -43,7 +44,8 @@ Reading AsNumber(const Case& one) {
           Call("double", {one.value}, Type::kDouble)};
 }
 
-// A number counts seconds. The string "0" is no duration here, unless `takes_zero`.
+// Interprets a scalar as a duration. A number counts as seconds. The string "0" is a duration only
+// if `takes_zero` is true.
 Reading AsDuration(const Case& one, bool takes_zero = false) {
   if (one.shape.is_duration) return {Bool(true), one.value};
   if (IsNumber(one)) {
@@ -66,10 +68,12 @@ Expr CompareNumbers(std::string_view op, const Expr& a, const Expr& b) {
   return Binary(op, mixes ? Call("dyn", {a}) : a, b);
 }
 
-// `a OP b` as durations if both are, and else `otherwise`.
+// Returns CEL that compares `a` and `b` as durations if both are durations, and gives `otherwise`
+// if not.
 Expr ByDuration(std::string_view op, const Case& a, const Case& b, const Expr& otherwise) {
   if (IsNumber(a) && IsNumber(b)) return otherwise;
-  // As durations, quantities such as 500m have the same order.
+  // Quantities such as 500m also parse as durations, but keep their order, so they need no extra
+  // comparison.
   if ((a.shape.is_quantity || b.shape.is_quantity) && IsTrue(IsQuantity(a)) &&
       IsTrue(IsQuantity(b)))
     return otherwise;
@@ -78,7 +82,7 @@ Expr ByDuration(std::string_view op, const Case& a, const Case& b, const Expr& o
   return If(And(x.is_possible, y.is_possible), Binary(op, x.value, y.value), otherwise);
 }
 
-// Whether a pattern with wildcards can match a quantity.
+// Returns true if a pattern with wildcards may match a quantity.
 bool CanMatchQuantity(const std::string& pattern) {
   return pattern.find_first_not_of("*?+-.0123456789eEinumkKMGTP") == std::string::npos;
 }
@@ -103,7 +107,8 @@ Expr EqualTexts(const Case& key, const Case& value) {
 
 Expr Equals(const Case& key, const Case& value) {
   if (value.state != State::kValue) return Bool(false);
-  // Most constants equal only themselves, whatever the type of the other side.
+  // Most constants equal only themselves, whatever the type of the other side, so a plain `==` is
+  // enough.
   if (value.is_constant() && key.is(Type::kAny)) {
     const std::string& text = value.value->text;
     const pattern::Measures measures = pattern::Measures::Of(text);
@@ -127,7 +132,8 @@ Expr Equals(const Case& key, const Case& value) {
   });
 }
 
-// Durations, then quantities, then numbers, then versions.
+// Translates `<`, `>` and the like. The operands are compared as the first of these that fits both:
+// durations, quantities, numbers, versions.
 Expr Ordered(std::string_view op, const Case& key, const Case& value, bool only_durations) {
   const auto is_usable = [](const Case& one) { return IsNumber(one) || one.is(Type::kString); };
   if (!is_usable(key) || !is_usable(value)) return Bool(false);
@@ -149,7 +155,7 @@ Expr Ordered(std::string_view op, const Case& key, const Case& value, bool only_
   Expr out = Or(And({is_version(key), is_version(value), Binary(op, order, Int(0))}),
                 And({a.is_possible, b.is_possible, CompareNumbers(op, a.value, b.value)}));
   if (key.is(Type::kString) && value.is(Type::kString)) {
-    // Every number is a quantity too.
+    // Two strings need no comparison as numbers, because every number also parses as a quantity.
     out = Or(
         And({is_version(key), is_version(value), Binary(op, order, Int(0))}),
         And({IsQuantity(key), IsQuantity(value), CompareQuantities(op, key.value, value.value)}));
@@ -157,7 +163,7 @@ Expr Ordered(std::string_view op, const Case& key, const Case& value, bool only_
   return ByDuration(op, key, value, out);
 }
 
-// The operators about sets: which members the value has, and how a key is looked up among them.
+// Translates the set operators of conditions, such as In, AnyIn and AllNotIn.
 class Membership {
  public:
   Membership(Operator op, Job& job) : op_(op), job_(job) {}
@@ -173,10 +179,11 @@ class Membership {
       job_.Decline("a set operator on a list of lists or maps is not converted",
                    "flatten the list");
     return Where(ByType(value, {Type::kString}), [&](Case members) {
-      // What is not a string is taken for a list.
+      // A value of unknown type that is not a string is assumed to be a list.
       if (members.is(Type::kAny) && !members.shape.is_json) members.shape.type = Type::kList;
-      if (key.is_any_json()) return OfScalar(key, members);  // see AsSet
-      // One value is the same as a list of it, if it is compared with a list.
+      // AsSet has already split off lists and maps, so schemaless JSON is a scalar here.
+      if (key.is_any_json()) return OfScalar(key, members);
+      // When compared with a list, a single key behaves like a list with one item.
       if (key.is(Type::kAny) && !key.shape.is_scalar && members.is(Type::kList) && !IsStrict())
         return OfList(Always(AsList(key), Shape::Of(Type::kList))[0], members);
       if (key.shape.is_scalar) return OfScalar(key, members);
@@ -192,8 +199,9 @@ class Membership {
   bool IsStrict() const { return op_ == Operator::kIn || op_ == Operator::kNotIn; }
   bool IsNegated() const { return op_ >= Operator::kNotIn; }
 
-  // Whether the wildcards of `item` count. It is `owner`, or comes from that list. Those of a
-  // request are a loophole: the capability "*" is among ["ALL"].
+  // Returns true if wildcards in `item` take effect. `item` is `owner` itself, or an item of that
+  // list. Wildcards in a request's values are a loophole: the capability "*" counts as being in
+  // ["ALL"].
   bool IsPattern(const Case& item, const Case& owner) const {
     const auto has_wildcard = [](const Expr& e) {
       return e->op == Op::kString && base::HasWildcard(e->text);
@@ -206,7 +214,7 @@ class Membership {
     return !job_.takes_values_literally;
   }
 
-  // Wildcards count on both sides.
+  // Returns CEL that is true if an item of `list` matches `key`. Wildcards take effect in both.
   Expr HasAlike(const Case& list, const Case& key) const {
     const Expr text = TextOf(key);
     if (!list.is_constant()) {
@@ -233,7 +241,8 @@ class Membership {
               Exists(List(constants), "v", [&](const Expr& v) { return MatchesWildcard(v, key); }));
   }
 
-  // The members that a string stands for: a range, a JSON list, or itself. Null: none.
+  // Returns a membership test for a string `value`, which stands for a range, a JSON list, or
+  // itself. Returns null if the string stands for no set.
   Finder MembersOfText(const Case& value, bool is_exact) const {
     const auto among = [this, is_exact](const Case& list) -> Finder {
       return [this, is_exact, list](const Case& key) {
@@ -303,7 +312,8 @@ class Membership {
     const bool asks_all =
         op_ == Operator::kAllIn || op_ == Operator::kAllNotIn || op_ == Operator::kIn;
     const auto test = [&](const Case& one) { return IsNegated() ? Not(has(one)) : has(one); };
-    // A wildcard in a constant is best translated by itself.
+    // Constant keys with wildcards give shorter CEL if each is translated separately, so only other
+    // keys use a loop.
     if (!keys.is_constant() ||
         (keys.value->args.size() > 1 && key.is(Type::kString) && key.shape.is_plain))
       return Loop(asks_all ? "all" : "exists", keys.value, key.value, test(key));
@@ -347,8 +357,8 @@ Expr Holds(Operator op, const Case& key, const Case& value, Job& job) {
   });
 }
 
-// JSON as an operand of a set operator: a list, a map, or else a scalar. CEL cannot print a list,
-// a map or null as Go does, so such an item is an error.
+// Prepares schemaless JSON for a set operator by splitting it into the cases list, map and scalar.
+// A list item that is a list, a map or null gives an error, because CEL cannot print it as Go does.
 Cases AsSet(const Cases& operand, Job& job) {
   const auto checked = [&](const Case& one) {
     const Case item = ItemOf(one);
@@ -365,7 +375,7 @@ Cases AsSet(const Cases& operand, Job& job) {
   });
 }
 
-// `first || second`, where the second is only evaluated if the first is false.
+// Returns `first || second`, where `second` is evaluated only if `first` is false.
 Verdict Either(const Verdict& first, const Verdict& second) {
   return {Simplify(Or(first.holds, And(Not(first.error), second.holds))),
           Simplify(Or(first.error, And(Not(first.holds), second.error)))};
@@ -386,7 +396,7 @@ Verdict OfBlock(const doc::Value& block, const std::string& name, const Scope& s
   const Job::Place place(scope.job(), name);
   Verdict all = OfConditionList(doc::Items(block, "all"), "all", false, scope);
   if (doc::Member(block, "any") == nullptr) return all;
-  // Both lists are always evaluated.
+  // Both `any` and `all` are always evaluated, so an error in either counts.
   const Verdict any = OfConditionList(doc::Items(block, "any"), "any", true, scope);
   return {And(any.holds, all.holds), Or(any.error, all.error)};
 }

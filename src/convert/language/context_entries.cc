@@ -1,5 +1,5 @@
-// The entries of `context`: variables, and lookups through Kyverno's CEL libraries. It mirrors
-// src/policy/kyverno/classic/context_entries.cc.
+// Translates the entries of a classic rule's `context`: variables, and lookups through Kyverno's
+// CEL libraries. The results must agree with src/policy/kyverno/classic/context_entries.cc.
 
 #include <algorithm>
 
@@ -14,7 +14,8 @@ namespace {
 
 using doc::Value;
 
-// An entry fails as a whole: what reads it cannot take it for missing.
+// Turns null and missing values into errors. A context entry without a value fails, and expressions
+// that read it cannot treat it as missing.
 Cases Required(const Cases& value) {
   return Each(value, [](const Case& one) {
     return one.state == State::kValue ? Always(one.value, one.shape) : Always(State::kError);
@@ -46,14 +47,16 @@ Cases VariableEntry(const Value& variable, const Scope& scope) {
       Choose(Or(WhenUnusable(otherwise), WhenUnusable(value)), Always(State::kError), out));
 }
 
-// A call whose result is kept in a variable, so that it is made once.
+// Stores the result of `call` in a CEL variable, so that the call is made only once. A call that
+// uses a loop variable stays inline.
 Expr Once(const std::string& name, const Expr& call, const Scope& scope) {
   const Expr value = Call("dyn", {call});
   const Request& request = scope.request();
   return IsClosed(call) ? Variable(request.variable_prefix + name, value, request.stage) : value;
 }
 
-// `call` with strings that may have variables.
+// Passes the values of `texts` to `call`. The result is an error if a `{{ }}` in one of them cannot
+// be substituted.
 Cases WithTexts(const std::vector<Cases>& texts, const std::function<Cases(Exprs)>& call) {
   Exprs values;
   Exprs unusable;
@@ -64,7 +67,8 @@ Cases WithTexts(const std::vector<Cases>& texts, const std::function<Cases(Exprs
   return Choose(Or(unusable), Always(State::kError), call(std::move(values)));
 }
 
-// Offline, an object that does not exist is null.
+// Turns a null lookup result into an error. Without a cluster, looking up an object that does not
+// exist gives null.
 Cases Existing(const Expr& object, const Shape& shape) {
   return Choose(Equal(object, Null()), Always(State::kError), Always(object, shape));
 }
@@ -98,7 +102,8 @@ Cases ConfigMapEntry(const std::string& name, const Value& source, const Scope& 
   });
 }
 
-// The steps of a URL's path, and last its query. Slashes in variables do not count.
+// Splits a URL path into its segments, followed by its query, which may be empty. Slashes inside
+// `{{ }}` do not split.
 std::vector<std::string> StepsOf(std::string_view path) {
   std::vector<std::string> steps;
   bool in_query = false;
@@ -118,10 +123,11 @@ std::vector<std::string> StepsOf(std::string_view path) {
   return steps;
 }
 
+// The parts of an API path such as
 // `/apis/GROUP/VERSION/namespaces/NAMESPACE/RESOURCE/NAME?labelSelector=KEY=VALUE`.
 struct ResourcePath {
   std::string api_version, ns, resource, name;
-  std::vector<std::string> labels;  // key, value, key, value ...
+  std::vector<std::string> labels;  // the label selector as key, value, key, value ...
 };
 
 std::optional<ResourcePath> ParseResourcePath(std::string_view path) {
@@ -163,7 +169,8 @@ Cases ListOfObjects(const Expr& list, const Shape& item) {
   return Always(list, std::move(shape));
 }
 
-// CEL adds `statusCode` to a response that is an object, and puts any other under `body`.
+// Returns the body of an HTTP response, or an error unless the status is 2xx. CEL's `http` library
+// adds `statusCode` to a body that is an object, and puts any other body under `body`.
 Cases BodyOfResponse(const Expr& response) {
   const Expr status = Select(response, "statusCode", false, Type::kInt);
   const Expr body = Select(response, "body", true);
@@ -280,7 +287,7 @@ Cases TranslateEntry(const Value& entry, const Scope& scope) {
     return Queried(*source, ImageRegistryEntry(*source, scope), scope);
   const Value* global = doc::Member(entry, "globalReference");
   if (global == nullptr) return scope.job().Decline("this kind of context entry is not converted");
-  // `name.projection`
+  // The reference has the form `name` or `name.projection`.
   const std::string_view name = global->StringAt("name");
   const std::size_t dot = HasVariables(Value::String(name)) ? name.npos : name.find('.');
   const Cases data = WithTexts({scope.FillText(name.substr(0, dot))}, [&](Exprs args) {

@@ -10,7 +10,7 @@
 namespace portcullis::convert {
 namespace {
 
-// The arguments of one call, each in one of its cases.
+// The arguments of one JMESPath call, with one Case chosen for each argument.
 struct Arguments {
   const Cases& cases;
   Job& job;
@@ -20,7 +20,7 @@ struct Arguments {
   Expr text(std::size_t i) const { return TextOf(cases[i]); }
 };
 
-// A string that has wildcards only if `source` has.
+// Returns the string `value`, which is marked as free of wildcards if `source` is.
 Cases TextLike(const Expr& value, const Case& source) {
   Shape shape = Shape::Of(Type::kString);
   shape.is_plain = source.shape.is_plain;
@@ -82,7 +82,8 @@ Cases LookupFunction(const Arguments& a) {
 }
 
 Cases KeysFunction(const Arguments& a) {
-  // Only the fields of a schema and the keys of labels and the like are certain to be plain.
+  // Keys are certain to have no wildcards only in built-in kinds, where they are field names, label
+  // keys and the like.
   const auto is_plain = [](const schema::Schema* s) {
     return s->origin == schema::Origin::kBuiltin;
   };
@@ -144,7 +145,7 @@ Cases LabelMatchFunction(const Arguments& a) {
 }
 
 Cases MergeFunction(const Arguments& a) {
-  // A later map wins.
+  // If both maps have a key, the value of the second map is used.
   const Expr key = NewLocal("k", Type::kString);
   const Expr own = Loop("filter", a.value(0), key, Not(In(key, a.value(1))));
   const Expr all = Plus(own, Loop("map", a.value(1), key, key));
@@ -160,7 +161,7 @@ Cases RegexReplace(const Arguments& a, bool is_literal) {
   if (a.value(0)->op != Op::kString || a.value(2)->op != Op::kString)
     return a.job.Decline("regular expressions are only replaced with constant arguments",
                          Job::kRewriteExpression);
-  // Go writes a group as $1 or ${1}, and CEL as \1.
+  // A replacement refers to a group as $1 or ${1} in Go, but as \1 in CEL.
   static const auto kGroup = go::Regex::Compile(R"(^\$(\{([0-9])\}|([0-9])\b))").value();
   std::string by;
   for (std::string_view rest = a.value(2)->text; !rest.empty();) {
@@ -198,14 +199,14 @@ Cases ToBooleanFunction(const Arguments& a) {
                 Always(State::kError));
 }
 
-// Classic policies hold a time as a string.
+// Converts a time to a CEL timestamp. Classic policies hold times as strings.
 Expr TimeOf(const Expr& text) {
   return Is(text, Op::kCall, "string") && Is(text->args[0], Op::kCall, "time.truncate")
              ? text->args[0]->args[0]
              : Call("timestamp", {text});
 }
 
-// As text, the time has no fraction of a second.
+// Translates `time_now`, whose result is a string without fractions of a second.
 Cases Now(const Arguments& /*a*/) {
   const Expr second = Call("duration", {Text("1s")});
   return Always(ToText(Call("time.truncate", {Call("time.now", {}), second})), Shape::OfName());
@@ -232,8 +233,8 @@ Cases ParsedText(const Arguments& a, std::string_view function) {
 
 struct Function {
   std::string_view name;
-  // A letter for each parameter: s string, n number, t either, l list, m map, c a string or list,
-  // z anything with a length, v any value, * also null.
+  // One letter for the type of each parameter: s string, n number, t string or number, l list, m
+  // map, c string or list, z anything with a length, v any value but null, * any value or null.
   std::string_view parameters;
   Cases (*translate)(const Arguments&);
 };
@@ -310,7 +311,8 @@ constexpr Function kFunctions[] = {
     {"values", "m", [](A a) { return ValuesOf(a[0]); }},
 };
 
-// A value of unknown type is taken to fit: if it does not, CEL fails as JMESPath does.
+// Returns true if `argument` fits the type letter `parameter`. A value of unknown type is assumed
+// to fit: if it does not, CEL fails just as JMESPath does.
 bool Accepts(char parameter, const Case& argument) {
   if (argument.state != State::kValue) return parameter == '*';
   constexpr std::string_view kAccepting[] = {"sntlmczv*", "v*",    "ntv*", "ntv*",
@@ -319,7 +321,8 @@ bool Accepts(char parameter, const Case& argument) {
          std::string_view::npos;
 }
 
-// A call with constant arguments is answered by the JMESPath evaluator itself.
+// Evaluates a call with constant arguments right away, using the JMESPath evaluator. Returns
+// nullopt if the result is not known before run time.
 std::optional<Cases> Evaluated(std::string_view name, const Cases& arguments, Job& job) {
   std::vector<doc::Value> values;
   std::string text = std::string(name) + "(";
@@ -337,7 +340,8 @@ std::optional<Cases> Evaluated(std::string_view name, const Cases& arguments, Jo
   return answer.ok() ? Always(Literal(answer.value)) : Always(State::kError);
 }
 
-// Splits JSON into the types that a parameter takes. Any other is an error.
+// Splits schemaless JSON into one case for each type that `parameter` accepts. Any other type is an
+// error.
 Cases AsParameter(char parameter, const Case& json) {
   Cases out = Always(State::kError);
   for (const Type type : {Type::kMap, Type::kList, Type::kDouble, Type::kString}) {
@@ -349,7 +353,8 @@ Cases AsParameter(char parameter, const Case& json) {
   return out;
 }
 
-// Such as a default of '', which CEL would refuse to compile as a timestamp.
+// Returns true if argument `i` of a time function is a constant but not a valid time, such as a
+// default of ''. CEL would refuse to compile that as a timestamp.
 bool IsInvalidTime(std::string_view function, std::size_t i, const Case& argument, Job& job) {
   if (!function.starts_with("time_") || !argument.is_constant()) return false;
   if (function == "time_since" && (i == 0 || (i == 2 && argument.value->text.empty())))
@@ -390,7 +395,7 @@ Cases Apply(std::string_view name, const Cases& arguments, Job& job) {
   return result;
 }
 
-// Goes through every combination of the arguments' cases.
+// Translates the call once for every combination of the arguments' cases.
 Cases Combine(std::string_view name, const std::vector<Cases>& arguments, Cases& chosen, Job& job) {
   if (chosen.size() == arguments.size()) return Apply(name, chosen, job);
   return Then(OrNull(arguments[chosen.size()]), [&](const Case& one) {

@@ -10,7 +10,8 @@
 
 namespace portcullis::convert {
 
-// Translates one call. If CEL has no equivalent of the function, it declines the policy.
+// Translates one call of a JMESPath function. If CEL has no equivalent, the policy is declined
+// (left unconverted).
 Cases CallFunction(std::string_view name, const std::vector<Cases>& arguments, Job& job);
 
 // Returns the list of a map's values, in the order of its keys.

@@ -1,5 +1,6 @@
-// `images.containers.NAME.registry` and its neighbours, computed from the image's text. CEL's
-// `image()` spells Docker Hub differently: index.docker.io and library/nginx.
+// Translates the `images` variable of classic rules, such as `images.containers.NAME.registry`, by
+// splitting the image string. CEL's `image()` is not used, because it spells Docker Hub
+// differently: index.docker.io and library/nginx.
 
 #include <algorithm>
 
@@ -12,7 +13,8 @@ constexpr std::string_view kContainerLists[] = {"containers", "initContainers",
                                                 "ephemeralContainers"};
 constexpr std::string_view kRegistryPrefix = "^([^/]*[.:A-Z][^/]*|localhost)/";
 
-// CEL's isImage has other rules, and an API server lacks it.
+// This regular expression matches a valid image reference. CEL's isImage is not used, because it
+// has other rules and the API server lacks it.
 constexpr std::string_view kImageReference =
     R"(^(\b[a-zA-Z0-9-]+\b(\.\b[a-zA-Z0-9-]+\b)*(:\d+)?/)?[a-z0-9]+(([./_]|__|-+)[a-z0-9]+)*)"
     R"((:\w[\w.-]{0,127})?(@sha(256:[0-9a-f]{64}|384:[0-9a-f]{96}|512:[0-9a-f]{128}))?$)";
@@ -31,7 +33,8 @@ Cases ImageMember(const Expr& container, const Expr& key, Job& job) {
   return Choose(Equal(part, Text("")), Always(State::kMissing), Always(part, shape));
 }
 
-// A container, seen as its image.
+// Returns the shape of one entry of `images`. Its CEL value is the container, and its members are
+// computed from the container's image.
 Shape ImageShape(Job& job) {
   Shape shape = Shape::Of(Type::kMap);
   shape.member_of = [&job](const Expr& value, const Expr& key) {
@@ -46,11 +49,13 @@ Shape ImageGroupShape(Job& job) {
   return shape;
 }
 
-// The images of one list of containers, by the containers' names.
+// Translates one group of `images`, such as `images.containers`, which maps container names to
+// images.
 Cases ImageGroup(const Expr& list, Job& job) {
   Shape shape = ImageGroupShape(job);
   shape.member = [list, &job](const Expr& name) {
-    // The element of a loop over these containers needs no search.
+    // If the key is `element.name` in a loop over these same containers, use the element without
+    // searching for it.
     const Expr& path = list->op == Op::kOrValue ? list->args[0] : list;
     if (name->op == Op::kSelect && name->args[0]->range == path->key &&
         Is(name->args[1], Op::kString, "name"))

@@ -22,7 +22,8 @@ using pattern::Anchor;
 using pattern::Entry;
 using PatternNode = pattern::Node;
 
-// The alternatives of `a & b | c`, each with its terms. Variables stay whole.
+// Splits a pattern such as `a & b | c` into its alternatives, and each of those into its terms. A
+// `{{ }}` variable is never split.
 std::vector<std::vector<std::string>> TermsOf(std::string_view text) {
   std::vector<std::vector<std::string>> out{{""}};
   for (const variables::Piece& piece : variables::ScanText(text).pieces) {
@@ -47,16 +48,16 @@ std::vector<std::vector<std::string>> TermsOf(std::string_view text) {
 
 class PatternTranslator {
  public:
-  // With `missing_key`, which is an Entry::track, the outcome is about values without that key, and
-  // `misses_key` holds where the matcher looks for it. A negation anchor does not fail then,
-  // because its own failure is never an error.
+  // `missing_key` is the Entry::track number of one anchor's key. If it is given, the outcome
+  // describes values that lack this key, and `misses_key` is true where the matcher looks for it.
+  // Negation anchors are then ignored, because their own failure is never an error.
   explicit PatternTranslator(const Scope& scope, std::optional<std::uint32_t> missing_key = {})
       : scope_(scope),
         job_(scope.job()),
         missing_key_(missing_key),
         ignores_negations_(missing_key.has_value()) {}
 
-  // A missing value is matched as null.
+  // Translates matching `value` against `node`. A missing value is matched as null.
   PatternOutcome Match(const PatternNode& node, const Cases& value) {
     if (job_.refusal()) return {};
     Exprs fails;
@@ -74,7 +75,8 @@ class PatternTranslator {
   }
 
  private:
-  // For an anchor that asks only whether the value passes.
+  // Matches the pattern under an anchor that only needs to know whether the value passes. Negation
+  // anchors always count here.
   PatternOutcome Ask(const PatternNode& node, const Cases& value) const {
     PatternTranslator inner = *this;
     inner.ignores_negations_ = false;
@@ -101,7 +103,8 @@ class PatternTranslator {
     }
   }
 
-  // Items that the pattern is not about do not count, unless that is all of them.
+  // Matches each item of a list against `node`. Skipped items are ignored, but the list is skipped
+  // if all its items are.
   PatternOutcome MatchItems(const PatternNode& node, const Case& list) {
     const Case item = ItemOf(list);
     const PatternOutcome each = Match(node, {item});
@@ -112,7 +115,8 @@ class PatternTranslator {
             Bool(false), Loop("exists", list.value, item.value, each.misses_key)};
   }
 
-  // A key with wildcards stands for the first label that it matches.
+  // Returns the member of `map` that a pattern's key refers to. A key with wildcards refers to the
+  // first matching key in sorted order.
   Cases MemberFor(const Entry& entry, const Case& map) {
     if (HasVariables(Value::String(entry.key))) {
       const Job::Quote quote(job_, entry.key);
@@ -134,7 +138,7 @@ class PatternTranslator {
                   Always(State::kMissing));
   }
 
-  // For each pattern, some item must pass.
+  // Translates an existence anchor: each of its patterns must match at least one item of the list.
   Expr HasItems(const PatternNode& node, const Case& list, Expr& misses_key) {
     if (!node.pattern.is_list() || (!list.is(Type::kList) && !list.is(Type::kAny)))
       return Bool(false);
@@ -187,7 +191,8 @@ class PatternTranslator {
     Exprs misses;
     for (const Entry& entry : node.anchored) {
       const PatternOutcome outcome = MatchEntry(entry, map);
-      // The matcher looks for a map's own keys before any entry can fail.
+      // The matcher looks for a map's own anchor keys first, so an earlier entry's failure cannot
+      // hide a missing key.
       if (entry.track == missing_key_) {
         misses.push_back(outcome.misses_key);
       } else if (!IsFalse(outcome.misses_key)) {
@@ -201,11 +206,11 @@ class PatternTranslator {
     }
     PatternOutcome out{And(Not(Or(own_skips)), Or(fails)),
                        Or(Or(own_skips), all_skip.empty() ? Bool(false) : And(all_skip))};
-    // Of the other entries, the first that does not pass decides.
+    // Among the entries without an anchor, the first that does not pass decides the result.
     for (const Entry& entry : node.plain) {
       const PatternOutcome next = MatchEntry(entry, map);
       if (!IsFalse(next.misses_key)) misses.push_back(And(out.Passes(), next.misses_key));
-      // Where nothing is skipped, simplifying once at the end is enough, and much faster.
+      // If nothing can be skipped, simplifying once at the end is enough, and much faster.
       if (IsFalse(out.skips) && IsFalse(next.skips)) {
         out.fails = Or(out.fails, next.fails);
         continue;
@@ -223,7 +228,7 @@ class PatternTranslator {
     return Loop("all", list.value, item.value, FitsScalar(wanted, item));
   }
 
-  // A scalar pattern stands for each item of a list.
+  // Matches a scalar pattern against a value. If the value is a list, every item must match.
   Expr FitsScalars(const Value& wanted, const Case& value) {
     if (value.is(Type::kList)) return AllItems(wanted, value);
     if (!value.is(Type::kAny) || value.shape.is_scalar || !wanted.is_string())
@@ -263,8 +268,8 @@ class PatternTranslator {
       }
       any.push_back(And(all));
     }
-    // A value fits a pattern that is its own text, such as a URL with `&` or a file with its last
-    // line break.
+    // A value also matches if it equals the whole pattern text. That matters for a URL with `&`, or
+    // file contents that end in a line break.
     const bool is_data = wanted.find('&') != wanted.npos || go::TrimSpace(wanted) != wanted;
     if (is_data && any.size() == 1 && wanted.find_first_of("!<>") != 0 &&
         !HasVariables(Value::String(wanted)))
@@ -275,7 +280,8 @@ class PatternTranslator {
     return fits;
   }
 
-  // Whether the value can be the text of a pattern with operators. No image has such a name.
+  // Returns true if the value could equal the literal text of a pattern with operators, such as "a
+  // | b". An image reference never can.
   static bool MaySpell(std::string_view wanted, const Case& value) {
     if (value.shape.is_quantity || (!value.is(Type::kString) && !value.is(Type::kAny)) ||
         (value.value->op == Op::kSelect && Is(value.value->args[1], Op::kString, "image")))
@@ -314,7 +320,8 @@ class PatternTranslator {
     return Bool(false);
   }
 
-  // A term such as `<={{ limit }}` or `{{ team }}-*`. Its variables must be plain.
+  // Translates a term with variables, such as `<={{ limit }}` or `{{ team }}-*`. The variables must
+  // be known to hold no wildcards or operators.
   Expr FitsComputedTerm(const std::string& text, const Case& value) {
     const pattern::Term term = pattern::Term::Of(text);
     std::string_view rest = term.text;
@@ -323,7 +330,7 @@ class PatternTranslator {
     rest = rest.substr(is_open_before ? 1 : 0);
     rest.remove_suffix(is_open_behind ? 1 : 0);
     const Cases filled = scope_.FillText(rest);
-    // `{{ low }}-{{ high }}` is a range.
+    // Put a number in place of each variable, to detect ranges such as `{{ low }}-{{ high }}`.
     std::string with_numbers;
     for (const variables::Piece& piece : variables::ScanText(text).pieces)
       with_numbers += piece.hole.empty() ? piece.text : "1";
@@ -350,7 +357,8 @@ class PatternTranslator {
   bool ignores_negations_;
 };
 
-// Also escaped ones. The `$(cat file)` of a shell script is none, because it has a blank.
+// Returns true if `part` has a `$( )` reference, even an escaped one. A shell script's `$(cat
+// file)` is not a reference, because it contains a space.
 bool HasReferences(const Value& part, base::Arena& arena) {
   const auto has = [&](const Value& one) { return HasReferences(one, arena); };
   if (part.is_list()) return std::ranges::any_of(part.as_list(), has);
@@ -386,7 +394,8 @@ Expr WhenUnfilled(const Value& part, const Scope& scope) {
   if (!HasVariables(part)) return Bool(false);
   Exprs causes;
   if (part.is_string()) {
-    // Whoever knows the place of `{{ @ }}` looks after it.
+    // Treat `{{ @ }}` as present here. The caller knows which field it means, and checks that field
+    // itself.
     const Cases present = Always(Text(""));
     return WhenUnusable(scope.FillText(part.as_string(), &present));
   }

@@ -12,11 +12,13 @@ namespace portcullis::convert {
 // neither is true, the value passes.
 struct PatternOutcome {
   Expr fails = Bool(false);
-  // An anchor says that the pattern does not apply to this value.
+  // True if an anchor says that the pattern does not apply to this value.
   Expr skips = Bool(false);
-  // That anchor is a global one, so the pattern is skipped even if the keys beside it fit.
+  // True if a global anchor causes the skip. The pattern is then skipped even if the keys beside
+  // that anchor match.
   Expr skips_globally = Bool(false);
-  // The value lacks the key of an anchor, which can turn a failure into an error (MayFailAsError).
+  // True if the value lacks the key of an anchor, which can turn a failure into an error (see
+  // MayFailAsError).
   Expr misses_key = Bool(false);
 
   Expr Passes() const { return And(Not(fails), Not(skips)); }
@@ -24,8 +26,8 @@ struct PatternOutcome {
 
 PatternOutcome TranslatePattern(const doc::Value& pattern, const Cases& value, const Scope& scope);
 
-// The matcher reports a failure as an error if it has looked for the key of a conditional or
-// existence anchor, and has found it nowhere. Returns whether any value could lead to that.
+// Returns true if some value could make the pattern matcher report a failure as an error. It does
+// so if it has looked for the key of a conditional or existence anchor, and has found it nowhere.
 bool MayFailAsError(const doc::Value& pattern, const Cases& value, const Scope& scope);
 
 // Returns the condition under which a variable in this part of a policy cannot be substituted.

@@ -1,5 +1,5 @@
-// JMESPath and `{{ }}`, from their syntax trees to cases. It mirrors src/jmespath/evaluator.cc and
-// src/variables/render.cc.
+// Translates JMESPath and `{{ }}` from their syntax trees into CEL cases (cases.h). The results
+// must agree with src/jmespath/evaluator.cc and src/variables/render.cc.
 
 #include <algorithm>
 #include <limits>
@@ -19,15 +19,18 @@ using jmespath::syntax::TokenType;
 using JmesNode = jmespath::syntax::Node;
 using variables::Piece;
 
-// Stands for an inner `{{ }}` while the outer expression is parsed: `__hole3__`.
+// A "hole" is a `{{ }}` nested in an expression. While the outer expression is parsed, each hole is
+// replaced by a numbered name such as `__hole3__`.
 constexpr std::string_view kHoleMark = "__hole";
-// Follow the mark of a hole that is a whole literal or index. No text of a policy can end so.
+// These suffixes mark a nested `{{ }}` that is a whole literal or a whole index. Policy text that
+// contains them is declined.
 constexpr std::string_view kLiteralHole = "x__holeLiteral";
 constexpr std::string_view kIndexHole = "x__holeIndex";
 // More cases than this would give an expression that nobody can read.
 constexpr std::size_t kMaxCases = 24;
 
-// Also with an escape such as \u005f, which the parser resolves.
+// Returns true if `text` may contain kHoleMark, either literally or through an escape such as
+// \u005f, which the parser resolves.
 bool MaySpellHoleMark(std::string_view text) {
   return text.find(kHoleMark) != text.npos || text.find("\\u005") != text.npos ||
          text.find("\\u006") != text.npos;
@@ -49,7 +52,7 @@ Cases Concatenated(const Cases& left, const Cases& right) {
   });
 }
 
-// A list or map of values, none of which may be missing.
+// Builds a list or map from `parts`. The result is an error if any part is missing.
 Cases Collected(const std::vector<Cases>& parts, bool is_map) {
   Exprs values;
   Cases all;
@@ -78,7 +81,8 @@ Cases IndexOf(const Case& list, const Expr& index) {
                                          : Binary("-", size, Int(-index->number));
   const Shape shape = list.shape.Item();
   const Expr item = Index(list.value, at, shape.type);
-  // Splitting gives at least one part, and a Pod has at least one container.
+  // The first and last item certainly exist in the result of split() and in a Pod's containers, as
+  // neither can be empty.
   const auto is_container = [](const schema::Schema* schema) {
     return schema->type_name == "io.k8s.api.core.v1.Container";
   };
@@ -146,12 +150,13 @@ Cases Compared(TokenType comparison, const Case& a, const Case& b) {
   });
 }
 
-// `value || otherwise`.
+// Translates JMESPath's `value || otherwise`.
 Cases OrElse(const Cases& value, const Cases& otherwise) {
   const bool is_fixed = otherwise.size() == 1 && otherwise[0].is_constant();
   const Expr zero = is_fixed ? ZeroOf(otherwise[0].shape.type) : nullptr;
   if (zero != nullptr && Same(zero, otherwise[0].value) && IsFalse(When(value, State::kError))) {
-    // The only false value of a type is its zero. A list as the default tells the type.
+    // The only false value of a type is its zero value, so `x || ''` can become a plain default. A
+    // default of `[]` also shows that `x` is a list.
     Shape shape = ShapeOf(value);
     if (shape.type == Type::kAny && !shape.is_scalar && !shape.is_json && zero->op == Op::kList)
       shape.type = Type::kList;
@@ -178,7 +183,8 @@ class QueryTranslator {
         holes_.push_back(QueryTranslator(scope_, true).Run(piece.hole[0].pieces, nullptr));
       }
     }
-    // A hole that is a whole literal or index is parsed as a field, and known by its number.
+    // A nested `{{ }}` that is a whole literal or index would not parse. Disguise it as a field
+    // name, which Field() recognises.
     for (std::size_t i = 0; i < holes_.size(); ++i) {
       const std::string mark = std::string(kHoleMark) + std::to_string(i) + "__";
       if (const std::size_t at = text.find('`' + mark + '`'); at != std::string::npos)
@@ -219,7 +225,7 @@ class QueryTranslator {
     return holes_[std::stoul(std::string(text.substr(digits)))];
   }
 
-  // A name or a quoted string, with what fills its holes.
+  // Translates a name or a quoted string, inserting the value of each `{{ }}` nested in it.
   Cases WithHoles(std::string_view text) const {
     const std::size_t at = text.find(kHoleMark);
     if (at == std::string_view::npos) return Always(Text(text));
@@ -347,7 +353,7 @@ class QueryTranslator {
   std::vector<Cases> holes_;
 };
 
-// The pieces of a string, one by one.
+// Translates each piece of a string separately. A piece is literal text or one `{{ }}`.
 std::vector<Cases> FillPieces(std::string_view text, const Scope& scope, const Cases* current) {
   std::vector<Cases> out;
   for (const Piece& piece : variables::ScanText(text).pieces) {
@@ -387,7 +393,8 @@ Cases Spliced(const Cases& value) {
                                                 std::numeric_limits<std::uint32_t>::max(), arena)
                              .value()));
     }
-    // In CEL, the container stands for the data of its image.
+    // An entry of `images` is represented by its container in CEL, so it cannot be printed. Using
+    // this placeholder declines the policy.
     for (const Shape* part = &one.shape; part != nullptr; part = part->item.get()) {
       if (part->member_of) return Always(ToText(ValueOf(WithMembers("an entry of `images`", {}))));
     }
@@ -409,7 +416,8 @@ Cases Scope::Query(std::string_view text, const Cases* document) const {
 Cases Scope::FillText(std::string_view text, const Cases* current) const {
   Cases out = Always(Text(""));
   for (const Cases& piece : FillPieces(text, *this, current)) {
-    // One case for each piece, or a long message would have thousands.
+    // Merge each piece's values into one case. Otherwise a long message would have thousands of
+    // cases.
     const Cases spliced = Spliced(piece);
     out = Concatenated(out, Choose(WhenUnusable(spliced), Always(State::kError),
                                    Always(ValueOf(spliced), ShapeOf(spliced))));

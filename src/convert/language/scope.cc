@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::string_view kPlaceholder = "the whole of ";
 
-// `team-name` and `team.name` are `teamName`.
+// Turns a context entry's name into a CEL identifier. For example, `team-name` and `team.name`
+// become `teamName`.
 std::string VariableName(const std::string& prefix, std::string_view name) {
   std::string out = prefix;
   bool starts_word = !prefix.empty();
@@ -27,13 +28,14 @@ std::string VariableName(const std::string& prefix, std::string_view name) {
   return out.empty() || base::IsDigit(out[0]) || out == "in" ? "v" + out : out;
 }
 
-// Gives a computed value the name of its entry. Constants and plain fields need none.
+// Stores a context entry's computed value in a CEL variable called `name`. Constants and plain
+// fields stay inline.
 Cases Named(Cases cases, const std::string& name, int stage) {
   const auto is_value = [](const Case& one) { return one.state == State::kValue; };
   for (Case& one : cases) {
     if (one.state == State::kError) one.state = State::kFatal;
   }
-  // Values of one type become one variable.
+  // Cases whose values have the same type are merged, so that they fit into one variable.
   if (const Shape shape = ShapeOf(cases);
       std::ranges::count_if(cases, is_value) > 1 && shape.type != Type::kAny) {
     const Case joined{When(cases, State::kValue), State::kValue, ValueOf(cases), shape};
@@ -59,7 +61,7 @@ Cases RequestField(const Expr& path, bool optional, Shape shape, std::string_vie
 Cases UserInfo() {
   const Expr user = Select(Name("request"), "userInfo");
   Shape shape = Shape::Of(Type::kMap);
-  // A test or a manifest may have no requester.
+  // The request has no user in some tests, and when manifests are checked.
   shape.is_absent =
       Equal(OrValue(Select(user, "username", true, Type::kString), Text("")), Text(""));
   shape.member = [user](const Expr& key) -> std::optional<Cases> {
@@ -74,7 +76,8 @@ Cases UserInfo() {
   return Always(Call("dyn", {user}), std::move(shape));
 }
 
-// The name or the namespace in `system:serviceaccount:NAMESPACE:NAME`; empty for other users.
+// Returns CEL for part `index` of the username `system:serviceaccount:NAMESPACE:NAME`. It gives ""
+// for other users.
 Cases ServiceAccountPart(std::int64_t index) {
   const Expr user = OrValue(
       Select(Select(Name("request"), "userInfo"), "username", true, Type::kString), Text(""));
@@ -220,7 +223,8 @@ Cases Scope::Find(const std::string& name, bool in_braces) const {
   if (name == "serviceAccountNamespace") return ServiceAccountPart(2);
   if (name == "images" && !request_.lacks_images)
     return ImagesVariable(request_.object_in_braces, *job_);
-  // Such as the `""` of `a || ""`, which is a name and no string.
+  // An unknown variable is missing. An example is the `""` in `a || ""`, which JMESPath reads as a
+  // name and not as a string.
   return Always(State::kMissing);
 }
 

@@ -25,8 +25,8 @@ class Job {
  public:
   Job(base::Arena& arena, const schema::TypeTable& types) : arena_(arena), types_(types) {}
 
-  // While a Place exists, Decline reports its reasons at `field`. A relative field is appended to
-  // that of the enclosing Place.
+  // While a Place exists, Decline reports its reasons at `field` of the policy. A relative field is
+  // appended to the field of the enclosing Place.
   class Place {
    public:
     Place(Job& job, const std::string& field, bool is_relative = true);
@@ -40,7 +40,7 @@ class Job {
   };
 
   // While a Quote exists, Decline quotes the expression `text` in its reasons. `text` must outlive
-  // it.
+  // the Quote.
   class Quote {
    public:
     Quote(Job& job, std::string_view text) : job_(job), outer_(std::exchange(job.quoted_, text)) {}
@@ -58,8 +58,8 @@ class Job {
   static constexpr std::string_view kRewriteExpression =
       "write the expression without that, or write the rule in CEL by hand";
 
-  // Declines the policy, and returns an error value to go on with. `remedy` tells the user what to
-  // do.
+  // Marks the policy as not convertible, and returns an error value so that the translation can go
+  // on. `remedy` tells the user what to do.
   Cases Decline(std::string reason, std::string_view remedy = kWriteByHand);
   // Returns the first reason to decline the policy, or nullopt if there is none.
   std::optional<base::Error>& refusal();
@@ -71,10 +71,10 @@ class Job {
   base::Arena& arena() { return arena_; }
   const schema::TypeTable& types() const { return types_; }
 
-  // Whether the policy has context entries. A computed value may then be a pattern that the
+  // True if the policy has context entries. A computed value may then be a pattern that the
   // policy's author has written.
   bool has_context = false;
-  // Whether `*` and `?` in the values of a request are ordinary characters instead of wildcards.
+  // True if `*` and `?` in the values of a request are ordinary characters instead of wildcards.
   bool takes_values_literally = false;
 
  private:
@@ -94,18 +94,18 @@ std::string Indexed(std::string_view name, std::size_t index);
 struct Request {
   // The value of `request.object` outside `{{ }}`, as in the `list` of a `foreach`.
   Cases object;
-  // Its value inside `{{ }}`, which in a DELETE is the deleted object.
+  // The value of `request.object` inside `{{ }}`, which in a DELETE is the deleted object.
   Cases object_in_braces;
   Cases old_object;
   Expr operation;
-  // Whether every kind that the rule matches is namespaced.
+  // True if every kind that the rule matches is namespaced.
   bool is_namespaced = false;
-  // Whether every request has a name, because the rule matches only subresources.
+  // True if every request has a name, because the rule matches only subresources.
   bool is_named = false;
-  // Whether the variable `images` is undefined.
+  // True if the variable `images` is undefined.
   bool lacks_images = false;
   std::string policy_namespace;
-  // The names of new CEL variables begin with this.
+  // The prefix for the names of new CEL variables.
   std::string variable_prefix;
   // The number of mutations that run before this one. Each of them may have changed the object.
   int stage = 0;
@@ -120,7 +120,8 @@ class Scope {
   const Request& request() const { return request_; }
 
   Scope With(const std::string& name, const Cases& value) const;
-  // Keeps the variables, but for another state of the object.
+  // Returns a scope with the same variables but another request, such as one whose object has been
+  // mutated.
   Scope WithRequest(Request request) const;
   // Adds the variables of a `foreach`. `index` may be null.
   Scope WithElement(const Case& element, const Expr& index) const;
@@ -137,7 +138,7 @@ class Scope {
   Cases Query(std::string_view text, const Cases* document = nullptr) const;
   // Translates a part of a policy, substituting each `{{ }}`. `current` is the value of `{{ @ }}`.
   Cases Fill(const doc::Value& value, const Cases* current = nullptr) const;
-  // Like Fill, for a string whose result must be a string too.
+  // Works like Fill, but always returns a string, even if `text` is a single `{{ }}`.
   Cases FillText(std::string_view text, const Cases* current = nullptr) const;
 
  private:
@@ -156,7 +157,7 @@ Cases Spliced(const Cases& value);
 // Returns a placeholder for a map of which only single members can be translated. A policy that
 // uses the whole map is declined.
 Cases WithMembers(std::string_view name, std::function<std::optional<Cases>(const Expr&)> member);
-// Returns such a placeholder if `e` uses one as a whole, and otherwise null.
+// Returns the placeholder from WithMembers if `e` uses one as a whole, and otherwise null.
 const Node* FindPlaceholder(const Expr& e);
 
 // Translates one entry of `context` (context_entries.cc).

@@ -1,4 +1,4 @@
-// What the schemas of the matched kinds say about a value and its members.
+// Derives the Shape of a value and of its members from the schemas of the matched kinds.
 
 #include <algorithm>
 
@@ -41,7 +41,7 @@ bool IsListed(const std::string_view (&names)[N], std::string_view name) {
   return std::ranges::count(names, name) != 0;
 }
 
-// Whether the API server only accepts a DNS name or a fixed word in this field.
+// Returns true if the API server accepts only a DNS name or a fixed word in this field.
 bool HoldsName(const Schema& parent, std::string_view field) {
   constexpr std::string_view kNamed[] = {"ObjectMeta", "Container",     "EphemeralContainer",
                                          "Volume",     "ContainerPort", "ServicePort",
@@ -66,7 +66,8 @@ bool HoldsLabels(const Schema& parent, std::string_view field) {
          (field == "key" && ShortName(parent) == "Toleration");
 }
 
-// Whether every valid object has the field, also in a manifest without defaults.
+// Returns true if every valid object has the field, even a manifest to which no defaults were
+// applied.
 bool IsCertain(const Schema& parent, const schema::Field& field) {
   if (parent.origin == schema::Origin::kCustom) return field.required();
   const std::string_view type = ShortName(parent);
@@ -91,7 +92,7 @@ bool IsCertain(const Schema& parent, const schema::Field& field) {
          (field.schema->kind != NodeKind::kList || field.name == "containers");
 }
 
-// Whether the API server can write null for it.
+// Returns true if the API server can serialize the field as null.
 bool IsNullable(const Schema& parent, const schema::Field& field) {
   const NodeKind kind = field.schema->kind;
   if (parent.origin == schema::Origin::kCustom) return field.schema->nullable();
@@ -178,7 +179,7 @@ Cases Member(const Case& of, const Expr& key) {
   for (const Schema* parent : of.shape.schemas) {
     const schema::Field* field = parent->FindField(name);
     is_certain = is_certain && field != nullptr && IsCertain(*parent, *field);
-    // A kind without the field has nothing to say about it.
+    // Ignore built-in types that do not have this field.
     if (field == nullptr && parent->origin == schema::Origin::kBuiltin &&
         parent->kind == NodeKind::kObject)
       continue;

@@ -17,13 +17,14 @@ std::string_view OperatorOf(Relation relation) {
   return kOperators[static_cast<std::size_t>(relation)];
 }
 
-// `value OP bound` by the first measure that both have, and `otherwise` if they have none.
+// Returns CEL that compares `value` with `bound` as durations, or else as quantities. It gives
+// `otherwise` if neither fits both.
 Expr CompareMeasures(const Case& value, std::string_view op, std::string_view bound,
                      const Expr& otherwise) {
   const Measures measures = Measures::Of(bound);
   if (value.is(Type::kInt) || value.is(Type::kDouble)) {
     if (!measures.is_quantity) {
-      // Zero is a duration too.
+      // The integer 0 is also a valid duration.
       if (!measures.is_duration || value.is(Type::kDouble)) return otherwise;
       return If(Equal(value.value, Int(0)), Binary(op, Int(0), Int(measures.duration)), otherwise);
     }
@@ -37,7 +38,8 @@ Expr CompareMeasures(const Case& value, std::string_view op, std::string_view bo
   Expr out = otherwise;
   if (measures.is_quantity) {
     const Expr compared = CompareQuantities(op, text, Text(bound));
-    // As durations, quantities such as 500m have the same order.
+    // Quantities such as 500m also parse as durations, but keep their order, so they need no extra
+    // comparison.
     if (value.shape.is_quantity) return compared;
     out = If(IsQuantityText(text), compared, out);
   }
@@ -45,7 +47,7 @@ Expr CompareMeasures(const Case& value, std::string_view op, std::string_view bo
   return If(IsDurationText(text), CompareDurations(op, text, Text(bound)), out);
 }
 
-// Where the upper end of a range such as `1-10` or `-5!--1` begins, and where the lower one ends.
+// Returns the lower and the upper bound of a range such as `1-10` or `-5!--1`.
 std::pair<std::string_view, std::string_view> EndsOf(std::string_view range) {
   const std::size_t dash = range.find('-', 1);
   return {range.substr(0, range[dash - 1] == '!' ? dash - 1 : dash), range.substr(dash + 1)};
@@ -146,7 +148,7 @@ Expr FitsTerm(const Case& scalar, std::string_view text) {
   }
   if (term.relation > Relation::kNotEqual) return compare(OperatorOf(term.relation), term.text);
   Expr equal = MatchesWildcard(TextOf(scalar), term.text);
-  // Numbers and quantities are never empty.
+  // Numbers and quantities are never empty, so they always match `?*`.
   if ((scalar.is(Type::kInt) || scalar.shape.is_quantity) && term.text == "?*") equal = Bool(true);
   if (term.low.is_quantity || term.low.is_duration) equal = compare("==", term.text);
   return term.relation == Relation::kEqual ? equal : Not(equal);

@@ -14,7 +14,7 @@ namespace portcullis::convert {
 
 // Returns a regular expression that matches the same strings as a pattern with `*` and `?`.
 std::string WildcardRegex(std::string_view pattern);
-// Tests whether the string `text` matches such a pattern.
+// Tests whether the string `text` matches a pattern with `*` and `?`.
 Expr MatchesWildcard(const Expr& text, std::string_view pattern);
 // This overload takes a pattern that is known only at run time.
 Expr MatchesWildcard(const Expr& text, const Case& pattern);
@@ -23,7 +23,8 @@ Expr MatchesAnyWildcard(const Expr& text, const std::vector<std::string>& patter
 
 Expr IsDurationText(const Expr& text);
 inline Expr IsQuantityText(const Expr& text) { return Call("isQuantity", {text}, Type::kBool); }
-// These compare two strings as quantities or durations. `op` is a CEL operator, such as "<".
+// These two functions compare strings as quantities or durations. `op` is a CEL operator, such as
+// "<".
 Expr CompareQuantities(std::string_view op, const Expr& a, const Expr& b);
 Expr CompareDurations(std::string_view op, const Expr& a, const Expr& b);
 

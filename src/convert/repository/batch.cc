@@ -32,7 +32,7 @@ std::vector<Conversion> ConvertAll(const Inputs& inputs, const Options& options,
                                    const Batch& batch) {
   constexpr std::chrono::seconds kProgressInterval(3);
   std::vector<Conversion> conversions(inputs.policies().size());
-  std::mutex mutex;  // of the next two
+  std::mutex mutex;  // guards `finished` and `last_progress`
   std::size_t finished = 0;
   auto last_progress = std::chrono::steady_clock::now();
   project::RunInParallel(conversions.size(), batch.threads, [&](std::size_t i) {

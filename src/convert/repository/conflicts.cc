@@ -10,8 +10,9 @@
 namespace portcullis::convert {
 namespace {
 
-// Exceptions are matched with policies as they are written, but a kustomization may deploy them
-// apart, or give the policy a namespace, a prefix or a suffix.
+// Asks the user to review exceptions that may be matched wrongly. Exceptions are matched with
+// policies as they are written, but a kustomization may deploy them separately, or give the policy
+// a namespace, a prefix or a suffix.
 void NoteUncertainExceptions(const Inputs& inputs, const input::Document& policy, bool is_native,
                              std::vector<std::string>& remaining) {
   for (const input::Document& exception : inputs.exceptions()) {
@@ -58,7 +59,8 @@ void ConversionConflicts::Check(const input::Document& policy, Conversion& resul
   converted_[KeyOfClassic(policy)] = {std::string(policy.file), result.exceptions};
 }
 
-// A patched policy stays beside its new version, which is only safe if both merely validate.
+// Declines a policy that Kustomize patches, unless that is safe. A patched policy is kept beside
+// its new version, which is safe only if both merely validate and the patch misses the new kind.
 void ConversionConflicts::CheckPatches(const input::Document& policy, Conversion& result) const {
   const bool validates = std::ranges::all_of(result.policies, &NewPolicy::validates);
   for (const ClassicPatch* patch : inputs_.PatchesOf(policy)) {
@@ -73,8 +75,9 @@ void ConversionConflicts::CheckPatches(const input::Document& policy, Conversion
   }
 }
 
-// Policies of one name, such as one for each cluster, share their exceptions. Kustomize would
-// refuse a file with two versions of an exception.
+// Declines a policy if another policy of the same name, such as one for another cluster, needs
+// different converted exceptions. The two share their exceptions, and Kustomize refuses a file with
+// two versions of one.
 void ConversionConflicts::CheckNamesakes(const input::Document& policy, Conversion& result) const {
   const auto other = converted_.find(KeyOfClassic(policy));
   if (other == converted_.end() || other->second.exceptions == result.exceptions) return;
@@ -83,7 +86,8 @@ void ConversionConflicts::CheckNamesakes(const input::Document& policy, Conversi
                         "; convert each policy with its own exceptions, in a separate run");
 }
 
-// Applying a new policy replaces one of the same name, and inherits its exceptions.
+// Checks for existing policies with the name of a new one. Applying the new policy would replace
+// such a policy, and inherit its exceptions.
 void ConversionConflicts::CheckExisting(const input::Document& policy, Conversion& result) {
   for (const auto& [other, is_in_use] :
        inputs_.ReplacedBy(result.text + base::Join(result.exceptions, ""))) {
@@ -110,7 +114,8 @@ void ConversionConflicts::CheckExisting(const input::Document& policy, Conversio
   }
 }
 
-// The rule `b` of the policy `a` must not replace the policy `a-b`.
+// Declines a policy whose new name is already taken by another conversion. For example, rule `b` of
+// policy `a` would collide with policy `a-b`.
 void ConversionConflicts::CheckNames(const input::Document& policy, Conversion& result) {
   for (const NewPolicy& made : result.policies) {
     const std::string_view ns = made.kind.starts_with("Namespaced") ? policy.namespace_name() : "";

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CONVERT_REPOSITORY_CONFLICTS_H_
 #define PORTCULLIS_CONVERT_REPOSITORY_CONFLICTS_H_
 
-// Declines a correct translation that does not fit among the other inputs: their patches, their CEL
-// policies, and the conversions before it (docs/convert.md, "What is declined"). One thread.
+// Declines a correct translation if it conflicts with the other inputs: their patches, their CEL
+// policies, or earlier conversions (docs/convert.md, "What is declined"). This code is
+// single-threaded.
 
 #include <map>
 #include <string>
@@ -18,7 +19,8 @@ void DeclineConversion(const input::Document& place, Conversion& result, std::st
 
 class ConversionConflicts {
  public:
-  // Both are borrowed. A conflict that only needs a review is appended to `remaining`.
+  // Both arguments must outlive this object. A conflict that only needs a review is appended to
+  // `remaining`.
   ConversionConflicts(Inputs& inputs, std::vector<std::string>& remaining)
       : inputs_(inputs), remaining_(remaining) {}
 
@@ -27,7 +29,7 @@ class ConversionConflicts {
  private:
   struct Converted {
     std::string file;
-    std::vector<std::string> exceptions;  // their new YAML
+    std::vector<std::string> exceptions;  // the new YAML of the policy's exceptions
   };
 
   void CheckPatches(const input::Document& policy, Conversion& result) const;
@@ -37,8 +39,9 @@ class ConversionConflicts {
 
   Inputs& inputs_;
   std::vector<std::string>& remaining_;
-  std::map<std::string, Converted> converted_;  // by KeyOfClassic
-  std::map<std::string, std::string> owners_;   // the classic policy behind each new one
+  std::map<std::string, Converted> converted_;  // keyed by KeyOfClassic()
+  // Maps each new policy to the classic policy that it came from.
+  std::map<std::string, std::string> owners_;
 };
 
 }  // namespace portcullis::convert

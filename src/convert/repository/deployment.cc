@@ -18,7 +18,8 @@
 namespace portcullis::convert {
 namespace {
 
-// Whether a document, or the target of a patch, can only mean a kind that `convert` replaces.
+// Returns true if a document, or the target of a patch, can only mean a kind that `convert`
+// replaces.
 bool NamesClassicKind(const doc::Value& selector) {
   if (const std::string_view version = selector.StringAt("apiVersion"); !version.empty())
     return version.starts_with("kyverno.io/");
@@ -29,7 +30,8 @@ bool NamesClassicKind(const doc::Value& selector) {
   return kind != nullptr && kind->family == policy::Family::kKyvernoClassic;
 }
 
-// For a patch whose target does not tell: whether it was written for this classic object.
+// Returns true if the patch appears to be written for this classic object. It is used when the
+// patch's target names no classic kind.
 bool FitsClassicObject(const project::PatchFields& patch, const input::Document& object) {
   const auto is_its_field = [&](const project::PatchedField& field) {
     constexpr std::string_view kOptional[] = {"validationFailureAction",
@@ -59,7 +61,8 @@ bool OnlyLabelsPolicy(const project::PatchedField& field) {
           path.find("/portcullis") == path.npos && path.find("/cleanup.kyverno.io") == path.npos);
 }
 
-// A patch that sets every policy to Enforce changes nothing in one that only mutates or generates.
+// Returns true if the patch only sets the failure action (such as Enforce) of a policy that only
+// mutates or generates, which changes nothing.
 bool SetsUnusedAction(const project::PatchFields& patch, const input::Document& policy) {
   const auto is_action = [](const project::PatchedField& field) {
     return field.pointer.starts_with("/spec/validationFailureAction") || OnlyLabelsPolicy(field);
@@ -85,7 +88,8 @@ class ClassicPatchFinder {
     const std::optional<project::Kustomization>& own = KustomizationIn(directory_);
     if (!own) return;
     resources_.insert(own->parts.begin(), own->parts.end());
-    // A component patches whatever includes it.
+    // A Kustomize component patches whatever includes it, so its directory does not limit its
+    // targets.
     Walk(own->root, "", own->is_component() ? "" : directory_, 0);
   }
 
@@ -106,7 +110,8 @@ class ClassicPatchFinder {
     return entry->second;
   }
 
-  // Flux deploys everything below a directory that has no kustomization.
+  // Adds `written` and every path that it deploys to `out`. Flux deploys everything below a
+  // directory that has no kustomization.
   void AddDeployed(const std::string& written, project::PathSet& out) {
     const std::string path = project::AbsolutePath(written);
     if (!out.insert(path).second || !project::IsDirectory(path)) return;
@@ -122,8 +127,9 @@ class ClassicPatchFinder {
     return entry->second.contains(project::AbsolutePath(std::string(object.input)));
   }
 
-  // The directory that the spec of a Flux Kustomization or an Argo CD source deploys. Its path
-  // counts from the root of the repository, so it is unknown unless only one directory fits.
+  // Returns the directory that the spec of a Flux Kustomization or an Argo CD source deploys, or ""
+  // if it is unknown. The spec's path is relative to the repository's root, so it is known only if
+  // exactly one directory fits.
   std::string DeployedDirectory(const doc::Value& source) const {
     if (source.Find("components") != nullptr ||
         doc::MapAt(source, "kustomize").Find("components") != nullptr)
@@ -140,7 +146,8 @@ class ClassicPatchFinder {
     return found.size() == 1 ? found[0] : "";
   }
 
-  // `deployed` is the directory to whose objects the patches in `value` apply; empty if unknown.
+  // Searches `value` for patches. `deployed` is the directory to whose objects they apply, or "" if
+  // that is unknown.
   void Walk(const doc::Value& value, const std::string& field, std::string deployed, int depth) {
     constexpr int kDeepest = 24;
     if (depth > kDeepest) return;
@@ -165,7 +172,8 @@ class ClassicPatchFinder {
           key == "commonMetadata" ? doc::MapAt(entry.value, "annotations") : entry.value;
       if (key.starts_with("common") &&
           annotations.Find("pod-policies.kyverno.io/autogen-controllers") != nullptr) {
-        project::PatchFields all;  // only classic policies read that annotation
+        // This patch targets all classic policies, as only they read the autogen annotation.
+        project::PatchFields all;
         all.target = doc::WithEntry(arena_, doc::Value::EmptyMap(), "group",
                                     doc::Value::String("kyverno.io"));
         AddPatch(all, inner, deployed);
@@ -183,7 +191,8 @@ class ClassicPatchFinder {
 
   void AddEntry(std::string_view list, doc::Value entry, const std::string& field,
                 const std::string& deployed, int depth) {
-    // Flux writes a patch of this list as an object, and Kustomize as text.
+    // In `patchesStrategicMerge`, Flux takes an object and Kustomize takes text. Convert it to
+    // text.
     if (list == "patchesStrategicMerge" && entry.is_map())
       entry = doc::MakeString(arena_, json::ToString(entry));
     const doc::Value owner =
@@ -192,7 +201,8 @@ class ClassicPatchFinder {
     if (list == "replacements") patches.push_back({doc::FieldAt(entry, "source"), {}});
     for (const project::PatchFields& patch : patches) {
       AddPatch(patch, field, deployed);
-      // A patch may give a Flux Kustomization more patches. A file is searched like any other.
+      // An inline patch may add further patches to a Flux Kustomization, so search its body. A
+      // patch file is searched anyway, like any other input.
       if (patch.file.empty()) {
         Walk(patch.body.root, field + ".patch", "", depth + 1);
       } else {
@@ -212,7 +222,8 @@ class ClassicPatchFinder {
           Deploys(deployed, object))
         found.targets.push_back(object);
     }
-    // MaySelect allows for a namePrefix, which is not needed if the name is that of a policy.
+    // MaySelect also accepts names that could match after a namePrefix. Drop those if a policy has
+    // exactly the target's name.
     const auto has_other_name = [&](const input::Document& one) {
       return one.name() != patch.target.StringAt("name");
     };
@@ -232,10 +243,10 @@ class ClassicPatchFinder {
 
   std::span<const input::Document> classic_;
   base::Arena& arena_;
-  std::string file_, directory_;  // of the document that is being searched
+  std::string file_, directory_;  // the location of the document that is being searched
   std::map<std::string, std::optional<project::Kustomization>> kustomizations_;
-  std::map<std::string, project::PathSet> deployed_;  // the files behind each directory
-  project::PathSet resources_;                        // of all kustomizations
+  std::map<std::string, project::PathSet> deployed_;  // the files that each directory deploys
+  project::PathSet resources_;                        // the resources of all kustomizations
   ClassicPatches out_;
 };
 
@@ -286,7 +297,7 @@ std::vector<std::function<std::string(const std::string&)>> FluxSubstitutions(
   for (const auto& [name, values] : variables) most = std::max(most, values.size());
   std::vector<std::function<std::string(const std::string&)>> out;
   for (std::size_t i = 0; i <= most; ++i) {
-    project::VariableScope scope;  // the last one stays empty, which gives the defaults
+    project::VariableScope scope;  // The last scope stays empty, so that the defaults are used.
     for (const auto& [name, values] : variables) {
       if (i < most) scope.values[name] = values[i % values.size()];
     }

@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 
 bool IsKyvernoTestFile(const fs::path& file) { return file.stem() == "kyverno-test"; }
 
-// Also in a list.
+// Returns true if `value` is an object that satisfies `test`, or a list that contains one.
 bool HasObject(const doc::Value& value, bool (*test)(const doc::Value&)) {
   const auto items = value.is_list() ? value.as_list() : doc::Items(value, "items");
   return (value.is_map() && test(value)) ||
@@ -66,8 +66,8 @@ bool MentionsClassicApi(std::string_view text) {
          (mentions(" kyverno.io/v") || mentions("\"kyverno.io/v") || mentions("'kyverno.io/v"));
 }
 
-// Templates cannot be parsed, so this goes by the text. The policies may also come from Kyverno's
-// own chart of them, as a dependency.
+// Returns true if a Helm chart may install classic policies, either itself or through the
+// kyverno-policies chart as a dependency. It searches the text, because templates cannot be parsed.
 bool MayInstallClassicPolicies(const fs::path& chart) {
   return std::ranges::any_of(
       project::VisibleFilesBelow(chart.string()), [](const std::string& file) {
@@ -77,7 +77,8 @@ bool MayInstallClassicPolicies(const fs::path& chart) {
       });
 }
 
-// Only saves the memory and the search for documents that have neither patches nor variables.
+// Returns true if the document may hold patches or Flux variables. This filter only saves memory
+// and time.
 bool MayChangePolicies(const input::Document& document) {
   const auto mentions = [&](std::string_view word) {
     return project::Mentions(document.source.text(), word);
@@ -93,7 +94,8 @@ bool LiesIn(const fs::path& path, const fs::path& directory) {
          directory.end();
 }
 
-// Also in hidden directories, where libraries keep their tests.
+// Returns the manifest files below `directory`. Hidden directories are included, because policy
+// libraries keep their tests there.
 std::vector<fs::path> ManifestFilesBelow(const fs::path& directory, std::error_code& error) {
   std::vector<fs::path> out;
   for (fs::recursive_directory_iterator it(directory, error), end; !error && it != end;
@@ -120,7 +122,8 @@ std::vector<fs::path> FilesOf(const input::Document& test, const doc::Value& nam
   if (!name.is_string() || name.size() == 0) return {};
   const std::string path =
       (fs::path(test.input).parent_path() / name.as_string()).lexically_normal().string();
-  if (std::error_code error; path == "-" || fs::is_other(path, error)) return {};  // would block
+  // Skip standard input, pipes and devices, as reading them would block.
+  if (std::error_code error; path == "-" || fs::is_other(path, error)) return {};
   input::Diagnostics problems;
   std::vector<fs::path> out;
   for (const input::InputFile& file : input::ExpandPaths({&path, 1}, &problems)) {
@@ -133,7 +136,8 @@ std::vector<fs::path> FilesOf(const input::Document& test, const doc::Value& nam
 Inputs::Inputs(std::span<const std::string> paths, std::span<const std::string> crds, Report report)
     : report_(std::move(report)) {
   for (const std::string& path : paths) AddPath(path);
-  // A test may add files, but no further tests.
+  // Read the policies and exceptions that the tests refer to. Tests found in those files are not
+  // followed.
   for (const input::Document& test : std::vector(tests_)) {
     for (const std::string_view list : {"policies", "exceptions"}) {
       for (const doc::Value& path : doc::Items(test.root, list)) {
@@ -197,7 +201,8 @@ bool Inputs::IsTemplate(const input::Document& document) const {
 
 std::vector<input::Document> Inputs::Parse(const std::string& name, std::string text,
                                            input::Shape shape, bool reports) {
-  // The stream would decode a copy, but TextOf needs documents that point into `texts_`.
+  // Convert to UTF-8 here. Otherwise the stream would parse its own copy, but TextOf needs
+  // documents that point into `texts_`.
   std::string decoded;
   text = std::string(yaml::ToUtf8(text, &decoded));
   input::DocumentStream& stream = streams_.emplace_back(
@@ -278,7 +283,8 @@ void Inputs::Take(const std::vector<input::Document>& documents, bool is_named) 
   const std::size_t before = policies_.size() + exceptions_.size();
   std::vector<input::Document> others;
   for (const input::Document& document : documents) {
-    // Chainsaw tests assert the status of a policy or CRD with a document whose spec is empty.
+    // Skip documents with a status but no spec, which Chainsaw tests use to assert the status of a
+    // policy or CRD.
     if (!is_named && doc::MapAt(document.root, "spec").size() == 0 &&
         document.root.Find("status") != nullptr)
       continue;
@@ -338,7 +344,7 @@ fs::path Inputs::PlaceOf(const fs::path& file) const {
 
 fs::path Inputs::PlaceOf(const input::Document& document) const {
   if (document.input == "-") return "policies.yaml";
-  // An object of a cluster is called RESOURCE/[NAMESPACE/]NAME.
+  // For an object from a cluster, `input` is RESOURCE/[NAMESPACE/]NAME.
   return WasRead(document.input) ? PlaceOf(fs::path(document.input))
                                  : fs::path(std::string(document.input) + ".yaml");
 }

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_REPOSITORY_INPUTS_H_
 #define PORTCULLIS_CONVERT_REPOSITORY_INPUTS_H_
 
-// What `convert` reads, from files or a cluster. The const functions are thread-safe.
+// Holds the documents that `convert` reads from files or a cluster. The const functions are
+// thread-safe.
 
 #include <deque>
 #include <filesystem>
@@ -17,16 +18,18 @@
 
 namespace portcullis::convert {
 
-// Absolute and without links, also of a file that does not exist.
+// Returns the absolute path with symbolic links resolved. The file does not have to exist.
 std::filesystem::path ResolvedPath(const std::filesystem::path& path);
 
-// The files that a path in a test stands for: it may be a directory or a glob. Tests are left out.
+// Returns the files that a path in a Kyverno test refers to. The path may be a directory or a glob.
+// Test files are left out.
 std::vector<std::filesystem::path> FilesOf(const input::Document& test, const doc::Value& name);
 
 // A CEL policy, a native policy, a binding or a CEL exception that exists already.
 struct ExistingPolicy {
   input::Document document;
-  // False if it was only found below a directory, which may hold alternatives to classic policies.
+  // False if the document was only found by scanning a directory, where it may be an unused
+  // alternative to a classic policy.
   bool is_in_use = false;
 };
 
@@ -34,44 +37,46 @@ class Inputs {
  public:
   using Report = std::function<void(const input::Diagnostic&)>;
 
-  // Reads everything, and tells `report` what is wrong. A test brings its policies and exceptions.
+  // Reads all inputs, including the policies and exceptions that tests refer to. Problems are
+  // passed to `report`.
   Inputs(std::span<const std::string> paths, std::span<const std::string> crds, Report report);
-  // Adds an object of a cluster, which is called RESOURCE/[NAMESPACE/]NAME.
+  // Adds an object that was read from a cluster. `name` has the form RESOURCE/[NAMESPACE/]NAME.
   void AddStored(const std::string& name, std::string yaml);
 
   const std::vector<input::Document>& policies() const { return policies_; }
   const std::vector<input::Document>& exceptions() const { return exceptions_; }
   const std::vector<input::Document>& crds() const { return crds_; }
   const std::vector<input::Document>& tests() const { return tests_; }
-  // The policies of policies.kyverno.io, which need no conversion to CEL.
+  // Returns the policies of policies.kyverno.io, which need no conversion to CEL.
   std::vector<input::Document> CelPolicies() const;
-  // The documents that may hold patches or the values of Flux variables.
+  // Returns the documents that may hold patches or the values of Flux variables.
   const std::vector<input::Document>& settings() const { return settings_; }
   const std::vector<ClassicPatch>& patches() const { return patches_; }
-  // Those that need the classic form of this policy, or of one of its exceptions.
+  // Returns the patches that need the classic form of this policy, or of one of its exceptions.
   std::vector<const ClassicPatch*> PatchesOf(const input::Document& policy) const;
-  // The whole text in which a policy, exception or test stands.
+  // Returns the whole text of the file that contains a policy, exception or test.
   std::string_view TextOf(const input::Document& document) const;
-  // Whether Helm or ytt changes the document before it is applied.
+  // Returns true if the document is a Helm or ytt template.
   bool IsTemplate(const input::Document& document) const;
-  // The directory that holds all input files; empty if there are none.
+  // Returns the directory that holds all input files, or an empty path if there are none.
   const std::filesystem::path& root() const { return root_; }
 
-  // Those that the objects in this YAML text would replace.
+  // Returns the existing policies that applying this YAML text would replace.
   std::vector<ExistingPolicy> ReplacedBy(std::string text);
-  // The CEL exceptions that already name such a policy.
+  // Returns the existing CEL exceptions that refer to a policy of this kind and name.
   std::vector<input::Document> ExceptionsFor(std::string_view kind, std::string_view name) const;
 
   const std::vector<std::filesystem::path>& kustomizations() const { return kustomizations_; }
-  // The directories of Helm charts.
+  // Returns the directories of the Helm charts that may install classic policies.
   const std::vector<std::filesystem::path>& charts() const { return charts_; }
 
-  // The documents of a file that a test names. They live as long as this.
+  // Reads the documents of a file that a test refers to. They stay valid as long as this object.
   std::vector<input::Document> Read(const std::filesystem::path& file, input::Shape shape);
   bool WasRead(const std::filesystem::path& file) const {
     return read_.contains(ResolvedPath(file));
   }
-  // The path below the output directory for what is made of this document, or of this file.
+  // These two functions return where the converted document or file goes, relative to the output
+  // directory.
   std::filesystem::path PlaceOf(const input::Document& document) const;
   std::filesystem::path PlaceOf(const std::filesystem::path& file) const;
 
@@ -94,7 +99,7 @@ class Inputs {
   std::filesystem::path root_;
   std::vector<input::Document> policies_, exceptions_, crds_, tests_, settings_;
   std::vector<ClassicPatch> patches_;
-  std::multimap<std::string, ExistingPolicy> existing_;  // by world::KeyOfObject
+  std::multimap<std::string, ExistingPolicy> existing_;  // keyed by world::KeyOfObject()
 };
 
 }  // namespace portcullis::convert

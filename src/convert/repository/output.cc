@@ -10,7 +10,8 @@ namespace fs = std::filesystem;
 
 base::ErrorList Output::Write(const fs::path& directory, bool replaces) const {
   std::error_code ignored;  // WriteWhole reports a missing directory
-  // This comes before the check, because "new/../old" leads nowhere until "new" exists.
+  // Create the directory before checking the files, because a path like "new/../old" resolves only
+  // once "new" exists.
   if (!files_.empty()) fs::create_directories(directory, ignored);
   base::ErrorList errors;
   for (const auto& [place, text] : files_) {

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CONVERT_REPOSITORY_OUTPUT_H_
 #define PORTCULLIS_CONVERT_REPOSITORY_OUTPUT_H_
 
-// The directory that `convert -o` writes. One thread.
+// Writes the output directory of `convert -o`. This code is single-threaded.
 
 #include <filesystem>
 #include <map>
@@ -12,7 +12,7 @@
 
 namespace portcullis::convert {
 
-// Files that are written together at the end, or not at all.
+// Collects files, and writes them at the end only if none conflicts with an existing file.
 class Output {
  public:
   void Set(const std::filesystem::path& place, std::string text) {
@@ -21,8 +21,8 @@ class Output {
   bool Has(const std::filesystem::path& place) const { return files_.contains(place); }
   const std::string& TextAt(const std::filesystem::path& place) const { return files_.at(place); }
 
-  // Never replaces a file that the run has read, and another file with other contents only if
-  // `replaces`.
+  // Writes all files below `directory`. It never replaces a file that the run has read. It replaces
+  // any other file with different contents only if `replaces` is true.
   base::ErrorList Write(const std::filesystem::path& directory, bool replaces) const;
 
  private:

@@ -11,7 +11,7 @@
 namespace portcullis::convert {
 namespace {
 
-// What the owner must do about a patch.
+// Says what the user must do about a Kustomize patch after the conversion.
 enum class PatchWork : std::uint8_t { kRewrite, kRewriteLabels, kRewriteLater, kNone };
 
 PatchWork WorkFor(const ClassicPatch& patch, const Inputs& inputs,
@@ -74,7 +74,8 @@ std::string HowToCopyOutput(const Inputs& inputs, const std::string& directory) 
 
 std::vector<doc::Value> NeededEntries(const input::Document& exception, const Inputs& inputs,
                                       std::span<const Conversion> conversions) {
-  // Several files may have a policy of one name, such as one for each cluster.
+  // Several files may have a policy of the same name, such as one for each cluster. An entry stays
+  // if any of them needs it.
   std::vector<doc::Value> out;
   for (const model::PolicyReference& reference :
        model::DecodeException(exception.root).references) {

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_REPOSITORY_REMAINING_H_
 #define PORTCULLIS_CONVERT_REPOSITORY_REMAINING_H_
 
-// The work that `convert` leaves to its user, as one sentence or two for each item. One thread.
+// Describes the work that `convert` leaves to its user, in one or two sentences for each item. This
+// code is single-threaded.
 
 #include <span>
 #include <string>
@@ -12,24 +13,25 @@
 
 namespace portcullis::convert {
 
-// The charts, and the patches that would miss the new policies.
+// Returns instructions for Helm charts, and for the patches that would miss the new policies.
 std::vector<std::string> RemainingInFiles(const Inputs& inputs,
                                           std::span<const Conversion> conversions = {});
 
-// The entries of `spec.exceptions` that a classic policy still needs: one that is declined, patched
-// or not among the inputs.
+// Returns the entries of `spec.exceptions` that must stay, because their classic policy is
+// declined, patched or not among the inputs.
 std::vector<doc::Value> NeededEntries(const input::Document& exception, const Inputs& inputs,
                                       std::span<const Conversion> conversions);
 
-// What to delete in a cluster, and what to keep there. `conversions` has one entry for each of
-// `inputs.policies()`.
+// Returns instructions on what to delete and what to keep in a cluster. `conversions` has one entry
+// for each of `inputs.policies()`.
 std::vector<std::string> RemainingInCluster(const Inputs& inputs,
                                             std::span<const Conversion> conversions);
 
-// Names the directory that the output mirrors, and says if patches could lie outside of it.
+// Returns a sentence that says where to copy the output. It adds a warning if only part of the
+// repository was read, as patches could lie elsewhere.
 std::string HowToCopyOutput(const Inputs& inputs, const std::string& directory);
 
-// "name", or "namespace/name" of a namespaced kind.
+// Returns "name" for a cluster-scoped document, and "namespace/name" for a namespaced one.
 std::string KeyOfClassic(const input::Document& document);
 
 }  // namespace portcullis::convert

@@ -11,7 +11,7 @@
 namespace portcullis::convert {
 namespace {
 
-// With the variables that a classic rule sets while it verifies an image.
+// Returns `scope` with the variables that a classic rule sets while it verifies an image.
 Scope WithImageVariables(Scope scope, const doc::Value& entry, const Expr& image) {
   Job& job = scope.job();
   const auto part_of_image = [image, &job](const Expr& key) {
@@ -33,8 +33,8 @@ Scope WithImageVariables(Scope scope, const doc::Value& entry, const Expr& image
   return scope.With("image", WithMembers("image", part_of_image));
 }
 
-// Whether the node can end in an error although the types of its operands have been tested, as
-// `timestamp` does for a text that is no time.
+// Returns true if the node can end in an error even with operands of the right types, as
+// `timestamp` does for a string that is not a time.
 bool FailsOnSomeData(const Expr& e) {
   constexpr std::string_view kSafe[] = {
       "string",   "type",     "dyn",    "double",       "int",      "duration",     "isQuantity",
@@ -56,7 +56,7 @@ Expr MeetsConditions(const doc::Value& attestation, const doc::Value& entry, con
   const Scope inner = WithImageVariables(scope, entry, subject[0]).WithPredicate(predicate);
   Expr holds = TranslateConditions(attestation, "conditions", inner).holds;
   const Job::Place place(job, "conditions");
-  // Every variable must have a value, also one that does not decide.
+  // Every variable in the conditions must have a value, even one that does not affect the result.
   holds = And(holds, Not(WhenUnfilled(doc::FieldAt(attestation, "conditions"), inner)));
   if (entry.StringAt("type") == "Notary")
     job.Decline("in Kyverno, a CEL condition may get a Notary attestation that is not verified");
@@ -74,8 +74,8 @@ Expr MeetsConditions(const doc::Value& attestation, const doc::Value& entry, con
         "on all of them and a CEL policy on only one, so it can admit more",
         "pass --attestation-conditions to accept that");
   job.Differs(difference::kSeveralAttestations);
-  // The loop gives the predicate a name. It also keeps the simplifier from moving any part of the
-  // conditions before the verification.
+  // The one-item loop binds the predicate to a name. It also keeps the simplifier from moving any
+  // part of the conditions before the verification.
   const Expr payload = OrValue(Select(Call("extractPayload", subject), "predicate", true), Null());
   return Loop("all", Call("dyn", {List({payload})}), predicate,
               And(HasType(predicate, Type::kMap), holds));

@@ -18,7 +18,8 @@ class GuardWriter {
     }
   }
 
-  // An operand that cannot be evaluated becomes `otherwise`, which a negation turns around.
+  // Adds guards so that an operand with a missing field evaluates to `otherwise`. Below a `!`, that
+  // value is inverted.
   void Visit(cel::ExprId id, bool otherwise) {
     const cel::Expr& e = ast_.node(id);
     if (IsCall(e, "_&&_") || IsCall(e, "_||_") || IsCall(e, "!_")) {
@@ -36,7 +37,8 @@ class GuardWriter {
       insertions_[e.end].insert(0, ")");
     }
     if (e.kind != cel::ExprKind::kComprehension) return;
-    // The step of `all` and `exists` joins the result so far with the author's condition.
+    // `all` and `exists` expand to `result && condition` or `result || condition`, so guard the
+    // second operand.
     const cel::Expr& step = ast_.node(ast_.comprehension(e).step);
     if (IsCall(step, "_&&_") || IsCall(step, "_||_")) Visit(ast_.children(step)[1].expr, otherwise);
   }
@@ -53,7 +55,8 @@ class GuardWriter {
     return e.kind == cel::ExprKind::kCall && e.name == name;
   }
 
-  // `a.b.c`; empty for anything but names and plain selections.
+  // Returns the expression as a path such as `a.b.c`, or "" if it is not a chain of plain field
+  // selections.
   std::string PathOf(cel::ExprId id) const {
     const cel::Expr& e = ast_.node(id);
     if (e.kind == cel::ExprKind::kIdent) return std::string(e.name);
@@ -62,7 +65,7 @@ class GuardWriter {
     return owner.empty() ? owner : owner + "." + std::string(e.name);
   }
 
-  // The paths to the fields that evaluating the node always reads.
+  // Adds to `out` the paths that need a guard and that evaluating the node always reads.
   void CollectPaths(cel::ExprId id, std::set<std::string>& out) const {
     const cel::Expr& e = ast_.node(id);
     if (e.kind == cel::ExprKind::kComprehension)
@@ -81,8 +84,8 @@ class GuardWriter {
 
   const cel::Ast& ast_;
   const std::set<std::string>& fields_;
-  std::set<std::string> tested_;                     // by the author, with has()
-  std::map<std::uint32_t, std::string> insertions_;  // by offset
+  std::set<std::string> tested_;  // The paths that the expression already tests with has().
+  std::map<std::uint32_t, std::string> insertions_;  // the text to insert at each offset
 };
 
 }  // namespace

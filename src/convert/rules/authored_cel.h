@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_CONVERT_RULES_AUTHORED_CEL_H_
 #define PORTCULLIS_CONVERT_RULES_AUTHORED_CEL_H_
 
-// A classic rule fails if one of its CEL expressions reads an absent field. A CEL policy reports an
-// error instead, which an Audit policy does not count as a violation. Pure.
+// Edits the CEL expressions that a classic rule already contains. Such a rule fails if an
+// expression reads a missing field. A CEL policy reports an error instead, which an Audit policy
+// does not count as a violation, so guards are added. The functions are pure.
 
 #include <functional>
 #include <set>
@@ -11,18 +12,21 @@
 
 namespace portcullis::convert {
 
-// The expression, but false where it would have failed because one of these fields is absent.
+// Returns `expression` with guards that make it false, instead of an error, if one of `fields` is
+// missing. For example:
 //
 //   object.spec.rules.all(r, f(r))   becomes   has(object.spec.rules) && object.spec.rules.all(...)
 std::string WithGuards(const std::string& expression, const std::set<std::string>& fields);
 
-// A name in an expression, with the field that is selected from it: `object.spec`, or `params`.
+// An identifier in an expression and the field that is selected from it, such as `object` and
+// `spec`.
 struct Reference {
   std::string name;
-  std::string field;  // empty if none is, or only an optional one
+  std::string field;  // empty if no field is selected, or only with `.?`
 };
 
-// The expression with each reference as `change` leaves it. Everything else stays as it is written.
+// Returns `expression` after letting `change` edit each Reference in it. All other text stays as
+// written.
 std::string WithReferencesChanged(const std::string& expression,
                                   const std::function<void(Reference&)>& change);
 

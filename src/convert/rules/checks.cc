@@ -1,4 +1,5 @@
-// It mirrors src/policy/kyverno/classic/validate.cc.
+// Translates the checks of a `validate` rule. The results must agree with
+// src/policy/kyverno/classic/validate.cc.
 
 #include "convert/rules/checks.h"
 
@@ -17,7 +18,8 @@ namespace {
 
 using doc::Value;
 
-// A message never decides, so one that cannot be converted does not decline the policy. Null then.
+// Translates a message, or returns null if that is not possible. The policy is still converted
+// then, because a message never affects the result.
 Expr MessageOf(std::string_view text, const Scope& scope) {
   std::optional<base::Error>& refusal = scope.job().refusal();
   if (refusal) return nullptr;
@@ -38,7 +40,7 @@ Expr MessageOf(std::string_view text, const Scope& scope) {
   return is_usable ? out : nullptr;
 }
 
-// The rule's message, and those of the conditions that hold.
+// Returns the rule's message, followed by the messages of the `deny` conditions that are true.
 Expr DenialMessage(const Value& deny, std::string_view text, const Scope& scope) {
   Expr out = MessageOf(text, scope);
   const Value conditions = doc::FieldAt(deny, "conditions");
@@ -69,7 +71,7 @@ Check PatternCheck(const model::Check& owner, const Cases& subject, const Scope&
   out.error = And(When(subject, State::kValue), WhenUnfilled(written, scope));
   out.fails = Where(subject, [&](const Case& one) {
     if (one.state != State::kValue) return Bool(false);
-    // No alternative passes, and not all are skipped.
+    // The check fails if no alternative passes and at least one is not skipped.
     Exprs unmet;
     Exprs failed;
     for (const Value& pattern : is_any ? written.as_list() : std::span(&written, 1)) {
@@ -85,7 +87,8 @@ Check PatternCheck(const model::Check& owner, const Cases& subject, const Scope&
 std::vector<Check> ChecksOn(const model::Check& owner, const Cases& subject, std::string_view text,
                             const Scope& scope);
 
-// Null if no element can have an error.
+// Returns CEL that is true if a loop meets a failing element before one with an error. Returns null
+// if no element can have an error.
 Expr EndsAtFailure(const Case& list, const Case& item, const Expr& applies,
                    const std::vector<Check>& checks) {
   Expr fails = Bool(false);
@@ -184,7 +187,7 @@ Expr FailsFirst(const std::vector<Check>& checks) {
 std::vector<Check> ChecksOf(const model::Check& validate, const Scope& scope) {
   const Job::Place place(scope.job(), "validate");
   std::vector<Check> out;
-  // Checks with one message are one validation.
+  // Consecutive checks with the same message are merged into one validation.
   for (Check& check :
        ChecksOn(validate, scope.request().object, validate.value.StringAt("message"), scope)) {
     Check* last = out.empty() ? nullptr : &out.back();

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CONVERT_RULES_CHECKS_H_
 #define PORTCULLIS_CONVERT_RULES_CHECKS_H_
 
-// The body of a `validate` rule, as the conditions under which it fails.
+// Translates the body of a `validate` rule into the conditions under which it fails.
 
 #include <string>
 #include <vector>
@@ -11,28 +11,33 @@
 
 namespace portcullis::convert {
 
-// Becomes one validation. `fails` is false where `error` is true, except in a loop: one element
-// may fail and another have an error, and the first of them decides.
+// One check, which becomes one validation of the new policy. `fails` and `error` are never both
+// true, except in a loop: one element may fail and another have an error, and the earlier one
+// decides.
 struct Check {
   Expr fails = Bool(false);
   Expr error = Bool(false);
-  Expr message;  // null if the text has no variables, or none that can be converted
+  // The messageExpression. It is null if the message has no variables, or if they cannot be
+  // converted.
+  Expr message;
   std::string text;
-  Expr fails_first = nullptr;      // whether its loop ends at a failure; null: the same as `fails`
-  bool may_fail_as_error = false;  // `fails` includes errors; see MayFailAsError
+  // True if the check's loop meets a failure before any error. If it is null, `fails` applies.
+  Expr fails_first = nullptr;
+  // True if `fails` includes cases that the classic engine reports as errors (see MayFailAsError).
+  bool may_fail_as_error = false;
 };
 
-// Whether a failure comes before any error.
+// Returns CEL that is true if one of the checks fails before any has an error.
 Expr FailsFirst(const std::vector<Check>& checks);
 
-// `pattern`, `anyPattern`, `deny` and `foreach` (checks.cc).
+// Translates `pattern`, `anyPattern`, `deny` or `foreach` into checks (checks.cc).
 std::vector<Check> ChecksOf(const model::Check& validate, const Scope& scope);
 
-// `podSecurity` (pod_security.cc).
+// Translates `podSecurity` into checks (pod_security.cc).
 std::vector<Check> PodSecurityChecks(const doc::Value& settings, const Selection& selection,
                                      View view, Job& job);
 
-// A message on one line, as the API server wants it.
+// Returns `message` on one line, as the API server requires.
 std::string OneLine(std::string_view message);
 std::string ReplacedAll(std::string text, std::string_view from, std::string_view to);
 

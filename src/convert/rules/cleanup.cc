@@ -1,4 +1,5 @@
-// A cleanup policy becomes a DeletingPolicy. It mirrors src/policy/kyverno/classic/cleanup.cc.
+// Converts a cleanup policy into a DeletingPolicy. The result must agree with
+// src/policy/kyverno/classic/cleanup.cc.
 
 #include "convert/language/conditions.h"
 #include "convert/rules/documents.h"
@@ -11,7 +12,8 @@
 namespace portcullis::convert {
 namespace {
 
-// A match block or one of its filters, with the API group that each kind means for cleanup.
+// Returns a match block, or one of its filters, with each ambiguous kind qualified by the API group
+// that a cleanup policy resolves it to.
 doc::Value WithResolvedKinds(doc::Value block, Job& job) {
   base::Arena& arena = job.arena();
   for (const std::string_view list : {"any", "all"}) {
@@ -57,7 +59,7 @@ void ConvertCleanup(const Source& source, Job& job, Drafts& out) {
   reading.selects_namespaces = true;
   const Expr is_excluded = InBlock(MapAt(source.spec, "exclude"), rule.selection, reading, job);
 
-  // There is no request when a schedule is due.
+  // A cleanup runs on a schedule, so there is no admission request.
   Request request;
   request.object = request.object_in_braces = request.old_object = Always(State::kMissing);
   request.policy_namespace = source.ns;
@@ -65,7 +67,7 @@ void ConvertCleanup(const Source& source, Job& job, Drafts& out) {
                           .With("request", Always(Map({})))
                           .With("target", ObjectOf(Name("object"), rule.selection.resources, job))
                           .WithContext(source.spec);
-  // An object on which the conditions cannot be evaluated is kept.
+  // An object is not deleted if the conditions end in an error for it.
   const Verdict verdict = TranslateConditions(source.spec, "conditions", scope);
 
   SpecWriter writer(rule.selection, source, job);

@@ -14,7 +14,8 @@ bool IsNested(const Expr& value) {
          value->op == Op::kMap;
 }
 
-// The API server takes a map for a struct, but no map inside of another.
+// Moves the values of a configuration into variables. An innermost struct becomes a map in one
+// variable, as the API server accepts a map for a struct, but not a map inside another map.
 Expr WithValuesNamed(const Expr& part, int stage) {
   Exprs args = part->args;
   for (std::size_t i = 1; i < args.size(); i += 2) {
@@ -77,7 +78,8 @@ Expr ConfigurationOf(const Shape& shape, const std::string& type, const Exprs& k
   for (std::size_t i = 0; i < args.size(); i += 2) {
     const bool is_constant = args[i]->op == Op::kString;
     if (is_map) {
-      // Two computed keys could be the same, which is an error in CEL.
+      // A computed key is allowed only as the sole key. Two keys could turn out equal, which is an
+      // error in CEL.
       if (IsNested(args[i + 1]) || (!is_constant && args.size() > 2)) return nullptr;
       continue;
     }

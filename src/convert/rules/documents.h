@@ -18,7 +18,7 @@ using doc::MapWithoutEmptyContainers;
 
 inline constexpr std::string_view kCelPolicyVersion = "policies.kyverno.io/v1";
 
-// `{enabled: VALUE}`, or null where that is the default.
+// Returns `{enabled: VALUE}`, or null if `value` is the default.
 inline doc::Value Switch(base::Arena& arena, bool value, bool by_default) {
   return value == by_default
              ? doc::Value()

@@ -1,5 +1,5 @@
-// A classic PolicyException becomes one of policies.kyverno.io for each set of conditions. It
-// mirrors src/policy/kyverno/classic/exceptions.cc.
+// Converts a classic PolicyException into exceptions of policies.kyverno.io, one for each distinct
+// set of match conditions. The results must agree with src/policy/kyverno/classic/exceptions.cc.
 
 #include <algorithm>
 #include <cstdint>
@@ -34,8 +34,9 @@ std::vector<std::string> RuleNamesFor(const model::Exception& exception, const S
   return out;
 }
 
-// An exception names the rules for controllers one by one: `autogen-check-image`. One for
-// containers need not.
+// Returns CEL that is true for the requests whose rule is among an exception's `names`. Generated
+// rules for Pod controllers, such as `autogen-check-image`, must be named separately, unless the
+// exception is for single containers.
 Expr NamesRule(const std::vector<std::string>& names, bool for_containers, const Rule& rule) {
   const auto is_own = [&](const std::string& name) { return base::WildcardMatch(name, rule.name); };
   if (for_containers && std::ranges::any_of(names, is_own)) return Bool(true);
@@ -54,9 +55,9 @@ Expr NamesRule(const std::vector<std::string>& names, bool for_containers, const
       Select(SubjectOf(rule.selection, View::kRequest), "kind", false, Type::kString), kinds);
 }
 
-// Anchors and preconditions may become a part of a validation, which does not see exempt
-// containers. If they look for one, its exception would switch the new policy off. A
-// precondition may also look through an entry of the context.
+// Returns true if the rule's anchors, preconditions or context entries look at containers. After
+// conversion they may be part of a validation, which does not see exempt containers. Exempting the
+// container that they look for would then switch off the whole policy.
 bool HasGuardOnContainers(const Rule& rule, const Source& source) {
   const auto is_guard = [](std::string_view place) {
     return place.starts_with("preconditions") || place.starts_with("celPreconditions") ||
@@ -73,7 +74,8 @@ bool HasGuardOnContainers(const Rule& rule, const Source& source) {
                              guards_containers);
 }
 
-// The exception's match conditions for the requests of one rule; null if it exempts none.
+// Returns the new exception's match conditions for the requests of one rule, or null if it exempts
+// none of them.
 Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const Source& source,
                     Job& job) {
   // The conditions of an exception are about the controller itself, and not about its Pod.
@@ -85,7 +87,8 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
   reading.selects_namespaces = true;
   reading.has_own_labels = !writes;
   const Job::Place place(job, "spec", false);
-  // `policyRefs` has no namespace, and would also mean the policies of that name in other ones.
+  // Test the namespace too, because `policyRefs` has none and would also match policies of the same
+  // name in other namespaces.
   const Expr is_own =
       source.ns.empty() || source.is_native
           ? Bool(true)
@@ -100,8 +103,9 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
         "trigger");
   SpecWriter writer(rule.selection, source, job);
   std::vector<Value> out;
-  // An exception that cannot be evaluated exempts nothing, but stops a rule that writes. In a
-  // native policy, a condition without a name gets that of its exception.
+  // If an exception's conditions end in an error, it exempts nothing, but a generate or
+  // mutate-existing rule does not run. For a native policy the conditions get no name, so that they
+  // take the exception's name.
   for (const auto& [name, test] :
        {std::pair{"match", matches},
         std::pair{"conditions", writes ? Or(verdict.holds, verdict.error) : verdict.holds}}) {
@@ -114,7 +118,8 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
   return doc::MakeList(job.arena(), out);
 }
 
-// A time to live counts from the creation of its object, and so would start again.
+// Turns the exception's time to live into a fixed end time, if that is known. A time to live counts
+// from an object's creation, so it would start again for the new exception.
 Value WithSameEnd(const Value& converted, const Value& exception, Job& job) {
   const auto ttl = policy::kyverno::ReadTimeToLive(exception, 0);
   if (!ttl || !ttl->error.empty()) return converted;

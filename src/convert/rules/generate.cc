@@ -1,4 +1,5 @@
-// A `generate` rule becomes a GeneratingPolicy. It mirrors src/policy/kyverno/classic/generate.cc.
+// Converts a `generate` rule into a GeneratingPolicy. The result must agree with
+// src/policy/kyverno/classic/generate.cc.
 
 #include <algorithm>
 #include <cctype>
@@ -29,7 +30,8 @@ bool IsClone(const model::Generation& part) {
          !doc::Items(part.clone_list.value, "kinds").empty();
 }
 
-// A label value or a kind in a command. One that is none must not become syntax of the shell.
+// Returns `text` if it is safe as a label value or kind in a shell command, and otherwise
+// `placeholder`.
 std::string WordOr(const std::string& text, const char* placeholder) {
   const auto is_plain = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '.' || c == '_' || c == '-';
@@ -37,7 +39,8 @@ std::string WordOr(const std::string& text, const char* placeholder) {
   return !text.starts_with('-') && std::ranges::all_of(text, is_plain) ? text : placeholder;
 }
 
-// As kubectl takes them: `Secret,Role.rbac.authorization.k8s.io`.
+// Returns the generated kinds as an argument for kubectl, such as
+// `Secret,Role.rbac.authorization.k8s.io`.
 std::string GeneratedResources(const model::Generation& generate) {
   std::set<std::string> names;
   for (const model::Generation& one : generate.parts()) {
@@ -80,7 +83,7 @@ class GenerationTranslator {
                                                     : List({Call("dyn", {Data()})})};
     if (source_.ns.empty()) args.insert(args.begin(), ns);
     const Expr apply = Call("generator.Apply", std::move(args), Type::kBool);
-    // An object is not copied onto itself.
+    // Skip the clone if its source and target are the same object.
     const Value& from = clone.size() != 0 ? clone : list;
     return from.size() == 0 || IsRenamed(clone)
                ? apply
@@ -114,7 +117,8 @@ class GenerationTranslator {
     return ValueOf(scope_.Fill(object.Build(arena)));
   }
 
-  // The arguments of resource.Get and resource.List, up to the namespace.
+  // Returns the first arguments of resource.Get and resource.List: the apiVersion, the resource
+  // and, for a ClusterPolicy, the namespace.
   Exprs Where(const std::string& kind, const Value& from) const {
     if (HasVariables(Value::String(kind))) job_.Decline("the kind to clone is computed");
     const std::vector<Resource> resources = ResourcesOf(kind, job_);
@@ -133,7 +137,8 @@ class GenerationTranslator {
     return clone.size() != 0 && clone.StringAt("name") != spec_.StringAt("name");
   }
 
-  // A copy under another name is data to a GeneratingPolicy, which does not watch its source.
+  // Builds a clone that has another name than its source. A GeneratingPolicy treats such a copy as
+  // plain data, and does not watch its source.
   Expr Renamed(const Expr& lookup) const {
     const std::string_view kind = spec_.StringAt("kind");
     if (synchronizes_ || (kind != "Secret" && kind != "ConfigMap"))
@@ -200,12 +205,14 @@ std::vector<Expr> GenerationsOf(const model::Generation& generate, const Source&
     const Job::Place in_loop(scope.job(), loop.name());
     const ForEachLoop each = LoopOf(loop.value, scope);
     const GenerationTranslator one(loop.value, synchronizes, source, each.scope);
-    // `filter`, because `||` does not promise to leave its other side unevaluated.
+    // Select the elements with `filter`, because `||` might still evaluate the generator call on
+    // its other side.
     const Expr chosen = Loop("filter", each.list, each.item.value, each.applies);
     const Expr made = Loop("map", chosen, each.item.value, one.Apply());
     if (Count(made, each.index) != 0)
       scope.job().Decline("elementIndex is only converted in mutations");
-    Node size;  // not folded: the calls are what it is for
+    // Build the node directly, because Size() would optimise away the loop and its generator calls.
+    Node size;
     size.op = Op::kCall;
     size.text = "size";
     size.args = {made};
@@ -215,7 +222,8 @@ std::vector<Expr> GenerationsOf(const model::Generation& generate, const Source&
   return out;
 }
 
-// Whether a match condition can tell two writes of the same object apart.
+// Returns true if a match condition reads the operation, the user, the old object or other data
+// that differs between two writes of the same object.
 bool HasConditionOnRequest(const Value& spec) {
   constexpr std::string_view kOfRequest[] = {"oldObject",         "request/oldObject",
                                              "request/operation", "request/userInfo",
@@ -228,7 +236,8 @@ bool HasConditionOnRequest(const Value& spec) {
   return false;
 }
 
-// Kubernetes deletes such objects with their trigger, whatever the policy says.
+// Returns true if the trigger is a Namespace and the rule generates into it. Kubernetes then
+// deletes the generated objects with their trigger, whatever the policy says.
 bool GeneratesInsideTrigger(const Rule& rule, const Scope& scope) {
   const auto is_namespace = [](const Resource& one) { return one.kind == "Namespace"; };
   const model::Generation& generate = rule.decoded.generate;
@@ -241,8 +250,9 @@ bool GeneratesInsideTrigger(const Rule& rule, const Scope& scope) {
       kNames, [&](std::string_view name) { return Same(target, ValueOf(scope.FillText(name))); });
 }
 
+// Declines a synchronized rule if the new policy would delete objects that the classic rule keeps.
 // A synchronized GeneratingPolicy deletes its objects with their trigger. In Kyverno it also does
-// so at each update of the trigger that it does not match. A classic rule may keep them.
+// so at each update of the trigger that it does not match.
 void RequireSameDeletions(const Rule& rule, const Value& spec, const Source& source,
                           const Scope& scope) {
   const Selection& selection = rule.selection;
@@ -288,9 +298,9 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
   Verdict preconditions = when.preconditions;
   if (!IsFalse(Simplify(preconditions.error, when.selected())))
     job.Differs(synchronizes ? difference::kFailingTriggers : difference::kSkippedTriggers);
-  // A classic rule leaves alone a trigger on which its preconditions cannot be evaluated. A
-  // synchronized policy that skipped it would delete its objects, so that one must fail instead,
-  // and not in a match condition, where the error would deny the trigger.
+  // A classic rule does nothing if its preconditions end in an error. A synchronized policy must
+  // not skip such a trigger, as that would delete its objects. So it fails in its generate
+  // expression instead. An error in a match condition would deny the trigger.
   if (!synchronizes) preconditions.error = Bool(false);
   rest = And(rest, writer.Require("preconditions", Or(preconditions.holds, preconditions.error)));
   if (!IsTrue(rest)) writer.RequireOfEngine("applies", rest);
@@ -305,7 +315,7 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
       BoolAt(generate, "generateExisting",
              BoolAt(source.spec, "generateExisting",
                     BoolAt(source.spec, "generateExistingOnPolicyUpdate", false)));
-  // A classic rule never deletes its clones with the policy.
+  // A classic rule keeps its clones when the policy is deleted, so the new policy must orphan them.
   const bool has_clones = std::ranges::any_of(rule.decoded.generate.parts(), IsClone);
   const Value evaluation = MapWithoutEmptyContainers(
       arena, {{"admission", Switch(arena, BoolAt(source.spec, "admission", true), true)},
@@ -331,7 +341,9 @@ bool IsSynchronized(const Draft& draft) {
   return BoolAt(MapAt(draft.rules[0].body, "generate"), "synchronize", false);
 }
 
-// The test makes it fail, and not change another rule, if the stored policy has another order.
+// Returns a JSON Patch that sets `orphanDownstreamOnPolicyDelete` in the rules of `drafts`. Its
+// `test` operations make it fail, instead of changing the wrong rule, if the stored policy has
+// another order.
 std::string OrphaningPatch(const Source& source, const std::vector<const Draft*>& drafts) {
   const auto rules = doc::Items(source.spec, "rules");
   std::vector<std::string> operations;
@@ -366,7 +378,8 @@ std::vector<std::string> RulesUnsafeInKyverno(const Drafts& drafts, const Source
     if (!IsSynchronized(draft)) continue;
     const analysis::Rule rule = analysis::ClassicRule(source.document, draft.rules[0].body);
     const auto may_have_data = [&rule](const std::string& text) {
-      const std::string kind = text.substr(text.rfind('/') + 1);  // a cloneList has "v1/Secret"
+      // Keep only the kind, as a cloneList has entries like "v1/Secret".
+      const std::string kind = text.substr(text.rfind('/') + 1);
       return !analysis::IsKnown(kind) || HasVariables(Value::String(kind)) ||
              analysis::IsIrreplaceableKind(kind, rule.IsRandom());
     };

@@ -16,7 +16,7 @@ namespace {
 
 using doc::Value;
 
-// The steps of a JSON pointer, still escaped. Slashes in variables do not count.
+// Splits a JSON pointer into its steps, which stay escaped. Slashes inside `{{ }}` do not split.
 std::vector<std::string> TokensOf(std::string_view pointer) {
   std::vector<std::string> out;
   for (const variables::Piece& piece : variables::ScanText(pointer).pieces) {
@@ -56,7 +56,8 @@ class JsonPatchTranslator {
     for (const std::string& token : TokensOf(pointer)) keys.push_back(KeyOf(token));
     if (op == "add" && Same(keys.back(), Int(-1))) keys.back() = Text("-");
     Cases value = target_.object;
-    Shape shape = ShapeOf(value);  // by the schema, also below a parent that the patch makes
+    // The shape follows the schema, so it is known even below a parent that the patch creates.
+    Shape shape = ShapeOf(value);
     Expr path = target_.path;
     for (std::size_t i = 0; i < keys.size(); ++i) {
       const bool is_index = keys[i]->type == Type::kInt || Is(keys[i], Op::kString, "-");
@@ -103,7 +104,8 @@ class JsonPatchTranslator {
     return ValueOf(scope_.FillText(text));
   }
 
-  // What later operations find at the path. It replaces all that was known below it.
+  // Records the value that later operations find at `path`, and forgets all that was known below
+  // it.
   void Remember(const Expr& path, const Cases& value) {
     if (path->op == Op::kString) {
       const std::string below = Text(path->text + "/")->key;
@@ -114,12 +116,13 @@ class JsonPatchTranslator {
     written_[path->key] = value;
   }
 
-  // Makes a missing parent.
+  // Adds an operation that creates the parent at `path` if it is missing.
   void Create(const Expr& path, Cases& value, bool is_list, const Expr& key) {
     const Expr is_missing = Not(When(value, State::kValue));
     if (IsFalse(is_missing)) return;
     const Expr empty = is_list ? List({}) : Map({});
-    // An item beyond the end of its list is not made.
+    // Do not create a missing list item, or an empty list in which the next index would be out of
+    // range.
     if (!is_item_ && (!is_list || key->op != Op::kInt || key->number == 0))
       out_.steps.push_back({OnlyIf(is_missing, Operation("add", path, empty))});
     value = Choose(is_missing, Always(empty), value);
@@ -134,7 +137,8 @@ class JsonPatchTranslator {
       if (!is_item_ && !Is(key, Op::kString, "-")) return Member(one, key);
       if (one.state != State::kValue) return Always(State::kNull);
       if (one.is(Type::kMap)) return job_.Decline("a number in a path is the key of a map");
-      // Of the item that `-` adds, only the shape matters.
+      // `-` refers to an item that does not exist yet, so a placeholder with the right shape is
+      // enough.
       if (!is_item_) return Always(Name("new"), one.shape.Item());
       for (const Element& element : target_.elements) {
         if (Same(key, element.index) && Same(Simplify(element.list, one.when), one.value))
@@ -145,7 +149,8 @@ class JsonPatchTranslator {
     }));
   }
 
-  // In quotes a variable gives a string. Without, YAML reads what it gives.
+  // Translates the `value` of a patch operation. A variable in quotes gives a string. Without
+  // quotes, the substituted text is parsed as YAML.
   Expr Filled(const Value& value, const Shape& shape) const {
     if (!HasVariables(value)) return Literal(value);
     if (value.is_string()) {
@@ -176,9 +181,10 @@ class JsonPatchTranslator {
   const Scope& scope_;
   Job& job_;
   Patch out_;
-  std::map<std::string, Cases> written_;  // by the key of the path
-  std::vector<std::string> shifted_;      // lists that gained or lost an item before their end
-  bool is_item_ = false;                  // the last step was an index
+  // The values that earlier operations wrote, by the Node::key of their path.
+  std::map<std::string, Cases> written_;
+  std::vector<std::string> shifted_;  // lists that gained or lost an item before their end
+  bool is_item_ = false;              // true if the last path step was a list index
 };
 
 }  // namespace

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_RULES_LOOPS_H_
 #define PORTCULLIS_CONVERT_RULES_LOOPS_H_
 
-// One entry of `foreach` in a rule that mutates or generates. There, a missing list and a
-// precondition that cannot be evaluated are errors.
+// The translation of one `foreach` entry in a rule that mutates or generates. In such rules, a
+// missing list and a precondition that cannot be evaluated are errors.
 
 #include "convert/language/scope.h"
 
@@ -12,11 +12,11 @@ struct ForEachLoop {
   Expr list;
   Case item;
   Expr index;
-  Scope scope;  // with the element and the loop's context
+  Scope scope;  // includes `element` and the loop's context entries
   Expr applies;
   Expr error;
 
-  // Whether `test` holds for some element to which the loop applies.
+  // Returns CEL that is true if `test` holds for some element that meets the loop's preconditions.
   Expr ForSome(const Expr& test) const {
     return Loop("exists", list, item.value, And(applies, test));
   }
@@ -24,7 +24,8 @@ struct ForEachLoop {
 
 ForEachLoop LoopOf(const doc::Value& loop, const Scope& outer);
 
-// The `list` of a loop. What is no list is one element, and null is none.
+// Converts the value of a `foreach`'s `list` to a list. Null becomes an empty list, and any other
+// single value a list with one element.
 Cases ListOf(const Cases& value);
 
 }  // namespace portcullis::convert

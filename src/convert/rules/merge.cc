@@ -46,7 +46,8 @@ Value WithNamesAsConditions(const Value& patch, base::Arena& arena) {
   }
   doc::MapBuilder members;
   for (const doc::MapEntry& entry : patch.as_map()) {
-    // Below a condition is a pattern, or what is to be added.
+    // Leave the value of an anchored key unchanged, as it is a pattern or a value to add, unless it
+    // contains `+( )`.
     const bool is_pattern = ReadAnchor(entry.key.as_string()).anchor != Anchor::kNone &&
                             !HasAnchor(entry.value, {Anchor::kAddIfMissing});
     members.Set(entry.key, is_pattern ? entry.value : WithNamesAsConditions(entry.value, arena));
@@ -54,7 +55,7 @@ Value WithNamesAsConditions(const Value& patch, base::Arena& arena) {
   return members.Build(arena);
 }
 
-// Whether something is left of the patch when the anchors have nothing to add.
+// Returns true if the patch sets some field that is not under an anchor.
 bool HasPlainPart(const Value& patch) {
   if (!HasAnyAnchor(patch)) return true;
   if (patch.is_list()) return std::ranges::any_of(patch.as_list(), HasPlainPart);
@@ -63,12 +64,12 @@ bool HasPlainPart(const Value& patch) {
   });
 }
 
-// A part of the patch at its place in the object.
+// The place in the object to which a part of the merge patch applies.
 struct Site {
-  Cases value;  // a value, or null if there is none
+  Cases value;  // the object's current value there, or null if it has none
   Expr path;
   MergePlace place;
-  std::string type = "Object";  // in an ApplyConfiguration
+  std::string type = "Object";  // the type name of this place in an ApplyConfiguration
 
   Expr is_present() const { return When(value, State::kValue); }
   bool EndsWith(std::string_view steps) const {
@@ -76,12 +77,13 @@ struct Site {
   }
 };
 
-// What a part of the patch does. Its steps only count where it applies.
+// The translation of one part of a merge patch. Its steps take effect only if `applies` is true.
 struct Resolved {
   Expr applies = Bool(true);
-  Expr fails_globally = Bool(false);  // because of a global anchor
+  Expr fails_globally = Bool(false);  // true if a global anchor cancels the whole patch
   PatchSteps steps;
-  Expr configuration = nullptr;  // null: it sets nothing
+  // The same change as an ApplyConfiguration, or null if it sets nothing.
+  Expr configuration = nullptr;
 
   void Then(const Resolved& next) {
     fails_globally = Or(fails_globally, And(applies, next.fails_globally));
@@ -113,10 +115,11 @@ class MergeTranslator {
   bool is_configuration() const { return is_configuration_; }
 
  private:
-  // Notes whether an ApplyConfiguration can do what was just translated.
+  // Records whether an ApplyConfiguration can express the part that was just translated.
   void Configurable(bool can) { is_configuration_ = is_configuration_ && can; }
 
-  // In a loop, it can only set the fields of the element itself.
+  // Records whether an ApplyConfiguration can set this field. Inside a `foreach`, it can only set
+  // fields of the element itself.
   void Sets(const Site& site, const Cases& value) {
     Configurable(FitsField(ShapeOf(site.value), value) &&
                  (items_ != 0 || target_.elements.empty()));
@@ -144,7 +147,7 @@ class MergeTranslator {
         job_.Decline(
             "a variable in the patch could hold a map or list to merge",
             "name each key in the patch, or pass the CRD with --crd if the field is a scalar");
-      // What takes the place of a string becomes one.
+      // A value that replaces an existing string is converted to a string.
       if (one.is(Type::kString) || (old.type != Type::kString && !old.is_quantity))
         return Always(one.value, one.shape);
       return one.is(Type::kAny)
@@ -158,19 +161,21 @@ class MergeTranslator {
             .configuration = ValueOf(value)};
   }
 
-  // A merge leaves out a member whose variable is null.
+  // Returns CEL that is true if `patch` is a variable whose value is null. A merge leaves out such
+  // a member.
   Expr IsNull(const Value& patch) const {
     return patch.is_string() ? When(scope_.Fill(patch), State::kNull) : Bool(false);
   }
 
-  // It also leaves out an item whose key is null.
+  // Returns CEL that is true if a list item's merge key is null. A merge leaves out such an item.
   Expr HasNullKey(const Value& item, const MergePlace& list) const {
     if (list.list != MergePlace::List::kByKeys) return Bool(false);
     return IsNull(doc::FieldAt(item, list.keys[0]));
   }
 
-  // The value that the patch gives where there is none. Null: nothing. A list without keys is not
-  // merged but copied, so inside of one (`is_copied`) a variable that is null stays.
+  // Returns the value that the patch creates if the object has none at this place, or null if it
+  // creates nothing. A list without merge keys is copied and not merged, so inside one
+  // (`is_copied`) null variables are kept.
   Expr Fresh(const Value& patch, const MergePlace& place, bool is_copied = false) {
     if (patch.is_null()) return nullptr;
     if (!patch.is_map() && !patch.is_list())
@@ -205,7 +210,7 @@ class MergeTranslator {
     return Map(std::move(parts));
   }
 
-  // Whether the patch makes something where there is nothing.
+  // Returns true if the patch creates a value when the object has none at this place.
   bool Creates(const Value& patch) const {
     if (patch.is_null()) return false;
     if (!HasAnyAnchor(patch)) return true;
@@ -217,7 +222,8 @@ class MergeTranslator {
     });
   }
 
-  // Anchors that mean nothing in a patch are a part of the key.
+  // Splits a key of the patch into its anchor and name. An anchor that has no meaning in a patch
+  // stays part of the name.
   pattern::AnchoredKey KeyOf(const doc::MapEntry& entry) const {
     const std::string_view raw = entry.key.as_string();
     if (raw == "$patch")
@@ -269,7 +275,8 @@ class MergeTranslator {
     return out;
   }
 
-  // `identity` is the key by which a list item was found, and need not be written or tested.
+  // Translates a map of the patch. If the map is a list item, `identity` is the key that identified
+  // it, which is neither written nor tested again.
   Resolved ResolveMap(const Value& patch, const Site& site, std::string_view identity = {}) {
     Resolved out;
     for (const Anchor anchor : {Anchor::kGlobal, Anchor::kCondition}) {
@@ -302,7 +309,8 @@ class MergeTranslator {
     return out;
   }
 
-  // The configuration of a list, if `one` changes the containers for which `is_changed` holds.
+  // Sets the ApplyConfiguration of a container list in `out`. It applies the change `one` to each
+  // container for which `is_changed` is true.
   void ConfigureItems(const Element& each, const Expr& is_changed, const Resolved& one,
                       const Site& list, Resolved& out) {
     if (one.configuration == nullptr) return;
@@ -324,7 +332,8 @@ class MergeTranslator {
     return out;
   }
 
-  // The element of an enclosing loop over this list, if the item names it.
+  // Returns the element of an enclosing `foreach` over `list` if the patch's `item` is named after
+  // that element, and otherwise null.
   const Element* ElementNamed(const Value& item, const Expr& list) const {
     const Value* name = item.Find("name") != nullptr ? item.Find("name") : item.Find("(name)");
     if (name == nullptr || !HasVariables(*name)) return nullptr;
@@ -340,7 +349,8 @@ class MergeTranslator {
     return {{element.item}, Below(list.path, element.index), list.place.Item(), list.type};
   }
 
-  // Whether an item of the object has the keys of the patch's item.
+  // Returns CEL that is true if `other`, an item of the object, has the same merge keys as the
+  // patch's `item`.
   Expr HasKeys(const Value& item, const Case& other, std::span<const std::string_view> keys) const {
     Exprs tests;
     for (const std::string_view key : keys) {
@@ -357,7 +367,8 @@ class MergeTranslator {
     return And(tests);
   }
 
-  // `if_all` is what moves if `item` changes every container to which it is applied.
+  // Records whether Kyverno's merge would reorder containers or `env` entries. `if_all` is recorded
+  // if `item` changes every container to which it is applied.
   void NoteMove(const Value& item, const Site& list, const Case& container, const Expr& changes,
                 Moved if_all) {
     const bool is_init = list.EndsWith("/spec/initContainers");
@@ -371,7 +382,8 @@ class MergeTranslator {
     moved = std::max(moved, changes_all ? if_all : Moved::kSome);
   }
 
-  // One item of the patch against the items of the object. Gives when it is new.
+  // Translates merging one list item of the patch into the object's items. Returns CEL that is true
+  // if the item must be added as a new one.
   Expr ResolveItem(const Value& item, const Site& site, const Case& list, bool is_ordered,
                    Resolved& out) {
     static constexpr std::string_view kName[] = {"name"};
@@ -391,7 +403,7 @@ class MergeTranslator {
     const Element each{list.value, ItemOf(list), NewLocal("i", Type::kInt)};
     const Expr is_meant = is_named ? HasKeys(item, each.item, keys) : Bool(true);
     Resolved one = ResolveInItem(item, SiteOf(each, site), is_named ? keys[0] : "");
-    // Every container has a name.
+    // Simplify with the fact that every container has a name.
     if (site.EndsWith("ontainers"))
       one.applies = Simplify(one.applies, Not(Equal(Select(each.item.value, "name"), Text(""))));
     const bool was_configuration = is_configuration_;
@@ -414,7 +426,7 @@ class MergeTranslator {
     Expr operations = List({});
     for (const PatchStep& step : one.steps) operations = Plus(operations, step.operations);
     Expr is_changed = And(is_meant, one.applies);
-    // A variable may be listed twice, and a merge changes the first.
+    // An environment variable may be listed twice, and a merge changes only the first.
     if (is_named && site.EndsWith("/env") && !site.place.keys.empty()) {
       const Expr other = NewLocal("e");
       const Expr names = Loop("map", list.value, other, Select(other, "name"));
@@ -431,10 +443,12 @@ class MergeTranslator {
     return HasAnyAnchor(item) ? Bool(false) : And(Not(HasNullKey(item, site.place)), is_new);
   }
 
-  // Moves the items of the object that `named` lists to the front, in that order.
+  // Returns operations that move the object's items that are listed in `named` to the front, in
+  // that order.
   Expr Moves(std::span<const Value> named, const Site& site, const Case& list) {
     if (Same(list.value, List({}))) return List({});
-    Exprs positions;  // negative for a new item
+    // The current index of each item in `named`, or a negative number if it is new.
+    Exprs positions;
     for (const Value& item : named) {
       const Case other = ItemOf(list);
       const Expr is_meant =
@@ -452,7 +466,8 @@ class MergeTranslator {
     const Expr i = NewLocal("i", Type::kInt);
     const Expr found = Method(Loop("filter", List(positions), i, Binary(">=", i, Int(0))),
                               "distinct", {}, Type::kList);
-    // Each item that has been moved past this one has pushed it back.
+    // An item's index has grown by one for each item that an earlier operation moved from behind it
+    // to the front.
     const Expr order = NewLocal("order", Type::kList);
     const Expr from = NewLocal("at", Type::kInt);
     const Expr to = NewLocal("to", Type::kInt);
@@ -521,7 +536,7 @@ class MergeTranslator {
   Moved moved_others_ = Moved::kNoneOrAll;
   bool adds_in_list_ = false;
   bool is_configuration_ = true;
-  int items_ = 0;  // of lists, around the current place
+  int items_ = 0;  // the number of list items that enclose the current place
 };
 
 }  // namespace

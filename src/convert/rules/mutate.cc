@@ -1,4 +1,5 @@
-// `mutate` rules become MutatingPolicies. It mirrors src/policy/kyverno/classic/mutate.cc.
+// Converts `mutate` rules into MutatingPolicies. The results must agree with
+// src/policy/kyverno/classic/mutate.cc.
 
 #include <algorithm>
 
@@ -22,12 +23,14 @@ namespace {
 
 using doc::Value;
 
-// When a policy is installed, Kyverno makes up an UPDATE without an old object for every object of
-// the target's kind. Each would then be its own trigger, and be changed.
+// This condition rejects the fake UPDATE without an old object that Kyverno sends for every object
+// of the target's kind when a policy is installed. Otherwise each such object would be its own
+// trigger, and be changed.
 constexpr std::string_view kHasTrigger =
     "request.operation != 'UPDATE' || dyn(request).?oldObject.orValue(null) != null";
 
-// Steps under one condition are written under it once.
+// Joins the steps into one list of operations. Consecutive steps with the same condition share one
+// test of it.
 Expr Concatenation(const PatchSteps& steps) {
   Expr out = List({});
   Expr run = List({});
@@ -62,13 +65,15 @@ Patch LoopPatch(const model::Change& loop, PatchTarget target, const Scope& oute
     out.configuration = inner.configuration;
     out.applies = inner.applies;
   }
-  // Moving each to the front restores their order, if the last one goes first.
+  // Kyverno moves each changed item to the front. That keeps the order only if the loop runs
+  // backwards over all items.
   for (Moved Patch::* const list : {&Patch::moved, &Patch::moved_others}) {
     if (inner.*list == Moved::kSome ||
         (inner.*list == Moved::kElement && !(loop.descends && IsTrue(each.applies))))
       out.*list = Moved::kSome;
   }
-  // What does not depend on the element is done once. The other steps keep their order.
+  // A step that does not depend on the element runs once, outside the loop. The other steps keep
+  // their order.
   PatchSteps repeated;
   const auto flush = [&] {
     const bool is_ordered = std::ranges::any_of(repeated, &PatchStep::depends_on_order);
@@ -108,7 +113,8 @@ Patch PatchOf(const model::Change& owner, const PatchTarget& target, const Scope
   return TranslateJsonPatch(owner.json_patch.text(), target, scope);
 }
 
-// Which lists are merged by keys. All selected kinds must agree on that, which the search checks.
+// Returns the root of the merge rules for this resource, which say which lists are merged by keys.
+// All selected kinds must agree on that, which the comparison with the original checks.
 patch::MergePlace PlaceOf(const Resource& resource, base::Arena& arena) {
   const std::string version =
       resource.known != nullptr
@@ -130,7 +136,7 @@ Expr IsUpdate(const Selection& selection) {
   return Equal(Select(Name("request"), "operation", false, Type::kString), Text("UPDATE"));
 }
 
-// Whether `object` is a stored Pod or Job, whose lists must not be reordered.
+// Returns CEL that is true if `object` is a stored Pod or Job, whose lists must not be reordered.
 Expr HasFixedPositions(const Selection& selection, const Expr& is_stored) {
   const auto is_fixed = [](const Resource& one) { return one.kind == "Pod" || one.kind == "Job"; };
   const auto may_be = [&](const Resource& one) { return is_fixed(one) || one.kind == "*"; };
@@ -140,7 +146,7 @@ Expr HasFixedPositions(const Selection& selection, const Expr& is_stored) {
   return And(is_stored, In(kind, List({Text("Pod"), Text("Job")})));
 }
 
-// The JSON pointer to the Pod or its template.
+// Returns CEL for the JSON pointer to the Pod template of a controller, or "" for a Pod.
 Expr PodPath() {
   const Expr kind = Select(Name("object"), "kind", false, Type::kString);
   return Variable("podPath",
@@ -149,10 +155,11 @@ Expr PodPath() {
                         Text("/spec/template"))));
 }
 
-// Each entry of `foreach` is a mutation of its own, because it sees what the one before it made.
+// Writes the `mutations` of a policy. Each `foreach` entry becomes a separate mutation, because it
+// must see the result of the entry before it.
 class MutationWriter {
  public:
-  // Gives the target and the variables as they are at this stage.
+  // Returns the target and the variables as they are after `stage` mutations.
   using Setting = std::function<std::pair<PatchTarget, Scope>(int stage)>;
 
   MutationWriter(SpecWriter& writer, const Source& source, Job& job)
@@ -160,7 +167,8 @@ class MutationWriter {
 
   int stage() const { return static_cast<int>(mutations_.size()); }
 
-  // `changed` are the resources of the objects that it changes.
+  // Adds the mutations for one classic `mutate` block. `changed` holds the resources that it
+  // mutates.
   void Add(const model::Change& mutate, Expr guard, const Selection& changed,
            const Setting& setting) {
     const Job::Place place(job_, "mutate");
@@ -223,7 +231,8 @@ Expr AsGuard(const Verdict& preconditions) {
   return FailingIf(preconditions.error, preconditions.holds);
 }
 
-// What all rules of a group select. Those for controllers must be the same for all.
+// Returns the union of what the rules select. Declines the policy unless they all handle Pod
+// controllers in the same way.
 Selection JointSelection(const std::vector<Rule>& rules, Job& job) {
   Selection out;
   for (const Rule& rule : rules) {
@@ -236,7 +245,8 @@ Selection JointSelection(const std::vector<Rule>& rules, Job& job) {
   return out;
 }
 
-// `apps/v1/Deployment`. Variables may name the trigger's own kind, if that is always the same.
+// Returns a target's kind in the form `apps/v1/Deployment`. Variables in it may only refer to the
+// trigger's own kind, and only if that is always the same.
 std::string KindOfTarget(const Value& target, const Selection& triggers, const Scope& scope) {
   std::string written =
       std::string(target.StringAt("apiVersion", "*")) + "/" + std::string(target.StringAt("kind"));
@@ -256,7 +266,8 @@ std::string KindOfTarget(const Value& target, const Selection& triggers, const S
   return {};
 }
 
-// Which objects a target means, beyond their kind.
+// Returns CEL that is true if `object` has the target's namespace, name and labels. The kind is not
+// tested here.
 Expr IsTarget(const Value& target, const Scope& scope, Expr& error) {
   const Expr metadata = Select(Name("object"), "metadata");
   Exprs tests;
@@ -313,7 +324,8 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
         ApplicabilityOf(among_all, source, scope, View::kRequest, selects_once);
     if (selects_once && &own == rules.data()) shared = writer.RequireSelection(when);
     Expr guard = AsGuard(when.preconditions);
-    // The preconditions must be the first to read the context if a later loop is to see its values.
+    // With several loops, keep the preconditions in the mutation. They must read the context
+    // entries first, so that later loops see the same values.
     const bool pins_context =
         !doc::Items(rule.body, "context").empty() && rule.decoded.mutate.loops.size() > 1;
     if (rules.size() == 1 && IsTrue(shared) && !pins_context)
@@ -335,8 +347,9 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
   if (source.is_native) writer.SkipPodReleases();
   if (BoolAt(source.spec, "emitWarning", false))
     job.Decline("a MutatingPolicy cannot warn of its changes", "remove emitWarning first");
-  // Classic rules run again if something else changes the object after them. IfNeeded also repeats
-  // a policy after its own change, which would append an item twice.
+  // Classic rules run again if something else changes the object after them. `reinvocationPolicy:
+  // IfNeeded` also repeats a policy after its own change, which could append an item twice. So it
+  // is set only if the rules are idempotent, or need it to match the original.
   SpecWriter::Members head = writer.Settings(false);
   const auto is_idempotent = [&](const Rule& rule) {
     return analysis::RepetitionOf(analysis::ClassicRule(source.document, rule.body)) ==

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_RULES_PATCHES_H_
 #define PORTCULLIS_CONVERT_RULES_PATCHES_H_
 
-// Both forms of a classic mutation as JSON patches in CEL, and a merge also as an
-// ApplyConfiguration where that does the same (configuration.h).
+// Translates `patchStrategicMerge` and `patchesJson6902` into JSON patches in CEL. A merge is also
+// translated into an ApplyConfiguration if that has the same effect (configuration.h).
 
 #include <vector>
 
@@ -14,25 +14,26 @@ namespace portcullis::convert {
 // A list of JSONPatch operations. All steps of a patch read the object as it was before the first.
 struct PatchStep {
   Expr operations;
-  // What a `foreach` must know to repeat it.
+  // The remaining members tell a `foreach` how it may repeat this step.
   bool is_idempotent = true;
-  bool depends_on_order = true;  // two elements may write the same place
-  bool keeps_first = false;      // it adds what is missing
+  bool depends_on_order = true;  // true if two elements may write the same field
+  bool keeps_first = false;      // true if the step only adds a missing field
 };
 using PatchSteps = std::vector<PatchStep>;
 
-// Which items of a list in the object a merge changes without stating an order. Only Kyverno moves
-// those to the front.
+// Says which items of a list a merge changes without stating their order. Kyverno moves such items
+// to the front, and the new policy does not.
 enum class Moved : std::uint8_t { kNoneOrAll, kElement, kSome };
 
 struct Patch {
   PatchSteps steps;
   Expr error = Bool(false);
-  Moved moved = Moved::kNoneOrAll;         // of the init containers
-  Moved moved_others = Moved::kNoneOrAll;  // of the containers, or of their `env`
-  bool adds_in_list = false;               // an item of a list has `+( )`
-  bool merges = false;                     // it is no JSON Patch
-  // The same as an ApplyConfiguration, which counts where `applies`. Null if there is none.
+  Moved moved = Moved::kNoneOrAll;         // which init containers Kyverno would move
+  Moved moved_others = Moved::kNoneOrAll;  // which containers or `env` entries it would move
+  bool adds_in_list = false;               // true if a list item has the anchor `+( )`
+  bool merges = false;                     // true for a strategic merge, false for a JSON Patch
+  // The same change as an ApplyConfiguration, to be used if `applies` is true. It is null if the
+  // patch has no such form.
   Expr configuration = nullptr;
   Expr applies = Bool(true);
 };
@@ -45,28 +46,32 @@ struct Element {
   Expr applies = Bool(true);  // the preconditions of the loop
 };
 
-// The object that is changed.
+// The object that a patch changes.
 struct PatchTarget {
   Cases object;
-  Expr path;  // the JSON pointer to it: empty, or that of a Pod template
+  Expr path;  // The JSON pointer to the patched object: empty, or the path of a Pod template.
   patch::MergePlace place;
   std::vector<Element> elements;
-  Expr has_fixed_positions = Bool(false);  // see patch::Positions
+  // True if the object's lists must not be reordered (see patch::Positions).
+  Expr has_fixed_positions = Bool(false);
 };
 
-// `patchStrategicMerge`. It mirrors src/pattern/overlay.cc and src/patch/strategic_merge.cc.
+// Translates `patchStrategicMerge`. The result must agree with src/pattern/overlay.cc and
+// src/patch/strategic_merge.cc.
 Patch TranslateMerge(const doc::Value& patch, const PatchTarget& target, const Scope& scope);
-// `patchesJson6902`, in which Kyverno creates missing parents and ignores missing removals.
+// Translates `patchesJson6902`. As in Kyverno, missing parents are created, and removing a missing
+// field does nothing.
 Patch TranslateJsonPatch(std::string_view text, const PatchTarget& target, const Scope& scope);
 
-// `[JSONPatch{op: OP, path: PATH, value: VALUE}]`. `value` may be null.
+// Returns `[JSONPatch{op: OP, path: PATH, value: VALUE}]`. If `value` is null, that field is left
+// out.
 Expr Operation(std::string_view op, const Expr& path, const Expr& value = nullptr);
-// The pointer to a member.
+// Returns CEL for the JSON pointer `path` with the escaped `key` appended.
 Expr Below(const Expr& path, const Expr& key);
 inline Expr OnlyIf(const Expr& condition, const Expr& operations) {
   return If(condition, operations, List({}));
 }
-// The operations of `body` for each item of a list.
+// Returns the operations of `body`, repeated for each item of `element.list`.
 Expr ForEach(const Element& element, const Expr& body, bool is_reversed = false);
 
 }  // namespace portcullis::convert

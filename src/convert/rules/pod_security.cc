@@ -1,4 +1,4 @@
-// `validate.podSecurity`, from the CEL of the controls that `portcullis pss` prints.
+// Translates `validate.podSecurity` by reusing the CEL policies that `portcullis pss` prints.
 
 #include <algorithm>
 #include <set>
@@ -16,10 +16,11 @@ namespace {
 
 using doc::Value;
 
-// A classic rule also applies the controls of this version to every earlier one.
+// A classic rule applies the Pod Security controls of Kubernetes 1.34 even if it names an earlier
+// version.
 constexpr int kKyvernoStandards = 34;
 
-// How an exclusion names the control of each policy.
+// Maps each Pod Security policy to the `controlName` by which an `exclude` entry refers to it.
 constexpr std::pair<std::string_view, std::string_view> kControlNames[] = {
     {"pss-app-armor", "AppArmor"},
     {"pss-capabilities", "Capabilities"},
@@ -58,8 +59,8 @@ std::vector<Value> ControlPolicies(podsecurity::Level level, int version, base::
   return out;
 }
 
-// Where the kinds that a rule matches keep their Pods. `check` would warn of a field that none of
-// them has.
+// Records which kinds with Pod templates a rule matches, so that the CEL reads only fields that
+// they have. `portcullis check` would warn of any other field.
 struct PodHolders {
   explicit PodHolders(const Selection& selection) {
     for (const Resource& resource : selection.resources) {
@@ -71,7 +72,7 @@ struct PodHolders {
     }
   }
 
-  // The expression for the Pod's spec.
+  // Returns CEL for the spec of the Pod or Pod template.
   std::string Spec() const {
     std::string out;
     if (cron_jobs)
@@ -86,10 +87,11 @@ struct PodHolders {
 
   bool cron_jobs = false;
   bool pod_templates = false;
-  bool others = false;  // such as Deployments, with the field `spec.template`
+  bool others = false;  // true for other kinds, such as Deployments, which have `spec.template`
 };
 
-// The variables of one control, for one state of the object and without what is excluded.
+// Holds the CEL variables of one Pod Security control, for either `object` or `oldObject`, with the
+// exclusions applied.
 class ControlVariables {
  public:
   ControlVariables(const Value& spec, const PodHolders& holders, View view) : view_(view) {
@@ -101,7 +103,8 @@ class ControlVariables {
     }
   }
 
-  // An entry with images is about containers, and one without about the Pod's own fields.
+  // Applies the control's `exclude` entries. An entry with images exempts containers, and one
+  // without images (`covers_pod`) exempts the Pod's own fields.
   void Exclude(const std::vector<std::string>& images, bool covers_pod, const std::string& suffix) {
     const auto containers = variables_.find("containers");
     if (containers == variables_.end()) return;
@@ -114,7 +117,8 @@ class ControlVariables {
     variables_["settings"] = Variable(NameOf("settings" + suffix), Plus(own, containers->second));
   }
 
-  // The expression for this state of the object, with its variables under their present names.
+  // Returns `expression` rewritten to read `object` or `oldObject`, as the view requires, and to
+  // use the current names of the variables.
   Expr Bound(const std::string& expression) const {
     Exprs used;
     const std::string text = WithReferencesChanged(expression, [&](Reference& reference) {
@@ -137,7 +141,7 @@ class ControlVariables {
 
  private:
   Expr Subject() const { return Name(view_ == View::kOldObject ? "oldObject" : "object"); }
-  // Kyverno takes those of a CronJob from its Job template.
+  // Returns CEL for the Pod's annotations. For a CronJob, Kyverno reads them from the Job template.
   Expr Annotations(const PodHolders& holders) const {
     const Expr object = Call("dyn", {Subject()});
     const Expr spec = Select(object, "spec", true);

@@ -15,7 +15,8 @@ namespace {
 
 using doc::Value;
 
-// Whether the rule's `kinds` name nothing but Pods, so that its generated rules say the same.
+// Returns true if a `match` or `exclude` block names only Pods, so that the rules generated for
+// controllers select alike.
 bool NamesOnlyPods(const Value& part, Job& job) {
   for (const std::string& kind : doc::StringsAt(MapAt(part, "resources"), "kinds")) {
     for (const Resource& resource : ResourcesOf(kind, job)) {
@@ -27,8 +28,8 @@ bool NamesOnlyPods(const Value& part, Job& job) {
          std::ranges::all_of(doc::Items(part, "all"), names_only_pods);
 }
 
-// Whether a generated rule reads the Pod's fields from the template alone. Kyverno moves only the
-// text `request.object.spec` there, and not `request."object".spec`.
+// Returns true if a generated rule reads the Pod's fields only from the Pod template. Kyverno
+// redirects only the exact text `request.object.spec` there, and not `request."object".spec`.
 bool ReadsOnlyTemplate(const autogen::ComputedRule& generated, const Source& source) {
   const analysis::Rule rule = analysis::ClassicRule(source.document, generated.rule);
   const std::string inner =
@@ -49,8 +50,9 @@ bool ReadsOnlyTemplate(const autogen::ComputedRule& generated, const Source& sou
   return true;
 }
 
-// A generated `foreach` mutation loses its order and its nested loops, and a generated rule loses
-// empty preconditions, which changes the updates that a validation tolerates.
+// Returns true if autogen keeps the whole meaning of the rule. It drops the order and nested loops
+// of a `foreach` mutation. It also drops empty preconditions, which changes the updates that a
+// validation tolerates.
 bool IsMovedWhole(const model::Rule& written, const model::Rule& generated) {
   return written.targets.empty() &&
          (!written.validate || !written.preconditions == !generated.preconditions) &&
@@ -68,7 +70,7 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
     if (resource.kind != "*" && !computed.IsFor(resource.kind)) continue;
     resource.rule_name = rule.StringAt("name");
     out.resources.push_back(resource);
-    // Ephemeral containers change the Pod, so rules for Pods are about them too.
+    // Adding an ephemeral container changes the Pod, so rules for Pods also match that subresource.
     if (resource.kind == "Pod" && resource.subresource.empty() && !follows) {
       resource.subresource = "ephemeralcontainers";
       out.resources.push_back(resource);
@@ -199,7 +201,8 @@ Scope ScopeOf(const Rule& rule, const Source& source, Job& job, View view, int s
   };
   request.object = Choose(is("DELETE"), Always(State::kNull), request.object_in_braces);
   const Expr old = SubjectOf({{}, {"DELETE"}}, view);
-  // In Kyverno, the variable `oldObject` of a creation is an empty map, and not null.
+  // In Kyverno, `oldObject` in a CREATE is an empty map and not null, so test the operation
+  // instead.
   Expr has_none = Or(is("CREATE"), is("CONNECT"));
   if (view == View::kFromTarget && !IsFalse(has_none)) has_none = Equal(old, Null());
   if (is_old || (!selection.Has("UPDATE") && !selection.Has("DELETE"))) has_none = Bool(true);
@@ -242,7 +245,7 @@ Applicability ApplicabilityOf(const Rule& rule, const Source& source, const Scop
         has_constraints && !SharedNamespaceSelector(match, rule.selection).is_null();
     out.matches = InBlock(match, rule.selection, reading, job);
   }
-  // Native policies are never namespaced.
+  // Native policies are cluster-scoped, so the Policy's namespace becomes a condition.
   if (source.is_native && !source.ns.empty() && view == View::kRequest) {
     const Expr ns = OrValue(Select(Name("request"), "namespace", true, Type::kString), Text(""));
     out.matches = And(Equal(ns, Text(source.ns)), out.matches);
@@ -258,7 +261,7 @@ Rule Narrowed(Rule rule, const Source& source, Job& job,
     probe.selection.operations = {operation};
     const Scope scope = ScopeOf(probe, source, job);
     const Applicability when = ApplicabilityOf(probe, source, scope);
-    // A rule that could only fail to evaluate does not keep an object from being deleted.
+    // For a DELETE, errors in the preconditions do not count, so that they cannot block a deletion.
     const Expr fails = operation == "DELETE" ? Bool(false) : when.preconditions.error;
     const bool is_idle =
         IsFalse(Simplify(And(when.selected(), Or(when.preconditions.holds, fails)))) ||
@@ -284,7 +287,9 @@ Value MetadataFor(const Value& document, std::string_view name, bool keeps_names
   const Value metadata = MapAt(document, "metadata");
   doc::MapBuilder annotations(MapAt(metadata, "annotations"));
   annotations.Remove("kubectl.kubernetes.io/last-applied-configuration");
-  annotations.Remove(autogen::kPodMetadataAnnotation);  // it had no effect on the classic exception
+  // This annotation had no effect on the classic exception, but would have one on the new
+  // exception.
+  annotations.Remove(autogen::kPodMetadataAnnotation);
   annotations.Remove("pod-policies.kyverno.io/autogen-controllers");
   return MapWithoutEmptyContainers(
       arena, {{"name", doc::MakeString(arena, name)},

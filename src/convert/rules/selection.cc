@@ -39,7 +39,8 @@ Resource ResourceFor(const KindPattern& pattern, const schema::Kind& kind,
   out.plural = kind.plural;
   out.subresource = pattern.subresource;
   out.version = pattern.version;
-  // Other groups have or had several versions.
+  // The core and apps groups have only one version, so `*` can be replaced. Other groups have or
+  // had several.
   if (out.version == "*" && (kind.group.empty() || kind.group == "apps"))
     out.version = kind.version;
   const schema::Kind* exact = types.FindKind(kind.group, pattern.version, kind.kind);
@@ -73,7 +74,7 @@ class FilterTranslator {
         job_(job),
         metadata_(Select(reading.object, "metadata", HasPartsOfObjects())) {}
 
-  // Null if the filter says nothing.
+  // Translates one filter of `match` or `exclude`. Returns null if the filter is empty.
   Expr Translate(const Value& filter) const {
     const Value resources = MapAt(filter, "resources");
     if (HasVariables(filter))
@@ -141,7 +142,8 @@ class FilterTranslator {
 
   static Expr Labels(const Expr& metadata) { return Select(metadata, "labels", true, Type::kMap); }
 
-  // The options of `pods/exec` and the like have no metadata.
+  // Returns true if a subresource such as `pods/exec` is selected, whose request object has no
+  // metadata.
   bool HasPartsOfObjects() const {
     return std::ranges::any_of(selection_.resources,
                                [](const Resource& r) { return IsStreaming(r.subresource); });
@@ -153,7 +155,8 @@ class FilterTranslator {
     return OrValue(name, OptionalText(metadata_, "generateName"));
   }
 
-  // Whether the pattern is about all requests for the resource, about none, or null for some.
+  // Returns the constant true if the pattern matches all requests for the resource, false if it
+  // matches none, and null if it matches only some.
   Expr Covers(const KindPattern& pattern, const Resource& resource) const {
     const bool as_pod = resource.is_controller && reading_.controllers_are_pods;
     const bool is_pod_part =
@@ -175,7 +178,8 @@ class FilterTranslator {
     return out;
   }
 
-  // Tells the requests for one kind from those for the other selected ones.
+  // Returns CEL that distinguishes the requests for one kind from those for the other selected
+  // kinds.
   Expr IsOfKind(const KindPattern& pattern, const std::string& plural, bool is_exact) const {
     const Expr request = Name("request");
     const bool has_parts = std::ranges::any_of(selection_.resources, [](const Resource& r) {
@@ -324,7 +328,8 @@ std::vector<Resource> ResourcesOf(std::string_view kind, Job& job) {
   std::vector<Resource> out;
   for (const schema::Kind* known : job.types().KindsNamed(pattern.kind)) {
     if (known->plural.empty() || !WildcardMatch(pattern.group, known->group)) continue;
-    // `v1/Policy` may as well be a custom kind whose name is taken.
+    // Skip a known kind that lacks this version. A name like `v1/Policy` may mean a custom kind of
+    // the same name.
     if (pattern.group == "*" && pattern.version != "*" &&
         job.types().FindKind(known->group, pattern.version, known->kind) == nullptr)
       continue;
@@ -337,7 +342,8 @@ std::vector<Resource> ResourcesOf(std::string_view kind, Job& job) {
   unknown.kind = pattern.kind;
   unknown.plural = "*";
   unknown.subresource = pattern.subresource;
-  // The request for a subresource may be of another kind, such as Scale.
+  // A request for a subresource may carry another kind, such as Scale, so testing the kind is not
+  // enough and the CRD is needed.
   if (!pattern.subresource.empty() && pattern.subresource != "status") RequireCrds(out, job);
   return out;
 }
@@ -401,7 +407,8 @@ std::vector<Resource> ResourcesOf(const Value& match, Job& job) {
   for (const Value& filter : filters.all) {
     std::vector<std::string> kinds = doc::StringsAt(MapAt(filter, "resources"), "kinds");
     if (kinds.empty() && !filters.needs_all) kinds = {"*"};
-    // With `all`, the first kinds are enough: the others become conditions.
+    // With `all`, the kinds of the first filter are enough. The other filters become match
+    // conditions.
     if (filters.needs_all && !out.resources.empty()) break;
     for (const std::string& kind : kinds) out.Add({ResourcesOf(kind, job), {}});
   }
@@ -447,7 +454,8 @@ Expr IsClusterScoped(const Selection& selection, const BlockReading& reading, Jo
 }
 
 Value SharedNamespaceSelector(const Value& match, const Selection& selection) {
-  // matchConstraints would select every object that is in no namespace.
+  // A namespaceSelector in matchConstraints would match every cluster-scoped object, so all kinds
+  // must be namespaced.
   if (!std::ranges::all_of(selection.resources, [](const Resource& r) {
         return r.known != nullptr && r.known->namespaced;
       }))
@@ -491,7 +499,7 @@ Value ResourceRules(const Selection& selection, Job& job, bool keeps_any_version
   std::vector<Row> rows;
   const auto add = [&](const Resource& resource, const std::string& name) {
     std::vector<std::string> operations = selection.operations;
-    // Only streams are connected to.
+    // Streaming subresources such as `exec` get only CONNECT, and other resources never do.
     std::erase_if(operations, [&](const std::string& operation) {
       return resource.subresource != "*" &&
              (operation == "CONNECT") != IsStreaming(resource.subresource);

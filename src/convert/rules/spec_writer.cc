@@ -17,17 +17,17 @@ namespace {
 
 using doc::Value;
 
-// Longer expressions are beyond what anybody would maintain.
+// A longer expression would be too hard to maintain, so its policy is declined.
 constexpr std::size_t kLongestExpression = 20'000;
-// A patch is a plain list of steps, and one that injects several containers needs many. CEL itself
-// takes 100,000 characters.
+// A patch may be longer, as it is a plain list of steps, and injecting several containers needs
+// many. CEL itself accepts 100,000 characters.
 constexpr std::size_t kLongestPatch = 90'000;
 
 constexpr std::string_view kNotAnOwnedReplicaSet =
     "object.kind != 'ReplicaSet' ||\n"
     "object.metadata.?ownerReferences.orValue([]).all(r, !r.?controller.orValue(false))";
 
-// Drops the tests of the operation that give the same for all selected ones.
+// Removes the tests of `request.operation` that have the same result for all of `operations`.
 Expr ForOperations(const Expr& e, const std::vector<std::string>& operations) {
   const Expr operation = Select(Name("request"), "operation");
   if (operations.empty() || Count(e, operation) == 0) return e;
@@ -43,7 +43,8 @@ Expr Inlined(const Expr& e) {
   return e->op == Op::kVariable ? Inlined(e->args[0]) : MapArgs(e, Inlined);
 }
 
-// The variables for the object, each before those that it uses.
+// The names of the variables that hold the request's object or its Pod. Each comes before the
+// variables that it uses.
 constexpr std::string_view kSubjects[] = {"pod", "oldPod", "resource"};
 
 Expr InlinedExceptSubjects(const Expr& e) {
@@ -51,9 +52,10 @@ Expr InlinedExceptSubjects(const Expr& e) {
   return std::ranges::count(kSubjects, e->text) != 0 ? e : InlinedExceptSubjects(e->args[0]);
 }
 
-// A match condition has no variables. `[value].all(name, ...)` names what it needs several times.
+// Inlines the variables of a match condition, which cannot use any. A variable from kSubjects that
+// is used several times is bound once with `[value].all(name, ...)`.
 Expr WithSubjectsBound(const Expr& condition) {
-  Exprs parts{condition};  // and then the values of the locals
+  Exprs parts{condition};  // the condition, followed by the value of each of `locals`
   Exprs locals;
   for (const std::string_view name : kSubjects) {
     Expr subject;
@@ -75,7 +77,7 @@ Expr WithSubjectsBound(const Expr& condition) {
   }
   Expr out = Inlined(parts[0]);
   for (std::size_t i = 0; i < locals.size(); ++i) {
-    Node loop;  // Loop() would put the value back
+    Node loop;  // Build the node directly, because Loop() would inline the value again.
     loop.op = Op::kLoop;
     loop.text = "all";
     loop.args = {List({parts[i + 1]}), locals[i], out};
@@ -88,7 +90,8 @@ bool Names(const Expr& e, std::string_view name) {
   return Contains(e, [&](const Expr& x) { return Is(x, Op::kName, name); });
 }
 
-// Kyverno hands match conditions to the API server, which has neither lookups nor the Namespace.
+// Returns true if `e` needs a lookup, a Kyverno library or `namespaceObject`. Kyverno passes match
+// conditions to the API server, which has none of these.
 bool NeedsEngine(const Expr& e) {
   return Names(e, "namespaceObject") || Contains(e, [](const Expr& x) {
            return x->op == Op::kCall &&
@@ -96,8 +99,9 @@ bool NeedsEngine(const Expr& e) {
          });
 }
 
-// If the API server lacks a function that Kyverno expects it to have, it rejects Kyverno's whole
-// webhook configuration.
+// Returns true if the condition compiles in the newest supported Kubernetes, but not in the oldest.
+// An API server that lacks a function in a match condition rejects Kyverno's whole webhook
+// configuration.
 bool IsTooNewForWebhooks(const Expr& condition) {
   const std::string text = Print(Inlined(condition));
   const auto compiles_in = [&text](int kubernetes) {
@@ -127,7 +131,8 @@ bool ReadsVersion(const Expr& e) {
               : Is(e->args[1], Op::kString, "version") && Names(e, "request"));
 }
 
-// Names the concatenation of a Pod's lists of containers.
+// Moves each concatenation of a Pod's container lists into the variable `containers` or
+// `oldContainers`.
 Expr WithContainersNamed(const Expr& e) {
   if (!Is(e, Op::kBinary, "+") || e->type != Type::kList || !IsClosed(e))
     return MapArgs(e, WithContainersNamed);
@@ -180,7 +185,8 @@ Value SpecWriter::Printed(const Expr& e, Type type) {
   if (source_.is_native && Contains(e, NeedsListLibrary))
     Note("It needs Kubernetes 1.35 or later, whose CEL can sort and flatten lists.");
   reads_version_ = reads_version_ || Contains(e, ReadsVersion);
-  // The type checker knows nothing about fields of the object.
+  // The type checker does not know the types of the object's fields, so add `== true` or `string()`
+  // where a type is required.
   const bool is_untyped = e->op == Op::kSelect || e->op == Op::kOrValue || e->op == Op::kIndex ||
                           e->op == Op::kVariable || e->op == Op::kIf;
   Node typed;
@@ -196,7 +202,8 @@ Value SpecWriter::Printed(const Expr& e, Type type) {
 }
 
 Value SpecWriter::Write(const Expr& e, Type type) {
-  // Mutations change the containers between two expressions, and a variable would not follow.
+  // Mutations (Type::kAny) get no `containers` variable, because it would keep its value after an
+  // earlier mutation changes the containers.
   const Expr ready = Prepare(e);
   return Printed(DeclareAll(type == Type::kAny ? ready : WithContainersNamed(ready)), type);
 }
@@ -261,7 +268,8 @@ bool SpecWriter::SkipControllerRequests(const Rule& rule, autogen::GeneratedRule
     Expr condition = Verbatim(skip.expression);
     if (skip.name == "not-an-owned-replicaset") {
       if (!has("ReplicaSet")) continue;
-      // The old object matters only when it is released, which never blocks.
+      // The shorter condition ignores the old object. That only matters for an update that removes
+      // the owner, which is never blocked.
       if (generated.sees_every_pod && !selection_.Has("DELETE") && effect != Effect::kTriggers)
         condition = Verbatim(kNotAnOwnedReplicaSet);
     } else if (!can_block || !selection_.Has("UPDATE") ||
@@ -323,7 +331,8 @@ Value SpecWriter::Finish(const Value& match, const Members& first, const Members
           arena, {{"namespaceSelector",
                    match.is_null() ? match : SharedNamespaceSelector(match, selection_)},
                   {"resourceRules", ResourceRules(selection_, job_, reads_version_)}}));
-  // A CEL policy for Pods, with or without their debug containers, would get rules for controllers.
+  // Turn autogen off. Otherwise a CEL policy for Pods, with or without ephemeral containers, would
+  // get rules for Pod controllers.
   const auto is_pod = [](const Resource& r) { return r.kind == "Pod" && r.subresource.empty(); };
   const auto keeps_autogen = [&](const Resource& r) {
     return is_pod(r) || r.subresource == "ephemeralcontainers";
@@ -385,7 +394,7 @@ std::vector<ActionChoice> ActionsOf(const Rule& rule, const Source& source, cons
     enforces = overridden(of_policy, enforces);
   } else if (rule.decoded.type == model::RuleType::kValidate && IsTrue(enforces) && own.empty() &&
              !of_policy.empty()) {
-    // Inside a namespace, the policy's Audit override precedes the rule's action.
+    // For namespaced objects, the policy's Audit override takes precedence over the rule's action.
     enforces = Or(IsClusterScoped(rule.selection, ReadingOf(rule, scope), scope.job()),
                   overridden(of_policy, enforces));
   }

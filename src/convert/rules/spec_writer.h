@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_RULES_SPEC_WRITER_H_
 #define PORTCULLIS_CONVERT_RULES_SPEC_WRITER_H_
 
-// Puts the `spec` of one CEL policy together: prints its expressions, declares the variables that
-// they use, and writes the fields that all kinds share.
+// Assembles the `spec` of one CEL policy: prints its expressions, declares the variables that they
+// use, and writes the fields that all kinds share.
 
 #include <map>
 #include <string>
@@ -20,38 +20,47 @@ class SpecWriter {
   SpecWriter(const Selection& selection, const Source& source, Job& job)
       : selection_(selection), source_(source), job_(job) {}
 
-  // `type` is what the field must have for the type checker.
+  // Prints `e` and declares the variables that it uses. `type` is the type that CEL's type checker
+  // requires of the field.
   doc::Value Write(const Expr& e, Type type = Type::kAny);
-  // Without variables, for fields that cannot use them.
+  // Prints `e` with its variables inlined, for fields that cannot use variables.
   doc::Value WriteInline(const Expr& e, Type type = Type::kAny);
   doc::Value Named(std::string_view name, const doc::Value& expression);
-  // A variable that somebody else wrote.
+  // Declares a variable that comes from the CEL of the classic rule, under its original name.
   void Declare(std::string_view name, const Expr& definition);
 
-  // Adds a match condition, and gives true. If an API server could not evaluate it there, it adds
-  // none and gives the condition, which must then guard the policy's work.
+  // Adds a match condition and returns the constant true. If an API server could not evaluate the
+  // condition, it adds nothing and returns the condition, which the caller must then test in the
+  // policy's body.
   Expr Require(std::string_view name, const Expr& condition);
-  // Adds it all the same, for a policy that has no other place for it.
+  // Adds a match condition even if only the policy engine can evaluate it, for policies that have
+  // no other place for it.
   void RequireOfEngine(std::string_view name, const Expr& condition);
-  // Requires `match` and `exclude`, and gives what is left as a guard.
+  // Calls Require for `match` and `exclude`, and returns the conditions that the caller must still
+  // test.
   Expr RequireSelection(const Applicability& when);
-  // Leaves alone the requests for controllers that Portcullis spares from generated rules: by an
-  // annotation if that can say it, and else by match conditions. True in the second case.
+  // Makes the policy skip the requests for Pod controllers that Portcullis' generated rules skip.
+  // It uses an annotation if that is enough, and otherwise match conditions. Returns true in the
+  // second case.
   bool SkipControllerRequests(const Rule& rule, autogen::GeneratedRule::Effect effect,
                               bool can_block);
 
-  // An update that only releases a Pod would fail if a mutation changed its spec. The webhook sees
-  // to that itself, but an API server does not.
+  // Makes a native policy skip updates that only change a Pod's finalizers or owners, which would
+  // fail if a mutation changed the spec. The webhook skips them by itself, but an API server does
+  // not.
   void SkipPodReleases();
 
-  // `first` and `last` stand before the match constraints and behind the variables.
+  // Returns the finished spec. The fields in `first` come before matchConstraints, and those in
+  // `last` after the variables.
   doc::Value Finish(const doc::Value& match, const Members& first, const Members& last);
-  // `failurePolicy`, `webhookConfiguration` and `evaluation` of a policy that validates or mutates.
+  // Returns `failurePolicy`, `webhookConfiguration` and `evaluation` for a policy that validates or
+  // mutates.
   Members Settings(bool has_background) const;
 
-  // Something that the reader of the policy must know.
+  // Adds a note for the user, which is printed as a comment above the policy.
   void Note(std::string text);
-  // With the notes that every policy may need.
+  // Returns the Draft for `spec`, with the notes that any kind of policy may need, such as one
+  // about a missing CRD.
   Draft MakeDraft(std::string kind, std::string suffix, std::vector<Rule> rules,
                   const doc::Value& spec) const;
 
@@ -70,16 +79,19 @@ class SpecWriter {
   std::vector<std::string> notes_;
   std::vector<doc::Value> conditions_;
   std::vector<doc::Value> variables_;
-  std::map<std::string, Expr> declared_;  // by the key of the variable as it was translated
+  // The declared variables, by the Node::key that each had before it was declared.
+  std::map<std::string, Expr> declared_;
 };
 
-// The actions of a rule that validates: one entry, or two if they depend on the namespace.
+// One action of a validating rule (Enforce or Audit), and when it applies. A rule has two if its
+// action depends on the namespace.
 struct ActionChoice {
   Expr when;
   bool enforces = false;
 };
 std::vector<ActionChoice> ActionsOf(const Rule& rule, const Source& source, const Scope& scope);
-// The action that the rule or policy declares, whatever the overrides say.
+// Returns true if the rule or policy declares the action Enforce, ignoring overrides for
+// namespaces.
 bool DeclaresEnforce(const Rule& rule, const Source& source);
 doc::Value ValidationActions(bool enforces, const Source& source, base::Arena& arena);
 

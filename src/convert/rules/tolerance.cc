@@ -7,8 +7,9 @@
 namespace portcullis::convert {
 namespace {
 
-// An error on the old object would be one of the whole variable, and deny the update that repairs
-// the object. The functions that are listed here only get values that have been tested.
+// Returns true if the node may end in an error. An error on the old object would fail the shared
+// variable, and deny the update that repairs the object. The listed functions are safe, because
+// their arguments are tested first.
 bool MayRaise(const Expr& e) {
   constexpr std::string_view kTotal[] = {"string", "type", "dyn", "isQuantity", "quantity"};
   return e->op == Op::kIndex || e->op == Op::kVerbatim || e->op == Op::kVariable ||

@@ -12,7 +12,8 @@
 
 namespace portcullis::convert {
 
-// Makes the checks of the new and the old object read such variables, if all of them can.
+// Rewrites the checks of the new object (`now`) and the old object (`before`) to share one variable
+// each. It changes nothing unless all checks can share.
 void ShareChecks(const Selection& selection, const Expr& updates, std::vector<Check>& now,
                  std::vector<Check>& before);
 

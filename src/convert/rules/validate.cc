@@ -1,4 +1,5 @@
-// A `validate` rule becomes a ValidatingPolicy, or two if its action depends on the namespace.
+// Converts a `validate` rule into a ValidatingPolicy, or into two if its action depends on the
+// namespace.
 
 #include <algorithm>
 #include <utility>
@@ -26,8 +27,8 @@ std::vector<Check> ChecksFor(const Rule& rule, const Scope& scope, View view) {
   return PodSecurityChecks(validate.pod_security.value, rule.selection, view, scope.job());
 }
 
-// Whether the request is a deletion that the rule admits because it has no `images`. The other
-// deletions are judged by the images of the deleted object (PolicyRun::ValidateDeletion).
+// Returns CEL that is true for a DELETE that the classic rule admits when `images` is undefined.
+// Other deletions are judged by the images of the deleted object (PolicyRun::ValidateDeletion).
 Expr IsSparedDeletion(const Rule& rule, const Source& source, Job& job) {
   const auto decides_by_images = [](const auto& entry) {
     return entry.second.is_image && !std::ranges::all_of(entry.second.places, analysis::IsMessage);
@@ -51,7 +52,7 @@ Expr IsSparedDeletion(const Rule& rule, const Source& source, Job& job) {
   return And(deletes, Not(Simplify(And(preconditions.holds, fails), deletes)));
 }
 
-// Whether no schema fixes the type of a field such as `object/spec/size`.
+// Returns true if no schema fixes the type of the field at `path`, such as `object/spec/size`.
 bool MayHaveAnyType(Cases value, std::string_view path) {
   if (!path.starts_with("object/") && !path.starts_with("oldObject/")) return false;
   for (std::size_t slash = path.find('/'); slash != path.npos; slash = path.find('/')) {
@@ -66,7 +67,8 @@ bool MayHaveAnyType(Cases value, std::string_view path) {
   return false;
 }
 
-// No guard can rule out an error here: a duration may overflow, and a parsed value has any type.
+// Returns true if `e` parses a duration, JSON or YAML at run time. No guard can rule out an error
+// there: a duration may overflow, and a parsed value may have any type.
 bool ParsesUncheckedText(const Expr& e) {
   const bool parses = Is(e, Op::kCall, "duration") || Is(e, Op::kCall, "json.unmarshal") ||
                       Is(e, Op::kCall, "yaml.parse");
@@ -120,7 +122,8 @@ class ValidateConverter {
   }
 
  private:
-  // Under failurePolicy Ignore, the new policy admits what it cannot evaluate.
+  // Declines the policy if CEL might fail on a request that the classic rule denies. Under
+  // failurePolicy Ignore, the new policy would admit that request.
   void DeclineIfErrorsDeny(const Verdict& preconditions) const {
     if (validate_.cel) {
       const Job::Place place(job_, "validate.cel");
@@ -151,8 +154,8 @@ class ValidateConverter {
           "set failurePolicy: Fail");
   }
 
-  // The update of a violating object is admitted only after a failure, and Ignore admits only
-  // errors.
+  // Declines the policy if it matters whether a pattern gives `fail` or `error`. An existing
+  // violation is tolerated only after `fail`, and failurePolicy Ignore admits only `error`.
   void DeclineIfErrorsDifferFromFailures(bool enforces) const {
     job_.Differs(difference::kErrors);
     if (!enforces || (!Tolerates() && !source_.settings.ignores_errors)) return;
@@ -175,8 +178,8 @@ class ValidateConverter {
            rule_.selection.Has("UPDATE") && !rule_.decoded.preconditions && !validate_.cel;
   }
 
-  // Whether the request updates an object that the rule already failed.
-  // Where it can, it makes `checks` share their expressions with that.
+  // Returns CEL that is true if the request updates an object that already violated the rule. If
+  // possible, it rewrites `checks` to share their expressions with that test.
   Expr ViolatedBefore(const Applicability& when, std::vector<Check>& checks) const {
     if (!Tolerates()) return Bool(false);
     const Scope old = ScopeOf(rule_, source_, job_, View::kOldObject);
@@ -202,7 +205,7 @@ class ValidateConverter {
     if (std::ranges::any_of(checks, &Check::may_fail_as_error))
       DeclineIfErrorsDifferFromFailures(enforces);
     const Expr tolerated = ViolatedBefore(when, checks);
-    // Where a failure and an error can meet, the first decides.
+    // If one request can cause both a failure and an error, whichever comes first decides.
     const bool can_meet = std::ranges::any_of(checks, [&](const Check& check) {
       return check.fails_first != nullptr || (checks.size() > 1 && !IsFalse(check.error));
     });
@@ -231,7 +234,8 @@ class ValidateConverter {
     return {{"validations", doc::MakeList(arena_, validations)}};
   }
 
-  // A ValidatingPolicy has no parameters, but can get the object.
+  // Returns a variable that looks up the rule's `paramRef` object, because a ValidatingPolicy has
+  // no parameters.
   Expr Parameters(const Value& cel) const {
     const Value ref = MapAt(cel, "paramRef");
     const std::string version(MapAt(cel, "paramKind").StringAt("apiVersion"));
@@ -251,14 +255,16 @@ class ValidateConverter {
     return Variable(FreeName("params"), Call("dyn", {Call("resource.Get", std::move(args))}));
   }
 
-  // A name that none of the author's variables has.
+  // Returns `name`, with underscores appended until none of the rule's own CEL variables has that
+  // name.
   std::string FreeName(std::string name) const {
     const auto is_taken = [&](const Value& variable) { return variable.StringAt("name") == name; };
     while (std::ranges::any_of(doc::Items(validate_.cel.value, "variables"), is_taken)) name += '_';
     return name;
   }
 
-  // The author's CEL. For controllers, the paths into the Pod lead into the template.
+  // Copies a CEL expression from the classic rule. If the policy matches Pod controllers,
+  // `object.spec` and `object.metadata` are redirected to the Pod template.
   Expr Authored(std::string_view written, bool may_use_variables) const {
     Exprs used;
     std::string text = WithReferencesChanged(std::string(written), [&](Reference& reference) {

@@ -22,8 +22,10 @@ namespace {
 using doc::Value;
 namespace classic = policy::kyverno::classic;
 
-// A classic rule matches `docker.io/nginx:latest`, and a glob matches `nginx` as it is written.
-// They agree if the pattern names another registry and leaves the tag open.
+// Returns true if an image pattern means the same as a `glob` of an ImageValidatingPolicy. A
+// classic rule matches the full name (`docker.io/nginx:latest`), and a glob matches the name as
+// written (`nginx`). They agree if the pattern names a registry other than docker.io and allows any
+// tag.
 bool IsSameAsGlob(const std::string& pattern) {
   const std::size_t slash = pattern.find('/');
   const std::string host = pattern.substr(0, slash);
@@ -41,7 +43,8 @@ Expr IsImageAmong(const Expr& image, const std::vector<std::string>& patterns, b
                 [&](const Expr& name) { return MatchesAnyWildcard(name, patterns); });
 }
 
-// An ImageValidatingPolicy finds no images in a ReplicationController. Its Pods are verified.
+// Removes ReplicationController from the rule's kinds, and declines kinds without a Pod spec. An
+// ImageValidatingPolicy finds no images in a ReplicationController, but still verifies its Pods.
 void KeepWorkloads(Rule& rule, Job& job) {
   std::vector<Resource>& resources = rule.selection.resources;
   const auto is_left_out = [](const Resource& r) { return r.kind == "ReplicationController"; };
@@ -89,7 +92,7 @@ class ImageEntryConverter {
       Expr images = List({});
       for (const std::string_view group : {"containers", "initContainers", "ephemeralContainers"})
         images = Plus(images, Select(Name("images"), group, false, Type::kList));
-      // Kyverno has no such group.
+      // `images.imageVolumes` is read as optional, because Kyverno does not have it.
       images = Plus(images,
                     OrValue(Select(Name("images"), "imageVolumes", true, Type::kList), List({})));
       validations.push_back(MapWithoutEmptyContainers(
@@ -114,7 +117,8 @@ class ImageEntryConverter {
                     MapWithoutEmptyContainers(arena_, {{"type", Value::String(type)}})}}));
       const Exprs subject{image, Select(Name("attestations"), name)};
       const Expr conditions = MeetsConditions(attestation, entry_, subject, source_, scope_);
-      // A validation for each set, or the simplifier would check the conditions only once.
+      // Each set of attestors gets its own validation. Otherwise the simplifier would check the
+      // conditions only once.
       for (const Expr& test :
            SignatureTests(attestation, "verifyAttestationSignatures", subject, conditions))
         require(test, AttestationMessage(attestation, type, job_));
@@ -141,7 +145,8 @@ class ImageEntryConverter {
 
   std::vector<std::string> Skipped() const { return doc::StringsAt(entry_, "skipImageReferences"); }
 
-  // A classic rule skips only the signatures: it still asks such an image for its digest.
+  // Returns true if the new policy must also match the images in `skipImageReferences`. A classic
+  // rule skips only their signatures, and still requires them to have a digest.
   bool ChecksSkippedImages() const {
     return !BoolAt(entry_, "mutateDigest", true) && BoolAt(entry_, "verifyDigest", true);
   }
@@ -161,7 +166,8 @@ class ImageEntryConverter {
             MapWithoutEmptyContainers(arena_, {{"glob", doc::MakeString(arena_, pattern)}}));
       return doc::MakeList(arena_, out);
     }
-    // Pinning a tag must not take the image out of the patterns.
+    // The patterns are also matched against the name with its tag, so that an image still matches
+    // after it is pinned to a digest.
     const Expr ref = Name("ref");
     const Expr test =
         And(IsImageAmong(ref, patterns, true), Not(IsImageAmong(ref, skipped, false)));
@@ -169,8 +175,8 @@ class ImageEntryConverter {
     return doc::MakeList(arena_, out);
   }
 
-  // Kyverno's CEL policies take an identity literally and need both its parts, so wildcards and
-  // missing parts become regular expressions.
+  // Turns wildcards and missing parts of a keyless identity into regular expressions. Kyverno's CEL
+  // policies take subject and issuer literally, and need both.
   Value WithRegexps(const Value& attestor) const {
     const doc::Path path{"cosign", "keyless", "identities", std::int64_t{0}};
     const Value* identity = doc::Lookup(attestor, path);
@@ -218,8 +224,8 @@ class ImageEntryConverter {
         doc::WithEntry(arena_, doc::WithoutEntry(arena_, attestor, "classic"), "name", name));
   }
 
-  // Every set of attestors needs its count of signatures. An attestor only counts if what it has
-  // signed meets the `conditions`.
+  // Returns one test for each set of attestors, which is true if the set has its required number of
+  // signatures. An attestor counts only if what it has signed meets `conditions`.
   Exprs SignatureTests(const Value& owner, std::string_view function, const Exprs& subject,
                        const Expr& conditions) {
     classic::AttestorDefaults defaults;
@@ -232,9 +238,10 @@ class ImageEntryConverter {
                               [](const Value& e) { return doc::Member(e, "attestor") != nullptr; }))
         job_.Decline("nested attestors are not converted", "list them as sets of their own");
       Exprs names;
-      // The classic engine hands each attestor to its verifier in the form of the CEL policies.
+      // The classic engine passes each attestor to its verifier in the format of CEL policies. This
+      // fake verifier collects them in that format.
       const auto collect = [&](const Value& attestor) {
-        // A classic rule does not ask an attestation in a bundle for its annotations.
+        // A classic rule does not check the annotations of an attestation in a Sigstore bundle.
         const bool is_exempt = subject.size() > 1 && entry_.StringAt("type") == "SigstoreBundle";
         const doc::Path path{"cosign", "annotations"};
         attestors_.push_back(Finished(

@@ -1,4 +1,5 @@
-// Nodes, constants, and operations on whole trees. The builders that fold are in fold.cc.
+// Implements nodes, constants, and operations on whole trees. The builders that fold constants are
+// in fold.cc.
 
 #include "convert/tree/expr.h"
 
@@ -12,10 +13,10 @@
 namespace portcullis::convert {
 namespace {
 
-constexpr std::size_t kMostSteps = 10'000'000;  // a few seconds
+constexpr std::size_t kMostSteps = 10'000'000;  // this many steps take a few seconds
 constexpr std::size_t kKeyBytesPerStep = 256;
 constexpr std::size_t kLongestKey = 1 << 20;
-thread_local std::optional<std::size_t> steps_taken;  // none without a WorkLimit
+thread_local std::optional<std::size_t> steps_taken;  // unset while there is no WorkLimit
 
 Expr Leaf(Op op, std::string_view text, std::int64_t number, Type type) {
   Node node;
@@ -35,7 +36,8 @@ Expr Container(Op op, std::string_view text, Exprs args, Type type) {
   return MakeNode(std::move(node));
 }
 
-// Calls a loop's variable by its place, so that its identity does not count.
+// Replaces a loop variable in `key` with `place`, its nesting position, so that loops that differ
+// only in their variable get equal keys.
 void Anonymize(std::string& key, const Expr& local, const std::string& place) {
   for (std::size_t at = 0; (at = key.find(local->key, at)) != std::string::npos; at += place.size())
     key.replace(at, local->key.size(), place);
@@ -53,7 +55,7 @@ void WorkLimit::Spend(std::size_t steps) {
 bool WorkLimit::IsReached() { return steps_taken.value_or(0) > kMostSteps; }
 
 Expr MakeNode(Node node) {
-  // Texts of policies are escaped, so only a loop variable puts `$` into a key.
+  // `$` in a policy's text is escaped, so a `$` in a key always marks a loop variable.
   std::string key(1, static_cast<char>('A' + static_cast<int>(node.op)));
   if (node.op == Op::kLocal) {
     key = "$" + std::to_string(node.number) + ";";

@@ -23,29 +23,30 @@
 namespace portcullis::convert {
 
 enum class Op : std::uint8_t {
+  // The comments say what the fields `number`, `text` and `args` of a Node hold.
   kNull,
-  kBool,      // number
-  kInt,       // number
-  kDouble,    // text
-  kString,    // text
-  kList,      // items
-  kMap,       // key, value, key, value ...
-  kStruct,    // text is the type; field name, value ...
-  kName,      // text: `object`
-  kLocal,     // the variable of a loop; text is the name that it would like
-  kVariable,  // `variables.TEXT`; its definition
-  kVerbatim,  // text is CEL that somebody else wrote; the variables that it names
-  kSelect,    // map, key
-  kHas,       // a kSelect: whether all its optional steps are present
-  kOrValue,   // a kSelect, the default
-  kIndex,     // list, index
-  kCall,      // text is the function; arguments
-  kMethod,    // text is the function; receiver, arguments
-  kLoop,      // text is the macro; range, kLocal, body, and for transformList the index
+  kBool,      // `number` is 0 or 1
+  kInt,       // `number` is the value
+  kDouble,    // `text` is the literal
+  kString,    // `text` is the value
+  kList,      // `args` are the items
+  kMap,       // `args` are key, value, key, value ...
+  kStruct,    // `text` is the type, and `args` are field name, value ...
+  kName,      // `text` is an identifier, such as `object`
+  kLocal,     // a loop variable, whose preferred name is `text`
+  kVariable,  // `variables.NAME`: `text` is the name, and `args[0]` the definition
+  kVerbatim,  // `text` is CEL that is printed unchanged, and `args` are the variables in it
+  kSelect,    // `args` are the map and the key
+  kHas,       // true if all optional steps of the kSelect in `args[0]` are present
+  kOrValue,   // `args` are a kSelect and its default
+  kIndex,     // `args` are the list and the index
+  kCall,      // `text` is the function, and `args` are its arguments
+  kMethod,    // `text` is the function, and `args` are the receiver and the arguments
+  kLoop,      // `text` is the macro; `args` are range, kLocal, body and (transformList only) index
   kNot,
   kAnd,
   kOr,
-  kBinary,  // text is the operator
+  kBinary,  // `text` is the operator
   kIf,
 };
 
@@ -62,10 +63,12 @@ struct Node {
   Exprs args;
   std::int64_t number = 0;
   Type type = Type::kAny;
-  bool optional = false;  // kSelect: the key may be absent
-  int loops = 0;          // the deepest nesting of loops in it
-  std::string range;      // kLocal: the key of its list, if that is known
-  std::string key;        // equal for equal trees, whatever their loop variables are called
+  bool optional = false;  // true if this kSelect's key may be absent
+  int loops = 0;          // the deepest nesting of loops in this tree
+  // For a loop variable, this is the `key` of the list that it iterates over, if known.
+  std::string range;
+  // A string that is equal for equal trees, whatever their loop variables are called.
+  std::string key;
 };
 
 inline bool Same(const Expr& a, const Expr& b) { return a == b || a->key == b->key; }
@@ -83,15 +86,16 @@ Expr Bool(bool value);
 Expr Int(std::int64_t value);
 Expr Text(std::string_view text);
 Expr Literal(const doc::Value& value);
-// The document that a constant stands for. It points into `arena`.
+// Converts a constant to a doc::Value that lives in `arena`. Returns nullopt if `e` is not a
+// constant.
 std::optional<doc::Value> ConstantOf(const Expr& e, base::Arena& arena);
-// Null for Type::kAny.
+// Returns the zero value of a type, such as "" or [], or null for Type::kAny.
 Expr ZeroOf(Type type);
 
 Expr Name(std::string_view name);
 Expr NewLocal(std::string_view name, Type type = Type::kAny, const Expr& range = nullptr);
-// Variables are evaluated once, when first used. Those of different `stage` are never the same, so
-// each mutation can have its own.
+// Returns a reference to `variables.NAME`. CEL evaluates a variable once, on first use. Variables
+// with a different `stage` never count as equal, so each mutation can have its own.
 Expr Variable(std::string_view name, const Expr& definition, int stage = 0);
 Expr Verbatim(std::string_view text, Exprs variables = {});
 
@@ -112,10 +116,10 @@ Expr If(const Expr& condition, const Expr& then, const Expr& otherwise);
 inline Expr Plus(const Expr& a, const Expr& b) { return Binary("+", a, b); }
 inline Expr Size(const Expr& e) { return Method(e, "size", {}, Type::kInt); }
 inline Expr ToText(const Expr& e) { return Call("string", {e}, Type::kString); }
-// The value of a struct's field or a map's entry that is only set where `is_present` holds.
+// Returns a value for a struct field or map entry that is set only if `is_present` is true.
 Expr OptionalField(const Expr& is_present, const Expr& value);
 bool IsOptionalField(const Expr& value);
-// An expression that fails with this message.
+// Returns an expression whose evaluation fails with `message`.
 Expr Raise(std::string_view message);
 
 // ---- conditions ----
@@ -128,7 +132,7 @@ inline Expr And(const Expr& a, const Expr& b) { return And(Exprs{a, b}); }
 inline Expr Or(const Expr& a, const Expr& b) { return Or(Exprs{a, b}); }
 inline Expr Equal(const Expr& a, const Expr& b) { return Binary("==", a, b); }
 inline Expr In(const Expr& item, const Expr& list) { return Binary("in", item, list); }
-// A method that answers yes or no, such as startsWith.
+// Returns a call of a method with a boolean result, such as startsWith.
 inline Expr Test(const Expr& receiver, std::string_view function, const Expr& argument) {
   return Method(receiver, function, {argument}, Type::kBool);
 }
@@ -136,32 +140,35 @@ Expr HasType(const Expr& e, Type type);
 
 // ---- loops ----
 
-// `macro` is all, exists, map or filter. With `index` it is transformList.
+// Returns a CEL loop. `macro` is all, exists, map or filter. A map whose body uses `index` becomes
+// transformList.
 Expr Loop(std::string_view macro, const Expr& range, const Expr& local, const Expr& body,
           const Expr& index = nullptr);
 using Body = std::function<Expr(const Expr& item)>;
 Expr Exists(const Expr& range, std::string_view name, const Body& body);
 Expr All(const Expr& range, std::string_view name, const Body& body);
-// What to call an item of this list: `c` for containers.
+// Returns a name for the variable of a loop over `range`, such as `c` for containers.
 std::string ItemName(const Expr& range);
 
 // ---- whole trees ----
 
-// The node with other parts, folded again.
+// Returns `e` with its operands replaced by `args`, and folds constants again.
 Expr WithArgs(const Expr& e, Exprs args);
-// The node with `change` applied to each part. Definitions of variables are no parts.
+// Returns `e` with `change` applied to each operand. It does not enter the definitions of
+// variables.
 Expr MapArgs(const Expr& e, const Body& change);
 Expr Replace(const Expr& e, const Expr& part, const Expr& by);
-// How often `part` occurs, outside of the definitions of variables.
+// Returns how often `part` occurs in `e`, not counting the definitions of variables.
 std::size_t Count(const Expr& e, const Expr& part);
-// Whether some node satisfies `test`, also in the definitions of variables.
+// Returns true if any node of `e` satisfies `test`, including nodes in the definitions of
+// variables.
 bool Contains(const Expr& e, const std::function<bool(const Expr&)>& test);
-// Whether it uses no variable of an enclosing loop.
+// Returns true if `e` uses no variable of an enclosing loop.
 bool IsClosed(const Expr& e);
 
-// Trees, and the work of simplifying them, can grow exponentially with a policy. While this lives,
-// it counts the work on its thread. Once that is too much, Simplify does nothing, and whoever
-// builds trees must give up. The count does not depend on the machine.
+// Limits the work of building and simplifying trees, which can grow exponentially with a policy.
+// While a WorkLimit exists, it counts the work on its thread. Once the limit is reached, Simplify
+// does nothing, and code that builds trees must give up. The count does not depend on the machine.
 class WorkLimit {
  public:
   WorkLimit();
@@ -169,12 +176,13 @@ class WorkLimit {
   WorkLimit(const WorkLimit&) = delete;
   WorkLimit& operator=(const WorkLimit&) = delete;
 
-  // A step costs about as much as making one node.
+  // Counts `steps` of work. A step costs about as much as making one node.
   static void Spend(std::size_t steps);
   static bool IsReached();
 };
 
-// For the builders: a node as it is given, with its key.
+// Computes the node's `key` and returns the node without folding it. Only the builder functions
+// should call this.
 Expr MakeNode(Node node);
 
 }  // namespace portcullis::convert

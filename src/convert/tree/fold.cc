@@ -1,4 +1,5 @@
-// The builders of expr.h that fold: each looks at one node and its direct parts.
+// Implements the builders of expr.h that fold constants. Each looks only at one node and its direct
+// operands.
 
 #include <algorithm>
 
@@ -88,7 +89,8 @@ Expr FoldEqual(const Expr& a, const Expr& b) {
   return nullptr;
 }
 
-// `list.filter(x, f).size() > 0` asks whether an item exists.
+// Simplifies a test for emptiness. For example, `list.filter(x, f).size() > 0` becomes
+// `list.exists(x, f)`.
 Expr FoldEmptiness(std::string_view op, const Expr& a, const Expr& b) {
   if (!Is(a, Op::kMethod, "size") || b->op != Op::kInt) return nullptr;
   if (b->number == 0 && (op == ">=" || op == "<")) return Bool(op == ">=");
@@ -103,7 +105,8 @@ Expr FoldEmptiness(std::string_view op, const Expr& a, const Expr& b) {
   return Plain(Op::kBinary, some ? "!=" : "==", {a, Int(0)}, Type::kBool);
 }
 
-// `'a' in map` is `has(map.a)`, by which other guards are known.
+// Rewrites `'a' in map` as `has(map.a)`, the form in which the simplifier recognises guards.
+// Returns null if that is not possible.
 Expr HasKey(const Expr& map, const Expr& key) {
   if (map->type != Type::kMap || (map->op != Op::kSelect && map->op != Op::kLocal) ||
       key->op != Op::kString || !IsIdentifier(key->text))
@@ -133,7 +136,8 @@ Expr FoldTextMethod(const std::string& text, std::string_view function, const st
   return regex.ok() ? Bool((*regex)->PartialMatch(text)) : nullptr;
 }
 
-// `all` or `exists` over a list that is itself computed needs no list in between.
+// Rewrites `all` or `exists` over the result of map, filter, sort or flatten as a loop over the
+// original list.
 Expr FuseQuantifier(std::string_view macro, const Expr& range, const Expr& local,
                     const Expr& body) {
   const bool is_all = macro == "all";
@@ -287,7 +291,7 @@ Expr If(const Expr& condition, const Expr& then, const Expr& otherwise) {
     return OrValue(then, otherwise);
   if (then->op == Op::kIf && Same(then->args[2], otherwise))
     return If(And(condition, then->args[0]), then->args[1], otherwise);
-  // A branch that raises an error has the type of the other.
+  // A branch that raises an error takes the type of the other branch.
   const auto raises = [](const Expr& e) {
     return e->op == Op::kIndex && Same(e->args[0], Map({}));
   };

@@ -57,21 +57,21 @@ std::string Indented(std::string_view text) {
   return out;
 }
 
-// Whether the type checker knows nothing about it, as about everything in the object.
+// Returns true if CEL's type checker sees `e` as `dyn`, like every field of `object`.
 bool IsDynamic(const Expr& e) {
   if (e->op == Op::kSelect || e->op == Op::kVariable) return IsDynamic(e->args[0]);
   if (e->op == Op::kIf) return IsDynamic(e->args[1]) && IsDynamic(e->args[2]);
   return Is(e, Op::kName, "object") || Is(e, Op::kName, "oldObject") || Is(e, Op::kCall, "dyn");
 }
 
-// Structs and optional fields must not be wrapped in dyn().
+// Returns true for structs and optional fields, which must not be wrapped in dyn().
 bool KeepsItsType(const Expr& e) {
   return e->op == Op::kStruct ||
          (e->op == Op::kIf && (KeepsItsType(e->args[1]) || KeepsItsType(e->args[2]))) ||
          Is(e, Op::kCall, "optional.of");
 }
 
-// Whether the type checker takes all for values of one type.
+// Returns true if CEL's type checker certainly gives all `values` the same type.
 bool AreUniform(const Exprs& values) {
   const auto is_text = [](const Expr& e) {
     return e->op == Op::kString || Is(e, Op::kCall, "string") ||
@@ -91,7 +91,7 @@ class Printer {
   std::string Write(const Expr& e, int least = kLowest) {
     std::string text = Bare(e);
     if (PrecedenceOf(e) >= least) return text;
-    // A comment in somebody's expression lasts to the end of its line.
+    // Verbatim CEL may end in a `//` comment, so the closing parenthesis goes on a new line.
     if (e->op == Op::kVerbatim && text.find("//") != std::string::npos) return "(" + text + "\n)";
     return "(" + Indented(text).substr(2) + ")";
   }
@@ -113,7 +113,7 @@ class Printer {
     std::string line = open + base::Join(parts) + close;
     if (Fits(line) || parts.empty() || (parts.size() == 1 && Fits(parts[0]) && open.size() < 9))
       return line;
-    // Short items share lines.
+    // If all items are short, several are put on each line.
     const bool fills = std::ranges::all_of(parts, [](const auto& p) { return p.size() < 32; });
     std::string body = parts[0];
     for (std::size_t i = 1; i < parts.size(); ++i) {
@@ -129,7 +129,8 @@ class Printer {
     return Enclosed("(", parts, ")");
   }
 
-  // Lists, maps and structs. All values of a list or map must have one type.
+  // Prints a list, map or struct. CEL requires all values of a list or map to have one type, so
+  // mixed values are wrapped in dyn().
   std::string Aggregate(const Expr& e) {
     const std::size_t step = e->op == Op::kList ? 1 : 2;
     Exprs values;
@@ -159,8 +160,8 @@ class Printer {
     return path->args[1]->op == Op::kString && IsIdentifier(path->args[1]->text);
   }
 
-  // `optional` is set once a step uses `?`. Every later step then needs one as well, because the
-  // type checker may not know that its operand is optional.
+  // Prints a chain of field selections, and sets `optional` once a step uses `?`. Every later step
+  // then needs `?` as well, because the type checker may not know that its operand is optional.
   std::string Path(const Expr& e, bool tolerates, bool& optional) {
     if (e->op != Op::kSelect) return Write(e, kPrimary);
     const std::string base = Path(e->args[0], tolerates, optional);
@@ -185,7 +186,8 @@ class Printer {
     return optional ? path + ".orValue(" + Write(e->args[1]) + ")" : path;
   }
 
-  // Operands behind `has(a.b) &&` need no `?` up to a.b.
+  // Records the fields that `condition` proves to exist. After `has(a.b) &&`, the steps up to `a.b`
+  // are printed without `?`.
   void NotePresent(const Expr& condition) {
     if (condition->op == Op::kHas) present_.push_back(condition->args[0]);
     for (std::size_t i = 0; condition->op == Op::kAnd && i < condition->args.size(); ++i)
@@ -208,7 +210,8 @@ class Printer {
   std::string Conditional(const Expr& e) {
     const std::size_t known = present_.size();
     const std::string condition = Write(e->args[0], kOrLevel);
-    // Both branches must have one type.
+    // CEL requires both branches to have one type, so the first is wrapped in dyn() if they may
+    // differ.
     const auto is_typed = [](const Expr& x) {
       return !IsDynamic(x) && !Is(x, Op::kIndex, "") && x->op != Op::kVerbatim;
     };

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_TREE_PRINT_H_
 #define PORTCULLIS_CONVERT_TREE_PRINT_H_
 
-// From a tree to the text of CEL. Long expressions are broken into indented lines. Pure.
+// Returns the tree as CEL text, with long expressions broken into indented lines. The function is
+// pure.
 
 #include <string>
 
@@ -11,7 +12,7 @@ namespace portcullis::convert {
 
 std::string Print(const Expr& e);
 
-// Whether `.name` may select this key.
+// Returns true if `name` is a CEL identifier, so that `map.name` can select it.
 bool IsIdentifier(std::string_view name);
 
 }  // namespace portcullis::convert

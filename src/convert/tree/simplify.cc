@@ -13,7 +13,7 @@ bool IsAmong(const Exprs& list, const Expr& e) {
   return std::ranges::any_of(list, [&](const Expr& other) { return Same(e, other); });
 }
 
-// Whether `path` is `prefix` or lies below it.
+// Returns true if `path` is `prefix` or a field below it.
 bool LiesBelow(const Expr& path, const Expr& prefix) {
   return Same(path, prefix) || (path->op == Op::kSelect && LiesBelow(path->args[0], prefix));
 }
@@ -26,7 +26,8 @@ bool SaysTheSame(const Expr& a, const Expr& b) {
                         Same(a->args[1], b->args[0]));
 }
 
-// Whether `fact` is `type(x) == T`, and `e` compares x with null or its type with another.
+// Returns true if `fact` is `type(x) == T`, and `e` compares x with null, or `type(x)` with a
+// different type.
 bool IsOfOtherType(const Expr& fact, const Expr& e) {
   if (!Is(fact, Op::kBinary, "==") || !Is(fact->args[0], Op::kCall, "type") ||
       (!Is(e, Op::kBinary, "==") && !Is(e, Op::kBinary, "!=")))
@@ -35,7 +36,7 @@ bool IsOfOtherType(const Expr& fact, const Expr& e) {
   return Same(e->args[0], fact->args[0]) && !Same(e->args[1], fact->args[1]);
 }
 
-// What is known at a place in an expression.
+// The conditions that are known to be true at some place in an expression.
 class Facts {
  public:
   Facts With(const Expr& fact) const {
@@ -46,11 +47,12 @@ class Facts {
     return out;
   }
 
-  // What holds for every item of a list holds for the item of another loop over it.
+  // Returns the facts inside the body of `loop`. For example, what holds for every item of the list
+  // also holds for the loop variable.
   Facts Inside(const Expr& loop) const {
     Facts out = *this;
     for (Expr range = loop->args[0];; range = range->args[0]) {
-      // A list that has an item is there.
+      // Inside the loop, the list is known to exist and to have an item.
       if (range->loops == 0) out = out.With(Binary("!=", Size(range), Int(0)));
       if (range->op == Op::kOrValue && Same(range->args[1], List({})))
         out = out.With(Has(range->args[0]));
@@ -63,7 +65,7 @@ class Facts {
     }
   }
 
-  // Null if the facts do not decide `e`.
+  // Returns the constant true or false if the facts decide `e`, and otherwise null.
   Expr Decide(const Expr& e) const {
     WorkLimit::Spend(1 + (facts_.size() / 8));
     for (const auto& [fact, opposite] : facts_) {
@@ -95,7 +97,7 @@ class Facts {
   std::vector<std::pair<Expr, Expr>> facts_;
 };
 
-// `(a && b) || (a && c)` is `a && (b || c)`.
+// Factors out common operands: `(a && b) || (a && c)` becomes `a && (b || c)`.
 Expr Factored(const Expr& e) {
   if (!IsJunction(e)) return e;
   const Op inner = Dual(e->op);
@@ -115,23 +117,24 @@ Expr Factored(const Expr& e) {
 
 Expr Reduce(const Expr& e, const Facts& facts, bool drops_guards);
 
-// Each operand matters only if the others do not decide.
+// Simplifies each operand of `&&` or `||` on the assumption that the other operands do not decide
+// the result.
 Expr ReduceJunction(const Expr& e, const Facts& facts, bool drops_guards) {
   const bool is_and = e->op == Op::kAnd;
   Exprs args = e->args;
   const auto others = [&](std::size_t skipped) {
-    // Joining compares each operand with each.
+    // The work is quadratic, because Joined() compares every pair of operands.
     WorkLimit::Spend(args.size() * args.size() / 64);
     Exprs rest = args;
     rest[skipped] = Bool(is_and);
     return Joined(e->op, rest);
   };
-  // From the end, so that of two operands that say the same the first one stays.
+  // Go backwards, so that of two equivalent operands the first one stays.
   for (std::size_t i = args.size(); i-- > 0 && !WorkLimit::IsReached();) {
     const Expr rest = others(i);
     args[i] = Reduce(args[i], facts.With(is_and ? rest : Not(rest)), drops_guards);
   }
-  // A guard is needless if the rest gives the same answer without it.
+  // Drop a guard such as `has(a.b)` if the other operands give the same result without it.
   for (std::size_t i = 0; i < args.size() && drops_guards && !WorkLimit::IsReached(); ++i) {
     const bool excludes_constant =
         Is(args[i], Op::kBinary, is_and ? "!=" : "==") && args[i]->args[1]->op == Op::kString;
@@ -175,7 +178,8 @@ void CollectConstants(const Expr& e, Exprs& out) {
     CollectConstants(e->args[i], out);
 }
 
-// A value for `path` with which `test` is `wanted`; null if there is no obvious one.
+// Returns a constant for `path` that makes `test` evaluate to `wanted`, or null if there is no
+// obvious one.
 Expr DefaultFor(const Expr& path, const Expr& test, bool wanted) {
   Exprs candidates;
   if (path->type != Type::kAny) candidates.push_back(ZeroOf(path->type));
@@ -188,7 +192,7 @@ Expr DefaultFor(const Expr& path, const Expr& test, bool wanted) {
   return nullptr;
 }
 
-// `!has(a.b) || a.b == 1` is `a.?b.orValue(1) == 1`.
+// Replaces guards with defaults: `!has(a.b) || a.b == 1` becomes `a.?b.orValue(1) == 1`.
 Expr WithDefaults(const Expr& e) {
   const bool is_and = e->op == Op::kAnd;
   Exprs args = e->args;
@@ -200,7 +204,8 @@ Expr WithDefaults(const Expr& e) {
     if (std::ranges::count_if(args, uses) != 1) continue;
     Expr& test = *std::ranges::find_if(args, uses);
     if (Count(test, path) != 1) continue;
-    // The value may be a required field below the optional one.
+    // The test may read a required field below the guarded one, and the default then goes on that
+    // field.
     Expr value = path;
     Contains(test, [&](const Expr& x) {
       const bool is_use = x->op == Op::kSelect && LiesBelow(x, path);
@@ -215,7 +220,8 @@ Expr WithDefaults(const Expr& e) {
   return Joined(e->op, args);
 }
 
-// `x == 'a'` or `x in ['a', 'b']`: the constants, or none.
+// Returns the constants in `x == 'a'` or `x in ['a', 'b']`. Returns an empty list for any other
+// expression.
 Exprs AlternativesOf(const Expr& e) {
   if (e->op != Op::kBinary || !IsConstant(e->args[1])) return {};
   if (e->text == "in" && e->args[1]->op == Op::kList) return e->args[1]->args;
@@ -223,7 +229,7 @@ Exprs AlternativesOf(const Expr& e) {
   return e->text == "==" && is_scalar ? Exprs{e->args[1]} : Exprs{};
 }
 
-// Two operands of `||` as one; null if they have nothing in common.
+// Merges two operands of `||` into one expression, or returns null if they have nothing in common.
 Expr JoinAlternatives(const Expr& a, const Expr& b) {
   Exprs values = AlternativesOf(a);
   const Exprs more = AlternativesOf(b);
@@ -256,7 +262,8 @@ Expr JoinOperands(const Expr& e) {
   return Or(kept);
 }
 
-// `has(a.b) ? a.b.size() : 0` is `a.?b.orValue([]).size()`.
+// Replaces a conditional with a default: `has(a.b) ? a.b.size() : 0` becomes
+// `a.?b.orValue([]).size()`.
 Expr WithoutBranch(const Expr& e) {
   const Expr& condition = e->args[0];
   const Expr path = condition->op == Op::kHas ? condition->args[0] : nullptr;
@@ -267,7 +274,8 @@ Expr WithoutBranch(const Expr& e) {
   return Replace(e->args[1], path, OrValue(path, zero));
 }
 
-// CEL does not mind the order, but a reader does.
+// Moves `has()` and null tests before the operands that they guard. CEL does not need this order,
+// but it is easier to read.
 Expr WithGuardsFirst(const Expr& e) {
   Exprs args = e->args;
   std::ranges::stable_sort(args, {}, [&](const Expr& guard) {
@@ -290,7 +298,7 @@ Expr Polish(const Expr& e) {
   return out->op == Op::kIf ? WithoutBranch(out) : out;
 }
 
-// Whether evaluating `e` always reads `path`.
+// Returns true if evaluating `e` always reads `path`.
 bool AlwaysReads(const Expr& e, const Expr& path) {
   if (Same(e, path)) return true;
   if (IsJunction(e) || e->op == Op::kHas || e->op == Op::kOrValue) return false;
@@ -324,7 +332,8 @@ Expr Tidy(const Expr& e) {
 Expr FailingIf(const Expr& error, const Expr& e) {
   const Expr when = Simplify(error);
   const Expr value = Simplify(e, Not(when));
-  // Reading an absent field is an error by itself.
+  // A missing field needs no explicit error if `value` always reads it, as that read fails by
+  // itself.
   Exprs causes = OperandsOf(when, Op::kOr);
   std::erase_if(causes, [&](const Expr& cause) {
     return IsAbsence(cause) && AlwaysReads(value, cause->args[0]->args[0]);

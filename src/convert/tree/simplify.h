@@ -1,20 +1,22 @@
 #ifndef PORTCULLIS_CONVERT_TREE_SIMPLIFY_H_
 #define PORTCULLIS_CONVERT_TREE_SIMPLIFY_H_
 
-// Shortens an expression without changing its value. It relies on CEL's `&&` and `||`, which
-// ignore an error on one side if the other side decides. Pure functions.
+// Shortens an expression without changing its value. This relies on CEL's `&&` and `||`, which
+// ignore an error on one side if the other side decides. The functions are pure.
 
 #include "convert/tree/expr.h"
 
 namespace portcullis::convert {
 
-// Removes what the surrounding conditions already decide. `given` is known to be true.
+// Removes the tests in `e` that the surrounding conditions already decide. `given` is known to be
+// true.
 Expr Simplify(const Expr& e, const Expr& given = Bool(true));
 
-// The last step before printing: also turns guards into `orValue`, and joins loops and comparisons.
+// Simplifies `e`, turns `has()` guards into `orValue`, and merges loops and comparisons. Call it as
+// the last step before printing.
 Expr Tidy(const Expr& e);
 
-// `e`, but an evaluation error where `error` holds.
+// Returns an expression that fails if `error` is true, and otherwise has the value of `e`.
 Expr FailingIf(const Expr& error, const Expr& e);
 
 }  // namespace portcullis::convert
