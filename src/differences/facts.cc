@@ -33,14 +33,14 @@ using analysis::Type;
 using doc::Value;
 using policy::Family;
 
-// A rule, and the requests that it is about.
+// A rule, and the kinds and operations that it matches.
 struct Scoped {
   Rule rule;
   std::string subject;
-  Texts kinds = {};  // as written
+  Texts kinds = {};  // as written in the policy
   Texts operations = {};
-  Texts own = {};          // the resources that it names
-  Texts controllers = {};  // and those that autogen adds
+  Texts own = {};          // the resources that the rule names
+  Texts controllers = {};  // the Pod controllers that autogen adds
   bool is_refused = false;
   bool mutates_templates = false;
 
@@ -102,8 +102,9 @@ void AddRules(const Value& document, std::vector<Scoped>& all, base::Arena& aren
   }
 }
 
-// Kyverno makes the rules of CEL policies for Pod controllers by replacing text, so here the
-// spelling does count. True: the result still reads the controller where it means the Pod.
+// Returns true if Kyverno's autogen misses a Pod field in this CEL policy, so that the generated
+// rule reads the controller instead of its Pod template. Kyverno rewrites by text replacement, so
+// the spelling matters here.
 bool IsMissedByKyverno(const Rule& rule) {
   constexpr std::string_view kOfPod[] = {
       "object/spec",    "object/metadata/labels",    "object/metadata/annotations",
@@ -146,7 +147,8 @@ bool MutatesRequests(const Scoped& one) {
          !(admits.is_bool() && !admits.as_bool());
 }
 
-// The `resources` of a classic rule's filters, of which one holds for all that it matches.
+// Returns the `resources` of a classic rule's filters. Every request that the rule matches
+// satisfies at least one of them.
 std::vector<Value> AlternativesOf(const Scoped& one) {
   const Value match = FieldOf(one.rule.spec, "match");
   std::vector<Value> out(doc::Items(match, "any").begin(), doc::Items(match, "any").end());
@@ -156,7 +158,7 @@ std::vector<Value> AlternativesOf(const Scoped& one) {
   return out;
 }
 
-// Whether they select different values of a label, and neither sets labels.
+// Returns true if the two rules select different values of a label, and neither rule sets labels.
 bool SelectOtherLabels(const Scoped& a, const Scoped& b) {
   const auto sets_labels = [](const analysis::Write& write) {
     constexpr std::string_view kLabels = "object/metadata/labels";
@@ -180,7 +182,8 @@ bool SelectOtherLabels(const Scoped& a, const Scoped& b) {
   return true;
 }
 
-// Whether they are about different namespaces, operations or labels.
+// Returns true if no request can match both rules, because their namespaces, operations or labels
+// differ.
 bool ExcludeEachOther(const Scoped& a, const Scoped& b) {
   const auto namespaces = [](const Scoped& one) {
     Texts out;
@@ -201,7 +204,8 @@ std::vector<std::string> NamesOf(const std::vector<analysis::Item>& items) {
   return out;
 }
 
-// "request/object/spec" for `request.object.spec`. Empty if the expression does more than select.
+// Returns the path that a JMESPath expression selects, such as "request/object/spec". Returns "" if
+// the expression does more than select fields.
 std::string SelectedPath(const jmespath::syntax::Node& node) {
   using Kind = jmespath::syntax::Kind;
   if (node.kind == Kind::kField) return doc::EscapePointerToken(node.name);
@@ -211,7 +215,8 @@ std::string SelectedPath(const jmespath::syntax::Node& node) {
   return left.empty() || right.empty() ? "" : left + "/" + right;
 }
 
-// The fields that the variables of a text select without a default, and so must exist.
+// Returns the fields that the `{{ }}` variables in `text` select without a default, and which must
+// therefore exist.
 Texts RequiredBy(std::string_view text) {
   Texts out;
   for (const variables::Piece& piece : variables::ScanText(text).pieces) {
@@ -233,7 +238,8 @@ void AddSyntaxForms(const jmespath::syntax::Node& node, Texts& out) {
   for (const jmespath::syntax::Node* child : node.children) AddSyntaxForms(*child, out);
 }
 
-// Kyverno finds a variable by a pattern that allows one level of balanced braces in it.
+// Returns true if the braces in `expression` are nested or unbalanced. Kyverno's pattern for
+// finding variables allows only one level of balanced braces.
 bool HasOddBraces(std::string_view expression) {
   int depth = 0;
   for (const char c : expression) {
@@ -243,7 +249,8 @@ bool HasOddBraces(std::string_view expression) {
   return depth != 0;
 }
 
-// The ways of writing variables and expressions that Kyverno reads otherwise (table/README.md).
+// Adds to `out` the names of the syntax forms in `pieces` that Kyverno interprets differently, such
+// as "nested" (table/README.md).
 void AddForms(std::span<const variables::Piece> pieces, bool is_expression, Texts& out) {
   std::string text;
   for (const variables::Piece& piece : pieces) {
@@ -323,7 +330,9 @@ class FactWriter {
         {"controllers", Value::Bool(!one.controllers.empty())},
         {"autogen", Map({{"refused", Value::Bool(one.is_refused)},
                          {"missed", Value::Bool(is_rewritten && IsMissedByKyverno(rule))},
-                         {"needsOptIn", Value::Bool(false)},  // released in `--rules`
+                         // This fact is always false. It stays because released versions offer it
+                         // to `--rules`.
+                         {"needsOptIn", Value::Bool(false)},
                          {"mutatesTemplates", Value::Bool(one.mutates_templates)}})},
         {"generation", Generation(rule)},
         {"fields", fields.Build(arena_)},
@@ -445,7 +454,8 @@ class FactWriter {
     return out.Build(arena_);
   }
 
-  // The subjects of the policies that an exception names; or each of their rules as SUBJECT/RULE.
+  // Returns the policies that an exception names, in the form of SubjectOf(). With `by_rule`, it
+  // returns each exempted rule as SUBJECT/RULE.
   Texts Exempted(const Scoped& exception, bool by_rule) const {
     Texts out;
     if (exception.rule.type != Type::kException) return out;
@@ -464,7 +474,8 @@ class FactWriter {
     return out;
   }
 
-  // The mutations of other policies whose order with this one matters.
+  // Returns the mutations of other policies whose result depends on whether they run before or
+  // after this rule.
   Value Competitors(const Scoped& one) {
     doc::ListBuilder out;
     for (const Scoped& other : all_) {

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_DIFFERENCES_FACTS_H_
 #define PORTCULLIS_DIFFERENCES_FACTS_H_
 
-// The accounts of rules as documents, for the expressions of the table (table/README.md). Pure.
+// Describes each rule as a document of facts, which the CEL expressions in the table of differences
+// read (table/README.md). The functions are pure.
 
 #include <set>
 #include <span>
@@ -13,15 +14,17 @@
 
 namespace portcullis::differences {
 
-// "Policy shop/labels".
+// Returns a document's kind and name for messages, such as "Policy shop/labels".
 std::string SubjectOf(const doc::Value& document);
-// "deployments" for "apps/v1/Deployment", and "pods/status" for "Pod/status". A resource stays.
+// Returns the resource of a kind: "deployments" for "apps/v1/Deployment", and "pods/status" for
+// "Pod/status". A resource name is returned unchanged.
 std::string ResourceOfKind(std::string_view kind);
 
-// The kinds that a cluster serves in only one version, as "argoproj.io/Workflow".
+// The kinds that a cluster serves in only one version, in the form "argoproj.io/Workflow".
 using SingleVersionKinds = std::set<std::string>;
 
-// A list with one item for each rule of the documents. It borrows from them and from `arena`.
+// Returns a list with the facts of each rule in `documents`. The list borrows from the documents
+// and from `arena`.
 doc::Value FactsOf(std::span<const doc::Value> documents, base::Arena& arena,
                    const SingleVersionKinds& single = {});
 

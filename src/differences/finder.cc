@@ -43,7 +43,7 @@ void AddChanges(const Value& a, const Value& b, const std::string& pointer,
   }
 }
 
-// A text that does not depend on the order of keys and items.
+// Returns a text for comparing values regardless of the order of their keys and list items.
 std::string Unordered(const Value& value) {
   std::vector<std::string> parts;
   if (value.is_list()) {
@@ -60,7 +60,7 @@ std::string Unordered(const Value& value) {
   return out + ")";
 }
 
-// The messages and warnings of both answers, a line each.
+// Returns the messages and warnings of Kyverno's response and of ours, one on each line.
 std::string SaidIn(const Value& mismatch) {
   std::string out;
   for (const std::string_view side : {"kyverno", "ours"}) {
@@ -73,15 +73,17 @@ std::string SaidIn(const Value& mismatch) {
   return out;
 }
 
-// A validation shows only in what is said. The API server's error of a match condition names no
-// policy.
+// Returns true if `rule` may have caused the responses whose messages are in `said`. A validation
+// must be named in them, unless a match condition has failed: that error from the API server names
+// no policy.
 bool MayBeAbout(std::string_view said, const Value& rule) {
   return rule.StringAt("type") != "validate" ||
          said.find(rule.StringAt("policy")) != std::string_view::npos ||
          said.find("resulted in error") != std::string_view::npos;
 }
 
-// Computes `conditions` only for the rows that read it.
+// The CEL variables for a row's `request` expression. `conditions` is computed only for the rows
+// that read it.
 class MismatchVariables final : public cel::MapActivation {
  public:
   MismatchVariables(const Value& rule, const Value& mismatch, base::Arena& arena)
@@ -187,7 +189,8 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
     return base::WildcardMatch(one.as_string(), resource) ||
            base::WildcardMatch(one.as_string(), part);
   };
-  // A row that policy files do not show is announced to everybody, and may be about any rule.
+  // A row without a `policy` expression cannot be detected from policy files. It is announced to
+  // all users, so it is a candidate for every rule.
   std::vector<Match> candidates = out.announced;
   for (const Compiled& compiled : rows_) {
     if (!compiled.row->policy.empty()) continue;

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_DIFFERENCES_FINDER_H_
 #define PORTCULLIS_DIFFERENCES_FINDER_H_
 
-// Evaluates the rows of a table: which policies they are about, and which mismatches with Kyverno
-// they explain. A Finder is immutable, and borrows its table.
+// Evaluates the table of differences from Kyverno: which policies each row applies to, and which
+// observed mismatches with Kyverno it explains. A Finder is immutable, and borrows its table.
 
 #include <memory>
 #include <span>
@@ -17,30 +17,35 @@
 
 namespace portcullis::differences {
 
-// A row, and a rule that it is about.
+// A row of the table of differences, and a rule that it applies to.
 struct Match {
   const Row* row = nullptr;
-  doc::Value rule;                   // its facts
-  std::vector<std::string> details;  // such as other policies; may be empty
+  doc::Value rule;  // the rule's item from FactsOf()
+  // Details from the row, such as the names of other policies. There may be none.
+  std::vector<std::string> details;
 
   std::string subject() const { return std::string(rule.StringAt("subject")); }
 };
 
 struct Judgement {
   std::vector<Match> announced;
-  std::vector<Match> covering;      // those of them that cover the request and the direction
-  std::vector<std::string> errors;  // of `request` expressions, which then cover nothing
+  // The matches in `announced` that explain this request and the direction of the mismatch.
+  std::vector<Match> covering;
+  // The errors of `request` expressions. A row with an error explains nothing.
+  std::vector<std::string> errors;
 };
 
 class Finder {
  public:
-  // Error: an expression of the table does not compile.
+  // Compiles the table's CEL expressions, and returns an error if one does not compile.
   static base::Result<Finder> Compile(const Table& table);
 
-  // `documents` are policies and exceptions. The matches borrow from them and from `arena`.
+  // Returns the rows that apply to `documents`, which are policies and exceptions. The matches
+  // borrow from the documents and from `arena`.
   base::Result<std::vector<Match>> Find(std::span<const doc::Value> documents, base::Arena& arena,
                                         const SingleVersionKinds& single = {}) const;
-  // `mismatch` has the form of table/README.md.
+  // Finds the rows that explain one mismatch with Kyverno. table/README.md describes the form of
+  // `mismatch`.
   base::Result<Judgement> Judge(const doc::Value& mismatch, base::Arena& arena) const;
 
  private:

@@ -19,7 +19,7 @@ namespace {
 
 using doc::Value;
 
-// The variables of a rule as one map.
+// A variable scope that reads a rule's variables from one map.
 class MapScope final : public variables::Scope {
  public:
   explicit MapScope(const Value& values) : values_(values) {}
@@ -39,12 +39,13 @@ class MapScope final : public variables::Scope {
   jmespath::Host host_;
 };
 
-// It does not ask the engine, whose answer is the one under test.
+// Collects a rule's conditions with their values. It evaluates them without the policy engine,
+// because the engine's answer is what is being tested.
 class ConditionCollector {
  public:
   explicit ConditionCollector(base::Arena& arena) : arena_(arena) {}
 
-  // Readers bound how deep documents are.
+  // Collects the conditions below `part`. The document parsers limit the recursion depth.
   void Visit(const Value& part, Value values) {
     if (part.is_list()) {
       for (const Value& item : part.as_list()) Visit(item, values);
@@ -76,7 +77,7 @@ class ConditionCollector {
       Visit(loop, doc::WithEntry(arena_, values, "element", element));
   }
 
-  // These three give null if the evaluation fails.
+  // Rendered, Queried and VariableOf return null if the evaluation fails.
   Value Rendered(const Value& written, const Value& values) {
     MapScope scope(values);
     const auto compiled = variables::Template::Compile(written, {}, arena_);
@@ -100,8 +101,9 @@ class ConditionCollector {
   doc::ListBuilder found_;
 };
 
-// Whether a pointer and the path of a write agree as far as both go. The latter has no list
-// indexes. A write that adds list items moves the others, so it reaches all of them.
+// Returns true if a JSON pointer and the path of a write agree up to the end of the shorter one.
+// The write's path has no list indexes. A write that adds list items shifts the others, so it
+// matches all items.
 bool MeetsWrite(std::span<const std::string> pointer, std::span<const std::string> path,
                 bool adds_items) {
   for (const std::string& step : pointer) {
@@ -144,7 +146,8 @@ Value ConditionValues(const Value& rule, const Value& mismatch, base::Arena& are
   }
   ConditionCollector collector(arena);
   const Value request = doc::MapAt(mismatch, "request");
-  // A rule sees the object before and after mutations, and the old one if it allows old violations.
+  // Try every object that the rule may see: the one before mutations, the results after them, and
+  // the old object if existing violations are allowed.
   for (const Value& object :
        {doc::FieldAt(request, {"object"}), doc::FieldAt(request, {"oldObject"}),
         doc::FieldAt(mismatch, {"ours", "object"}),

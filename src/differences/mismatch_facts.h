@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_DIFFERENCES_MISMATCH_FACTS_H_
 #define PORTCULLIS_DIFFERENCES_MISMATCH_FACTS_H_
 
-// What a row may ask about one mismatch of the differential test, so that it excuses only the
-// difference that it describes (table/README.md, "Mismatches"). Pure functions.
+// Computes facts about one mismatch of the differential test against Kyverno. A row of the table
+// uses them to excuse only the difference that it describes (table/README.md, "Mismatches"). The
+// functions are pure.
 
 #include <span>
 #include <string>
@@ -12,12 +13,12 @@
 
 namespace portcullis::differences {
 
-// A list of the conditions of a classic rule or exception, each with its `operator` and with what
-// its `value` gives for the request. In a loop there is one for each element. A condition whose
+// Returns the conditions of a classic rule or exception, each with its `operator` and with its
+// `value` evaluated for the request. A condition in a loop appears once for each element. One whose
 // value needs a lookup, or cannot be evaluated, is left out. `rule` is an item of FactsOf.
 doc::Value ConditionValues(const doc::Value& rule, const doc::Value& mismatch, base::Arena& arena);
 
-// Whether each of these JSON pointers lies at, below or above a field that one of the rules writes.
+// Returns true if each JSON pointer lies at, below or above a field that one of the rules writes.
 bool AreWrittenBy(std::span<const std::string> pointers, const doc::Value& rules);
 
 }  // namespace portcullis::differences

@@ -9,7 +9,7 @@
 namespace portcullis::differences {
 namespace {
 
-// Leaves the words of code spans and links.
+// Removes the Markdown of code spans and links, and keeps their words.
 std::string WithoutMarkdown(std::string_view text) {
   std::string out;
   bool is_code = false;

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_DIFFERENCES_TABLE_H_
 #define PORTCULLIS_DIFFERENCES_TABLE_H_
 
-// The deliberate differences from Kyverno and Kubernetes, and those that `convert` leaves. The rows
-// are the files of table/, whose README.md describes them. A Table is immutable.
+// Holds the deliberate differences from Kyverno and Kubernetes, and the differences that `convert`
+// introduces. The rows come from the files in table/, whose README.md describes them. A Table is
+// immutable.
 
 #include <span>
 #include <string>
@@ -19,19 +20,24 @@ inline constexpr std::string_view kDirections[] = {"admits-more", "denies-more",
 struct Row {
   std::string id;
   std::string file;
-  std::string subject;  // of a note that lists policies
-  std::string message;  // without Markdown
-  std::string link;     // to its entry in the manual
-  std::string code;     // of its findings
+  std::string subject;  // the heading of a note that lists the affected policies
+  std::string message;  // the text for users, without Markdown
+  std::string link;     // the link to the row's entry in the manual
+  std::string code;     // the code of the findings that the row causes
   std::vector<std::string> directions;
   bool needs_attention = false;
-  bool lists_policies = false;  // one finding names all of them, and not one for each
-  std::string undetected;       // why policy files do not show that it admits more; or empty
-  std::string policy;           // CEL; empty: no policy gives it away
-  std::string request;          // CEL; empty: it excuses no mismatch
+  // If true, one finding lists all affected policies. Otherwise each gets its own.
+  bool lists_policies = false;
+  // If policy files cannot show that this difference admits more requests, this says why. Otherwise
+  // it is empty.
+  std::string undetected;
+  std::string policy;  // CEL that finds the affected rules. It is empty if they cannot be detected.
+  // CEL that recognises a mismatch that this row explains. It is empty if the row explains none.
+  std::string request;
 
   bool Has(std::string_view direction) const;
-  // Whether a user has nothing to look at: Kyverno merely fails, or only a message differs.
+  // Returns true if a user need not look at this difference: Kyverno merely fails, or only a
+  // message differs.
   bool is_harmless() const;
 };
 
@@ -47,7 +53,7 @@ class Table {
   static base::Result<Table> Parse(std::span<const TableFile> files);
 
   const std::vector<Row>& rows() const { return rows_; }
-  // The row must exist.
+  // Returns the row with this ID, which must exist.
   const Row& At(std::string_view id) const;
 
  private:
