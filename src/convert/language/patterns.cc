@@ -57,7 +57,7 @@ class PatternTranslator {
         missing_key_(missing_key),
         ignores_negations_(missing_key.has_value()) {}
 
-  // Translates matching `value` against `node`. A missing value is matched as null.
+  // Returns when `value` fails or skips the pattern `node`. A missing value is matched as null.
   PatternOutcome Match(const PatternNode& node, const Cases& value) {
     if (job_.refusal()) return {};
     Exprs fails;

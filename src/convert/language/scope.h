@@ -63,8 +63,8 @@ class Job {
   Cases Decline(std::string reason, std::string_view remedy = kWriteByHand);
   // Returns the first reason to decline the policy, or nullopt if there is none.
   std::optional<base::Error>& refusal();
-  // Notes for the summary that the new policy behaves differently. `how` is an ID from
-  // differences.h.
+  // Records that the new policy behaves differently, so that the summary can report it. `how` is an
+  // ID from differences.h.
   void Differs(std::string_view how) { differences_.emplace(how); }
   const std::set<std::string>& differences() const { return differences_; }
   const std::string& path() const { return path_; }

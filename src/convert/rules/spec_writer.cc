@@ -19,8 +19,8 @@ using doc::Value;
 
 // A longer expression would be too hard to maintain, so its policy is declined.
 constexpr std::size_t kLongestExpression = 20'000;
-// A patch may be longer, as it is a plain list of steps, and injecting several containers needs
-// many. CEL itself accepts 100,000 characters.
+// A patch has a higher length limit than other expressions. It is a plain list of steps, and
+// injecting several containers needs many. CEL itself accepts 100,000 characters.
 constexpr std::size_t kLongestPatch = 90'000;
 
 constexpr std::string_view kNotAnOwnedReplicaSet =
