@@ -139,6 +139,9 @@ std::vector<doc::Value> ConvertException(const doc::Value& exception, const Sour
 doc::Value MetadataFor(const doc::Value& document, std::string_view name, bool keeps_namespace,
                        base::Arena& arena);
 
+// Names the new policies. If all come from one rule, they are named after the classic policy.
+// Otherwise the rule's name is appended.
+void NameDrafts(Drafts& drafts, const Source& source);
 // Returns the new policy's kind, such as `ValidatingPolicy` or `NamespacedValidatingPolicy`.
 std::string KindOf(const Draft& draft, const Source& source);
 
