@@ -112,7 +112,7 @@ std::string Below(std::string_view path, std::string_view name) {
   return out;
 }
 
-void Tracker::Touch(Flow::Entry& entry) const {
+void Tracker::RecordRead(Flow::Entry& entry) const {
   entry.second.places.insert(place);
   if (!IsMessage(place)) entry.second.fingerprint += source;
 }
@@ -122,7 +122,7 @@ Flow Tracker::At(std::string_view path) {
   for (std::size_t end = 0; end != path.npos;) {
     end = path.find('/', end + 1);
     entry = &*rule.reads.try_emplace(std::string(path.substr(0, end))).first;
-    Touch(*entry);
+    RecordRead(*entry);
   }
   return Flow::Of(*entry);
 }
@@ -139,7 +139,7 @@ Flow Tracker::Select(const Flow& from, std::string_view name) {
       out.Add(At(name));
     } else if (path.size() < kMaxTextSize) {
       Flow::Entry& member = *rule.reads.try_emplace(Below(path, name)).first;
-      Touch(member);
+      RecordRead(member);
       out.Add(Flow::Of(member));
     }
   }

@@ -107,7 +107,7 @@ class Tracker {
   std::size_t source = 0;
 
  private:
-  void Touch(Flow::Entry& entry) const;
+  void RecordRead(Flow::Entry& entry) const;
 };
 
 // Fills in the rest of `rule`. The caller must have set its `document`, `spec` and `family`.

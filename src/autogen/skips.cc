@@ -59,7 +59,7 @@ bool ChangesFinalizersOrOwners(const match::AdmissionRequest& request) {
 // Returns true if the rule may skip the Deployment controller's requests for ReplicaSets. A
 // validation may if the Deployment has passed the same check. A mutation always must, or the
 // controller would replace its ReplicaSet forever.
-bool BelievesController(const GeneratedRule& rule) {
+bool TrustsDeploymentController(const GeneratedRule& rule) {
   return rule.covers_deployments || rule.effect != Effect::kChecks;
 }
 
@@ -71,7 +71,8 @@ bool IsOwnedReplicaSet(const GeneratedRule& rule, const match::AdmissionRequest&
   const std::string_view user = request.user_info.StringAt("username");
   return rule.sees_every_pod || user.empty() || request.object.is_null() ||
          KeepsTemplate(request, rule.group) ||
-         (BelievesController(rule) && std::ranges::count(kDeploymentControllers, user) != 0);
+         (TrustsDeploymentController(rule) &&
+          std::ranges::count(kDeploymentControllers, user) != 0);
 }
 
 bool WindsDown(const match::AdmissionRequest& request) {
@@ -194,7 +195,7 @@ std::vector<SkipCondition> SkipConditions(const GeneratedRule& rule) {
     if (!rule.sees_every_pod) {
       owned += " && (request.operation == 'DELETE' || " + keeps_template;
       for (const std::string_view user : kDeploymentControllers) {
-        if (BelievesController(rule))
+        if (TrustsDeploymentController(rule))
           owned.append(" || request.userInfo.username == '").append(user).append("'");
       }
       owned += ")";

@@ -327,8 +327,8 @@ std::set<DifferenceNote> DifferencesFromKyverno(std::span<const doc::Value> orig
   const std::vector<differences::Match> after = kFinder.Find(converted, arena).value_or({});
   // A difference that applies to both the original and the conversion comes from the engine and not
   // from converting, so it gets no note.
-  const auto is_news = [&](const differences::Row* row,
-                           const std::vector<differences::Match>& other) {
+  const auto needs_note = [&](const differences::Row* row,
+                              const std::vector<differences::Match>& other) {
     return !left_out.contains(row->id) && row->undetected.empty() &&
            std::ranges::count(other, row, &differences::Match::row) == 0;
   };
@@ -338,14 +338,14 @@ std::set<DifferenceNote> DifferencesFromKyverno(std::span<const doc::Value> orig
     out.insert({title + ": " + row.message, row.needs_attention ? "" : title, row.link});
   };
   for (const differences::Match& match : before) {
-    if (is_news(match.row, after)) add("A difference from Kyverno's classic engine", *match.row);
+    if (needs_note(match.row, after)) add("A difference from Kyverno's classic engine", *match.row);
   }
   // A converted policy for a kind without a CRD matches `*`, which would suggest these differences.
   // Its match condition rules them out.
   left_out.insert({"no-lock-out", "health-taints", "finished-deletions"});
   for (const differences::Match& match : after) {
     const bool only_words = match.row->directions.size() == 1 && match.row->Has("other-message");
-    if (is_news(match.row, before) && !only_words && match.rule.StringAt("family") == "cel")
+    if (needs_note(match.row, before) && !only_words && match.rule.StringAt("family") == "cel")
       add("If Kyverno runs the new policy", *match.row);
   }
   return out;

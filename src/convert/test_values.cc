@@ -64,9 +64,10 @@ class ValuesConverter {
   };
 
   static testfile::Values Decoded(const TestToConvert& test, base::Arena& arena) {
-    testfile::Problems told_by_test;
-    return test.values.is_map() ? testfile::DecodeValues(test.values, "values", arena, told_by_test)
-                                : testfile::Values();
+    testfile::Problems ignored_problems;
+    return test.values.is_map()
+               ? testfile::DecodeValues(test.values, "values", arena, ignored_problems)
+               : testfile::Values();
   }
 
   base::Error Problem(std::string text) const {

@@ -61,7 +61,7 @@ std::string Unordered(const Value& value) {
 }
 
 // Returns the messages and warnings of Kyverno's response and of ours, one on each line.
-std::string SaidIn(const Value& mismatch) {
+std::string MessagesOfMismatch(const Value& mismatch) {
   std::string out;
   for (const std::string_view side : {"kyverno", "ours"}) {
     const Value answer = FieldOf(mismatch, side);
@@ -181,7 +181,7 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
   const Value changed = doc::MakeStringList(arena, changes);
   const bool is_reordered = !changes.empty() && Unordered(theirs) == Unordered(ours);
   const bool is_written = AreWrittenBy(changes, rules);
-  const Value said = doc::MakeString(arena, SaidIn(mismatch));
+  const Value said = doc::MakeString(arena, MessagesOfMismatch(mismatch));
   const Value request = FieldOf(mismatch, "request");
   const std::string resource = ResourceOfKind(FieldOf(request, "object").StringAt("kind"));
   const std::string part = resource + "/" + std::string(request.StringAt("subresource"));

@@ -115,10 +115,10 @@ Cases FailingWith(const Cases& part, const std::function<Expr(const Expr&)>& whe
                 Choose(where(When(part, State::kError)), Always(State::kError), otherwise));
 }
 
-Cases OrNull(const Cases& cases, bool forgives) {
+Cases OrNull(const Cases& cases, bool includes_errors) {
   Cases out = cases;
   for (Case& one : out) {
-    if (one.state == State::kMissing || (forgives && one.state == State::kError))
+    if (one.state == State::kMissing || (includes_errors && one.state == State::kError))
       one.state = State::kNull;
   }
   return Normalized(out);
@@ -167,10 +167,9 @@ Shape ShapeOf(const Cases& cases) {
     }
   }
   if (!has_empty_list) return out.value_or(Shape());
-  return !out                       ? Shape::Of(Type::kList)
-         : out->type == Type::kList ? *out
-         : out->is_json             ? Shape::OfJson()
-                                    : Shape();
+  if (!out) return Shape::Of(Type::kList);
+  if (out->type == Type::kList) return *out;
+  return out->is_json ? Shape::OfJson() : Shape();
 }
 
 Cases Member(const Cases& of, std::string_view key) {

@@ -118,8 +118,9 @@ Cases Then(const Cases& cases, const Step& step);
 // adapts the condition for an error of `part` to the result, for example by wrapping it in a loop.
 Cases FailingWith(const Cases& part, const std::function<Expr(const Expr&)>& where,
                   const Cases& otherwise);
-// Turns missing values into null. If `forgives` is true, function errors (kError) become null too.
-Cases OrNull(const Cases& cases, bool forgives = false);
+// Turns missing values into null. If `includes_errors` is true, function errors (kError) become
+// null too.
+Cases OrNull(const Cases& cases, bool includes_errors = false);
 
 // Returns the condition under which the value has this state.
 Expr When(const Cases& cases, State state);

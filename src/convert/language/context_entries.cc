@@ -49,7 +49,7 @@ Cases VariableEntry(const Value& variable, const Scope& scope) {
 
 // Stores the result of `call` in a CEL variable, so that the call is made only once. A call that
 // uses a loop variable stays inline.
-Expr Once(const std::string& name, const Expr& call, const Scope& scope) {
+Expr CalledOnce(const std::string& name, const Expr& call, const Scope& scope) {
   const Expr value = Call("dyn", {call});
   const Request& request = scope.request();
   return IsClosed(call) ? Variable(request.variable_prefix + name, value, request.stage) : value;
@@ -90,7 +90,7 @@ Cases ConfigMapEntry(const std::string& name, const Value& source, const Scope& 
   return WithTexts({scope.FillText(ns), scope.FillText(source.StringAt("name"))}, [&](Exprs at) {
     if (!own.empty()) at.erase(at.begin());
     at.insert(at.begin(), {Text("v1"), Text("configmaps")});
-    const Expr object = Once(name, Call("resource.Get", std::move(at)), scope);
+    const Expr object = CalledOnce(name, Call("resource.Get", std::move(at)), scope);
     const Shape stored = ShapeOfResource(scope.job().types().FindKind("v1", "ConfigMap"));
     Shape shape = stored;
     shape.member = [object, stored](const Expr& key) -> std::optional<Cases> {
@@ -197,7 +197,7 @@ Cases ServiceEntry(const Value& service, const Scope& scope) {
     const Expr call = Is(values[1], Op::kString, "")
                           ? Call("http.Get", args)
                           : Method(Call("http.Client", {values[1]}), "Get", args);
-    return BodyOfResponse(Once("response", call, scope));
+    return BodyOfResponse(CalledOnce("response", call, scope));
   });
 }
 
@@ -236,10 +236,11 @@ Cases ApiCallEntry(const Value& call, const Scope& scope) {
     args.erase(args.begin() + fixed, args.end());
     if (!path->name.empty()) {
       const std::string single = kind != nullptr ? std::string(kind->singular) + "Object" : name;
-      return Existing(Once(single, Call("resource.Get", args), scope), ShapeOfResource(kind));
+      return Existing(CalledOnce(single, Call("resource.Get", args), scope), ShapeOfResource(kind));
     }
     if (!labels.empty()) args.push_back(Map(labels));
-    return ListOfObjects(Once(name, Call("resource.List", args), scope), ShapeOfResource(kind));
+    return ListOfObjects(CalledOnce(name, Call("resource.List", args), scope),
+                         ShapeOfResource(kind));
   });
 }
 
@@ -249,7 +250,7 @@ Cases ImageRegistryEntry(const Value& source, const Scope& scope) {
         "image.GetMetadata takes no credentials",
         "give the engine the registry's credentials, and remove imageRegistryCredentials");
   return WithTexts({scope.FillText(source.StringAt("reference"))}, [&](const Exprs& image) {
-    const Expr data = Once("imageMetadata", Call("image.GetMetadata", image), scope);
+    const Expr data = CalledOnce("imageMetadata", Call("image.GetMetadata", image), scope);
     const auto field = [data](std::string_view name) {
       return Select(data, name, false, Type::kString);
     };
@@ -292,7 +293,7 @@ Cases TranslateEntry(const Value& entry, const Scope& scope) {
   const std::size_t dot = HasVariables(Value::String(name)) ? name.npos : name.find('.');
   const Cases data = WithTexts({scope.FillText(name.substr(0, dot))}, [&](Exprs args) {
     args.push_back(Text(dot == name.npos ? "" : name.substr(dot + 1)));
-    return Existing(Once("globalEntry", Call("globalContext.Get", args), scope), Shape());
+    return Existing(CalledOnce("globalEntry", Call("globalContext.Get", args), scope), Shape());
   });
   return Queried(*global, data, scope);
 }

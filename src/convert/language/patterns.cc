@@ -77,7 +77,7 @@ class PatternTranslator {
  private:
   // Matches the pattern under an anchor that only needs to know whether the value passes. Negation
   // anchors always count here.
-  PatternOutcome Ask(const PatternNode& node, const Cases& value) const {
+  PatternOutcome MatchUnderAnchor(const PatternNode& node, const Cases& value) const {
     PatternTranslator inner = *this;
     inner.ignores_negations_ = false;
     return inner.Match(node, value);
@@ -146,7 +146,7 @@ class PatternTranslator {
     for (const PatternNode* wanted : node.items) {
       if (wanted->kind != PatternNode::Kind::kMap) return Bool(false);
       const Case item = ItemOf(list);
-      const PatternOutcome each = Ask(*wanted, {item});
+      const PatternOutcome each = MatchUnderAnchor(*wanted, {item});
       found.push_back(Loop("exists", list.value, item.value, each.Passes()));
       misses_key = Or(misses_key, Loop("exists", list.value, item.value, each.misses_key));
     }
@@ -168,7 +168,8 @@ class PatternTranslator {
       return out;
     }
     const bool asks = entry.anchor == Anchor::kCondition || entry.anchor == Anchor::kGlobal;
-    PatternOutcome inner = asks ? Ask(*entry.node, member) : Match(*entry.node, member);
+    PatternOutcome inner =
+        asks ? MatchUnderAnchor(*entry.node, member) : Match(*entry.node, member);
     switch (entry.anchor) {
       case Anchor::kEquality:
         return {And(is_there, inner.fails), And(is_there, inner.skips),

@@ -97,11 +97,15 @@ std::vector<std::string> RemainingInCluster(const Inputs& inputs,
   std::vector<std::string> replaced, handed_over, patched, kept, unsafe;
   for (std::size_t i = 0; i < conversions.size(); ++i) {
     const input::Document& policy = inputs.policies()[i];
-    (!conversions[i].is_converted()      ? kept
-     : !conversions[i].hand_over.empty() ? handed_over
-     : inputs.PatchesOf(policy).empty()  ? replaced
-                                         : patched)
-        .push_back(KeyOfClassic(policy));
+    if (!conversions[i].is_converted()) {
+      kept.push_back(KeyOfClassic(policy));
+    } else if (!conversions[i].hand_over.empty()) {
+      handed_over.push_back(KeyOfClassic(policy));
+    } else if (inputs.PatchesOf(policy).empty()) {
+      replaced.push_back(KeyOfClassic(policy));
+    } else {
+      patched.push_back(KeyOfClassic(policy));
+    }
     for (const std::string& rule : conversions[i].unsafe_in_kyverno)
       unsafe.push_back(KeyOfClassic(policy) + " (rule " + rule + ")");
   }

@@ -176,32 +176,32 @@ class MergeTranslator {
   // Returns the value that the patch creates if the object has none at this place, or null if it
   // creates nothing. A list without merge keys is copied and not merged, so inside one
   // (`is_copied`) null variables are kept.
-  Expr Fresh(const Value& patch, const MergePlace& place, bool is_copied = false) {
+  Expr CreatedValue(const Value& patch, const MergePlace& place, bool is_copied = false) {
     if (patch.is_null()) return nullptr;
     if (!patch.is_map() && !patch.is_list())
       return ValueOf(scope_.Fill(patch), is_copied && !IsFalse(IsNull(patch)) ? Null() : nullptr);
     Expr made =
-        patch.is_map() ? FreshMap(patch, place, is_copied) : FreshList(patch, place, is_copied);
+        patch.is_map() ? CreatedMap(patch, place, is_copied) : CreatedList(patch, place, is_copied);
     return made->args.empty() && HasAnyAnchor(patch) ? nullptr : made;
   }
 
-  Expr FreshList(const Value& patch, const MergePlace& place, bool is_copied) {
+  Expr CreatedList(const Value& patch, const MergePlace& place, bool is_copied) {
     is_copied = is_copied || place.list != MergePlace::List::kByKeys;
     Expr items = List({});
     for (const Value& item : patch.as_list()) {
-      const Expr value = HasAnyAnchor(item) ? nullptr : Fresh(item, place.Item(), is_copied);
+      const Expr value = HasAnyAnchor(item) ? nullptr : CreatedValue(item, place.Item(), is_copied);
       if (value == nullptr) continue;
       items = Plus(items, OnlyIf(Or(Bool(is_copied), Not(HasNullKey(item, place))), List({value})));
     }
     return items;
   }
 
-  Expr FreshMap(const Value& patch, const MergePlace& place, bool is_copied) {
+  Expr CreatedMap(const Value& patch, const MergePlace& place, bool is_copied) {
     Exprs parts;
     for (const doc::MapEntry& entry : patch.as_map()) {
       const pattern::AnchoredKey key = KeyOf(entry);
       if (key.anchor == Anchor::kCondition || key.anchor == Anchor::kGlobal) continue;
-      Expr value = Fresh(entry.value, place.Member(key.key), is_copied);
+      Expr value = CreatedValue(entry.value, place.Member(key.key), is_copied);
       if (value == nullptr) continue;
       if (const Expr is_null = IsNull(entry.value); !is_copied && !IsFalse(is_null))
         value = OptionalField(Not(is_null), Call("dyn", {value}));
@@ -262,7 +262,7 @@ class MergeTranslator {
       out = Resolve(entry.value, member);
     } else if (HasAnchor(entry.value, {Anchor::kCondition, Anchor::kGlobal})) {
       job_.Decline("conditions below +( ) are not converted");
-    } else if (const Expr value = Fresh(entry.value, member.place)) {
+    } else if (const Expr value = CreatedValue(entry.value, member.place)) {
       const Expr adds = Not(Or(member.is_present(), IsNull(entry.value)));
       out.steps = {
           {.operations = OnlyIf(adds, Operation("add", member.path, value)), .keeps_first = true}};
@@ -445,7 +445,7 @@ class MergeTranslator {
 
   // Returns operations that move the object's items that are listed in `named` to the front, in
   // that order.
-  Expr Moves(std::span<const Value> named, const Site& site, const Case& list) {
+  Expr MoveOperations(std::span<const Value> named, const Site& site, const Case& list) {
     if (Same(list.value, List({}))) return List({});
     // The current index of each item in `named`, or a negative number if it is new.
     Exprs positions;
@@ -487,7 +487,7 @@ class MergeTranslator {
     Configurable(patch.size() != 0);
     if (!is_keyed && !HasAnyAnchor(patch)) {
       Configurable(false);
-      Expr items = Fresh(patch, site.place);
+      Expr items = CreatedValue(patch, site.place);
       if (site.place.list == MergePlace::List::kUnion) {
         const Expr x = NewLocal("x");
         items = Plus(items, Loop("filter", list.value, x, Not(In(x, items))));
@@ -518,10 +518,11 @@ class MergeTranslator {
       const Expr path = Below(site.path, Int(position++));
       if (!IsFalse(is_new))
         insertions.push_back(
-            {OnlyIf(is_new, Operation("add", path, Fresh(item, site.place.Item())))});
+            {OnlyIf(is_new, Operation("add", path, CreatedValue(item, site.place.Item())))});
     }
     if (is_ordered)
-      out.steps.push_back({OnlyIf(Not(target_.has_fixed_positions), Moves(named, site, list))});
+      out.steps.push_back(
+          {OnlyIf(Not(target_.has_fixed_positions), MoveOperations(named, site, list))});
     if (!insertions.empty() || patch.size() == 0)
       out.steps.push_back({OnlyIf(Not(site.is_present()), Operation("add", site.path, List({})))});
     out.steps.insert(out.steps.end(), insertions.begin(), insertions.end());

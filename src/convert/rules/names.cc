@@ -30,7 +30,7 @@ std::string AsNamePart(std::string_view name) {
 
 // Returns a short FNV-1a hash of `text`. It becomes part of policy names in clusters, so it must be
 // the same in every run and release.
-std::string MarkOf(std::string_view text) {
+std::string StableHashOf(std::string_view text) {
   std::uint32_t hash = 2'166'136'261U;
   for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 16'777'619U;
   return std::to_string(hash % 100'000);
@@ -55,7 +55,7 @@ void NameDrafts(Drafts& drafts, const Source& source) {
     name += rule.suffix + draft.suffix;
     if (name.ends_with('-')) name.pop_back();
     if (name != source.name && (name.size() > kLongest || taken.contains(name))) {
-      const std::string mark = MarkOf(name + (taken.contains(name) ? rule.path : ""));
+      const std::string mark = StableHashOf(name + (taken.contains(name) ? rule.path : ""));
       name = AsNamePart(name.substr(0, kLongest - 6)) + "-" + mark;
     }
     draft.name = *taken.insert(name).first;

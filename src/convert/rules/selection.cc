@@ -72,7 +72,7 @@ class FilterTranslator {
       : selection_(selection),
         reading_(reading),
         job_(job),
-        metadata_(Select(reading.object, "metadata", HasPartsOfObjects())) {}
+        metadata_(Select(reading.object, "metadata", SelectsStreamingSubresource())) {}
 
   // Translates one filter of `match` or `exclude`. Returns null if the filter is empty.
   Expr Translate(const Value& filter) const {
@@ -144,13 +144,13 @@ class FilterTranslator {
 
   // Returns true if a subresource such as `pods/exec` is selected, whose request object has no
   // metadata.
-  bool HasPartsOfObjects() const {
+  bool SelectsStreamingSubresource() const {
     return std::ranges::any_of(selection_.resources,
                                [](const Resource& r) { return IsStreaming(r.subresource); });
   }
 
   Expr ObjectName() const {
-    if (HasPartsOfObjects()) return OptionalText(Name("request"), "name");
+    if (SelectsStreamingSubresource()) return OptionalText(Name("request"), "name");
     const Expr name = Select(metadata_, "name", true, Type::kString);
     return OrValue(name, OptionalText(metadata_, "generateName"));
   }

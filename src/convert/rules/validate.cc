@@ -265,7 +265,7 @@ class ValidateConverter {
 
   // Copies a CEL expression from the classic rule. If the policy matches Pod controllers,
   // `object.spec` and `object.metadata` are redirected to the Pod template.
-  Expr Authored(std::string_view written, bool may_use_variables) const {
+  Expr CopiedCel(std::string_view written, bool may_use_variables) const {
     Exprs used;
     std::string text = WithReferencesChanged(std::string(written), [&](Reference& reference) {
       if (reference.name == "namespaceObject") job_.Differs(difference::kNamespaceObject);
@@ -294,18 +294,18 @@ class ValidateConverter {
     std::size_t count = 0;
     for (const Value& condition : doc::Items(rule_.body, "celPreconditions")) {
       const std::string_view text = condition.StringAt("expression");
-      const Expr late = Authored(text, true);
+      const Expr late = CopiedCel(text, true);
       if (parameters_ != nullptr && std::ranges::count(late->args, parameters_) != 0) {
         guard = And(guard, Or(Equal(parameters_, Null()), late));
       } else {
-        writer.Require("cel-precondition-" + std::to_string(++count), Authored(text, false));
+        writer.Require("cel-precondition-" + std::to_string(++count), CopiedCel(text, false));
       }
     }
     for (const Value& variable : doc::Items(cel, "variables"))
-      writer.Declare(variable.StringAt("name"), Authored(variable.StringAt("expression"), true));
+      writer.Declare(variable.StringAt("name"), CopiedCel(variable.StringAt("expression"), true));
     const auto written = [&](const Value& owner, std::string_view name) {
       return owner.StringAt(name).empty() ? Value()
-                                          : writer.Write(Authored(owner.StringAt(name), true));
+                                          : writer.Write(CopiedCel(owner.StringAt(name), true));
     };
     const Expr is_usable =
         And(source_.settings.ignores_errors ? Bool(true) : Not(error),
@@ -313,9 +313,9 @@ class ValidateConverter {
     std::vector<Value> validations;
     for (const Value& item : doc::Items(cel, "expressions")) {
       const Expr holds = Or(
-          Not(guard), And(is_usable, Authored(WithGuards(std::string(item.StringAt("expression")),
-                                                         source_.absent_fields),
-                                              true)));
+          Not(guard), And(is_usable, CopiedCel(WithGuards(std::string(item.StringAt("expression")),
+                                                          source_.absent_fields),
+                                               true)));
       const std::string text =
           OneLine(item.StringAt("message", validate_.value.StringAt("message")));
       validations.push_back(MapWithoutEmptyContainers(

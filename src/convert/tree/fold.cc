@@ -80,7 +80,8 @@ Expr FoldEqual(const Expr& a, const Expr& b) {
   if (a->op == Op::kIf && IsConstant(b) && (IsConstant(a->args[1]) || IsConstant(a->args[2])))
     return If(a->args[0], Equal(a->args[1], b), Equal(a->args[2], b));
   if (Is(a, Op::kCall, "string") && b->op == Op::kString && a->args[0]->type == Type::kBool) {
-    return b->text == "true" ? a->args[0] : b->text == "false" ? Not(a->args[0]) : Bool(false);
+    if (b->text == "true") return a->args[0];
+    return b->text == "false" ? Not(a->args[0]) : Bool(false);
   }
   if (Is(a, Op::kCall, "type") && a->args[0]->type != Type::kAny && b->op == Op::kName &&
       IsConstant(a->args[0])) {
