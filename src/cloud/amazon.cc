@@ -13,11 +13,12 @@
 namespace portcullis::cloud {
 namespace {
 
-// A part of AWS with its own regions, domains and identities.
+// An AWS partition is a part of AWS, such as China, with its own regions, domains and identities.
 struct AwsPartition {
   std::string_view region_prefix;
   std::string_view domain;
-  std::string_view dual_stack_domain = {};  // of registries
+  // The domain of the registries that serve both IPv4 and IPv6.
+  std::string_view dual_stack_domain = {};
 };
 
 AwsPartition PartitionOf(std::string_view region) {
@@ -33,7 +34,8 @@ AwsPartition PartitionOf(std::string_view region) {
   return {"", "amazonaws.com", "on.aws"};
 }
 
-// `variable` overrides the URL of this one service.
+// Returns the URL of an AWS service. The environment variable named `variable` overrides the URL of
+// this service, and AWS_ENDPOINT_URL overrides that of every service.
 std::string AwsEndpoint(const char* variable, const std::string& service, const std::string& region,
                         const Exchange& exchange) {
   const std::string usual =
@@ -55,7 +57,8 @@ base::Result<AwsKeys> ReadAwsKeys(const doc::Value& fields, std::string_view tok
   return keys;
 }
 
-// In the order of the AWS SDKs: static keys, IAM roles for service accounts, EKS Pod Identity.
+// Finds the workload's AWS credentials. Like the AWS SDKs, it tries static keys, then IAM roles for
+// service accounts, then EKS Pod Identity.
 base::Result<AwsKeys> FindAwsKeys(const std::string& region, Exchange& exchange) {
   AwsKeys keys = {exchange.Variable("AWS_ACCESS_KEY_ID"),
                   exchange.Variable("AWS_SECRET_ACCESS_KEY"),
@@ -96,16 +99,17 @@ base::Result<AwsKeys> FindAwsKeys(const std::string& region, Exchange& exchange)
 struct AwsCall {
   std::string endpoint;
   std::string region;
-  std::string service;  // "ecr"
+  std::string service;  // such as "ecr"
   std::string target;   // the operation, with its service's prefix
   std::string body;
 };
 
-// With AWS Signature Version 4.
+// Returns the HTTP request for `call`, signed with AWS Signature Version 4.
 base::Result<signature::FetchRequest> SignedRequest(const AwsCall& call, const AwsKeys& keys,
                                                     std::int64_t now) {
   const base::Result<go::Url> url = go::ParseUrl(call.endpoint);
-  // The parser's error quotes the URL, which may have a password.
+  // The URL parser's error is not passed on, because it quotes the URL, which may contain a
+  // password.
   if (!url.ok())
     return signature::Invalid("the endpoint of " + call.service + " is not a valid URL");
   std::string time = signature::TimeText(now);
@@ -142,7 +146,7 @@ base::Result<signature::FetchRequest> SignedRequest(const AwsCall& call, const A
   return request;
 }
 
-// `call` is one that names the key.
+// Asks AWS KMS whether a key is enabled. The body of `call` must already name the key.
 base::Result<KmsKey::State> AmazonKeyState(AwsCall call, const AwsKeys& keys, Exchange& exchange) {
   call.target = "TrentService.DescribeKey";
   PC_ASSIGN(const auto request, SignedRequest(call, keys, exchange.now()));
@@ -160,7 +164,8 @@ base::Result<KmsKey::State> AmazonKeyState(AwsCall call, const AwsKeys& keys, Ex
 }  // namespace
 
 MaybeLogin AmazonLogin(std::string_view host, Exchange& exchange) {
-  // The region is matched closely: NAME.s3.amazonaws.com belongs to whoever owns the bucket.
+  // The pattern for the region is strict so that it cannot match "s3": a host such as
+  // NAME.s3.amazonaws.com belongs to a bucket's owner, who must not get the login.
   static const auto kHosts =
       go::Regex::Compile(
           R"(^\d{12}\.dkr([.-])ecr(-fips)?\.((?:[a-z]{2}|eusc)(?:-[a-z]+)+-\d+)\.(.+)$)")
@@ -189,7 +194,8 @@ MaybeLogin AmazonLogin(std::string_view host, Exchange& exchange) {
   if (colon == std::string::npos) {
     return signature::Unavailable("the response has no authorizationToken");
   }
-  // A token lasts 12 hours. Renewing it much sooner picks up a changed identity.
+  // An ECR token lasts 12 hours, but is renewed much sooner so that a changed identity takes
+  // effect.
   constexpr std::int64_t kLifetime = 900;
   return exchange.LoginFor(login.substr(0, colon), login.substr(colon + 1), kLifetime);
 }
@@ -220,7 +226,8 @@ base::Result<KmsKey> AmazonKey(const signature::KmsAddress& address, Exchange& e
   if (algorithms.empty()) return signature::Invalid("the key is not a signing key");
   PC_ASSIGN(KmsKey key, KeyWithAlgorithm(signature::WritePem({"PUBLIC KEY", std::move(der)}),
                                          algorithms.front()));
-  // The state comes last, so that an outage of that call hides no reason to refuse the key.
+  // The key is checked before its state is requested, so that an outage of DescribeKey cannot hide
+  // that the key is unsupported.
   PC_TRY(CheckKeyIsSupported(key));
   const base::Result<KmsKey::State> state = AmazonKeyState(call, keys, exchange);
   key.state = state.ok() ? *state : KmsKey::State::kUnknown;

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLOUD_AMAZON_H_
 #define PORTCULLIS_CLOUD_AMAZON_H_
 
-// Logins for Amazon ECR, and keys in AWS KMS.
+// Gets logins for Amazon ECR, and public keys from AWS KMS.
 
 #include <string_view>
 

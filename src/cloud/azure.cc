@@ -18,7 +18,8 @@ std::string EntraAuthority(const Exchange& exchange) {
   return exchange.Endpoint("AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com");
 }
 
-// `audience` is the domain of the service that will accept the token.
+// Gets an access token from Microsoft Entra ID. `audience` is the domain of the service that will
+// accept the token.
 base::Result<AccessToken> EntraToken(const std::string& audience, Exchange& exchange) {
   const std::string client = exchange.Variable("AZURE_CLIENT_ID");
   if (client.empty()) return signature::Unavailable("AZURE_CLIENT_ID is not set");
@@ -42,7 +43,8 @@ base::Result<AccessToken> EntraToken(const std::string& audience, Exchange& exch
   return AccessToken::Read(response);
 }
 
-// Vaults and managed HSMs have an audience of their own in each Azure cloud.
+// Returns the audience of the access token for a Key Vault host. Vaults and managed HSMs each have
+// their own audience in each Azure cloud.
 std::string KeyVaultAudience(const std::string& host) {
   static const auto kDomains =
       go::Regex::Compile(R"((vault|managedhsm)\.(azure\.(net|cn)|usgovcloudapi\.net)$)").value();
@@ -50,7 +52,8 @@ std::string KeyVaultAudience(const std::string& host) {
   return std::string(kDomains->Find(name).value_or("vault.azure.net"));
 }
 
-// Cosign chooses the hash by the size of the curve, or of an RSA key.
+// Returns the hash that cosign uses with a Key Vault key. It depends on the size of the elliptic
+// curve or RSA key.
 const char* KeyVaultHash(int bits) {
   if (bits == 384 || bits == 3072) return "sha384";
   return bits == 521 || bits == 4096 ? "sha512" : "sha256";
@@ -91,7 +94,8 @@ base::Result<KmsKey> AzureKey(const signature::KmsAddress& address, Exchange& ex
   PC_ASSIGN(const doc::Value response, exchange.Call("Key Vault", token.Get(url)));
   const doc::Value jwk = doc::MapAt(response, "key");
   PC_ASSIGN(const signature::WebKey key, signature::ReadWebKey(jwk));
-  // Key Vault would refuse to verify a signature with such keys.
+  // Key Vault would refuse to verify a signature with a key that is disabled or lacks the `verify`
+  // operation, so such a key is rejected here too.
   if (!doc::BoolAt(doc::MapAt(response, "attributes"), "enabled"))
     return signature::Invalid("the key is disabled");
   if (doc::Member(jwk, "key_ops") != nullptr &&

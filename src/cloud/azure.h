@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLOUD_AZURE_H_
 #define PORTCULLIS_CLOUD_AZURE_H_
 
-// Logins for Azure Container Registry, and keys in Key Vault.
+// Gets logins for Azure Container Registry, and public keys from Azure Key Vault.
 
 #include <string_view>
 

@@ -10,12 +10,14 @@
 namespace portcullis::cloud {
 namespace {
 
-// Only the error code is shown, because a description may quote the request.
+// Returns the code in an error response. Messages show only this code, because the error's
+// description may quote the request, which holds secrets.
 std::string ErrorCodeOf(const doc::Value& response) {
   for (const char* path :
        {"error", "error.status", "error.innererror.code", "error.code", "Error.Code", "__type"}) {
     std::string_view code = signature::TextAt(response, path);
-    code.remove_prefix(code.find('#') + 1);  // AWS may put the service's namespace before it
+    // AWS may prefix the code with the service's namespace and a '#'.
+    code.remove_prefix(code.find('#') + 1);
     const bool is_word = std::ranges::all_of(
         code, [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; });
     if (!code.empty() && code.size() < 40 && is_word) return std::string(code);
@@ -23,7 +25,8 @@ std::string ErrorCodeOf(const doc::Value& response) {
   return {};
 }
 
-// Whether a text of the response repeats a part of the request, which may be a secret.
+// Returns true if `text`, taken from a response, repeats a part of the request and so may be a
+// secret.
 bool IsEcho(const std::string& text, const signature::FetchRequest& request) {
   return request.body.find(text) != std::string::npos ||
          std::ranges::any_of(request.headers, [&](const auto& header) {
@@ -116,7 +119,8 @@ base::Result<std::string> Exchange::TokenFile(const char* name, const std::strin
 base::Result<doc::Value> Exchange::Call(const std::string& service,
                                         const signature::FetchRequest& request) {
   refusal_code_.clear();
-  // A password with a slash would pass for a part of the path, which errors show.
+  // A URL with credentials is rejected. If the password had a slash, it would be parsed as part of
+  // the path, which error messages show.
   if (request.url.find('@') != std::string::npos)
     return signature::Unavailable(service + ": the URL must not contain a user name");
   for (const auto& [name, value] : request.headers) {

@@ -20,7 +20,8 @@ base::Result<AccessToken> GoogleToken(Exchange& exchange) {
   return AccessToken::Read(response);
 }
 
-// `versions` is the URL of a key's versions. Kyverno asks for them in the same order.
+// Returns the key's first enabled version in descending order of name, as Kyverno does. `versions`
+// is the URL that lists the key's versions.
 base::Result<std::string> NewestEnabledVersion(const std::string& versions,
                                                const AccessToken& token, Exchange& exchange) {
   PC_ASSIGN(const doc::Value response,
@@ -45,7 +46,8 @@ MaybeLogin GoogleLogin(std::string_view host, Exchange& exchange) {
 }
 
 base::Result<KmsKey> GoogleKey(const signature::KmsAddress& address, Exchange& exchange) {
-  // Whoever sets that variable has not asked for the identity of the metadata server.
+  // A user who sets GOOGLE_APPLICATION_CREDENTIALS expects the identity in that file, so do not
+  // silently use the identity of the metadata server.
   if (!exchange.Variable("GOOGLE_APPLICATION_CREDENTIALS").empty()) {
     return signature::Invalid(
         "GOOGLE_APPLICATION_CREDENTIALS is not supported: unset it, and use Workload Identity");

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLOUD_GOOGLE_H_
 #define PORTCULLIS_CLOUD_GOOGLE_H_
 
-// Logins for Google's registries, and keys in Cloud KMS.
+// Gets logins for Google's registries, and public keys from Google Cloud KMS.
 
 #include <string_view>
 

@@ -35,9 +35,10 @@ base::Result<KmsKey> FetchKmsKey(const signature::KmsAddress& address,
 
 bool IsKmsOutage(signature::KmsAddress::Service service, const signature::FetchResponse& response) {
   using enum signature::KmsAddress::Service;
-  // A standby of Vault answers 307 while it has no leader, and 412 while it lags behind.
+  // A Vault standby node answers 307 while there is no leader, and 412 while it lags behind the
+  // leader.
   if (service == kVault) return response.status == 307 || response.status == 412;
-  // STS cannot reach the issuer of the service account's token.
+  // IDPCommunicationError means that AWS STS cannot reach the issuer of the service account token.
   return service == kAmazon && response.status == 400 &&
          ErrorCodeOfBody(response.body) == "IDPCommunicationError";
 }

@@ -13,24 +13,27 @@
 namespace portcullis::cloud {
 
 struct KmsKey {
-  // AWS also hands out a key that is disabled, and tells its state only with a second permission.
+  // Whether the key is enabled in the KMS. AWS also returns disabled keys, and reveals their state
+  // only to callers with the additional permission kms:DescribeKey.
   enum class State : std::uint8_t { kEnabled, kDisabled, kUnknown };
 
   std::string pem;
   std::string hash = {};  // such as "sha384"; empty if the signer chooses it, as in Vault
   bool rsa_pss = false;
   State state = State::kEnabled;
-  // Why the call for the state has failed. Such a key can rule a signature out, but verifies none.
+  // Why the request for the key's state failed. A key with this error can show that a signature is
+  // invalid, but must not be used to accept a signature.
   std::string state_error = {};
 };
 
-// Logs in, and asks for the version of the key that Kyverno would use. The caller must check the
-// key's `state` and `state_error`. Errors hold no secrets, and their code means nothing: only
-// `fetch` can tell an outage.
+// Logs in to the KMS, and fetches the version of the key that Kyverno would use. The caller must
+// check the key's `state` and `state_error`. Errors hold no secrets. Their code means nothing: only
+// the caller's `environment.fetch` can detect an outage.
 base::Result<KmsKey> FetchKmsKey(const signature::KmsAddress& address,
                                  const Environment& environment);
 
-// Whether a response means that the service is down, although its status usually is a refusal.
+// Returns true if the response means that the KMS is down, although its HTTP status usually means a
+// refusal.
 bool IsKmsOutage(signature::KmsAddress::Service service, const signature::FetchResponse& response);
 
 }  // namespace portcullis::cloud

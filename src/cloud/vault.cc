@@ -13,7 +13,8 @@
 namespace portcullis::cloud {
 namespace {
 
-// Cosign drops the version from Vault's signatures, and Kyverno puts this prefix in its place.
+// Returns the key version that VAULT_KEY_PREFIX names, 1 by default. Cosign drops the version from
+// Vault's signatures, and Kyverno takes it from this variable instead.
 base::Result<std::int64_t> VaultKeyVersion(const Exchange& exchange) {
   static const auto kPrefix = go::Regex::Compile(R"(^vault:v([1-9]\d{0,8}):$)").value();
   const std::string prefix = exchange.Variable("VAULT_KEY_PREFIX", "vault:v1:");
@@ -34,13 +35,13 @@ base::Result<signature::FetchRequest> VaultKeyRequest(const std::string& key,
                                                       const Exchange& exchange) {
   std::string url = exchange.Endpoint("VAULT_ADDR", "");
   if (url.empty()) return signature::Invalid("VAULT_ADDR is not set");
-  // Vault answers a doubled slash with a redirect.
+  // Empty path segments are dropped, because Vault answers a doubled slash with a redirect.
   const std::vector<std::string> steps = absl::StrSplit(
       "v1/" + exchange.Variable("TRANSIT_SECRET_ENGINE_PATH", "transit") + "/keys/" + key, '/',
       absl::SkipEmpty());
   for (const std::string& step : steps) url.append("/").append(go::PathEscape(step));
   PC_ASSIGN(std::string token, VaultToken(exchange));
-  // A Vault Agent or Proxy can insist on the second header.
+  // A Vault Agent or Proxy can require the header X-Vault-Request.
   signature::FetchRequest request = {
       .url = std::move(url),
       .headers = {{"X-Vault-Token", std::move(token)}, {"X-Vault-Request", "true"}}};

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLOUD_VAULT_H_
 #define PORTCULLIS_CLOUD_VAULT_H_
 
-// Keys in the transit engine of HashiCorp Vault.
+// Fetches public keys from the transit engine of HashiCorp Vault.
 
 #include "cloud/exchange.h"
 
