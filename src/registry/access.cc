@@ -22,7 +22,8 @@ bool IsDenied(const net::HttpResponse& response) {
   return response.status == 401 || response.status == 403;
 }
 
-// Whether the registry says that it will never answer this, whatever the status.
+// Returns true if the response has the error code UNSUPPORTED. Whatever the HTTP status, that code
+// means that the registry will never serve this request.
 bool IsUnsupported(const net::HttpResponse& response) {
   base::Arena arena;
   const doc::Value body = json::Parse(response.body, arena, {.max_depth = 200}).value_or({});
@@ -97,7 +98,8 @@ net::TaskResult Access::TryLogins(absl::FunctionRef<net::TaskResult()> task) {
 
 const Login& Access::UseLogin() {
   const Login& login = logins_.current();
-  // Otherwise a Pod's logins could run the task out of time, which would look like an outage.
+  // Reserve time for the other logins. Otherwise a Pod's logins could use up the task's time, which
+  // would look like an outage.
   if (!attempt_.owner && !attempt_.has_read && login.owner == Login::Owner::kPod)
     budget_.reserved = std::max(time_for_others_, budget_.TimeLeft() / 2);
   attempt_.owner = login.owner;
@@ -115,7 +117,7 @@ void Access::CheckThatImageIsVisible() {
 }
 
 base::Error Access::Conclude(std::vector<FailedAttempt> failures) {
-  // From the least to the most telling.
+  // The kinds of failure, ordered from the least to the most informative.
   enum class Weight : std::uint8_t { kRejected, kOutage, kNothingFound, kOutageOfReader, kAnswer };
   const auto weigh = [this](const Attempt& attempt, base::ErrorCode code) {
     if (code == base::ErrorCode::kIo) {
@@ -145,15 +147,16 @@ base::Error Access::Conclude(std::vector<FailedAttempt> failures) {
   return out;
 }
 
-// A missing image or signature is an answer. And a Pod's login that got no answer may have taken
-// the time that the provider needed.
+// Only a refusal counts. A missing image or signature is a definite answer. A timeout does not
+// count either, because a Pod's login may have used up the time that a cloud provider needed.
 bool Access::NeedsOtherLogin(const FailedAttempt& failure) {
   return failure.error.code == base::ErrorCode::kForbidden;
 }
 
-// Registries answer 429 both for a locked account and for one that has used up its quota. Whoever
-// writes a Pod can bring either, a login on which the registry chokes, or one that a gateway sends
-// to a web page.
+// Returns true if an attempt that ended with kIo shows that the registry is down, and not that the
+// login is bad. Registries answer 429 both for a locked account and for an exhausted quota. A Pod's
+// author can supply such an account, or a login that makes the registry fail, or a login that a
+// gateway redirects to a web page. None of these may pass for an outage.
 bool Access::IsOutage(const Attempt& attempt) {
   const auto works = [&] { return attempt.has_read || IsAccepted(attempt.authorization); };
   if (attempt.owner == Login::Owner::kPod)
@@ -220,7 +223,7 @@ base::Result<net::HttpResponse> Access::SendTo(const Read& read, std::string url
   if (!authorization.empty()) request.headers.push_back(authorization);
   if (read.kind != Read::Kind::kHead)
     return client_.http.SendWithRetries(std::move(request), guard_, budget_);
-  request.method = "HEAD";  // its retry is a GET
+  request.method = "HEAD";  // A HEAD request is not retried, because the task falls back to GET.
   return client_.http.Send(std::move(request), guard_, budget_);
 }
 
@@ -245,11 +248,13 @@ base::Result<net::HttpResponse> Access::Send(const Read& read, const std::string
   for (int hosts = 0; IsMoved(response); ++hosts) {
     if (hosts == kMaxHosts) return Broken("GET " + Origin() + read.path + ": too many redirects");
     PC_ASSIGN(const net::Endpoint to, net::ParseEndpoint(response.location));
-    // GHCR has no referrers API, and redirects to a rate-limited web page with such a path.
+    // GHCR has no referrers API. It redirects such requests to a rate-limited web page under "/-/",
+    // so that redirect is not followed.
     if (read.kind == Read::Kind::kReferrers && to.url.path.starts_with("/-/")) break;
     PC_ASSIGN(net::HttpResponse next, SendElsewhere(read, to));
     response = std::move(next);
-    response.challenges.clear();  // the registry's logins must not answer them
+    // Drop the other host's challenges, so that it never gets the registry's logins.
+    response.challenges.clear();
   }
   return response;
 }
@@ -259,7 +264,7 @@ base::Result<Authorization> Access::Authorize(const Challenge& challenge, const 
   if (!login.registry_token.empty()) return Authorization{kBearer + login.registry_token};
   if (!challenge.is_bearer) return Authorization{BasicAuthorization(login)};
   std::vector<std::string> scopes = {PullScope(image_.repository)};
-  // Some token services read only the first scope.
+  // The scope in the challenge goes first, because some token services read only the first scope.
   if (!challenge.scope.empty() && challenge.scope != scopes.front())
     scopes.insert(scopes.begin(), challenge.scope);
   for (const std::string& other : others) scopes.push_back(PullScope(other));
@@ -302,7 +307,7 @@ base::Result<Authorization> Access::RequestToken(const Challenge& challenge, con
   if (response.status == kTooManyRequests) attempt_.is_throttled = true;
   if (response.status != 200) {
     base::Error error = StatusError(request.method + " " + realm->Shown(), response);
-    // A 404 of the token service must not read as a missing tag.
+    // A 404 from the token service must not be mistaken for a missing tag.
     if (error.code == base::ErrorCode::kNotFound) error.code = base::ErrorCode::kForbidden;
     return error;
   }
@@ -324,7 +329,9 @@ std::string Access::SharedTokenKey(const std::string& repository, const Login& l
 }
 
 void Access::Remember(Challenge challenge) {
-  challenge.scope.clear();  // the host's other repositories share the rest
+  // The scope is specific to one repository. The rest of the challenge is cached for the whole
+  // host.
+  challenge.scope.clear();
   client_.challenges.Put(Origin(), challenge, kRemembered,
                          challenge.realm.size() + challenge.service.size());
 }
@@ -352,7 +359,7 @@ base::Result<net::HttpResponse> Access::SendAs(const Read& read, const Login& lo
   for (bool may_repeat = true;; may_repeat = false) {
     auto authorization = Authorize(*challenge_, login);
     if (!authorization.ok()) {
-      client_.challenges.Erase(Origin());  // it may be outdated
+      client_.challenges.Erase(Origin());  // The cached challenge may be outdated.
       attempt_.token_error = authorization.error();
       return authorization.TakeError();
     }
@@ -362,7 +369,8 @@ base::Result<net::HttpResponse> Access::SendAs(const Read& read, const Login& lo
       return response;
     }
     client_.challenges.Erase(Origin());
-    // Behind a proxy that adds a path prefix, the scope is not the image's repository.
+    // Try once more if the registry now asks for another scope or realm. Behind a proxy that adds a
+    // path prefix, the scope differs from the image's repository.
     const Challenge next = ParseChallenge(response.challenges);
     const bool has_new_scope = !next.scope.empty() && next.scope != challenge_->scope &&
                                next.scope != PullScope(image_.repository);
@@ -382,7 +390,8 @@ base::Result<net::HttpResponse> Access::SendWithLogin(const Read& read) {
   if (known) UseLogin();
   if (known || !challenge_) {
     PC_ASSIGN(net::HttpResponse response, Send(read, known.value_or("")));
-    // Some registries ask for a login only at their root, and hide repositories from strangers.
+    // Some registries ask for a login only at /v2/, and answer anonymous requests for a repository
+    // with 404.
     if (response.status == 404 && !known && !client_.open_hosts.Find(Origin())) {
       auto root = SendToRoot("");
       if (root.ok() && IsDenied(*root) && !root->challenges.empty()) {
@@ -400,7 +409,8 @@ base::Result<net::HttpResponse> Access::SendWithLogin(const Read& read) {
     attempt_.lacks_login = true;
     return attempt_.token_error.emplace(base::ErrorCode::kIo, fetched.error().message);
   }
-  // A token may have fewer scopes than were requested, so a refusal of it proves nothing.
+  // A token that is shared between repositories may have fewer scopes than were requested. So if it
+  // is refused, SendAs tries again with a token for this repository alone.
   if (const std::optional<Authorization> shared = SharedToken(*challenge_, login)) {
     PC_ASSIGN(net::HttpResponse response, Send(read, shared->header));
     if (response.status == 200) Remember(*challenge_, *shared);
@@ -415,7 +425,8 @@ base::Result<net::HttpResponse> Access::Get(const Read& read) {
   PC_TRY(FindScheme());
   PC_ASSIGN(net::HttpResponse response, SendWithLogin(read));
   if (response.status == kTooManyRequests) attempt_.is_throttled = true;
-  // The list of referrers may be empty for a repository that is hidden.
+  // A list of referrers does not prove access, because a hidden repository may return an empty
+  // list.
   if (response.status == 200 && read.kind != Read::Kind::kReferrers) NoteRead();
   return response;
 }

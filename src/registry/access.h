@@ -1,11 +1,12 @@
 #ifndef PORTCULLIS_REGISTRY_ACCESS_H_
 #define PORTCULLIS_REGISTRY_ACCESS_H_
 
-// Sends one task's requests to one repository: finds the scheme, follows redirects, answers
-// challenges, and finds a login that works. One thread.
+// Sends the HTTP requests of one task, such as resolving a tag, to one repository. It chooses HTTP
+// or HTTPS, follows redirects, answers authentication challenges, and finds a login that works. Not
+// thread-safe.
 //
-// Like the kubelet, it repeats the whole task with the next login after a failure. So an answer is
-// never put together from what different logins may see.
+// Like the kubelet, it repeats the whole task with the next login after a failure. So a result
+// never mixes content that was read with different logins.
 
 #include <chrono>
 #include <cstddef>
@@ -22,7 +23,8 @@
 namespace portcullis::registry {
 
 inline constexpr std::size_t kMaxManifest = std::size_t{4} << 20;
-inline constexpr std::chrono::minutes kRemembered(5);  // what was learned about a registry
+// How long content and facts learned from a registry stay cached.
+inline constexpr std::chrono::minutes kRemembered(5);
 
 struct Read {
   enum class Kind : std::uint8_t { kContent, kHead, kReferrers };
@@ -31,28 +33,31 @@ struct Read {
   Kind kind = Kind::kContent;
 };
 
-// Whether the response is a redirect.
+// Returns true if the response is a redirect.
 bool IsMoved(const net::HttpResponse& response);
 
 class Access {
  public:
-  // All but `credentials` is borrowed.
+  // `client`, `image` and `budget` must outlive this object.
   Access(Client& client, const ImageName& image, Credentials credentials, net::TaskBudget& budget);
 
-  // Runs `task` with one login after the other, until it succeeds or a login that can read the
-  // repository has a final answer. The result is an outage (kIo) only if no login is to blame.
+  // Runs `task` with one login after the other, until the task succeeds or a login that can read
+  // the repository gets a definite answer. The error is kIo (an outage) only if the failure cannot
+  // be blamed on a login.
   net::TaskResult TryLogins(absl::FunctionRef<net::TaskResult()> task);
 
-  // A response of any status, for the current login.
+  // Sends a request with the current login, and returns the response whatever its status.
   base::Result<net::HttpResponse> Get(const Read& read);
-  // Asks a host that may use plain HTTP whether it does, unless that is known.
+  // Finds out whether the registry speaks HTTPS or plain HTTP. Sends nothing if the scheme is
+  // already known, or if the host may only use HTTPS.
   base::Result<void> FindScheme();
-  // The current login has got content of this repository.
+  // Records that the current login has successfully read content from this repository.
   void NoteRead();
 
-  // The error for a response with an unexpected status.
+  // Returns the error for a response with an unexpected status.
   base::Error Failure(const std::string& path, const net::HttpResponse& response);
-  // The error for a response that makes no sense. It is an outage, unless a Pod's login got it.
+  // Returns the error for a malformed response. It counts as an outage, unless the request used a
+  // login from a Pod's pull secrets.
   base::Error Broken(std::string why);
   std::string PathOf(std::string_view kind, const std::string& reference) const;
   std::string Origin() const { return scheme_ + "://" + host_; }
@@ -60,49 +65,57 @@ class Access {
   const net::Guard& guard() const { return guard_; }
 
  private:
-  // One run of the task.
+  // What happened while the task ran with one login.
   struct Attempt {
-    std::optional<Login::Owner> owner;       // unset: the registry has asked for no login
-    std::string authorization;               // the header that was sent last
-    std::optional<base::Error> token_error;  // later requests fail with it too
-    bool lacks_login = false;                // its helper or provider gave none
-    bool has_read = false;                   // see NoteRead
-    bool is_throttled = false;               // a response had the status 429
-    bool is_damaged = false;                 // a response made no sense, such as a web page
+    // Who chose the login. It is unset if the registry did not ask for a login.
+    std::optional<Login::Owner> owner;
+    std::string authorization;  // the last Authorization header sent
+    // Why no token could be obtained. Later requests of this attempt fail with the same error.
+    std::optional<base::Error> token_error;
+    bool lacks_login = false;  // True if the credential helper or cloud provider returned no login.
+    bool has_read = false;     // True once the login has read content from the repository.
+    bool is_throttled = false;  // a response had the status 429
+    // True if a response was malformed, such as a web page in place of JSON.
+    bool is_damaged = false;
   };
   struct FailedAttempt {
     Attempt attempt;
     base::Error error;
   };
 
-  // Marks the attempt as one that depends on the current login.
+  // Returns the current login, and records that the attempt's result depends on it.
   const Login& UseLogin();
-  // Tells a repository that is hidden from the login from one that lacks what was asked for.
+  // Requests the image's manifest if the login has read nothing yet. That shows whether the
+  // repository is hidden from the login, or only lacks what the task asked for.
   void CheckThatImageIsVisible();
-  // The most telling error, after every login has failed.
+  // Returns the most informative error after every login has failed.
   base::Error Conclude(std::vector<FailedAttempt> failures);
   bool IsOutage(const Attempt& attempt);
-  // Whether the attempt shows no more than that another login is needed.
+  // Returns true if the failed attempt shows only that its login was refused.
   static bool NeedsOtherLogin(const FailedAttempt& failure);
-  // Whether the registry's root asks for a login, and takes this one.
+  // Returns true if the registry's root path, /v2/, requires a login and accepts `authorization`.
   bool IsAccepted(const std::string& authorization);
 
   base::Result<net::HttpResponse> SendToRoot(const std::string& authorization);
   base::Result<net::HttpResponse> SendWithLogin(const Read& read);
-  // Gets a token for the scope that the registry asks for, and keeps it if it is accepted.
+  // Sends the request with a token for `login` and the scope that the registry asks for. Caches the
+  // token if the registry accepts it.
   base::Result<net::HttpResponse> SendAs(const Read& read, const Login& login);
-  // Follows redirects. Other hosts never get `authorization`.
+  // Sends the request and follows redirects. `authorization` is never sent to another host.
   base::Result<net::HttpResponse> Send(const Read& read, const std::string& authorization);
-  // To a host that the registry redirected to, with an anonymous token if that host asks for one.
+  // Sends the request to a host that the registry redirected to, with an anonymous token if that
+  // host asks for a token.
   base::Result<net::HttpResponse> SendElsewhere(const Read& read, const net::Endpoint& to);
   base::Result<net::HttpResponse> SendTo(const Read& read, std::string url,
                                          const std::string& authorization);
   base::Result<Authorization> RequestToken(const Challenge& challenge, const Login& login,
                                            const std::vector<std::string>& scopes);
-  // Also asks for the scopes of `others`, and leaves the token for them in Client::shared_tokens.
+  // Returns the Authorization header that answers `challenge` with `login`. A requested token also
+  // covers the repositories in `others`, and is stored for them in Client::shared_tokens.
   base::Result<Authorization> Authorize(const Challenge& challenge, const Login& login,
                                         const std::vector<std::string>& others = {});
-  // A token for this repository and other expected ones, if there are any.
+  // Returns a token that covers this repository and others that the command expects to read, or
+  // nullopt if no such token is available.
   std::optional<Authorization> SharedToken(const Challenge& challenge, const Login& login);
   std::string SharedTokenKey(const std::string& repository, const Login& login) const;
   void Remember(Challenge challenge);
@@ -113,11 +126,12 @@ class Access {
   net::TaskBudget& budget_;
   const bool allows_insecure_;
   const std::string host_;
-  const std::chrono::milliseconds time_for_others_;  // that a Pod's logins cannot use up
+  // The part of the task's time that is reserved for other logins while a Pod's logins are tried.
+  const std::chrono::milliseconds time_for_others_;
   Logins logins_;
   net::Guard guard_;
   bool allows_http_ = false;
-  std::string scheme_;  // empty: not known yet
+  std::string scheme_;  // empty while the scheme is unknown
   std::optional<Challenge> challenge_;
   Attempt attempt_;
 };

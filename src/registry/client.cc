@@ -19,7 +19,8 @@ std::string EnvironmentVariable(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-// Errors quote nothing that the helper printed.
+// Runs a Docker credential helper to get the login for `host`. Errors never quote the helper's
+// output.
 base::Result<LoginIssuer::Issued> RunHelper(const std::string& program, const std::string& host,
                                             const net::TaskBudget& budget) {
   const std::string server = host == kDockerHub ? "https://" + host + "/v1/" : host;
@@ -57,13 +58,14 @@ signature::Fetch FetcherOver(net::GuardedClient& http, net::Guard guard, net::Ta
   };
 }
 
-// Calls `ask` with a cloud::Environment. The error is kIo only if a service is down. `is_outage`
-// recognises the service's own ways of saying so.
+// Calls `ask` with a cloud::Environment, and returns its result. The error is kIo only if a cloud
+// service is down. `is_outage` recognises additional responses by which this service reports an
+// outage.
 template <typename Ask>
 auto AskCloud(net::GuardedClient& http, net::TaskBudget& budget, const Ask& ask,
               const std::function<bool(const signature::FetchResponse&)>& is_outage = {}) {
-  // A service that refuses the identity is not down. Neither is one whose name does not exist, such
-  // as the metadata server of another cloud.
+  // A service that refuses the identity does not count as down. Neither does a service whose host
+  // name does not exist, such as the metadata server of another cloud.
   bool is_down = false;
   const auto fetch = [&](const signature::FetchRequest& request) {
     auto response = FetcherOver(http, {}, budget, cloud::IsThrottled)(request);
@@ -90,7 +92,8 @@ base::Result<LoginIssuer::Issued> AskProvider(Client& client, const std::string&
                              std::chrono::seconds(login.expires - UnixTime()));
 }
 
-// The files in which Docker and Podman keep their logins. They need not exist.
+// Returns the paths of the files in which Docker and Podman keep their logins. The files need not
+// exist.
 std::vector<std::string> LoginFiles() {
   const auto directory = [](const char* variable, const char* in_home) {
     const std::string given = EnvironmentVariable(variable);
@@ -157,7 +160,8 @@ base::Result<cloud::KmsKey> DownloadKmsKey(net::GuardedClient& http,
                                            std::vector<std::string> ca_files,
                                            const signature::KmsAddress& address,
                                            net::TaskBudget& budget) {
-  // With a client of its own, no other call can reuse a connection that relies on Vault's CA.
+  // Vault gets its own HTTP client, so that no other call can reuse a connection that was verified
+  // with Vault's CA.
   std::optional<net::GuardedClient> vault;
   if (const std::string file = EnvironmentVariable("VAULT_CACERT");
       !file.empty() && address.service == signature::KmsAddress::Service::kVault) {
@@ -167,7 +171,8 @@ base::Result<cloud::KmsKey> DownloadKmsKey(net::GuardedClient& http,
       return base::Error(base::ErrorCode::kInvalid, "VAULT_CACERT: " + trust.error().message);
     vault.emplace(*trust);
   }
-  // AskCloud tells whether a failed call for the state is an outage. Only then is the key kept.
+  // If the request for the key's state fails, the failure is passed to AskCloud, which decides
+  // whether it is an outage. Only in an outage is the key still returned, with its `state_error`.
   cloud::KmsKey key;
   const auto ask = [&](const cloud::Environment& environment) -> base::Result<cloud::KmsKey> {
     PC_ASSIGN(key, cloud::FetchKmsKey(address, environment));

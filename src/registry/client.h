@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_REGISTRY_CLIENT_H_
 #define PORTCULLIS_REGISTRY_CLIENT_H_
 
-// What all registry tasks share: connections, logins, tokens and what is known about each host.
-// Thread-safe.
+// The state that all registry tasks share: connections, logins, tokens and what is known about each
+// host. Thread-safe.
 
 #include <chrono>
 #include <cstddef>
@@ -22,14 +22,16 @@
 
 namespace portcullis::registry {
 
-// What one policy may use to reach one repository.
+// The credentials that one policy may use to reach one repository.
 struct Credentials {
-  std::vector<Login> logins;           // from pull secrets
-  std::vector<std::string> unusable;   // sources without a login, and why
-  std::vector<std::string> providers;  // cloud identities
+  std::vector<Login> logins;  // from pull secrets
+  // For messages: each source, such as a Secret, that gave no usable login, with the reason.
+  std::vector<std::string> unusable;
+  std::vector<std::string> providers;  // cloud providers to ask for a login
   bool allow_insecure = false;
 
-  // Adds the logins that `source` has for the repository, or notes why it has none to use.
+  // Adds the logins `found` in `source`. If there are none, or a login is malformed, records the
+  // reason in `unusable`.
   void Add(std::vector<Login> found, const std::string& source, Login::Owner owner);
   std::string Fingerprint() const;
 };
@@ -37,13 +39,14 @@ struct Credentials {
 // A credential helper or a cloud provider, which is asked for its login when that is needed.
 struct LoginIssuer {
   std::string name;  // for messages: "provider amazon"
-  // The login, and how long it may be reused. The error is kIo only if the issuer is down.
+  // `ask` returns the login and how long it may be reused. Its error is kIo only if the helper or
+  // provider is down.
   using Issued = std::pair<Login, std::chrono::seconds>;
   std::function<base::Result<Issued>(net::TaskBudget&)> ask;
 };
 
 struct Authorization {
-  std::string header;  // empty: anonymous
+  std::string header;  // empty for anonymous access
   std::chrono::steady_clock::time_point expires =
       std::chrono::steady_clock::now() + std::chrono::minutes(1);
 
@@ -52,7 +55,7 @@ struct Authorization {
   }
 };
 
-// Where a registry can keep signatures.
+// The places in a registry where signatures can be stored.
 enum class Storage : std::uint8_t { kReferrersApi, kCosignTag, kReferrersTag };
 
 struct Client {
@@ -62,33 +65,42 @@ struct Client {
   net::Guard GuardFor(std::string origin) const {
     return {&hosts, "--registry-hosts", std::move(origin)};
   }
-  // HTTP for the libraries that do no I/O themselves. Borrows `budget`.
+  // Returns an HTTP callback for the libraries that do no I/O themselves. `budget` must outlive the
+  // callback.
   signature::Fetch Fetcher(net::Guard guard, net::TaskBudget& budget);
-  // Appends the logins of Docker and Podman. Those of their helpers and of the cloud providers
-  // are still blank: the result has their issuers, by position.
+  // Appends the logins from the configuration files of Docker and Podman to `credentials`. It also
+  // appends a blank login for each credential helper and cloud provider. The result maps the index
+  // of each blank login to the issuer that can fill it in.
   std::map<std::size_t, LoginIssuer> AddAmbientLogins(const ImageName& image,
                                                       Credentials& credentials);
 
   static constexpr std::size_t kHostBytes = std::size_t{128} << 10;
   net::GuardedClient& http;
   const net::HostList hosts;
-  net::ExpiringCache<std::string> schemes{kHostBytes};  // of hosts that may use plain HTTP
-  net::ExpiringCache<bool> open_hosts{kHostBytes};      // by origin: its root asks for no login
+  // The scheme that each host speaks. Only hosts that may use plain HTTP are listed.
+  net::ExpiringCache<std::string> schemes{kHostBytes};
+  // The origins whose root path, /v2/, asks for no login.
+  net::ExpiringCache<bool> open_hosts{kHostBytes};
   net::ExpiringCache<Challenge> challenges{kHostBytes};
-  net::ExpiringCache<Storage> storage{kHostBytes};      // of the last signature that was verified
-  net::ExpiringCache<Login> logins{kHostBytes};         // from helpers and providers
-  net::ExpiringCache<bool> renewed_logins{kHostBytes};  // of those, because they were rejected
-  // These are keyed by repository and credentials.
-  net::ExpiringCache<std::size_t> working_logins{2 * kHostBytes};  // the position among them
+  // Where each host stored the last signature that was verified.
+  net::ExpiringCache<Storage> storage{kHostBytes};
+  // The logins that credential helpers and cloud providers have issued.
+  net::ExpiringCache<Login> logins{kHostBytes};
+  // The issuers that were recently asked again because the registry rejected their cached login.
+  net::ExpiringCache<bool> renewed_logins{kHostBytes};
+  // The index of the login that worked last time, keyed by repository and credentials.
+  net::ExpiringCache<std::size_t> working_logins{2 * kHostBytes};
+  // The Authorization headers that registries have accepted, keyed by repository and credentials.
   net::ExpiringCache<std::string> authorizations{8 * kHostBytes};
-  net::ExpiringCache<std::string> contents{8 * kHostBytes};  // and by digest
+  // Manifests and blobs, keyed by repository, credentials and digest.
+  net::ExpiringCache<std::string> contents{8 * kHostBytes};
   ExpectedRepositories expected;
-  // By repository and login: tokens that were requested together with another repository's.
+  // Tokens that cover several repositories, keyed by repository and login.
   net::ExpiringCache<Authorization> shared_tokens{8 * kHostBytes};
 };
 
-// `ca_files` are those that `http` trusts. The error is kIo only if the KMS or its login service is
-// down.
+// Fetches a public key from a KMS. `ca_files` must be the CA files that `http` trusts. The error is
+// kIo only if the KMS or its login service is down.
 base::Result<cloud::KmsKey> DownloadKmsKey(net::GuardedClient& http,
                                            std::vector<std::string> ca_files,
                                            const signature::KmsAddress& address,

@@ -29,7 +29,7 @@ bool ConfigKeyMatches(std::string_view key, const ImageName& image) {
          ("/" + image.repository + "/").starts_with(path);
 }
 
-// As Go's JSON decoder finds a field: in any case, and the last one wins.
+// Looks up a field as Go's JSON decoder does: case is ignored, and the last match wins.
 doc::Value ConfigField(const doc::Value& object, std::string_view name) {
   doc::Value out;
   if (!object.is_map()) return out;

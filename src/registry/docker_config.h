@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_REGISTRY_DOCKER_CONFIG_H_
 #define PORTCULLIS_REGISTRY_DOCKER_CONFIG_H_
 
-// Registry logins in Docker configuration files and pull secrets. Pure functions.
+// Reads registry logins from Docker configuration files and pull secrets. The functions do no I/O.
 
 #include <cstdint>
 #include <string>
@@ -14,7 +14,8 @@
 namespace portcullis::registry {
 
 struct Login {
-  // Who chose the login: the operator or a policy, the Pod, or nobody for anonymous access.
+  // Who chose the login. kAdministrator is the operator or a policy, kPod is a Pod's pull secret,
+  // and kNobody stands for anonymous access.
   enum class Owner : std::uint8_t { kAdministrator, kPod, kNobody };
 
   std::string source = {};  // for messages: "Secret shop/pull"
@@ -24,25 +25,26 @@ struct Login {
   std::string registry_token = {};  // a bearer token
   Owner owner = Owner::kAdministrator;
 
-  // Whether it cannot be written into a header.
+  // Returns true if `registry_token` has a control character, and so cannot be sent in an HTTP
+  // header.
   bool is_malformed() const;
-  // Equal for equal credentials, which it does not reveal.
+  // Returns a hash that identifies the credentials without revealing them.
   std::string Fingerprint() const;
 };
 
-// The entries of a config.json that apply to the image, most specific first. As in the kubelet, a
-// key may have a scheme, a repository prefix, and wildcards within the labels of its host, and the
-// case of field names does not matter.
+// Returns the logins in a Docker config.json that apply to the image, most specific first. As in
+// the kubelet, a registry's key may have a scheme, a repository prefix, and wildcards within the
+// labels of its host name. The case of field names does not matter.
 std::vector<Login> LoginsInConfig(const doc::Value& config, const ImageName& image,
                                   const std::string& source);
-// The same for a Secret with `.dockerconfigjson` or `.dockercfg`.
+// Like LoginsInConfig, but reads a Secret with `.dockerconfigjson` or `.dockercfg`.
 std::vector<Login> LoginsInSecret(const doc::Value& secret, const ImageName& image,
                                   const std::string& source);
 
-// The credential helper that a config.json names for the image, or empty.
+// Returns the credential helper that a config.json names for the image, or an empty string.
 std::string HelperFor(const doc::Value& config, const ImageName& image);
 
-// The decoded value of a key in a Secret, or empty.
+// Returns the decoded value of a key in a Secret, or an empty string if the key is missing.
 std::string SecretValue(const doc::Value& secret, std::string_view key);
 
 }  // namespace portcullis::registry

@@ -16,7 +16,8 @@ bool ExpectedRepositories::Has(const std::string& host) {
 }
 
 std::vector<std::string> ExpectedRepositories::TakeOthers(const ImageName& image) {
-  // A token lists its scopes, and must fit into a request header.
+  // The number of repositories is limited, because a token lists its scopes and must fit into a
+  // request header.
   constexpr std::size_t kMaxOthers = 19;
   constexpr std::size_t kMaxBytes = 1024;
   const std::lock_guard lock(mutex_);

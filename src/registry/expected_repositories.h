@@ -19,15 +19,18 @@ class ExpectedRepositories {
  public:
   void Add(const ImageName& image);
   bool Has(const std::string& host);
-  // The next few on the host of `image`, other than its own. None is returned twice.
+  // Removes and returns the next few expected repositories on the host of `image`, other than the
+  // image's own. No repository is returned twice.
   std::vector<std::string> TakeOthers(const ImageName& image);
-  // For a host whose tokens do not cover several repositories.
+  // Drops the expected repositories of a host. Call it if the host's tokens do not cover several
+  // repositories.
   void Forget(const std::string& host);
 
  private:
   std::mutex mutex_;
-  std::set<std::string> names_;                             // all that were added
-  std::map<std::string, std::deque<std::string>> waiting_;  // by host
+  std::set<std::string> names_;  // The name of every repository that was ever added.
+  // The repositories that TakeOthers has not returned yet, by host.
+  std::map<std::string, std::deque<std::string>> waiting_;
 };
 
 }  // namespace portcullis::registry

@@ -34,13 +34,14 @@ std::optional<KmsKeys::Answer> KmsKeys::Find(std::string_view address) {
   const std::lock_guard lock(mutex_);
   Entry& entry = found->second;
   const Time now = now_();
-  // The fetch at a server's start may have come before its network was ready. The first request
-  // waits for another attempt, so that this does not hand it to the failurePolicy.
+  // The fetch at a server's start may have failed because the network was not ready. So the first
+  // request waits for a new fetch, instead of being left to the failurePolicy.
   if (!std::exchange(entry.is_used, true) && !entry.key) entry.tried = now - kKmsKeyLife;
   FetchIfDue(entry, now);
   if (!entry.refusal.empty())
     return base::Error(base::ErrorCode::kRefused, entry.text + ": " + entry.refusal);
-  // An old key counts only if the KMS has recently been asked in vain.
+  // Make the caller wait unless a fetch was tried recently. So an old key is used only after a
+  // recent attempt to refresh it has failed.
   if (entry.finished == 0 || now - entry.tried >= kKmsKeyLife) return std::nullopt;
   if (entry.key && now - entry.fetched < kKmsKeyLifeInOutage) return *entry.key;
   if (entry.unconfirmed) return *entry.unconfirmed;
@@ -50,7 +51,8 @@ std::optional<KmsKeys::Answer> KmsKeys::Find(std::string_view address) {
 net::Task KmsKeys::Wait(const std::string& address) {
   const Entry& entry = entries_.at(address);
   const auto wait = [this, &entry](net::TaskBudget& budget) -> net::TaskResult {
-    constexpr std::chrono::milliseconds kDeadlinePoll(100);  // a task's deadline can move
+    // The wait polls, because a task's deadline can be extended.
+    constexpr std::chrono::milliseconds kDeadlinePoll(100);
     std::unique_lock lock(mutex_);
     while (entry.is_fetching) {
       if (budget.is_late())
@@ -59,7 +61,8 @@ net::Task KmsKeys::Wait(const std::string& address) {
     }
     return std::string();
   };
-  // A command remembers each task's result by its key, so each fetch needs another one.
+  // A CLI command caches each task's result under the task's key, so the key includes the number of
+  // the fetch.
   const std::lock_guard lock(mutex_);
   const std::size_t number = entry.finished + (entry.is_fetching ? 1 : 0);
   return {"fetch " + std::to_string(number) + " of " + address, address, wait};
@@ -101,7 +104,8 @@ void KmsKeys::FetchIfDue(Entry& entry, Time now) {
   const std::chrono::seconds pause = entry.problem().empty() ? kKmsRefreshAfter : kKmsRetryAfter;
   if (entry.is_fetching || (entry.finished != 0 && now - entry.tried < pause)) return;
   entry.is_fetching = true;
-  // A task yields only text. It does not run at all if its deadline passes in the queue.
+  // A task can only return text, so the key is passed through a shared pointer. Finish is called
+  // from the completion callback, because the task never runs if its deadline passes in the queue.
   const auto key = std::make_shared<cloud::KmsKey>();
   const auto run = [this, &entry, key](net::TaskBudget& budget) -> net::TaskResult {
     PC_ASSIGN(*key, fetch_(entry.address, budget));
@@ -120,7 +124,8 @@ void KmsKeys::Finish(Entry& entry, Time began, Answer answer) {
   entry.outage.clear();
   entry.unconfirmed.reset();
   if (answer.ok() && !answer->state_error.empty()) {
-    if (entry.key && entry.key->pem != answer->pem) entry.key.reset();  // an alias has moved
+    // If the address is an alias that now points to another key, drop the old key.
+    if (entry.key && entry.key->pem != answer->pem) entry.key.reset();
     entry.outage = answer->state_error;
     entry.unconfirmed = std::move(answer).value();
   } else if (answer.ok()) {

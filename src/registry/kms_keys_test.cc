@@ -23,7 +23,8 @@ struct KmsCache : testing::Test {
   std::string answer = "first";
   cloud::KmsKey::State state = cloud::KmsKey::State::kEnabled;
   std::string state_error;
-  std::shared_future<void> gate;  // if valid, the KMS answers only once it is ready
+  // If `gate` is set, the fake KMS answers only once the future is ready.
+  std::shared_future<void> gate;
   std::atomic<int> calls = 0;
   std::vector<std::string> reported;
   KmsKeys keys{[this](const auto&, auto&) { return Fetch(); }, [this] { return now; }};
@@ -54,14 +55,15 @@ struct KmsCache : testing::Test {
     EXPECT_TRUE(net::TaskPool(0).Run(keys.Wait(address), net::Deadline::clock::now() + 1h).ok());
   }
 
-  // As a request does. It also lets a refresh finish that the request has not waited for.
+  // Looks up the key as a request does, waiting for a fetch if necessary. It also lets any
+  // background refresh finish.
   std::string Ask() {
     const std::string seen = Peek();
     Settle();
     return seen == "waiting" ? Peek() : seen;
   }
 
-  // As a server without requests does.
+  // Advances the clock and refreshes the keys, as a server does while it gets no requests.
   void Idle(std::chrono::seconds time) {
     for (const auto end = now + time; now < end;) {
       now += KmsKeys::kRefreshTick;
@@ -106,7 +108,7 @@ TEST_F(KmsCache, AnUnknownStateDoesNotReviveADisabledKey) {
   EXPECT_EQ(after("first", kDisabled), "refused");
   for (const char* next : {"first", "down", "first", "refused", "first"})
     EXPECT_EQ(after(next, kUnknown), "refused") << next;
-  // An alias moves to another key, and back.
+  // The address is an alias that moves to a second key, and then back to the disabled key.
   EXPECT_EQ(after("second", kUnknown), "second");
   EXPECT_EQ(after("first", kUnknown), "refused");
   EXPECT_EQ(after("first", kEnabled), "first");
@@ -173,7 +175,8 @@ TEST_F(KmsCache, AnyHistoryKeepsTheLimits) {
   std::mt19937 random(1);
   const std::vector<std::string> answers = {"first", "second", "down", "refused"};
   const std::vector<std::chrono::seconds> pauses = {1s, 19s, 60s, 239s, 300s, 3000s};
-  std::map<std::string, KmsKeys::Time> last_true;  // when the KMS would last have given an answer
+  // For each answer, the last time at which the KMS would have given it.
+  std::map<std::string, KmsKeys::Time> last_true;
   for (int step = 0; step < 3000; ++step) {
     if (random() % 3 == 0) answer = answers[random() % answers.size()];
     now += pauses[random() % pauses.size()];
@@ -189,7 +192,7 @@ TEST_F(KmsCache, AnyHistoryKeepsTheLimits) {
   }
 }
 
-// The same cache, filled over HTTP.
+// Tests KmsKeys with real HTTP requests to a fake Vault on loopback.
 struct KmsOverHttp : testing::Test {
   const std::string address = "hashivault://ci";
   KmsKeys::Time now;
@@ -213,7 +216,8 @@ struct KmsOverHttp : testing::Test {
            R"("}}}})";
   }
 
-  // What a request finds after a refresh ten minutes later.
+  // Refreshes the key ten minutes later from a Vault that sends the given response. Returns what a
+  // request then finds: "key", "down" or "refused".
   std::string After(const std::string& status, const std::string& body = "",
                     const char* token = "token", const std::string& host = "127.0.0.1") {
     const net::LoopbackServer vault(status, body);

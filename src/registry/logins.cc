@@ -27,7 +27,8 @@ void Logins::LoadRest() {
 
 const Login& Logins::current() {
   if (position_ >= all_.logins.size()) LoadRest();
-  // The Docker configuration may have lost logins since `first_` was noted.
+  // The index is clamped, because the Docker configuration may have lost logins since `first_` was
+  // cached.
   return all_.logins[std::min(position_, all_.logins.size() - 1)];
 }
 
@@ -62,7 +63,8 @@ base::Result<void> Logins::Fetch() {
 }
 
 bool Logins::Renew() {
-  // Anybody can name an image that the login may not read, and must not flood its issuer that way.
+  // Renewals are rate-limited. Otherwise any user could flood the issuer by naming images that the
+  // login may not read.
   constexpr std::chrono::seconds kRenewEvery(10);
   const auto issuer = issuers_.extract(position_);
   if (issuer.empty() || client_.renewed_logins.Find(KeyOf(issuer.mapped()))) return false;
@@ -81,7 +83,8 @@ bool Logins::Advance() {
 }
 
 void Logins::Prefer() {
-  // The entry is not renewed, so that an earlier login gets its turn again once it is repaired.
+  // An existing cache entry is left to expire, so that an earlier login is tried again once it has
+  // been repaired.
   if (position_ != first_) client_.working_logins.Put(key_, position_, std::chrono::minutes(5));
 }
 

@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_REGISTRY_LOGINS_H_
 #define PORTCULLIS_REGISTRY_LOGINS_H_
 
-// The logins that one task tries, in order: those of Secrets, those of the Docker configuration and
-// the cloud providers, and last anonymous access. The one that worked last time comes first.
-// Credential helpers and cloud services are asked only when their turn comes. One thread.
+// Iterates over the registry logins that one task tries: first those from Secrets, then those from
+// the Docker configuration and the cloud providers, and finally anonymous access. The login that
+// worked last time is tried before all others. Credential helpers and cloud services are asked only
+// when their turn comes. Not thread-safe.
 
 #include <cstddef>
 #include <map>
@@ -16,29 +17,34 @@ namespace portcullis::registry {
 
 class Logins {
  public:
-  // All but `credentials` is borrowed.
+  // `client`, `image` and `budget` must outlive this object.
   Logins(Client& client, const ImageName& image, Credentials credentials, net::TaskBudget& budget);
 
-  // The login of a helper or a provider is blank until it is fetched.
+  // Returns the login that is being tried. A login from a credential helper or cloud provider is
+  // blank until Fetch is called.
   const Login& current();
-  // Completes the current login, in at most half of the time that is left.
+  // Fills in the current login if it comes from a credential helper or cloud provider. Uses at most
+  // half of the task's remaining time.
   base::Result<void> Fetch();
-  // Asks again for a login that came from the cache and was rejected. True: it has changed.
+  // Asks the helper or provider again after the registry has rejected its cached login. Returns
+  // true if that yields a different login.
   bool Renew();
-  // Why a helper or a provider gave no login, if it was down.
+  // Returns the error of a credential helper or cloud provider that was down, if any was.
   const std::optional<base::Error>& outage() const { return outage_; }
-  // Names the repository and the current login in caches, without asking for that login.
+  // Returns a cache key for the repository and the current login, without fetching the login.
   std::string Key() const { return key_ + " " + std::to_string(position_); }
-  // False: all have been tried.
+  // Moves to the next login. Returns false if all logins have been tried.
   bool Advance();
-  // Later tasks with the same credentials start with the current login.
+  // Makes later tasks with the same credentials start with the current login.
   void Prefer();
 
-  // Adds why the current login did not work to its entry in Tried.
+  // Records why the current login failed, so that Tried reports the reason.
   void NoteFailure(const std::string& why);
-  // For messages: every source of logins, also those that had none.
+  // Returns a list of all sources of logins for an error message, including sources that gave no
+  // login.
   std::string Tried() const;
-  // Call it once all have been tried.
+  // Returns true if anonymous access was the only option. Call it only after all logins have been
+  // tried.
   bool is_only_anonymous() const { return all_.logins.size() == 1 && all_.unusable.empty(); }
 
  private:
@@ -50,13 +56,14 @@ class Logins {
   const ImageName& image_;
   net::TaskBudget& budget_;
   Credentials all_;
-  std::map<std::size_t, LoginIssuer> issuers_;  // that this task has not asked, by position
+  // The issuers that this task has not asked yet, by the index of their login in `all_`.
+  std::map<std::size_t, LoginIssuer> issuers_;
   std::optional<base::Error> outage_;
   const std::string key_;
   const std::size_t first_;
   std::size_t position_;
   std::size_t next_ = 0;
-  bool is_complete_ = false;  // `all_` ends with anonymous access
+  bool is_complete_ = false;  // True once LoadRest has appended the remaining logins to `all_`.
 };
 
 }  // namespace portcullis::registry

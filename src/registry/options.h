@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_REGISTRY_OPTIONS_H_
 #define PORTCULLIS_REGISTRY_OPTIONS_H_
 
-// How registries and services are reached. Each field is a flag in docs/reference/flags.md.
+// Settings for reaching registries and other services. Each field is a flag in
+// docs/reference/flags.md.
 
 #include <string>
 #include <vector>
@@ -10,19 +11,21 @@ namespace portcullis::registry {
 
 struct Options {
   bool enabled = false;            // --registry
-  std::vector<std::string> hosts;  // empty: any
+  std::vector<std::string> hosts;  // allowed registries; empty allows all
   std::vector<std::string> ca_files;
   bool allow_insecure = false;
   std::vector<std::string> providers;
   std::vector<std::string> pull_secrets;
-  std::string secret_namespace;  // of Secrets that are named without one
-  std::string trusted_root;      // a file
+  std::string secret_namespace;  // The namespace of Secrets that are named without a namespace.
+  std::string trusted_root;      // path of a file
   std::string tuf_mirror;
-  std::string tuf_root;  // a file
+  std::string tuf_root;  // path of a file
   std::string cache_ttl = "60m";
-  std::vector<std::string> http_hosts;  // that policies may call; empty: none
+  // The hosts that policies may call over HTTP. An empty list allows none.
+  std::vector<std::string> http_hosts;
   bool http_in_namespaced_policies = false;
-  std::vector<std::string> kms_keys;  // the addresses that policies may use; empty: none
+  // The KMS addresses that policies may use. An empty list allows none.
+  std::vector<std::string> kms_keys;
 };
 
 }  // namespace portcullis::registry

@@ -10,7 +10,7 @@
 namespace portcullis::registry {
 namespace {
 
-// Removes and returns a token or a quoted string.
+// Removes an HTTP token or a quoted string from the start of `text`, and returns it without quotes.
 std::string TakeHeaderWord(std::string_view& text) {
   std::string out;
   std::size_t end = 1;
@@ -44,7 +44,8 @@ base::Result<ImageName> ParseImageName(std::string_view image) {
   ImageName out{go::ToLower(parts.registry),
                 (parts.implied_namespace ? "library/" : "") + std::string(parts.repository),
                 std::string(parts.tag), std::string(parts.digest)};
-  // A server would resolve dot segments, and answer for another repository than the policy matched.
+  // Reject path segments such as "..". The registry would resolve them, and answer for a different
+  // repository than the policy matched.
   if (out.repository.starts_with('.') || out.repository.starts_with('/') ||
       out.repository.find("/.") != std::string::npos ||
       out.repository.find("//") != std::string::npos || out.tag.starts_with('.') ||

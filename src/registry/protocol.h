@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_REGISTRY_PROTOCOL_H_
 #define PORTCULLIS_REGISTRY_PROTOCOL_H_
 
-// The names, headers and documents of the OCI distribution protocol. Pure functions.
+// Parses the names, headers and documents of the OCI distribution protocol. The functions do no
+// I/O.
 
 #include <cstdint>
 #include <map>
@@ -17,7 +18,7 @@ namespace portcullis::registry {
 inline constexpr std::string_view kDockerHub = "index.docker.io";
 
 struct ImageName {
-  std::string host;  // with its port
+  std::string host;  // includes the port, if any
   std::string repository;
   std::string tag;
   std::string digest;
@@ -26,7 +27,7 @@ struct ImageName {
   const std::string& reference() const { return digest.empty() ? tag : digest; }
 };
 
-// All parts of the result are safe in a URL.
+// Parses an image reference. Every part of the result is safe to put into a URL.
 base::Result<ImageName> ParseImageName(std::string_view image);
 
 bool IsDigest(std::string_view text);
@@ -36,15 +37,17 @@ struct Challenge {
   bool is_bearer = false;
   std::string realm;
   std::string service;
-  std::string scope;  // of the request that was denied
+  std::string scope;  // the scope that the denied request needs
 };
-// The Bearer challenge in WWW-Authenticate headers. Without one, Basic is assumed.
+// Returns the Bearer challenge in WWW-Authenticate headers. If there is none, `is_bearer` is false
+// and callers use Basic authentication.
 Challenge ParseChallenge(std::string_view headers);
 
-// The URL with rel="next" in Link headers, or empty.
+// Returns the URL with rel="next" in Link headers, or an empty string.
 std::string NextLink(std::string_view headers);
 
-// Describes an error response by its status and error code. The rest may echo credentials.
+// Describes an error response by its status or error code. The rest of the body is left out,
+// because it may echo credentials.
 std::string DescribeFailure(int status, std::string_view body);
 
 }  // namespace portcullis::registry

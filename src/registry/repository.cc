@@ -14,8 +14,10 @@ namespace {
 constexpr std::size_t kMaxBlob = std::size_t{32} << 20;
 constexpr int kMaxReferrerPages = 100;
 
-// The specification asks for 404. Like go-containerregistry, this also accepts 400, 406 and an
-// answer that is no index. A redirect is left only if it leads to GHCR's web page.
+// Returns true if the response shows that the registry has no referrers API. The OCI specification
+// asks for 404 in that case. Like go-containerregistry, this also accepts 400, 406 and a response
+// that is not an index. A redirect gets here only if it leads to GHCR's web page, because Access
+// follows all others.
 bool LacksReferrersApi(const net::HttpResponse& response) {
   if (response.status == 200) {
     base::Arena arena;
@@ -89,7 +91,8 @@ base::Result<std::string> Repository::GetContent(std::string_view kind,
 }
 
 base::Result<doc::Value> Repository::Parse(std::string_view text, std::string_view what) {
-  // Charged in advance: each value follows one of these characters.
+  // Charge the memory before parsing. The number of JSON values is estimated by counting the
+  // characters that can precede a value.
   const auto values =
       std::ranges::count_if(text, [](char c) { return c == ',' || c == ':' || c == '['; });
   PC_TRY(budget_.Charge(text.size() + static_cast<std::size_t>(values) * sizeof(doc::Value)));
@@ -108,7 +111,8 @@ base::Result<Manifest> Repository::GetManifest(const std::string& reference) {
 base::Result<std::string> Repository::Resolve(const std::string& reference) {
   if (!IsDigest(reference)) {
     PC_TRY(access_.FindScheme());
-    // HEAD has no body that could explain a failure, and some registries do not answer it.
+    // If HEAD fails, fall back to GET. A HEAD response has no body that could explain the failure,
+    // and some registries do not support HEAD.
     const auto head =
         access_.Get({access_.PathOf("manifests", go::PathEscape(reference)), 0, Read::Kind::kHead});
     if (head.ok() && head->status == 200 && IsDigest(head->content_digest))

@@ -24,8 +24,9 @@ struct Manifest {
 
 class Repository {
  public:
-  // Documents that the repository returns live until the innermost Scope ends. All that was read
-  // within it then stops counting against the task's memory.
+  // A Scope limits how long downloaded data stays in memory. Documents that the Repository returns
+  // live until the innermost Scope ends. Everything read within that Scope then stops counting
+  // against the task's memory budget.
   class Scope {
    public:
     explicit Scope(Repository& repository);
@@ -41,22 +42,26 @@ class Repository {
 
   Repository(Client& client, ImageName image, Credentials credentials, net::TaskBudget& budget);
 
-  // Access::TryLogins, with a Scope for each run. Call the functions below from `task`.
+  // Calls Access::TryLogins, with a new Scope for each run of `task`. Call the methods below only
+  // from `task`.
   net::TaskResult TryLogins(absl::FunctionRef<net::TaskResult()> task);
 
-  // By tag or digest.
+  // Fetches a manifest. `reference` is a tag or a digest.
   base::Result<Manifest> GetManifest(const std::string& reference);
-  // The digest of the manifest. A tag is resolved with HEAD, which Docker Hub does not count as a
-  // pull.
+  // Returns the digest of the manifest that `reference` names. A tag is resolved with a HEAD
+  // request, which Docker Hub does not count as a pull.
   base::Result<std::string> Resolve(const std::string& reference);
-  // The manifest that an OCI descriptor names.
+  // Fetches the manifest that an OCI descriptor names.
   base::Result<Manifest> GetChild(const doc::Value& descriptor);
   base::Result<std::string> GetBlob(std::string_view digest);
-  // Whether a blob of this size is within the limit, and fits into the task's memory now.
+  // Returns true if a blob of this size is within the size limit and fits into the task's remaining
+  // memory.
   bool HasRoomForBlob(std::size_t size);
-  // Descriptors from the referrers API; none if the registry lacks it.
+  // Returns the descriptors that the referrers API lists for `digest`. The list is empty if the
+  // registry lacks that API.
   base::Result<std::vector<doc::Value>> GetReferrers(const std::string& digest);
-  // What `image.GetMetadata` returns, as JSON. `written` is the image as the policy gave it.
+  // Returns the result of the CEL function `image.GetMetadata`, as JSON. `written` is the image
+  // reference as the policy gave it.
   base::Result<std::string> GetMetadata(std::string_view written);
 
   // Parses a JSON object within the task's memory budget.

@@ -34,6 +34,7 @@ std::vector<std::string> RegistryHosts(const Options& options) {
   return out;
 }
 
+// Returns the verifier cached under `key`, or creates and caches it. Verifiers are cached because
 // OpenSSL takes longer to parse a key than to verify a signature.
 template <typename T, typename Create>
 base::Result<T> Compiled(net::ExpiringCache<T>& cache, const std::string& key,
@@ -44,7 +45,8 @@ base::Result<T> Compiled(net::ExpiringCache<T>& cache, const std::string& key,
   return made;
 }
 
-// The short names of `cosign attest --type`.
+// Expands a short name of `cosign attest --type` to the URI of its predicate type. Any other name
+// is returned unchanged.
 std::string_view PredicateType(std::string_view name) {
   constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
       {"custom", "https://cosign.sigstore.dev/attestation/v1"},
@@ -63,7 +65,8 @@ std::string_view PredicateType(std::string_view name) {
   return name;
 }
 
-// What to look for, without the verifier.
+// Decides which signature formats and which attestation type to search for. The caller adds the
+// verifier to the result.
 base::Result<Search> PlanSearch(const doc::Value& attestor, const doc::Value& attestation) {
   const doc::Value cosign = doc::MapAt(attestor, "cosign");
   const doc::Value* classic = doc::Member(attestor, "classic");
@@ -74,7 +77,8 @@ base::Result<Search> PlanSearch(const doc::Value& attestor, const doc::Value& at
     out.formats = {Format::kNotary};
   } else if (classic == nullptr) {
     out.formats = {Format::kBundle};
-    // An attestation under a tag has no signed annotations.
+    // Attestations under a cosign tag have no signed annotations, so the tag is not searched for
+    // them if the attestor requires annotations.
     if (attestation.is_null() || doc::MapAt(cosign, "annotations").size() == 0)
       out.formats.push_back(Format::kCosignTag);
   } else {
@@ -248,7 +252,8 @@ net::TaskResult Service::RunVerification(const Verification& verification,
   const auto create = [&]() -> base::Result<signature::Verifier> {
     PC_ASSIGN(signature::Attestor read, signature::ReadAttestor(cosign, is_classic));
     if (skips_annotations) read.annotations.clear();
-    // Kyverno asks for no SCT here, and GitHub's certificates for private repositories have none.
+    // For bundles in classic rules, Kyverno requires no signed certificate timestamp (SCT), and
+    // GitHub's certificates for private repositories have none.
     if (is_classic && search.formats.front() == Format::kBundle && read.ctlog_keys.empty())
       read.ignore_sct = true;
     return signature::Verifier::Create(read);

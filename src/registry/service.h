@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_REGISTRY_SERVICE_H_
 #define PORTCULLIS_REGISTRY_SERVICE_H_
 
-// A process's access to registries and services: makes the tasks that policies wait for, runs them,
-// and caches their results. Thread-safe.
+// Gives the process access to registries and other services. It creates the tasks that policies
+// wait for, runs them, and caches their results. Thread-safe.
 
 #include <chrono>
 #include <cstddef>
@@ -21,17 +21,21 @@ namespace portcullis::registry {
 struct Verification {
   ImageName image;  // the repository with the signatures, and the image's digest
   Credentials credentials;
-  // JSON, as in an ImageValidatingPolicy. Classic rules add `classic: {type, cosignOCI11}`.
+  // The attestor as JSON, in the format of an ImageValidatingPolicy. Classic rules add the field
+  // `classic: {type, cosignOCI11}`.
   std::string attestor;
-  // JSON: null for a signature, an attestation, or `{blob: {content, signature, ...}}`.
+  // What to verify, as JSON. It is null for an image signature, a policy's attestation object for
+  // an attestation, or `{blob: {content, signature, ...}}` for a signed blob.
   std::string attestation;
-  // The attestor's key is unavailable. Success then means only that there is something to verify.
+  // True if the attestor's key is unavailable. Success then means only that the image has a
+  // signature or attestation that could be verified.
   bool lacks_key = false;
 };
 
 class Service {
  public:
-  // Errors name the flag. `memory` bounds the responses in flight; caches take a quarter as much.
+  // Creates the service. An error names the flag that is invalid. `memory` limits the bytes of the
+  // responses in flight, and the cache of results may take another quarter of that amount.
   static base::Result<std::shared_ptr<Service>> Create(const Options& options, std::size_t memory,
                                                        net::Resolver resolver = {});
 
@@ -39,17 +43,20 @@ class Service {
   net::TaskPool& pool() { return pool_; }
   KmsKeys& kms() { return kms_; }
 
-  // Says that the image will probably be read, which saves token requests. It contacts nothing.
+  // Announces that the image will probably be read, so that token requests can be combined. Sends
+  // no request.
   void Expect(const ImageName& image) { client_.expected.Add(image); }
-  // Yields the digest of a tag.
+  // Returns a task whose result is the digest that the image's tag points to.
   net::Task Resolve(const ImageName& image, const Credentials& credentials);
-  // Yields Repository::GetMetadata. `image` has a digest.
+  // Returns a task that runs Repository::GetMetadata. `image` must have a digest.
   net::Task Metadata(const ImageName& image, const Credentials& credentials,
                      const std::string& written);
-  // Yields FindVerified, or for a blob the signer's subject.
+  // Returns a task that verifies a signature or attestation. Its result is that of FindVerified or,
+  // for a blob, the signer's subject.
   net::Task Verify(const Verification& verification);
-  // A policy's own HTTP call. Yields the three digits of the status, followed by the body.
-  // The error is kResourceLimit if the response is too large for us.
+  // Returns a task that makes an HTTP call for a policy. Its result is the three digits of the
+  // status, followed by the body. The error is kResourceLimit if the response exceeds the size or
+  // memory limit.
   net::Task Call(const net::HttpRequest& request, const std::string& lane);
 
   struct Kept {
@@ -57,10 +64,12 @@ class Service {
     std::string text;
     std::string root_version;
   };
-  // Makes a task keep its result under `key`. That an attestor has not signed is kept too, so that
-  // "any of these keys" needs no request. Policies ask again without the cache before they deny.
+  // Wraps a task so that it caches its result under `key`. A refusal (the attestor has not signed
+  // the image) is cached too, so that a policy that accepts any of several keys needs no request.
+  // Policies check again without the cache before they deny.
   net::Task Cached(net::Task task, const std::string& key);
-  // Null: nothing is kept, or --trusted-root has changed since.
+  // Returns the result cached under `key`. Returns null if there is none, or if the file of
+  // --trusted-root has changed since the result was cached.
   std::shared_ptr<const Kept> FindCached(std::string_view key);
 
  private:
@@ -79,7 +88,9 @@ class Service {
   net::ExpiringCache<std::shared_ptr<const Kept>> results_;
   net::ExpiringCache<signature::Verifier> cosign_verifiers_{std::size_t{1} << 20};
   net::ExpiringCache<signature::NotaryVerifier> notary_verifiers_{std::size_t{1} << 20};
-  net::TaskPool pool_;  // last, so that its tasks end before what they use
+  // The pool is the last member, so that its tasks end before the members that they use are
+  // destroyed.
+  net::TaskPool pool_;
 };
 
 }  // namespace portcullis::registry

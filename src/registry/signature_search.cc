@@ -15,9 +15,11 @@
 namespace portcullis::registry {
 namespace {
 
-constexpr std::size_t kMaxCandidates = 1000;  // referrers of a digest, or layers of a manifest
+// The most referrers of a digest, or layers of a manifest, that a search examines.
+constexpr std::size_t kMaxCandidates = 1000;
 constexpr std::size_t kMaxReasons = 5;
-constexpr std::size_t kLargeLayer = std::size_t{1} << 20;  // no signature comes close to this
+// A layer above this size is an attachment such as an SBOM, because signatures are far smaller.
+constexpr std::size_t kLargeLayer = std::size_t{1} << 20;
 constexpr std::string_view kSignaturePredicate = "https://sigstore.dev/cosign/sign/v1";
 constexpr std::string_view kBundleType = "application/vnd.dev.sigstore.bundle";
 
@@ -29,7 +31,8 @@ Format FormatOf(std::string_view artifact_type) {
   return Format::kOther;
 }
 
-// Some tools list a referrer under the media type of its empty configuration.
+// Returns true if `artifact_type` does not say what a referrer is. Some tools list a referrer under
+// the media type of its empty configuration.
 bool IsUntyped(std::string_view artifact_type) {
   return artifact_type.empty() || artifact_type == "application/vnd.oci.empty.v1+json";
 }
@@ -41,14 +44,15 @@ std::string_view ArtifactTypeOf(const doc::Value& manifest) {
   return IsUntyped(type) && !layers.empty() ? layers.front().StringAt("mediaType") : type;
 }
 
-// The predicate type in the annotations of a descriptor, manifest or layer; empty if there is none.
-// It is not signed, but whoever can forge it can also delete the attestation.
+// Returns the predicate type in the annotations of a descriptor, manifest or layer, or an empty
+// string. The annotation is not signed, but an attacker who can forge it could also delete the
+// attestation.
 std::string_view DeclaredType(const doc::Value& object) {
   const doc::Value notes = doc::MapAt(object, "annotations");
   return notes.StringAt("dev.sigstore.bundle.predicateType", notes.StringAt("predicateType"));
 }
 
-// In seconds since 1970, if the manifest tells.
+// Returns the creation time in the manifest's annotations, if there is one, in seconds since 1970.
 std::optional<std::int64_t> CreationTime(const doc::Value& manifest) {
   const auto time = go::ParseRfc3339(
       doc::MapAt(manifest, "annotations").StringAt("org.opencontainers.image.created"),
@@ -86,8 +90,9 @@ class Searcher {
         client_.storage.Put(repository_.image().host, storage, std::chrono::hours(1));
         return std::string();
       }
-      // An older storage is asked only for a later signed time. Its failure must not deny the
-      // image, nor hand a failed scan to the failurePolicy.
+      // Once attestations have been found, further storages are read only to look for a newer
+      // attestation. A failure there must not deny the image, or let the failurePolicy admit an
+      // image whose scan fails the policy.
       if (had_documents && unread_) {
         has_unread_storage_ = true;
         unread_.reset();
@@ -97,8 +102,8 @@ class Searcher {
     }
     if (IsSignedByLargeBundle()) return std::string();
     if (unread_) return *unread_;
-    // The tags were readable, so this is no outage of the registry. Unlike kRefused, it is not
-    // cached.
+    // Only the referrers API failed, while tags were readable, so the registry is not down. The
+    // code is kForbidden because Service caches kRefused.
     if (!listing_failure_.empty())
       return base::Error(base::ErrorCode::kForbidden,
                          (has_documents() ? "" : Refusal() + "; ") +
@@ -107,10 +112,11 @@ class Searcher {
     return base::Error(base::ErrorCode::kRefused, Refusal());
   }
 
-  // After a refusal: what the registry has in formats that do not count.
+  // Returns a hint that names the signature formats which the image has but the attestor does not
+  // accept. Call it after Run has refused the image.
   std::string Hint() {
     if (!reasons_.empty()) return {};
-    // With no format that counts, a search only takes stock.
+    // A search that accepts no format verifies nothing, and only records the formats that it sees.
     Search none = search_;
     none.formats.clear();
     Searcher rest(none, repository_, client_);
@@ -148,7 +154,8 @@ class Searcher {
   std::array<Storage, 3> Order() const {
     if (wants_documents())
       return {Storage::kReferrersApi, Storage::kReferrersTag, Storage::kCosignTag};
-    // Any signature will do, so look first where this registry had the last one.
+    // Any valid signature is enough, so look first where this registry stored the last verified
+    // signature.
     std::array order = {Storage::kReferrersApi, Storage::kCosignTag, Storage::kReferrersTag};
     if (const auto last = client_.storage.Find(repository_.image().host))
       std::iter_swap(order.begin(), std::ranges::find(order, *last));
@@ -159,15 +166,18 @@ class Searcher {
     return !predicate_type.empty() && !Counts(Format::kNotary) &&
            predicate_type != (wants_documents() ? search_.attestation_type : kSignaturePredicate);
   }
-  // Whether the type rules an attestation out. As in cosign, any bundle counts as a signature.
+  // Returns true if an attestation is skipped because it has another predicate type. A search for a
+  // signature skips nothing: as in cosign, any bundle counts as a signature.
   bool Skips(std::string_view predicate_type) {
     const bool skips = wants_documents() && IsOtherType(predicate_type);
     has_other_types_ = has_other_types_ || skips;
     return skips;
   }
 
-  // The order of candidates must not decide whether this is an outage. An unavailable one might be
-  // the good signature, but it cannot make up for an attestation that is gone.
+  // Records the error if a storage or candidate could not be read. Which of several errors is kept
+  // must not depend on their order. For signatures an outage (kIo) wins, because the unread
+  // candidate might be valid. For attestations a definite error wins, because all attestations must
+  // be readable.
   void NoteUnread(base::Result<void> visited) {
     if (visited.ok()) return;
     const auto decides = [this](const base::Error& error) {
@@ -176,7 +186,8 @@ class Searcher {
     if (!unread_ || (decides(visited.error()) && !decides(*unread_))) unread_ = visited.TakeError();
   }
 
-  // Judges one candidate. Of all that it reads, only the attested documents stay in memory.
+  // Runs `visit` on one candidate (a referrer or a layer). Afterwards it frees everything that was
+  // read, except for the verified attestations.
   void VisitCandidate(absl::FunctionRef<base::Result<void>()> visit) {
     const std::size_t before = kept_bytes_;
     ++candidates_;
@@ -194,7 +205,7 @@ class Searcher {
     if (reasons_.size() < kMaxReasons) reasons_.insert(std::move(error.message));
   }
 
-  // `place` has the times of the document.
+  // Adds a verified attestation to the result. The caller sets only the times in `place`.
   void AddDocument(std::string json, provider::AttestationPlace place) {
     ++judged_;
     place.storage = earlier_storages_;
@@ -226,7 +237,7 @@ class Searcher {
 
   static Manifest EmptyManifest() { return {doc::Value::EmptyMap(), {}, 0}; }
 
-  // A missing manifest reads as an empty one.
+  // Replaces a "not found" error by an empty manifest.
   static base::Result<Manifest> OrEmpty(base::Result<Manifest> manifest) {
     if (manifest.ok() || manifest.error().code != base::ErrorCode::kNotFound) return manifest;
     return EmptyManifest();
@@ -247,8 +258,9 @@ class Searcher {
     return {};
   }
 
-  // Some registries answer 401 or 403 for every tag that they do not have. A tag that cannot exist
-  // tells such a registry from one that withholds this tag.
+  // Fetches the manifest of a tag, or returns an empty manifest if the tag is missing. Some
+  // registries answer 401 or 403 for every missing tag. A request for a tag that cannot exist shows
+  // whether this registry does that, or really denies access to `tag`.
   base::Result<Manifest> GetTagIfPresent(const std::string& tag) {
     const auto is_forbidden = [](const base::Result<Manifest>& manifest) {
       return !manifest.ok() && manifest.error().code == base::ErrorCode::kForbidden;
@@ -274,7 +286,8 @@ class Searcher {
     } else if (must_read_all_) {
       return listed;
     }
-    // Some registries without this API answer with 401 or 403.
+    // Treat the failure as an empty list. Some registries without the referrers API answer with 401
+    // or 403.
     return std::vector<doc::Value>();
   }
 
@@ -296,7 +309,8 @@ class Searcher {
 
   base::Result<void> VisitReferrer(const doc::Value& descriptor) {
     base::Result<Manifest> child = repository_.GetChild(descriptor);
-    // Conditions must hold for every attestation, so one that is listed must be readable.
+    // A policy's conditions must hold for every attestation, so a listed attestation must be
+    // readable. A missing signature is simply skipped.
     if (!must_read_all_) child = OrEmpty(std::move(child));
     PC_ASSIGN(const Manifest manifest, std::move(child));
     const std::string_view type = ArtifactTypeOf(manifest.document);
@@ -306,7 +320,8 @@ class Searcher {
     return VisitLayers(manifest.document, FormatOf(type));
   }
 
-  // The signature covers the artifact's manifest, whose `subject` binds it to the image.
+  // Verifies a Notary attestation. Its signature covers the artifact's manifest, whose `subject`
+  // field binds the attestation to the image.
   base::Result<void> VisitNotaryAttestation(const Manifest& artifact) {
     const auto layers = doc::Items(artifact.document, "layers");
     if (layers.empty() ||
@@ -357,7 +372,8 @@ class Searcher {
       large_bundles_.emplace_back(digest, size);
       return {};
     }
-    // It is probably an SBOM, which must not hand the verdict to the failurePolicy.
+    // A large layer without a declared type is probably an SBOM. If it does not fit into memory,
+    // return a definite error, so that the failurePolicy does not decide.
     if (size > kLargeLayer && !declares_type && !repository_.HasRoomForBlob(size)) {
       return base::Error(base::ErrorCode::kResourceLimit,
                          "an attachment of " + std::to_string(size >> 20) +
@@ -385,8 +401,9 @@ class Searcher {
     return {};
   }
 
-  // A large bundle is an attestation, which the policy did not ask for. It still counts as a
-  // signature, but it is read last, and a failure to read it is no outage.
+  // Returns true if one of the large bundles that VisitLayer postponed is valid. A large bundle is
+  // an attestation that the policy did not ask for. It still counts as a signature, but it is read
+  // last, and a failure to read it is not an outage.
   bool IsSignedByLargeBundle() {
     for (const auto& [digest, size] : large_bundles_) {
       if (!repository_.HasRoomForBlob(size)) continue;
@@ -428,7 +445,8 @@ class Searcher {
                : search_.cosign->VerifySignature(signed_layer, search_.digest, environment);
   }
 
-  // In the words of Kyverno and its libraries, including their spelling.
+  // Returns the message for an image that fails verification. It copies the wording of Kyverno and
+  // its libraries, including their misspelling.
   std::string Refusal() const {
     if (has_other_types_ && reasons_.empty())
       return "attestions not found for predicate type " + search_.attestation_type;
@@ -451,22 +469,29 @@ class Searcher {
   const Search& search_;
   Repository& repository_;
   Client& client_;
-  bool must_read_all_;  // what is skipped could hide an attestation
+  // True if every candidate must be readable, because skipping a candidate could hide an
+  // attestation.
+  bool must_read_all_;
   bool is_signed_ = false;
   bool has_other_types_ = false;
-  std::string documents_;                            // separated by commas
-  provider::AttestationPlace place_;                 // of the last of them
-  provider::NewestAttestation<std::string> newest_;  // in their place, if only that is wanted
+  std::string documents_;             // The JSON of the verified attestations, separated by commas.
+  provider::AttestationPlace place_;  // Where the last attestation in `documents_` was found.
+  // Used instead of `documents_` if only the newest attestation is wanted.
+  provider::NewestAttestation<std::string> newest_;
   std::size_t kept_bytes_ = 0;
   std::int64_t candidates_ = 0;
-  std::size_t judged_ = 0;             // candidates that the attestor or somebody else has signed
-  std::int64_t earlier_storages_ = 0;  // those that had such candidates
-  bool has_unread_storage_ = false;    // it may have had a later signed time
-  std::optional<base::Error> unread_;  // a storage or candidate that could not be judged
+  // The number of candidates that were accepted or rejected so far, whoever signed them.
+  std::size_t judged_ = 0;
+  // The number of finished storages in which a candidate was accepted or rejected.
+  std::int64_t earlier_storages_ = 0;
+  // True if a storage that may hold a newer attestation could not be read.
+  bool has_unread_storage_ = false;
+  std::optional<base::Error> unread_;  // Why a storage or candidate could not be checked.
   std::vector<std::pair<std::string, std::size_t>> large_bundles_;  // digests and sizes
   std::string listing_failure_;
   std::set<std::string> reasons_;
-  std::string mismatch_;  // a valid signature of another identity
+  // The error for a signature that is valid but does not match, such as one from another identity.
+  std::string mismatch_;
   std::set<std::string_view> visited_;
   std::set<Format> others_;
 };

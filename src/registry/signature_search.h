@@ -3,11 +3,14 @@
 
 // Finds the signatures and attestations of one digest in a repository, and verifies them.
 //
-// One good signature is enough, whatever else is there. Attestations come from the first storage
-// that has a verified one of the requested type: the referrers API, the fallback tag, then cosign's
-// tag. They are judged by their content, so all of them must be readable, in earlier storages too:
-// a lost one might be the one that fails a condition. Attestations that name another type are not
-// read. If only the newest is wanted and it has a signed time, later storages are searched too.
+// One valid signature is enough, whatever else is there.
+//
+// Attestations are searched in three storages, in this order: the referrers API, the referrers
+// fallback tag, and cosign's tag. They are taken from the first storage that has a verified
+// attestation of the requested type. Policies judge attestations by their content, so all of them
+// must be readable, in earlier storages too: an unread attestation might fail a condition.
+// Attestations that declare another type are not read. If only the newest attestation is wanted and
+// it has a signed time, later storages are searched too.
 
 #include <cstdint>
 #include <string>
@@ -22,20 +25,22 @@ enum class Format : std::uint8_t { kCosignTag, kCosignReferrer, kBundle, kNotary
 
 struct Search {
   std::string digest;
-  std::vector<Format> formats;  // that count
+  std::vector<Format> formats;  // the signature formats to accept
   std::string tag_prefix;
-  std::string attestation_type;    // empty: a signature is wanted
-  bool wants_only_newest = false;  // of several attestations
-  // Verifies nothing, and ends with an empty string at the first signature or attestation.
+  // The type of attestation to find. If it is empty, the search is for a signature.
+  std::string attestation_type;
+  bool wants_only_newest = false;  // If true, only the newest of several attestations is returned.
+  // If true, the search verifies nothing, and returns an empty string as soon as it finds a
+  // signature or attestation.
   bool only_presence = false;
-  // The one that `formats` needs.
+  // Only the verifier that `formats` needs has to be set.
   const signature::Verifier* cosign = nullptr;
   const signature::NotaryVerifier* notary = nullptr;
   signature::Environment environment;
 };
 
-// Returns an empty string for a signature. For attestations, it returns a JSON object with the list
-// `documents`, and with the members of provider::AttestationPlace.
+// Runs the search. Returns an empty string if a signature was verified. For attestations, it
+// returns a JSON object with the list `documents` and the fields of provider::AttestationPlace.
 net::TaskResult FindVerified(const Search& search, Repository& repository, Client& client);
 
 }  // namespace portcullis::registry

@@ -15,10 +15,12 @@ namespace {
 
 constexpr std::int64_t kTufRefreshSeconds = 3600;
 constexpr std::int64_t kTufRetrySeconds = 60;
-constexpr std::size_t kTrustedRootBytes = std::size_t{64} << 10;  // an estimate
+// The estimated memory that one parsed trusted root takes in a cache.
+constexpr std::size_t kTrustedRootBytes = std::size_t{64} << 10;
 constexpr std::chrono::years kUntilEvicted(10);
 
-// No retry can mend the policy, so the failurePolicy must not decide.
+// Returns the error for an invalid field of a policy. Its code is kRefused: no retry can fix the
+// policy, so the failurePolicy must not decide.
 base::Error Mistake(std::string_view field, const base::Error& error) {
   return {base::ErrorCode::kRefused, std::string(field) + ": " + error.message};
 }
@@ -37,7 +39,8 @@ bool IsUrl(std::string_view path) {
 
 struct TrustedRoots::Mirror {
   std::string url;
-  std::string root_url;  // where the first root comes from, while `state` has none
+  // The URL from which the initial TUF root is downloaded while `state` has no root.
+  std::string root_url;
   bool is_of_policy = false;
   net::Guard guard;
   signature::TufState state;
@@ -45,14 +48,15 @@ struct TrustedRoots::Mirror {
   std::int64_t expires = 0;
   std::int64_t refresh_at = 0;
   bool is_updating = false;
-  base::Error problem;  // of the last update
+  base::Error problem;  // why the last update failed
   std::condition_variable updated;
 };
 
 base::Result<TrustedRoots::Root> TrustedRoots::Find(const doc::Value& cosign,
                                                     net::TaskBudget& budget) {
   const doc::Value given = doc::MapAt(cosign, "trustedRoot");
-  // An expression that yields nothing must not fall back to the public root.
+  // A `trustedRoot` whose expression yields an empty value is an error. It must not fall back to
+  // Sigstore's public root.
   if (given.size() != 0)
     return OfField("trustedRoot", FromText(std::string(given.StringAt("value"))));
   const doc::Value tuf = doc::MapAt(cosign, "tuf");
@@ -86,7 +90,7 @@ base::Result<std::string> TrustedRoots::InitialTufRoot(const doc::Value& given) 
 base::Result<std::string> TrustedRoots::DownloadTufRoot(const std::string& url,
                                                         net::TaskBudget& budget) {
   PC_ASSIGN(const net::Endpoint endpoint, net::ParseEndpoint(url));
-  // Nothing but the connection vouches for the first root.
+  // The initial TUF root is not signed by any key that is already trusted, so only TLS protects it.
   if (!endpoint.is_tls() && !options_.allow_insecure && !net::IsLoopbackHost(endpoint.host))
     return base::Error(base::ErrorCode::kInvalid, "the URL of the root must use HTTPS");
   PC_ASSIGN(signature::FetchResponse response,
@@ -132,7 +136,7 @@ base::Result<TrustedRoots::Root> TrustedRoots::FromTuf(const doc::Value& tuf,
       PC_TRY(Update(*mirror, own));
       return std::string();
     };
-    // If it fails, the current root stays in use until its metadata expires.
+    // If the background refresh fails, the current root stays in use until its metadata expires.
     pool_.Submit({{}, endpoint.host, refresh},
                  net::Deadline::clock::now() + std::chrono::seconds(30),
                  [](const net::TaskResult&) {});
@@ -177,7 +181,8 @@ base::Result<TrustedRoots::Root> TrustedRoots::Update(Mirror& mirror, net::TaskB
   if (UnixTime() < mirror.expires) return mirror.root;
   const base::ErrorCode code = mirror.problem.code;
   if (mirror.is_of_policy && code != base::ErrorCode::kIo) return Mistake("tuf", mirror.problem);
-  // kForbidden: the mirror's host is not allowed, which is no outage either.
+  // kForbidden means that the mirror's host is not allowed. That is not an outage, so it becomes
+  // kRefused.
   return base::Error(
       code == base::ErrorCode::kForbidden ? base::ErrorCode::kRefused : base::ErrorCode::kIo,
       "no trusted root from the TUF mirror: " + mirror.problem.message +

@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_REGISTRY_TRUSTED_ROOTS_H_
 #define PORTCULLIS_REGISTRY_TRUSTED_ROOTS_H_
 
-// Sigstore's trusted root for an attestor: from the policy, a file, or TUF. Thread-safe.
+// Finds the Sigstore trusted root (the CAs and logs to trust) for an attestor. The root comes from
+// the policy, a file, or a TUF mirror. Thread-safe.
 
 #include <memory>
 #include <mutex>
@@ -18,22 +19,24 @@ class TrustedRoots {
  public:
   using Root = std::shared_ptr<const signature::TrustedRoot>;
 
-  // All are borrowed. `pool` refreshes TUF metadata in the background.
+  // All arguments must outlive this object. `pool` refreshes TUF metadata in the background.
   TrustedRoots(const Options& options, Client& client, net::TaskPool& pool)
       : options_(options), client_(client), pool_(pool) {}
 
-  // `cosign` is that field of an attestor. The error kRefused means that the attestor is wrong or
-  // names a host that is not allowed. Any other error is an outage.
+  // Returns the trusted root for an attestor, given the attestor's `cosign` field. The error
+  // kRefused means that the attestor is invalid or names a host that is not allowed. Any other
+  // error is an outage.
   base::Result<Root> Find(const doc::Value& cosign, net::TaskBudget& budget);
   base::Result<Root> FromFile(const std::string& path);
-  // Changes when the file of --trusted-root is written, replaced or removed.
+  // Returns a string that changes when the file of --trusted-root is written, replaced or removed.
   std::string FileVersion() const;
 
  private:
   struct Mirror;
 
   base::Result<Root> FromText(const std::string& text);
-  // Empty if the attestor gives a URL.
+  // Returns the TUF root.json to start from. `given` is the attestor's `tuf.root`. The result is
+  // empty if that field gives a URL to download the root from.
   base::Result<std::string> InitialTufRoot(const doc::Value& given) const;
   base::Result<std::string> DownloadTufRoot(const std::string& url, net::TaskBudget& budget);
   base::Result<signature::TufTarget> Download(const Mirror& mirror, net::TaskBudget& budget);
@@ -44,7 +47,7 @@ class TrustedRoots {
   Client& client_;
   net::TaskPool& pool_;
   net::ExpiringCache<Root> parsed_{std::size_t{4} << 20};
-  std::mutex mutex_;  // for the fields of mirrors
+  std::mutex mutex_;  // guards the fields of every Mirror
   net::ExpiringCache<std::shared_ptr<Mirror>> mirrors_{std::size_t{4} << 20};
 };
 
