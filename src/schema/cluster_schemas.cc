@@ -19,7 +19,8 @@ TargetCluster& TheTargetCluster() {
   return cluster;
 }
 
-// The kinds of a cluster enter the table with a schema that accepts anything.
+// Returns true for a schema that accepts anything. Kinds that are discovered in a cluster are added
+// to the table of kinds with such a placeholder.
 bool IsPlaceholder(const Schema& root) {
   constexpr std::size_t kFieldsOfEveryObject = 3;  // apiVersion, kind and metadata
   return root.has(Schema::kPreserveUnknown) && root.fields().size() <= kFieldsOfEveryObject;

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_SCHEMA_CLUSTER_SCHEMAS_H_
 #define PORTCULLIS_SCHEMA_CLUSTER_SCHEMAS_H_
 
-// The schemas that only the target cluster knows: those of its CRDs and aggregated APIs, and those
-// of built-in kinds if it is newer than our tables. A mutation asks for one when it merges, because
-// only then is it known which kinds it changes.
+// Looks up the schemas that only the target cluster knows: those of its CRDs and aggregated APIs,
+// and those of built-in kinds if the cluster is newer than our tables. A mutation looks up a schema
+// at the moment that it merges, because only then is the kind of the changed object known.
 //
 // A process has one target cluster, as in kubernetes_version.h. Thread-safe.
 
@@ -16,23 +16,28 @@
 
 namespace portcullis::schema {
 
-// Without `root` and `problem`, the cluster has nothing to add to the table of kinds.
+// The result of a schema lookup. If `root` and `problem` are both empty, the cluster adds nothing
+// to the schema in the table of kinds.
 struct ClusterSchema {
   std::shared_ptr<const Schema> root = {};
-  // It is from an OpenAPI document. Unlike a CRD, that only describes what the server accepts.
+  // True if the schema comes from an OpenAPI document. Unlike a CRD, such a document only describes
+  // what the server accepts, and does not define it.
   bool is_published = false;
   std::string problem = {};  // why there is no `root`
 };
 
 using ClusterSchemaSource = std::function<ClusterSchema(GroupVersion, std::string_view kind)>;
 
-// Any thread may call `source`. An empty one means that there is no cluster.
+// Sets the function that looks up schemas in the cluster. Any thread may call `source`. An empty
+// function means that there is no cluster.
 void SetClusterSchemas(ClusterSchemaSource source);
 
-// Asks the cluster, unless `known` is complete. That is the schema in the table of kinds, or null.
+// Looks up a kind's schema in the cluster, unless `known` is already complete. `known` is the
+// kind's schema in the table of kinds, or null.
 ClusterSchema FindClusterSchema(const Schema* known, GroupVersion version, std::string_view kind);
 
-// Whether the target is newer than kNewestKubernetes, so that built-in kinds may have more fields.
+// Returns true if the target cluster is newer than kNewestKubernetes, so that its built-in kinds
+// may have more fields than our tables.
 bool IsTargetNewer();
 void SetTargetNewer(bool is_newer);
 

@@ -28,28 +28,30 @@ inline int TargetKubernetes() {
   return internal::target_kubernetes.load(std::memory_order_relaxed);
 }
 
-// The version that must accept a native policy for it to load.
+// Returns the Kubernetes version whose rules a native policy must satisfy in order to load.
 inline int PolicyKubernetes() {
   return internal::policy_kubernetes.load(std::memory_order_relaxed);
 }
 
-// `minor` is between kOldestKubernetes and kNewestKubernetes. The webhook evaluates policies
-// itself, so its cluster's version does not limit them.
+// Sets the target version. `minor` must be between kOldestKubernetes and kNewestKubernetes. The
+// webhook passes false for `limits_policies`: it evaluates policies itself, so its cluster's
+// version does not limit which policies load.
 inline void SetTargetKubernetes(int minor, bool limits_policies = true) {
   if (limits_policies) internal::policy_kubernetes.store(minor, std::memory_order_relaxed);
   internal::target_kubernetes.store(minor, std::memory_order_relaxed);
 }
 
-// The version whose CEL libraries a new expression may use. It is the one before the target, so
-// that the cluster can be rolled back.
+// Returns the Kubernetes version whose CEL libraries a new expression may use. It is one less than
+// PolicyKubernetes(), so that the cluster can be rolled back.
 inline int NewExpressionsVersion() { return PolicyKubernetes() - 1; }
 
-// "1.34"
+// Formats a minor version, for example 34 as "1.34".
 inline std::string KubernetesName(int minor = TargetKubernetes()) {
   return "1." + std::to_string(minor);
 }
 
-// The minor number of "1.34", "v1.34.2" or "v1.34.2-eks-1a2b", whether or not the version is known.
+// Returns the minor number of a version such as "1.34", "v1.34.2" or "v1.34.2-eks-1a2b", whether or
+// not Portcullis knows that version.
 inline std::optional<int> ParseKubernetesVersion(std::string_view text) {
   if (text.starts_with('v')) text.remove_prefix(1);
   if (!text.starts_with("1.")) return std::nullopt;

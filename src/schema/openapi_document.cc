@@ -15,13 +15,15 @@
 namespace portcullis::schema {
 namespace {
 
-// What a definition refers to, or nothing. A reference with keywords beside it stands in `allOf`.
+// Returns the `$ref` of a definition, or an empty string. A `$ref` that has other keywords beside
+// it is wrapped in `allOf`.
 std::string_view ReferenceOf(const doc::Value& definition) {
   const std::span<const doc::Value> all_of = doc::Items(definition, "allOf");
   return (all_of.size() == 1 ? all_of.front() : definition).StringAt("$ref");
 }
 
-// Most nodes are scalars, so they share these.
+// Returns a static schema for a scalar definition, or null for a list or object. Most nodes are
+// scalars, so sharing their schemas saves memory.
 const Schema* SharedScalar(const doc::Value& definition) {
   static constexpr auto kNode = [](NodeKind kind) {
     Schema node;
@@ -39,17 +41,19 @@ const Schema* SharedScalar(const doc::Value& definition) {
     return nullptr;
   if (type == "integer" || type == "number") return &kNumber;
   if (type == "boolean") return &kBoolean;
-  // Other formats, such as int-or-string, allow other scalars.
+  // A string with another format, such as int-or-string, may also be a different kind of scalar.
   return type == "string" && (format.empty() || format == "byte") ? &kText : &kUnspecified;
 }
 
-// Follows sigs.k8s.io/structured-merge-diff, as k8s.io/kube-openapi/pkg/schemaconv sets it up.
+// Converts OpenAPI definitions into Schema nodes, in the way that
+// k8s.io/kube-openapi/pkg/schemaconv converts them for sigs.k8s.io/structured-merge-diff.
 class OpenApiReader {
  public:
   OpenApiReader(const doc::Value& definitions, base::Arena& arena)
       : definitions_(definitions), arena_(arena) {}
 
-  // The node is complete after Finish, so that types can refer to each other.
+  // Returns the node for the definition called `name`. The node is only filled in by Finish, so
+  // that types can refer to each other.
   const Schema* Named(std::string_view name) {
     const doc::Value* definition = definitions_.Find(name);
     for (int step = 0; definition != nullptr && !ReferenceOf(*definition).empty(); ++step) {
@@ -65,7 +69,7 @@ class OpenApiReader {
     return node;
   }
 
-  // Returns what is wrong with the document, or nothing.
+  // Fills in all nodes. Returns the first problem found in the document, or an empty string.
   std::string Finish() {
     while (!unfilled_.empty()) {
       const auto [node, definition] = unfilled_.back();
@@ -129,7 +133,8 @@ class OpenApiReader {
     if (properties != nullptr && properties->is_map()) SetFields(node, *properties, depth);
   }
 
-  // The patch strategy counts only if there is no list type.
+  // Sets how a list is merged. x-kubernetes-patch-strategy is used only if x-kubernetes-list-type
+  // is absent.
   void SetListType(Schema& node, const doc::Value& definition) {
     const std::string_view type = definition.StringAt("x-kubernetes-list-type");
     const std::string_view strategy = definition.StringAt("x-kubernetes-patch-strategy");
@@ -157,7 +162,8 @@ class OpenApiReader {
       Field& field = fields.emplace_back();
       field.name = arena_.CopyString(name.as_string());
       field.schema = Node(property, depth + 1);
-      // An item that leaves out a key has the default of that key.
+      // Scalar defaults are kept, because a list item that omits a merge key is matched by that
+      // key's default.
       const doc::Value* value = doc::Member(property, "default");
       if (value != nullptr && !value->is_map() && !value->is_list())
         field.default_text = arena_.CopyString(json::ToString(*value) + '\0').data();

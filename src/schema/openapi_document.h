@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_SCHEMA_OPENAPI_DOCUMENT_H_
 #define PORTCULLIS_SCHEMA_OPENAPI_DOCUMENT_H_
 
-// The schemas in the OpenAPI v3 document of one API group version, as far as a structured merge
-// needs them (docs/spec/kubernetes-admission.md 3.4). They have no validation rules, and must not
-// be used for defaulting. Immutable once read.
+// Holds the schemas from the OpenAPI v3 document of one API group version, with only the details
+// that a structured merge needs (docs/spec/kubernetes-admission.md 3.4). They have no validation
+// rules, and must not be used for defaulting. Immutable once read.
 
 #include <cstddef>
 #include <map>
@@ -21,13 +21,15 @@ namespace portcullis::schema {
 
 class OpenApiDocument {
  public:
-  // `document` may be freed afterwards. Fails if a reference leads nowhere.
+  // Reads the schemas from `document`, which may be freed afterwards. Fails if a `$ref` names a
+  // missing definition.
   static base::Result<std::shared_ptr<const OpenApiDocument>> Read(const doc::Value& document);
 
-  // Where an API server has the document: "/openapi/v3/apis/apps/v1".
+  // Returns the path at which an API server serves the document, such as
+  // "/openapi/v3/apis/apps/v1".
   static std::string PathOf(GroupVersion version);
 
-  // The result keeps `document` alive.
+  // Returns the schema of a kind. The result keeps `document` alive.
   static ClusterSchema Find(const std::shared_ptr<const OpenApiDocument>& document,
                             GroupVersion version, std::string_view kind);
 
@@ -35,7 +37,7 @@ class OpenApiDocument {
 
  private:
   base::Arena arena_;
-  // By group, version and kind.
+  // The root schemas, keyed by group, version and kind.
   std::map<std::tuple<std::string_view, std::string_view, std::string_view>, const Schema*> kinds_;
 };
 

@@ -11,7 +11,8 @@ std::string ApiVersionOf(const Kind& kind) {
   return std::string(kind.group).append(kind.group.empty() ? "" : "/").append(kind.version);
 }
 
-// Another version of the same kind that a server of this version serves; empty if there is none.
+// Returns another apiVersion of the same kind that Kubernetes 1.`minor` serves, or an empty string
+// if there is none.
 std::string ServedAlternative(const ApiHistory& api, int minor) {
   for (const Kind& kind : kBuiltinKinds) {
     if (kind.kind != api.kind || kind.group != ParseApiVersion(api.api_version).group) continue;

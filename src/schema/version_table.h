@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SCHEMA_VERSION_TABLE_H_
 #define PORTCULLIS_SCHEMA_VERSION_TABLE_H_
 
-// How the known Kubernetes versions differ, and what that means for the target
-// (docs/reference/checking-files.md). The rows are generated. Thread-safe.
+// Describes how the known Kubernetes versions differ, and answers questions about the target
+// version (docs/reference/checking-files.md). The rows of the tables are generated. Thread-safe.
 
 #include <span>
 #include <string>
@@ -21,17 +21,19 @@ struct VersionRange {
   bool Contains(int minor) const { return first <= minor && minor <= last; }
 };
 
-// A kind that some version does not serve by default, or deprecates.
+// The history of a kind that at least one Kubernetes version deprecates or does not serve by
+// default.
 struct ApiHistory {
   std::string_view api_version;
   std::string_view kind;
   VersionRange exists;
-  VersionRange served;  // by default
+  VersionRange served;  // versions that serve the kind by default
   VersionRange deprecated;
-  std::string_view warning;  // the server's, while it is deprecated
+  std::string_view warning;  // the API server's deprecation warning
 };
 
-// A field that some version does not know, or drops because its feature is off by default.
+// The history of a field that at least one Kubernetes version does not know, or drops because its
+// feature gate is off by default.
 struct FieldHistory {
   std::string_view type;
   std::string_view field;
@@ -48,31 +50,38 @@ extern const std::span<const ApiHistory> kApiHistories;
 extern const std::span<const FieldHistory> kFieldHistories;  // ordered by type
 extern const std::span<const GateHistory> kGateHistories;
 
-// Null if every version serves the kind, or if it is not built in.
+// Returns the history of a kind. Returns null if the kind is not built in, or if every version
+// serves it without deprecation.
 const ApiHistory* HistoryOf(std::string_view api_version, std::string_view kind);
 std::span<const FieldHistory> HistoryOf(const Schema& type);
 
-// Whether the target serves the kind by default. Custom kinds are served.
+// Returns true if the target Kubernetes version serves the kind by default. Custom kinds always
+// count as served.
 bool ServedByTarget(const Kind& kind);
-// Whether a feature gate that is on by default in the newest version is off or absent in the
-// target.
+// Returns true if the feature gate is off by default or absent in the target Kubernetes version.
+// `gate` must be on by default in the newest version.
 bool TargetLacks(std::string_view gate);
 
-// Kinds that the built-in table lacks and an older version serves. Each has its successor's schema.
+// Returns the kinds whose API version exists only in older Kubernetes versions, and so is not in
+// the built-in table. Each borrows the schema of its successor.
 std::span<const Kind> RemovedKinds();
 
-// For a kind that the target deprecates or a later version removes; otherwise empty.
+// Returns a warning if the target Kubernetes version deprecates the kind or a later version removes
+// it. Otherwise returns an empty string.
 std::string DeprecationWarning(std::string_view api_version, std::string_view kind);
-// Why a server of this version has no such API by default, and what it has instead.
+// Returns a message that says why Kubernetes 1.`minor` does not serve the API by default, and what
+// to use instead.
 std::string WhyNotServed(const ApiHistory& api, int minor);
 
-// Targets this version, or the nearest known one.
+// Sets the target to Kubernetes 1.`minor`, or to the nearest version that Portcullis knows.
 void TargetVersion(int minor, bool limits_policies = true);
-// Says which rules stand in for those of an unknown version. Empty for a known one.
+// Returns a warning that names the version whose rules are used for an unknown Kubernetes version.
+// Returns an empty string for a known version.
 std::string UnknownVersionWarning(int minor);
 
-// Targets the server that gave this answer to GET /version, or the nearest known version. Returns a
-// warning, or nothing if the server's version is known.
+// Sets the target version from an API server's response to GET /version. If Portcullis does not
+// know that version, it uses the nearest known one and returns a warning. Otherwise it returns an
+// empty string.
 std::string TargetServer(const doc::Value& version, bool limits_policies = true);
 
 }  // namespace portcullis::schema
