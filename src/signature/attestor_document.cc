@@ -6,7 +6,8 @@
 namespace portcullis::signature {
 namespace {
 
-// A variable may put any type into a field. It must then fail to match, not read as unset.
+// Returns the field at `path` as text. A variable may put any type into a field. A value that is
+// not a string is returned as JSON, so that it fails to match instead of counting as unset.
 std::string AttestorText(const doc::Value& owner, std::string_view path) {
   const doc::Value value = At(owner, path);
   if (value.is_null()) return {};
@@ -48,7 +49,8 @@ base::Result<Attestor> ReadAttestor(const doc::Value& cosign, bool is_classic) {
   Attestor attestor;
   if (!At(cosign, "key").is_null()) {
     attestor.key = AttestorText(cosign, "key.data");
-    // lookup::RemoteImages adds `fromKms`. The hash of a KMS replaces that of the policy.
+    // lookup::RemoteImages adds the field `fromKms` for a key from a KMS. The hash that the KMS
+    // reports overrides the hash in the policy.
     attestor.rsa_pss = is_true("key.fromKms.rsaPss");
     attestor.hash = AttestorText(cosign, "key.fromKms.hash");
     if (attestor.hash.empty()) {
@@ -65,7 +67,8 @@ base::Result<Attestor> ReadAttestor(const doc::Value& cosign, bool is_classic) {
   } else if (!At(cosign, "certificate").is_null()) {
     attestor.certificate = AttestorText(cosign, "certificate.cert.value");
     attestor.roots = AttestorText(cosign, "certificate.certChain.value");
-    attestor.hash = AttestorText(cosign, "certificate.hashAlgorithm");  // only from classic rules
+    // Only attestors from classic rules have this hashAlgorithm field.
+    attestor.hash = AttestorText(cosign, "certificate.hashAlgorithm");
     if (is_classic) attestor.hash_field = "signatureAlgorithm";
     if (attestor.certificate.empty() && attestor.roots.empty()) {
       return Invalid("cert and certChain are both empty");

@@ -9,9 +9,10 @@
 
 namespace portcullis::signature {
 
-// Expressions and Secret references must have been replaced by their values. An empty key or
-// certificate is an error, so that it never turns into a keyless attestor. In an attestor that was
-// converted from a classic rule, the identity takes wildcards and may be empty.
+// Converts the `cosign` field into an Attestor. Expressions and Secret references must have been
+// replaced by their values. An empty key or certificate is an error, so that the attestor never
+// becomes keyless by accident. If the attestor comes from a classic rule (`is_classic`), its
+// identity may contain wildcards or be empty.
 base::Result<Attestor> ReadAttestor(const doc::Value& cosign, bool is_classic);
 
 }  // namespace portcullis::signature

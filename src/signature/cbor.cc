@@ -6,7 +6,8 @@
 namespace portcullis::signature {
 namespace {
 
-// From this value on, the low five bits of a head say that 1, 2, 4 or 8 bytes follow.
+// If the low five bits of an item's first byte are 24, 25, 26 or 27, its number is in the next 1,
+// 2, 4 or 8 bytes.
 constexpr unsigned kOneByteFollows = 24;
 
 bool ReadCborHead(std::string_view& input, Cbor& item) {
@@ -15,7 +16,8 @@ bool ReadCborHead(std::string_view& input, Cbor& item) {
   input.remove_prefix(1);
   item.type = static_cast<Cbor::Type>(head >> 5);
   const unsigned info = head & 31;
-  // Of the simple values, only false (20), true, null, undefined and floats are assigned.
+  // Reject unassigned simple values. CBOR assigns only false (20), true, null, undefined and
+  // floats.
   if (item.type == Cbor::Type::kSimple && (info < 20 || info == kOneByteFollows)) return false;
   if (info < kOneByteFollows) {
     item.number = info;

@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_SIGNATURE_CBOR_H_
 #define PORTCULLIS_SIGNATURE_CBOR_H_
 
-// Reads the CBOR (RFC 8949) of COSE envelopes: definite lengths only, at most 16 levels and 4,096
-// items. fuzz/notary_fuzz.cc compares it with libcbor.
+// Parses the CBOR (RFC 8949) in COSE envelopes. It accepts only definite lengths, and at most 16
+// levels and 4,096 items. fuzz/notary_fuzz.cc compares it with libcbor.
 
 #include <cstdint>
 #include <string>
@@ -14,7 +14,7 @@
 namespace portcullis::signature {
 
 struct Cbor {
-  // The major types, in order.
+  // CBOR's major types. Each enumerator's value is the type's number in RFC 8949.
   enum class Type : std::uint8_t {
     kUnsigned,
     kNegative,
@@ -27,14 +27,16 @@ struct Cbor {
   };
 
   Type type = Type::kSimple;
-  std::uint64_t number = 0;  // value, length or tag; a negative value is -1 - number
-  std::string_view bytes;    // of a string; refers to the input
-  std::vector<Cbor> items;   // a map alternates keys and values; a tag has one item
+  // The integer value, the length or the tag number. For kNegative, the value is -1 - number.
+  std::uint64_t number = 0;
+  std::string_view bytes;  // The content of a byte or text string. It points into the parsed input.
+  // The children. In a map, keys and values alternate. A tag has one child.
+  std::vector<Cbor> items;
 };
 
 base::Result<Cbor> ParseCbor(std::string_view input);
 
-// The shortest encoding of a type and its number.
+// Returns the shortest encoding of an item's head, which holds its major type and its `number`.
 std::string CborHead(Cbor::Type type, std::uint64_t number);
 
 }  // namespace portcullis::signature

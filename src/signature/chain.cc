@@ -7,7 +7,8 @@
 namespace portcullis::signature {
 namespace {
 
-// RFC 5280 includes notAfter in the validity period. OpenSSL 3.0 does not.
+// This verification callback accepts a certificate in the very second of its notAfter. RFC 5280
+// includes that second in the validity period, but OpenSSL 3.0 does not.
 int AcceptLastSecond(int ok, X509_STORE_CTX* context) {
   if (ok == 1 || X509_STORE_CTX_get_error(context) != X509_V_ERR_CERT_HAS_EXPIRED) return ok;
   return Seconds(X509_get0_notAfter(X509_STORE_CTX_get_current_cert(context))) ==

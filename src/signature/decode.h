@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SIGNATURE_DECODE_H_
 #define PORTCULLIS_SIGNATURE_DECODE_H_
 
-// Reads the JSON documents of this directory. A missing or mistyped field reads as empty.
+// Helpers for reading JSON documents such as bundles and TUF metadata. A field that is missing or
+// has the wrong type reads as empty.
 
 #include <cstdint>
 #include <optional>
@@ -32,27 +33,31 @@ base::Result<T> Within(std::string_view context, base::Result<T> result) {
   return base::Error(result.error().code, std::string(context) + ": " + result.error().message);
 }
 
-// The result refers to `text` and `arena`. `what` names the document in errors.
+// Parses a JSON object. The result points into `text` and `arena`. `what` names the document in
+// errors.
 base::Result<doc::Value> ParseObject(std::string_view text, std::string_view what,
                                      base::Arena& arena);
 
-// A `path` is field names joined by dots. The empty path is the value itself.
+// These functions return the field at `path`, which is a list of field names joined by dots. An
+// empty path means `value` itself.
 doc::Value At(const doc::Value& value, std::string_view path);
 std::string_view TextAt(const doc::Value& value, std::string_view path);
-// Base64 that must not be empty.
+// Returns the decoded bytes of a base64 field. Fails if the field is empty or malformed.
 base::Result<std::string> BytesAt(const doc::Value& value, std::string_view path);
-// A non-negative integer, which Protobuf writes as a string and omits if it is zero.
+// Returns a non-negative integer field. Protobuf's JSON writes such a number as a string and omits
+// a zero, so both are accepted.
 base::Result<std::int64_t> CountAt(const doc::Value& value, std::string_view path);
-// An RFC 3339 time, in seconds since 1970.
+// Returns an RFC 3339 time field, in seconds since 1970.
 base::Result<std::int64_t> TimeAt(const doc::Value& value, std::string_view path);
 
-// Both return an empty string for malformed text. Base64 may use either alphabet and omit padding.
+// FromBase64 and FromHex return an empty string for malformed text. Base64 may use the standard or
+// the URL alphabet, and may omit padding.
 std::string FromBase64(std::string_view text);
 std::string FromHex(std::string_view text);
 
 std::string ToHex(std::string_view bytes);
 std::string TimeText(std::int64_t seconds);
-// Untrusted text for a message: shortened, and without control characters.
+// Makes untrusted text safe for a message: shortens it and replaces control characters.
 std::string Printable(std::string_view text);
 void AppendBigEndian(std::string& out, std::uint64_t number, int bytes);
 

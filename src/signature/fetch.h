@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_SIGNATURE_FETCH_H_
 #define PORTCULLIS_SIGNATURE_FETCH_H_
 
-// How code without I/O asks its caller for an HTTP response.
+// The callback through which code that does no I/O asks its caller to send an HTTP request.
 
 #include <cstddef>
 #include <functional>
@@ -16,7 +16,7 @@ namespace portcullis::signature {
 struct FetchRequest {
   std::string url = {};
   std::vector<std::pair<std::string, std::string>> headers = {};
-  std::string body = {};  // POST if not empty, otherwise GET
+  std::string body = {};  // The request is a POST if it has a body, and otherwise a GET.
   std::size_t max_bytes = std::size_t{1} << 20;
 };
 
@@ -25,9 +25,10 @@ struct FetchResponse {
   std::string body = {};
 };
 
-// Returns the response, whatever its status, or an error if there is none. An asynchronous caller
-// returns an error for "not yet", and repeats the operation when the response has arrived: the same
-// arguments and responses lead to the same requests. An error never makes an operation succeed.
+// Sends a request. Returns the response, whatever its status, or an error if there is no response.
+// An asynchronous implementation may return an error while it waits, and rerun the whole operation
+// when the response has arrived. That works because the same arguments and responses always lead to
+// the same requests. An error never makes an operation succeed.
 using Fetch = std::function<base::Result<FetchResponse>(const FetchRequest&)>;
 
 }  // namespace portcullis::signature

@@ -6,7 +6,8 @@
 namespace portcullis::signature {
 namespace {
 
-// Fulcio's extensions by the last number of their OID. From 8 on, values are DER strings.
+// Fulcio's certificate extensions are identified here by the last number of their OID. Extensions
+// numbered 8 or higher hold DER-encoded strings.
 constexpr int kOldIssuer = 1;
 constexpr int kUsername = 7;
 constexpr int kIssuer = 8;
@@ -17,7 +18,7 @@ constexpr std::string_view kExtensionNames[] = {
 
 std::string FulcioOid(int number) { return "1.3.6.1.4.1.57264.1." + std::to_string(number); }
 
-// Zero if unknown.
+// Returns the number of the Fulcio extension with this name or OID, or zero if it is unknown.
 int ExtensionNumber(std::string_view name) {
   for (int number = 1; number <= kLastExtension; ++number) {
     if (name == FulcioOid(number) || (number < kUsername && name == kExtensionNames[number - 1])) {

@@ -17,7 +17,8 @@ class IdentityMatcher {
  public:
   static base::Result<IdentityMatcher> Create(const Attestor& attestor);
 
-  // `certificate` must be trusted, or null for a plain key. Sets the subject and the issuer.
+  // Checks the certificate's identity, and returns a result with the matching subject and issuer.
+  // `certificate` must already be trusted, or be null if the attestor is a plain key.
   base::Result<Verified> Match(const Certificate& certificate) const;
 
  private:
@@ -30,7 +31,8 @@ class IdentityMatcher {
     Pattern issuer;
   };
 
-  // The first of `values` that matches. `what` is "subject" or "issuer".
+  // Returns the first of `values` that matches `pattern`. `what` is "subject" or "issuer", for the
+  // error message.
   base::Result<std::string> Find(const char* what, const Pattern& pattern,
                                  const std::vector<std::string>& values) const;
 

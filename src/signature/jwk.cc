@@ -17,13 +17,15 @@ base::Result<WebKey> ReadWebKey(const doc::Value& jwk) {
     return Owned<BIGNUM>(BN_bin2bn(Octets(digits), static_cast<int>(digits.size()), nullptr),
                          BN_free);
   };
-  // The builder borrows these.
+  // These values must outlive `builder`, which keeps pointers to them.
   const Owned<BIGNUM> modulus = number("n");
   const Owned<BIGNUM> exponent = number("e");
   const std::string curve(TextAt(jwk, "crv"));
-  const std::string point = "\x04" + bytes("x") + bytes("y");  // 4 stands for "not compressed"
+  // The leading byte 4 marks an uncompressed curve point.
+  const std::string point = "\x04" + bytes("x") + bytes("y");
 
-  const bool is_rsa = TextAt(jwk, "kty").starts_with("RSA");  // Azure also writes RSA-HSM
+  // Only the prefix is compared, because Azure also uses the key type RSA-HSM.
+  const bool is_rsa = TextAt(jwk, "kty").starts_with("RSA");
   const Owned<OSSL_PARAM_BLD> builder(OSSL_PARAM_BLD_new(), OSSL_PARAM_BLD_free);
   PC_CHECK(builder && modulus && exponent);
   if (is_rsa) {

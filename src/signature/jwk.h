@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_SIGNATURE_JWK_H_
 #define PORTCULLIS_SIGNATURE_JWK_H_
 
-// Reads an RSA or elliptic curve public key from a JSON Web Key (RFC 7518, section 6). Pure.
+// Reads an RSA or elliptic curve public key from a JSON Web Key (RFC 7518, section 6).
 
 #include <string>
 
@@ -12,7 +12,7 @@ namespace portcullis::signature {
 
 struct WebKey {
   std::string pem;
-  int bits = 0;  // of the modulus or the curve
+  int bits = 0;  // size of the RSA modulus or the curve
 };
 
 base::Result<WebKey> ReadWebKey(const doc::Value& jwk);

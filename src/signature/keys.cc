@@ -13,8 +13,10 @@
 namespace portcullis::signature {
 namespace {
 
-// Null if OpenSSL refuses the combination. A new context costs a third of an ECDSA verification, so
-// each thread keeps its last one. That holds a reference to its key, whose address stays unique.
+// Returns an OpenSSL context for verifying signatures, or null if OpenSSL refuses this key, hash
+// and padding. A new context costs a third of an ECDSA verification, so each thread caches its last
+// context. The cached context holds a reference to its key, so no other key can get the same
+// address.
 EVP_PKEY_CTX* VerifyingContext(EVP_PKEY* key, const EVP_MD* hash, RsaPadding padding) {
   thread_local Owned<EVP_PKEY_CTX> last(nullptr, EVP_PKEY_CTX_free);
   thread_local std::tuple<const EVP_PKEY*, int, RsaPadding> last_use;
@@ -79,7 +81,8 @@ const EVP_MD* HashNamed(std::string_view name) {
 std::string Digest(std::string_view data, const EVP_MD* hash) {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned size = 0;
-  // OpenSSL looks up the implementation of EVP_sha256() again in every call.
+  // SHA-256 is fetched once, because with EVP_sha256() OpenSSL looks up the implementation in every
+  // call.
   static const EVP_MD* const sha256 = EVP_MD_fetch(nullptr, "SHA256", nullptr);
   if (hash == EVP_sha256() && sha256 != nullptr) hash = sha256;
   PC_CHECK(EVP_Digest(data.data(), data.size(), digest, &size, hash, nullptr) == 1);

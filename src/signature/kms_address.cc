@@ -15,8 +15,10 @@ namespace {
 struct KmsSyntax {
   KmsAddress::Service service;
   std::string_view scheme;
-  std::string_view form;     // of the rest, for messages
-  std::string_view pattern;  // of the rest; its groups are named after the fields of KmsAddress
+  std::string_view form;  // The form of the address after the scheme, as error messages show it.
+  // A regular expression for the address after the scheme. Its groups are named after the fields of
+  // KmsAddress.
+  std::string_view pattern;
 };
 
 constexpr std::array<KmsSyntax, 4> kKmsSyntaxes = {{

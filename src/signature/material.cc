@@ -54,7 +54,7 @@ base::Result<void> ReadLayerEvidence(const CosignLayer& layer, Material& materia
   return {};
 }
 
-// The minor version.
+// Returns the minor version in a bundle's media type, such as 3 for v0.3.
 base::Result<int> BundleVersion(std::string_view type) {
   if (type == "application/vnd.dev.sigstore.bundle.v0.3+json") return 3;
   for (const int version : {1, 2, 3}) {
@@ -83,7 +83,8 @@ base::Result<LogEntry> ReadBundleEntry(const doc::Value& item, int version) {
   return entry;
 }
 
-// Only the leaf is kept: the rest of the chain comes from the trusted root.
+// Returns the bundle's leaf certificate, or null if it was signed with a plain key. The rest of the
+// chain is dropped, because it must come from the trusted root.
 base::Result<Certificate> ReadBundleCertificate(const doc::Value& evidence, int version) {
   const auto has = [&](std::string_view field) { return !At(evidence, field).is_null(); };
   if (has("publicKey") + has("certificate") + has("x509CertificateChain") != 1) {

@@ -10,7 +10,8 @@
 namespace portcullis::signature {
 namespace {
 
-// The key decides the algorithm, and the header must agree.
+// Verifies the envelope's signature with the key of its leaf certificate. The key determines the
+// algorithm, and the envelope's header must name that algorithm.
 base::Result<void> CheckIntegrity(const NotaryEnvelope& envelope) {
   EVP_PKEY* key = X509_get0_pubkey(envelope.chain.front().get());
   const int bits = EVP_PKEY_get_bits(key);
@@ -47,7 +48,8 @@ base::Result<void> CheckTarget(std::string_view payload, const Descriptor& targe
   return {};
 }
 
-// The certificate requirements of the Notary Project's signature specification.
+// Checks that the chain meets the certificate requirements of the Notary Project's signature
+// specification at `time`.
 base::Result<void> CheckNotaryChain(const Certificates& chain, std::int64_t time) {
   constexpr std::uint32_t kOtherPurposes =
       XKU_SSL_SERVER | XKU_SSL_CLIENT | XKU_SMIME | XKU_TIMESTAMP | XKU_OCSP_SIGN;
@@ -74,7 +76,8 @@ base::Result<void> CheckNotaryChain(const Certificates& chain, std::int64_t time
   }
   PC_ASSIGN(const Certificates path,
             VerifyChain(chain.front(), chain, {.anchors = {chain.back()}}, time, 0));
-  // This also makes sure that the trusted certificate is on the path, and not merely attached.
+  // The verified path must equal the attached chain. That also ensures that the trusted certificate
+  // is on the path, and not merely attached.
   if (!std::ranges::equal(path, chain, SameCertificate)) {
     return Invalid("the certificate chain is out of order or has unrelated certificates");
   }

@@ -16,7 +16,7 @@ constexpr char kExpiryHeader[] = "io.cncf.notary.expiry";
 constexpr char kTimestampHeader[] = "io.cncf.notary.timestampSignature";
 constexpr char kPluginHeader[] = "io.cncf.notary.verificationPlugin";
 
-// What both formats have beside the fields of NotaryEnvelope.
+// The headers that both JWS and COSE envelopes have, other than those stored in NotaryEnvelope.
 struct NotaryHeaders {
   std::string content_type;
   std::string scheme;
@@ -58,7 +58,8 @@ base::Result<void> ReadJws(std::string_view bytes, NotaryEnvelope& envelope,
   return {};
 }
 
-// An integer label is written "#1". A text label that starts with '#' gets a second one.
+// Converts the label of a COSE header parameter to a string. The integer 1 becomes "#1". A text
+// label that starts with '#' gets a second '#', so that the two cannot collide.
 std::string CoseLabel(const Cbor& label) {
   if (label.type == Cbor::Type::kUnsigned) return "#" + std::to_string(label.number);
   if (label.type == Cbor::Type::kNegative) return "#-" + std::to_string(label.number + 1);
@@ -80,7 +81,7 @@ base::Result<CoseHeader> ReadCoseHeader(const Cbor& map) {
   return header;
 }
 
-// Empty if the parameter is missing or has another type.
+// Returns a parameter of a COSE header, or an empty Cbor if it is missing or has another type.
 Cbor CoseParameter(const CoseHeader& header, const char* label, Cbor::Type type) {
   const auto found = header.find(label);
   return found != header.end() && found->second.type == type ? found->second : Cbor();
@@ -146,7 +147,8 @@ base::Result<void> CheckNotaryHeaders(const NotaryHeaders& headers,
     return Invalid("unsupported payload content type \"" + Printable(headers.content_type) + "\"");
   }
   if (headers.has_plugin) return Invalid("verification plugins are not supported");
-  // A policy lists CAs. The other scheme needs a signing authority, whose own clock is trusted.
+  // Only the scheme notary.x509 is supported, because a policy lists CAs. Notary's other scheme
+  // needs a signing authority, whose own clock is trusted.
   if (headers.scheme != "notary.x509") {
     return Invalid("unsupported signing scheme \"" + Printable(headers.scheme) + "\"");
   }

@@ -18,7 +18,7 @@ struct NotaryEnvelope {
   std::string payload;
   std::string signature;
   std::optional<std::int64_t> expiry;
-  Certificates chain;  // not empty
+  Certificates chain;  // never empty
   std::string timestamp;
 };
 

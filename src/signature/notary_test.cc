@@ -17,7 +17,7 @@ Owned<ASN1_TIME> AsnTime(std::int64_t seconds) {
   return {ASN1_TIME_set(nullptr, seconds), ASN1_TIME_free};
 }
 
-// The parameter says whether the envelope is COSE.
+// Each test runs with a COSE envelope (the parameter is true) and with a JWS envelope (false).
 struct Notary : testing::TestWithParam<bool> {
   Party root = IssueCa("root");
   Party ca = IssueCa("ca", &root);
@@ -31,8 +31,8 @@ struct Notary : testing::TestWithParam<bool> {
   std::int64_t now = kSignedAt;
   Descriptor target = {"manifest", "sha256:ab", 7};
   std::function<std::string(const std::string&)> stamp = [](const std::string&) { return ""; };
-  StringMap extra_headers;             // protected
-  std::vector<Party> protected_chain;  // only in COSE
+  StringMap extra_headers;             // added to the protected header
+  std::vector<Party> protected_chain;  // used only in COSE envelopes
   StringMap served;
   std::string damage;
   std::mt19937 random{2};
@@ -226,7 +226,8 @@ TEST_P(Notary, ATrustedTimestampOutlivesTheCertificate) {
   now += 2 * kDay;
   trusted_tsa = root.pem();
   EXPECT_OUTCOME(Verify(), "no timestamp");
-  std::int64_t time = kSignedAt + kDay;  // the accuracy reaches past the end
+  // With its accuracy of one second, this timestamp reaches past the certificate's expiry.
+  std::int64_t time = kSignedAt + kDay;
   stamp = [&](const std::string& signature) {
     return Stamp(IssueTsa(root), signature, time, true);
   };
@@ -308,7 +309,7 @@ TEST_P(Notary, OnlyTheIssuerMayAnswerOcspAfterItHasExpired) {
 
 TEST_P(Notary, AnUnusableRevocationSourceIsNoGoodAnswer) {
   chain[0] = Leaf({{"authorityInfoAccess", "OCSP;URI:http://127.0.0.1/ocsp"}});
-  served["ocsp"] = FromHex("30030a0103");  // tryLater
+  served["ocsp"] = FromHex("30030a0103");  // the OCSP status tryLater
   EXPECT_OUTCOME(Verify(), "unknown: the OCSP request was not successful");
   EXPECT_OUTCOME(CheckRevocation({chain[0].certificate, ca.certificate}, {}),
                  "unknown: network access is disabled");
@@ -402,10 +403,10 @@ TEST(NotaryEnvelopes, MalformedCoseIsRejected) {
       {"malformed COSE_Sign1", "d28341a0a040"},       // no signature
       {"malformed COSE_Sign1", "d28441a0a0f640"},     // a detached payload
       {"not a map", with_header("80")},
-      {"duplicate label", with_header("a20126180126")},    // 1, in two encodings
+      {"duplicate label", with_header("a20126180126")},    // the label 1 twice, encoded differently
       {"duplicate label", with_header("a1410126")},        // bytes as a label
-      {"epoch-based time", with_header(expiry + "01")},    // no tag
-      {"epoch-based time", with_header(expiry + "c120")},  // -1
+      {"epoch-based time", with_header(expiry + "01")},    // a time without a tag
+      {"epoch-based time", with_header(expiry + "c120")},  // the time -1
       {"epoch-based time", with_header(expiry + "c11bffffffffffffffff")},
   };
   for (const auto& [outcome, hex] : cases) {

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_SIGNATURE_REKOR_H_
 #define PORTCULLIS_SIGNATURE_REKOR_H_
 
-// Entries of the transparency logs Rekor 1 and Rekor 2.
+// Verifies and searches for entries of the transparency logs Rekor 1 and Rekor 2.
 
 #include <cstdint>
 #include <span>
@@ -14,24 +14,27 @@
 
 namespace portcullis::signature {
 
-// A signature of the material that is valid for `key`.
+// One signature from a Material, together with the key for which it is valid.
 struct Signing {
   std::string_view signature;
   EVP_PKEY* key = nullptr;
-  Certificate certificate;  // if the key came from the material's certificate
+  // Set only if `key` came from the certificate attached to the signature.
+  Certificate certificate;
 };
 
-// Whether the entry claims to be from `log`.
+// Returns true if the entry claims to be from `log`. The claim is not verified.
 bool IsFromLog(const LogEntry& entry, const Log& log);
 
-// Verifies the entry's promise and inclusion proof. It must have one of them.
+// Verifies the entry's signed entry timestamp (`promise`) and its inclusion proof. The entry must
+// have at least one of the two.
 base::Result<void> VerifyLogged(const LogEntry& entry, const Log& log);
 
-// The entry must record this signature, this signer and this content.
+// Checks that the log entry records this signature, this signer and the signed content.
 base::Result<void> CheckEntryBody(const LogEntry& entry, const Material& material,
                                   const Signing& signing);
 
-// Asks a Rekor 1 server for the earliest entry of a cosign layer. The entry is not verified.
+// Asks a Rekor 1 server for the earliest log entry of a cosign layer's signature. The entry is not
+// verified.
 base::Result<LogEntry> SearchLog(std::string_view url, const Material& material,
                                  const Signing& signing, const Fetch& fetch);
 

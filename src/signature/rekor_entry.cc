@@ -1,4 +1,4 @@
-// The kinds of Rekor entry: comparing one with a signature, and searching for one.
+// Compares the body of a Rekor entry with a signature, and searches Rekor for a signature's entry.
 
 #include "go/encoding.h"
 #include "json/json.h"
@@ -10,13 +10,14 @@ namespace {
 
 enum class Hashed : std::uint8_t { kMessage, kPayload, kEnvelope };
 
-// Where a kind keeps its fields. `signature` and `signer` are below each of `signatures`.
+// The paths at which one kind of Rekor entry stores its fields. `signature` and `signer` are
+// relative to each item of `signatures`.
 struct EntryLayout {
   std::string_view kind;
   Hashed hashed;
   std::string_view hash;
   std::string_view signatures;
-  std::string_view signature;  // empty if the hash covers it
+  std::string_view signature;  // empty if the entry's hash covers the signature
   std::string_view signer;
 };
 constexpr EntryLayout kEntryLayouts[] = {
@@ -50,7 +51,8 @@ bool RecordsContent(const doc::Value& field, Hashed hashed, const Material& mate
   return digest == Digest(material.message, hash);
 }
 
-// Rekor 1 stores PEM, and Rekor 2 DER.
+// Returns the key or certificate in a log entry as DER. Rekor 1 stores it as PEM, and Rekor 2 as
+// DER.
 std::string RecordedSigner(const doc::Value& field) {
   if (field.is_string()) {
     const auto blocks = ReadPem(FromBase64(field.as_string()));
@@ -114,7 +116,8 @@ base::Result<void> CheckEntryBody(const LogEntry& entry, const Material& materia
     for (const doc::Value& item :
          signatures.is_list() ? signatures.as_list() : std::span(&signatures, 1)) {
       std::string signature = FromBase64(TextAt(item, layout.signature));
-      if (kind == "intoto/0.0.2") signature = FromBase64(signature);  // encoded twice
+      // Entries of the kind intoto/0.0.2 encode the signature in base64 twice.
+      if (kind == "intoto/0.0.2") signature = FromBase64(signature);
       if ((layout.signature.empty() || signature == signing.signature) &&
           RecordsSigner(At(item, layout.signer), signing)) {
         return {};
@@ -136,7 +139,7 @@ base::Result<LogEntry> SearchLog(std::string_view url, const Material& material,
              .headers = {{"Content-Type", "application/json"}, {"Accept", "application/json"}},
              .body = R"({"entries":[)" + ProposedEntries(material, signing) + "]}"});
   if (!response.ok()) {
-    // Any other error means that the URL is invalid or not allowed.
+    // Only kIo is an outage. Any other error means that the URL is invalid or not allowed.
     const bool is_down = response.error().code == base::ErrorCode::kIo;
     return (is_down ? Unavailable : Invalid)("searching log query: " + response.error().message);
   }

@@ -1,4 +1,5 @@
-// Shows that a log contains an entry: signed entry timestamps, Merkle proofs and checkpoints.
+// Verifies that a log contains an entry, using signed entry timestamps, Merkle proofs and
+// checkpoints.
 
 #include <algorithm>
 
@@ -15,7 +16,7 @@ std::string_view TakeUntil(std::string_view& text, char separator) {
   return head;
 }
 
-// RFC 9162, 2.1.3.2.
+// Returns true if the Merkle proof shows that `body` is in the tree (RFC 9162, section 2.1.3.2).
 bool ProvesInclusion(const InclusionProof& proof, const std::string& body) {
   if (proof.index >= proof.tree_size) return false;
   std::int64_t node = proof.index;
@@ -32,7 +33,8 @@ bool ProvesInclusion(const InclusionProof& proof, const std::string& body) {
   return last == 0 && hash == proof.root_hash;
 }
 
-// A checkpoint is a signed note (c2sp.org/tlog-checkpoint). Witnesses' signatures are ignored.
+// Checks that the proof's checkpoint matches the proof and is signed by the log. A checkpoint is a
+// signed note (c2sp.org/tlog-checkpoint). Witnesses' signatures are ignored.
 base::Result<void> VerifyCheckpoint(const InclusionProof& proof, const Log& log,
                                     std::string_view key_id) {
   constexpr std::size_t kHintSize = 4;
@@ -49,7 +51,7 @@ base::Result<void> VerifyCheckpoint(const InclusionProof& proof, const Log& log,
       FromBase64(TakeUntil(lines, '\n')) != proof.root_hash) {
     return Invalid("the checkpoint does not match the inclusion proof");
   }
-  // Rekor 1 appends " - " and the tree ID to its name.
+  // The log's name ends at the first space, because Rekor 1 appends " - " and the tree ID to it.
   const std::string_view name = origin.substr(0, origin.find(' '));
   lines = note.substr(gap + 2);
   for (int i = 0; i < kMostNoteSignatures && !lines.empty(); ++i) {
@@ -71,7 +73,8 @@ base::Result<void> VerifyCheckpoint(const InclusionProof& proof, const Log& log,
 bool IsFromLog(const LogEntry& entry, const Log& log) {
   if (entry.log_id.empty()) return false;
   if (entry.log_id == log.id || entry.log_id == log.checkpoint_id) return true;
-  // The ID of an Ed25519 log depends on its name, which a PEM key in a policy does not give.
+  // The ID of an Ed25519 log is a hash of its name and key. A PEM key in a policy has no name, so
+  // take the name from the entry's checkpoint.
   unsigned char key[32];
   std::size_t size = sizeof key;
   if (!entry.proof || EVP_PKEY_get_base_id(log.key.get()) != EVP_PKEY_ED25519 ||
@@ -92,7 +95,8 @@ base::Result<void> VerifyLogged(const LogEntry& entry, const Log& log) {
     if (!log.Signed(receipt, entry.promise)) return Invalid("invalid signed entry timestamp");
   }
   if (!entry.proof) return {};
-  // Rekor 2, which gives no time, has one tree per log.
+  // An entry without a time comes from Rekor 2. That has one tree per log, so the two indexes must
+  // be equal.
   if (entry.time == 0 && entry.index != entry.proof->index) {
     return Invalid("logIndex does not match the inclusion proof");
   }

@@ -33,7 +33,8 @@ struct RekorEntry : testing::Test {
     return Fill("{'$':{'rawBytes':'$'}}", {field, go::Base64Encode(der)});
   }
 
-  // Makes the entry the only leaf of a tree, whose checkpoint has this key hint.
+  // Gives the entry an inclusion proof for a tree in which it is the only leaf. The checkpoint is
+  // signed with `key`, and has `hint` as its key hint.
   InclusionProof& Prove(const Key& key, const std::string& hint,
                         const std::string& dash = "\u2014") {
     InclusionProof& proof = entry.proof.emplace();

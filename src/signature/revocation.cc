@@ -22,12 +22,14 @@ base::Result<std::string> DownloadStatus(const FetchRequest& request,
   return std::move(response.body);
 }
 
-// Without nextUpdate, an old answer could be replayed forever.
+// Returns true if an OCSP response or CRL has not expired. A missing nextUpdate counts as expired,
+// because an old answer could otherwise be replayed forever.
 bool IsCurrent(const ASN1_TIME* next_update, std::int64_t now) {
   return Seconds(next_update) >= now;
 }
 
-// A timestamped signature outlives its certificates, so only a delegated responder must be current.
+// This verification callback lets an expired issuer sign OCSP responses, because a timestamped
+// signature outlives its certificates. A delegated responder's certificate must still be current.
 int IgnoreExpiredIssuer(int ok, X509_STORE_CTX* context) {
   // The store trusts only the issuer. A delegated responder is untrusted, even if it is a CA.
   const bool is_issuer =
@@ -72,7 +74,8 @@ base::Result<Revocation> AskOcsp(const std::string& url, const Certificate& cert
   return Revocation::kGood;
 }
 
-// Takes ownership of a decoded list of distribution points, which may be null.
+// Returns the URLs in a decoded list of CRL distribution points. Takes ownership of `extension`,
+// which may be null.
 std::vector<std::string> CrlUrls(void* extension) {
   const Owned<CRL_DIST_POINTS> points(static_cast<CRL_DIST_POINTS*>(extension),
                                       CRL_DIST_POINTS_free);
@@ -123,11 +126,13 @@ base::Result<Revocation> AskDeltaCrl(const std::string& url, const X509_CRL* ful
 base::Result<Revocation> AskCrl(const std::string& url, const Certificate& certificate,
                                 const Certificate& issuer, const Environment& environment) {
   PC_ASSIGN(const auto crl, DownloadCrl(url, issuer, environment));
-  // A delta CRL lacks the earlier revocations. Some versions of OpenSSL take it for a whole list.
+  // Reject a delta CRL here, because it lacks the earlier revocations. Some versions of OpenSSL
+  // would treat it as a complete list.
   if (X509_CRL_get_ext_by_NID(crl.get(), NID_delta_crl, -1) >= 0) {
     return Unavailable("the CRL is only a delta CRL");
   }
-  // OpenSSL checks the CRL's scope and critical extensions. Times have been checked.
+  // Let OpenSSL check the CRL's scope and critical extensions. Its time checks are off, because the
+  // times have been checked already.
   const Owned<X509_STORE> store(X509_STORE_new(), X509_STORE_free);
   const Owned<X509_STORE_CTX> context(X509_STORE_CTX_new(), X509_STORE_CTX_free);
   PC_CHECK(store && context);
@@ -178,7 +183,7 @@ base::Result<Revocation> RevocationOf(const Certificate& certificate, const Cert
 
 base::Result<void> CheckRevocation(const Certificates& chain, const Environment& environment) {
   base::Result<void> result;
-  // From the root down, so that no URL from a revoked CA is contacted.
+  // Check the chain from the root down, so that no URL from a revoked CA is contacted.
   for (std::size_t i = chain.size(); i-- > 1;) {
     const std::string name = "certificate \"" + SubjectOf(chain[i - 1]) + "\"";
     const auto status = RevocationOf(chain[i - 1], chain[i], environment);

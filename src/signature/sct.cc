@@ -13,7 +13,8 @@ std::string_view SctField(const SCT* sct, std::size_t (*get)(const SCT*, unsigne
   return View(bytes, size);
 }
 
-// RFC 6962, 3.2. SCT_validate would do this, but takes its logs only from a file.
+// Builds the bytes that an SCT signs (RFC 6962, section 3.2). OpenSSL's SCT_validate would do this,
+// but it can load its logs only from a file.
 base::Result<std::string> SignedPrecertificate(const SCT* sct, const X509* leaf,
                                                const X509* issuer) {
   const Owned<X509> copy(X509_dup(leaf), X509_free);
@@ -22,7 +23,8 @@ base::Result<std::string> SignedPrecertificate(const SCT* sct, const X509* leaf,
       X509_delete_ext(copy.get(), X509_get_ext_by_NID(copy.get(), NID_ct_precert_scts, -1)));
   const std::string tbs = ToDer(copy.get(), i2d_re_X509_tbs);
   const std::string_view extensions = SctField(sct, SCT_get0_extensions);
-  std::string out(2, '\0');  // version 1, certificate_timestamp
+  // The two zero bytes mean version 1 and the signature type certificate_timestamp.
+  std::string out(2, '\0');
   AppendBigEndian(out, SCT_get_timestamp(sct), 8);
   AppendBigEndian(out, CT_LOG_ENTRY_TYPE_PRECERT, 2);
   out += Digest(ToDer(X509_get_X509_PUBKEY(issuer), i2d_X509_PUBKEY));

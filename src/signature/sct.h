@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SIGNATURE_SCT_H_
 #define PORTCULLIS_SIGNATURE_SCT_H_
 
-// Signed certificate timestamps (RFC 6962).
+// Verifies signed certificate timestamps (SCTs, RFC 6962), which show that a certificate was
+// submitted to a certificate transparency log.
 
 #include <span>
 
@@ -9,7 +10,7 @@
 
 namespace portcullis::signature {
 
-// One of `logs` must have signed an SCT that is embedded in the leaf of the verified `chain`.
+// Checks that the leaf of the verified `chain` embeds an SCT that one of `logs` has signed.
 base::Result<void> VerifySct(const Certificates& chain, std::span<const Log> logs);
 
 }  // namespace portcullis::signature

@@ -24,7 +24,7 @@ class SignerCheck {
         needs_chain_(!attestor.key && (!attestor.certificate || !attestor.options.roots.empty())) {}
 
   base::Result<Verified> Run() {
-    // First, so that another key's signature causes no request.
+    // The signature is checked first, so that a signature by another key causes no network request.
     PC_TRY(CheckSignature());
     base::Result<Verified> verified = CheckEvidence();
     if (!verified.ok() && verified.error().code == base::ErrorCode::kIo) PC_TRY(RejectStranger());
@@ -38,7 +38,8 @@ class SignerCheck {
     if (!attestor_.options.ignore_tlog) {
       PC_TRY(Within("error verifying bundle", CheckEntries(entries)));
     }
-    const bool has_signed_time = !times_.empty();  // CheckExpiry may add the present
+    // Read `times_` now, because CheckExpiry may add the current time, which is not signed.
+    const bool has_signed_time = !times_.empty();
     PC_TRY(CheckExpiry());
     if (needs_chain_) PC_TRY(CheckChain());
     PC_ASSIGN(Verified verified, attestor_.identity.Match(certificate_));
@@ -46,7 +47,9 @@ class SignerCheck {
     return verified;
   }
 
-  // failurePolicy may ignore an outage, so a signer that no answer could make trusted must fail.
+  // Fails if the signer's identity or certificate chain is untrusted. It runs after an outage: the
+  // failurePolicy may ignore an outage, so a signer that could never be trusted must get a definite
+  // error.
   base::Result<void> RejectStranger() {
     PC_TRY(attestor_.identity.Match(certificate_));
     if (!needs_chain_) return {};
@@ -95,7 +98,8 @@ class SignerCheck {
     }
   }
 
-  // Names the hash under which a rejected signature would be valid. Empty if there is none.
+  // Returns advice that names the hash under which a rejected signature would be valid, or an empty
+  // string if there is no such hash.
   std::string HashAdvice() const {
     const std::string& field = attestor_.options.hash_field;
     if (field.empty() || material_.digest_hash != nullptr) return {};
@@ -118,7 +122,8 @@ class SignerCheck {
     }
     if (SignsMessage(signing_.key, attestor_.hash, material_.message, signature, padding))
       return true;
-    // A policy cannot know the curve of an ephemeral key.
+    // For a keyless bundle, also try the hash that belongs to the key's curve. The policy cannot
+    // know the curve of an ephemeral key.
     const EVP_MD* hash = DefaultHash(signing_.key);
     return material_.is_bundle && signing_.certificate && hash != attestor_.hash &&
            SignsMessage(signing_.key, hash, material_.message, signature);
@@ -134,7 +139,8 @@ class SignerCheck {
       return Unavailable("the signature has no stored log entry, and network access is disabled");
     }
     auto found = SearchLog(attestor_.options.rekor_url, material_, signing_, environment_.fetch);
-    // A mistake in the policy's trusted root is no outage, even while the log is down.
+    // If the policy's trusted root is invalid, report that definite error even while the log is
+    // down.
     if (!found.ok() && found.error().code == base::ErrorCode::kIo) {
       if (auto logs = Trusted(&TrustedRoot::rekor_logs);
           !logs.ok() && logs.error().code != base::ErrorCode::kIo)
@@ -144,8 +150,9 @@ class SignerCheck {
     return std::vector{std::move(entry)};
   }
 
-  // A timestamp that does not verify proves nothing. It is an error only if the attestor names
-  // the authority. A timestamp alone never causes the trusted root to be loaded.
+  // Adds the time of each valid RFC 3161 timestamp to `times_`. Invalid timestamps are ignored,
+  // unless the attestor names a timestamp authority and no timestamp is valid. A timestamp alone
+  // never causes the trusted root to be loaded.
   base::Result<void> CheckTimestamps() {
     const Attestor& options = attestor_.options;
     const bool named = !options.tsa_chain.empty();
@@ -171,7 +178,8 @@ class SignerCheck {
     return {};
   }
 
-  // Entries of other logs are ignored. Those of trusted logs must all be valid.
+  // Checks that a trusted Rekor log has recorded the signature. All entries from trusted logs must
+  // be valid, and entries from other logs are ignored.
   base::Result<void> CheckEntries(const std::vector<LogEntry>& entries) {
     PC_ASSIGN(const auto logs, Trusted(&TrustedRoot::rekor_logs));
     const std::int64_t stamped = times_.empty() ? environment_.now : std::ranges::max(times_);
@@ -198,7 +206,8 @@ class SignerCheck {
     return {};
   }
 
-  // As in cosign, an attached certificate must have been valid even if the attestor gives the key.
+  // Checks that the certificate was valid when the signature was made. As in cosign, an attached
+  // certificate is checked even if the attestor gives the key.
   base::Result<void> CheckExpiry() {
     const Certificate& certificate = needs_chain_ ? certificate_ : material_.certificate;
     if (!certificate) return {};
@@ -218,7 +227,8 @@ class SignerCheck {
 
   base::Result<void> CheckChain() {
     PC_ASSIGN(const auto authorities, Trusted(&TrustedRoot::certificate_authorities));
-    // A trusted root lists its intermediates, each with its own period.
+    // The signature's own intermediates are used only if the attestor lists its roots. A Sigstore
+    // trusted root lists the intermediates itself, each with its own validity period.
     const Certificates untrusted =
         attestor_.options.roots.empty() ? Certificates() : material_.intermediates;
     base::Result<Certificates> chain = Invalid("no certificate authority is trusted");
@@ -243,8 +253,10 @@ class SignerCheck {
   const Environment& environment_;
   const bool needs_chain_;
   std::shared_ptr<const TrustedRoot> root_;
-  std::optional<base::Error> root_problem_;  // so that it is fetched only once
-  Certificate certificate_;  // holds the signing key; null if the attestor gives a key
+  // Why loading the trusted root failed. It is kept so that loading is tried only once.
+  std::optional<base::Error> root_problem_;
+  // The certificate that holds the signing key. It is null if the attestor gives a plain key.
+  Certificate certificate_;
   Signing signing_;
   std::vector<std::int64_t> times_;  // when the signature is known to have existed
   std::string timestamp_problem_;

@@ -15,11 +15,14 @@ struct CompiledAttestor {
   Key key;
   Certificate certificate;
   const EVP_MD* hash = nullptr;
-  TrustedRoot given;  // an empty part comes from the environment
+  // The CAs, logs and timestamp authorities that the attestor lists itself. For an empty list, the
+  // trusted root of the Environment is used.
+  TrustedRoot given;
   IdentityMatcher identity;
 };
 
-// Checks the signature, timestamps, log entries, chain, SCT and identity, but not what was signed.
+// Checks the signature, its timestamps, log entries, certificate chain and SCT, and the signer's
+// identity. The caller must check that the signed content is about the right image.
 base::Result<Verified> VerifySigner(const CompiledAttestor& attestor, const Material& material,
                                     const Environment& environment);
 

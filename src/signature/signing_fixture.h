@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_SIGNATURE_SIGNING_FIXTURE_H_
 #define PORTCULLIS_SIGNATURE_SIGNING_FIXTURE_H_
 
-// For tests and fuzzers: keys, certificates and timestamps that are made on the spot.
+// Generates keys, certificates and timestamps for tests and fuzzers.
 
 #include <openssl/cms.h>
 #include <openssl/ec.h>
@@ -25,7 +25,8 @@ namespace portcullis::signature {
 inline constexpr std::int64_t kSignedAt = 1750000000;
 inline constexpr std::int64_t kDay = 86400;
 
-// Replaces each $ by the next value, and each ' of the pattern by ".
+// Fills in a JSON template: each $ in `pattern` becomes the next value, and each single quote
+// becomes a double quote.
 inline std::string Fill(std::string_view pattern, std::initializer_list<std::string> values = {}) {
   std::string out;
   const std::string* next = values.begin();
@@ -50,7 +51,8 @@ std::string Outcome(const base::Result<T>& result) {
 #define EXPECT_OUTCOME(result, part) \
   EXPECT_PRED_FORMAT2(testing::IsSubstring, part, Outcome(result))
 
-// Flips a bit, drops a byte, inserts one or cuts the end off.
+// Returns `bytes` with one random change: a flipped bit, a dropped or inserted byte, or a
+// truncation.
 inline std::string Damaged(std::string bytes, std::mt19937& random) {
   const std::size_t at = random() % bytes.size();
   switch (random() % 6) {
@@ -66,7 +68,7 @@ inline std::string Damaged(std::string bytes, std::mt19937& random) {
   }
 }
 
-// `kind` is RSA, ED25519 or a curve.
+// Generates a key. `kind` is RSA, ED25519 or the name of an elliptic curve.
 inline Key NewKey(const std::string& kind = "P-256") {
   if (kind == "RSA") {
     return {EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", std::size_t{2048}), EVP_PKEY_free};
@@ -75,7 +77,8 @@ inline Key NewKey(const std::string& kind = "P-256") {
           EVP_PKEY_free};
 }
 
-// Uses as many primes as OpenSSL allows, because smaller ones are found much sooner.
+// Generates an RSA key. It uses as many primes as OpenSSL allows, because smaller primes are found
+// much faster.
 inline Key NewRsaKey(int bits) {
   const Owned<EVP_PKEY_CTX> context(EVP_PKEY_CTX_new_id(EVP_PKEY_RSA, nullptr), EVP_PKEY_CTX_free);
   EVP_PKEY_keygen_init(context.get());
@@ -105,7 +108,7 @@ inline std::string Sign(const Key& key, std::string_view message, const EVP_MD* 
   return std::string(View(signature, size));
 }
 
-// In the syntax of x509v3_config(5).
+// Creates an X.509 extension. `name` and `value` use the syntax of x509v3_config(5).
 inline Owned<X509_EXTENSION> NewExtension(const std::string& name, const std::string& value) {
   X509V3_CTX context = {};
   Owned<X509_EXTENSION> extension(X509V3_EXT_nconf(nullptr, &context, name.c_str(), value.c_str()),
@@ -122,7 +125,8 @@ struct Party {
   std::string pem() const { return WritePem({"CERTIFICATE", der()}); }
 };
 
-// Self-signed without an issuer. Valid for `life` seconds before and after kSignedAt.
+// Issues a certificate, which is self-signed if `issuer` is null. It is valid for `life` seconds
+// before and after kSignedAt.
 inline Party Issue(const std::string& name, const Party* issuer, const StringMap& extensions,
                    std::int64_t life = 100 * kDay, const Key& key = NewKey()) {
   static long serial = 0;
@@ -154,10 +158,11 @@ inline Party IssueTsa(const Party& issuer, std::int64_t life = 100 * kDay) {
   return Issue("tsa", &issuer, {{"extendedKeyUsage", "critical,timeStamping"}}, life);
 }
 
-// A TimeStampResp, or only its token.
+// Returns an RFC 3161 TimeStampResp for `message`, or only its token if `token_only` is set.
 inline std::string Stamp(const Party& tsa, std::string_view message, std::int64_t time,
                          bool token_only = false) {
-  // A version 1 request for a SHA-256 imprint, with certReq set.
+  // The bytes are a version 1 timestamp request with the message's SHA-256 digest, and with certReq
+  // set.
   const std::string request = FromHex("30390201013031300d060960864801650304020105000420") +
                               Digest(message) + FromHex("0101ff");
   const Owned<BIO> input(BIO_new_mem_buf(request.data(), static_cast<int>(request.size())),
@@ -181,7 +186,8 @@ inline std::string Stamp(const Party& tsa, std::string_view message, std::int64_
                     : ToDer(response.get(), i2d_TS_RESP);
 }
 
-// A TSTInfo for `message` at kSignedAt. `accuracy` is the DER of that field.
+// Returns a TSTInfo (the content of a timestamp token) for `message` at kSignedAt. `accuracy` is
+// the DER encoding of the accuracy field.
 inline std::string TokenInfo(std::string_view message, const std::string& accuracy = "",
                              char version = 1) {
   const std::string policy = FromHex("06022a03");
@@ -193,7 +199,8 @@ inline std::string TokenInfo(std::string_view message, const std::string& accura
   return FromHex("30") + static_cast<char>(fields.size()) + fields;
 }
 
-// A TimeStampToken, even one that Stamp would refuse to make. CMS_CADES names the signer.
+// Signs `info` as a TimeStampToken. Unlike Stamp, it can make invalid tokens. The flag CMS_CADES
+// adds the attribute that identifies the signer's certificate.
 inline std::string SignToken(const Party& tsa, std::string_view info, unsigned flags = CMS_CADES,
                              const EVP_MD* hash = EVP_sha256(),
                              int type = NID_id_smime_ct_TSTInfo) {
@@ -207,7 +214,8 @@ inline std::string SignToken(const Party& tsa, std::string_view info, unsigned f
   return ToDer(token.get(), i2d_CMS_ContentInfo);
 }
 
-// TUF metadata with these fields, signed by keys under their IDs.
+// Returns TUF metadata in which `fields` is signed by each of `signers`, which are pairs of key ID
+// and key.
 inline std::string SignTuf(const std::string& fields,
                            const std::vector<std::pair<std::string, Key>>& signers) {
   base::Arena arena;

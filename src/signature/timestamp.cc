@@ -11,7 +11,8 @@
 namespace portcullis::signature {
 namespace {
 
-// TS_RESP is not used: it reads the token as PKCS #7, which lacks RSA-PSS and key identifiers.
+// Parses a timestamp response or token as CMS. OpenSSL's TS_RESP is not used, because it reads the
+// token as PKCS #7, which lacks RSA-PSS and key identifiers.
 base::Result<Owned<CMS_ContentInfo>> ReadToken(std::string_view der) {
   const auto parts = FromDer(
       der, d2i_ASN1_SEQUENCE_ANY,
@@ -65,7 +66,8 @@ base::Result<Timestamp> ReadTokenInfo(CMS_ContentInfo* token, std::string_view m
   return timestamp;
 }
 
-// Null unless the attribute occurs once, with one value of this type.
+// Returns the value of a signed attribute. Returns null unless the attribute occurs once and has
+// exactly one value, of the ASN.1 type `type`.
 template <typename T>
 const T* SignedAttribute(const CMS_SignerInfo* signer, int nid, int type) {
   constexpr int kExactlyOne = -3;

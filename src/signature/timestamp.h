@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_SIGNATURE_TIMESTAMP_H_
 #define PORTCULLIS_SIGNATURE_TIMESTAMP_H_
 
-// RFC 3161 timestamps.
+// Verifies RFC 3161 timestamps.
 
 #include <cstdint>
 #include <span>
@@ -16,11 +16,12 @@ struct Timestamp {
   std::int64_t time = 0;
   std::int64_t accuracy = 0;  // seconds, rounded up
   Certificates chain;
-  bool names_signer = false;  // a signingCertificateV2 attribute matches the chain
+  // True if the token has a signingCertificateV2 attribute that matches `chain`.
+  bool names_signer = false;
 };
 
-// `der` is a TimeStampResp or a TimeStampToken. One of `authorities` must have issued it for
-// `message`, and have been valid at the time that it states.
+// Verifies a timestamp. `der` is a TimeStampResp or a TimeStampToken. One of `authorities` must
+// have issued it for `message`, and must have been valid at the time in the timestamp.
 base::Result<Timestamp> VerifyTimestamp(std::string_view der, std::string_view message,
                                         std::span<const Authority> authorities);
 

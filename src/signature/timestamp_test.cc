@@ -26,12 +26,14 @@ struct TimestampToken : testing::Test {
 
 TEST_F(TimestampToken, MustBeGrantedWithOrWithoutModifications) {
   std::string response = Stamp(tsa, "message", kSignedAt);
-  ASSERT_EQ(ToHex(response.substr(4, 5)), "3003020100");  // PKIStatusInfo
+  // These bytes are the response's PKIStatusInfo, which ends with the status.
+  ASSERT_EQ(ToHex(response.substr(4, 5)), "3003020100");
   for (char status = 0; status <= 5; ++status) {
     response[8] = status;
     EXPECT_OUTCOME(Verify(response), status <= 1 ? "accepted" : "not granted") << +status;
   }
-  response.replace(6, 3, FromHex("040100"));  // zero, but not an INTEGER
+  // Encode the status 0 as an OCTET STRING instead of an INTEGER.
+  response.replace(6, 3, FromHex("040100"));
   EXPECT_OUTCOME(Verify(response), "not granted");
 }
 

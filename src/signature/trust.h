@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SIGNATURE_TRUST_H_
 #define PORTCULLIS_SIGNATURE_TRUST_H_
 
-// The contents of a trusted root. Other directories use trusted_root.h.
+// Defines the contents of a Sigstore trusted root. Code in other directories includes
+// trusted_root.h instead.
 
 #include <string>
 #include <string_view>
@@ -15,7 +16,7 @@ namespace portcullis::signature {
 struct Log {
   Key key = {};
   std::string id = {};
-  std::string checkpoint_id = {};  // empty if it is `id`
+  std::string checkpoint_id = {};  // empty if checkpoints use `id`
   RsaPadding padding = RsaPadding::kPkcs1;
   Period period = {};
 
@@ -31,7 +32,8 @@ struct TrustedRoot {
   std::vector<Log> ct_logs;
 };
 
-// Material that a policy gives as PEM. It is trusted at all times.
+// These two functions read the log keys or the timestamp authority that a policy gives as PEM. The
+// results have no validity period, so they are trusted at all times.
 base::Result<std::vector<Log>> LogsFromPem(std::string_view pem);
 base::Result<Authority> TimestampAuthorityFromPem(std::string_view pem);
 

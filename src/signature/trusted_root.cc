@@ -18,7 +18,8 @@ base::Result<Period> ReadPeriod(const doc::Value& owner) {
 
 base::Result<void> AddTrusted(const doc::Value& item, std::vector<Log>& logs) {
   const std::string_view algorithm = TextAt(item, "publicKey.keyDetails");
-  // A post-quantum log in the public root must not make the other logs unusable.
+  // Skip logs with post-quantum keys, so that adding such a log to Sigstore's public root does not
+  // make the other logs unusable.
   if (algorithm.starts_with("ML_DSA") || algorithm.starts_with("LM")) return {};
   Log& log = logs.emplace_back();
   PC_ASSIGN(const std::string der, BytesAt(item, "publicKey.rawBytes"));

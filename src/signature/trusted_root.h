@@ -1,7 +1,8 @@
 #ifndef PORTCULLIS_SIGNATURE_TRUSTED_ROOT_H_
 #define PORTCULLIS_SIGNATURE_TRUSTED_ROOT_H_
 
-// The CAs, transparency logs and timestamp authorities that a Sigstore verifier trusts.
+// Reads a trusted root, which lists the CAs, transparency logs and timestamp authorities that a
+// Sigstore verifier trusts.
 
 #include <memory>
 #include <string_view>
@@ -16,7 +17,8 @@ struct TrustedRoot;  // immutable, so threads may share it
 // Reads a trusted_root.json, or merges several that follow each other, as
 // `gh attestation trusted-root` prints them. Errors name the field.
 base::Result<std::shared_ptr<const TrustedRoot>> ParseTrustedRoot(std::string_view json);
-// The same from single targets. What is missing from them is not trusted.
+// Builds a trusted root from the separate PEM files of a TUF repository. Nothing but those files is
+// trusted.
 base::Result<std::shared_ptr<const TrustedRoot>> TrustedRootFromPem(const PemTargets& targets);
 
 }  // namespace portcullis::signature

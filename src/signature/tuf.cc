@@ -1,4 +1,4 @@
-// The client workflow of the TUF specification, section 5.
+// Implements the client workflow in section 5 of the TUF specification.
 
 #include "signature/tuf.h"
 
@@ -18,7 +18,7 @@ namespace {
 constexpr int kMostRootRotations = 256;
 constexpr std::size_t kLargestTufFile = std::size_t{5} << 20;
 
-// What `parent` says about a file in its map `field`.
+// Returns the entry for the file `name` in the map `field` of the metadata `parent`.
 base::Result<doc::Value> ListedFile(const TufMetadata& parent, std::string_view field,
                                     std::string_view name) {
   const doc::Value* listing = At(parent.fields, field).Find(name);
@@ -56,8 +56,9 @@ class TufUpdate {
     PC_TRY(CheckFresh(root_));
     PC_ASSIGN(const TufMetadata timestamp, Load("timestamp", "timestamp.json", {}));
     PC_ASSIGN(const TufMetadata snapshot, LoadListed("snapshot", timestamp));
-    // Earlier versions stop counting when their keys are revoked. That is how a repository
-    // recovers after an attacker has published very high versions.
+    // The stored metadata is used to detect rollbacks only while the current root still trusts its
+    // keys. So a repository can recover by revoking keys after an attacker has published very high
+    // versions.
     const auto old_timestamp = Authentic(trusted.timestamp, "timestamp");
     const auto old_snapshot = Authentic(trusted.snapshot, "snapshot");
     if (old_timestamp.ok() && old_snapshot.ok()) {
@@ -83,7 +84,8 @@ class TufUpdate {
   }
 
  private:
-  // Object stores answer 403 for a missing file.
+  // Downloads a file from the mirror and checks it against `listing`. Status 403 counts as "not
+  // found", because object stores send it for a missing file.
   base::Result<std::string> Download(const std::string& path, const doc::Value& listing) const {
     auto response = Within(path, fetch_({.url = mirror_ + path, .max_bytes = kLargestTufFile}));
     if (!response.ok()) {
@@ -121,7 +123,8 @@ class TufUpdate {
 
   base::Result<void> CheckFresh(const TufMetadata& metadata) const {
     if (now_ < metadata.expires) return {};
-    // A root that the mirror cannot bring up to date usually belongs to another repository.
+    // An expired root is a definite error and not an outage: a root that the mirror cannot update
+    // usually belongs to another repository.
     return (metadata.role == "root" ? Invalid : Unavailable)(metadata.role + ".json expired on " +
                                                              TimeText(metadata.expires));
   }
@@ -139,7 +142,8 @@ class TufUpdate {
     return {};
   }
 
-  // With consistent snapshots, a file name starts with the version or the hash.
+  // Returns the prefix for a file name. If the repository uses consistent snapshots, each name
+  // starts with a version or a hash and a dot.
   std::string Prefix(const std::string& prefix) const {
     const doc::Value consistent = At(root_.fields, "consistent_snapshot");
     return consistent.is_bool() && consistent.as_bool() ? prefix + "." : "";
@@ -174,7 +178,8 @@ class TufUpdate {
     return Download(path.insert(path.rfind('/') + 1, Prefix(std::string(hash))), listing);
   }
 
-  // The targets that have this usage; if there is none, those with one of the usual names.
+  // Downloads and concatenates the targets whose `custom.sigstore.usage` is `usage`. If there are
+  // none, it takes the targets whose names are in `usual`.
   base::Result<std::string> DownloadPem(const TufMetadata& targets, std::string_view usage,
                                         std::initializer_list<std::string_view> usual) const {
     const doc::Value listed = At(targets.fields, "targets");

@@ -16,18 +16,19 @@ namespace portcullis::signature {
 inline constexpr std::string_view kSigstoreMirror = "https://tuf-repo-cdn.sigstore.dev";
 inline constexpr std::string_view kTrustedRootTarget = "trusted_root.json";
 
-// The built-in root.json of the public Sigstore repository.
+// Returns the built-in root.json of the public Sigstore repository.
 std::string_view SigstoreTufRoot();
 
-// Verified metadata. Start with only `root`, and pass each result's state to the next update, so
-// that rollbacks are detected.
+// The TUF metadata that has been verified so far. For the first update, set only `root`. Then pass
+// each result's state to the next update, so that rollbacks are detected.
 struct TufState {
   std::string root = {};
   std::string timestamp = {};
   std::string snapshot = {};
 };
 
-// The PEM targets of a repository that has no trusted_root.json, joined by their use.
+// The PEM files of a TUF repository that has no trusted_root.json. Files with the same purpose are
+// concatenated.
 struct PemTargets {
   std::string certificate_authorities = {};
   std::string rekor_logs = {};
@@ -36,14 +37,15 @@ struct PemTargets {
 
 struct TufTarget {
   std::string content;
-  std::int64_t expires = 0;  // when the first of the metadata expires, in seconds since 1970
+  std::int64_t expires = 0;  // The earliest expiry of the metadata files, in seconds since 1970.
   TufState state;
-  std::optional<PemTargets> pem = {};  // instead of `content`
+  // Set instead of `content` if the repository has no trusted_root.json.
+  std::optional<PemTargets> pem = {};
 };
 
-// Updates the metadata and downloads one target of the top-level targets role. If that is
-// kTrustedRootTarget and the repository lacks it, the result has the PEM targets. The error
-// kIo means that the mirror is unavailable or out of date.
+// Updates the TUF metadata and downloads the file `name`, which the top-level targets role must
+// list. If `name` is kTrustedRootTarget and the repository lacks that file, the result has the PEM
+// files instead. The error kIo means that the mirror is unavailable or out of date.
 base::Result<TufTarget> FetchTufTarget(std::string_view mirror, const TufState& trusted,
                                        std::string_view name, std::int64_t now, const Fetch& fetch);
 

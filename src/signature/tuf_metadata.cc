@@ -9,7 +9,7 @@
 namespace portcullis::signature {
 namespace {
 
-// The key, if it made the signature.
+// Returns the key in `description` if that key made the signature, and otherwise null.
 Key TufSigner(const doc::Value& description, std::string_view message, std::string_view signature) {
   const std::string_view scheme = TextAt(description, "scheme");
   const std::string_view text = TextAt(description, "keyval.public");
@@ -103,7 +103,7 @@ base::Result<void> CheckThreshold(const TufMetadata& metadata, const TufMetadata
         signatures, [&](const doc::Value& s) { return TextAt(s, "keyid") == id; });
     if (description == nullptr || signature == signatures.end()) continue;
     const Key key = TufSigner(*description, message, FromHex(TextAt(*signature, "sig")));
-    // One key under two IDs counts once.
+    // A key that is listed under two IDs counts only once towards the threshold.
     if (key && std::ranges::none_of(signers, [&](const Key& other) {
           return EVP_PKEY_eq(key.get(), other.get()) == 1;
         })) {

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_SIGNATURE_TUF_METADATA_H_
 #define PORTCULLIS_SIGNATURE_TUF_METADATA_H_
 
-// One signed metadata file of The Update Framework.
+// Parses and verifies the signed metadata files of The Update Framework (TUF).
 
 #include <cstdint>
 #include <string>
@@ -22,14 +22,16 @@ struct TufMetadata {
   std::int64_t expires = 0;
 };
 
-// The result lives in `arena`.
+// Parses the metadata file of `role`, without verifying its signatures. The result points into
+// `arena`.
 base::Result<TufMetadata> ParseTufMetadata(std::string_view text, const std::string& role,
                                            base::Arena& arena);
 
-// The threshold of distinct keys that `root` sets for the role must have signed `metadata`.
+// Checks that `metadata` is signed by as many distinct keys as `root` requires for its role.
 base::Result<void> CheckThreshold(const TufMetadata& metadata, const TufMetadata& root);
 
-// The bytes that are signed. Fails for a number that is not an integer.
+// Appends `value` as canonical JSON, which is the form that TUF signs. Fails for a number that is
+// not an integer.
 base::Result<void> AppendCanonicalJson(const doc::Value& value, std::string& out);
 
 }  // namespace portcullis::signature

@@ -17,9 +17,10 @@ struct Tuf : testing::Test {
   Key a = NewKey();
   Key b = NewKey("ED25519");
   Key online = NewKey("ED25519");
-  std::string expired;  // a role
+  std::string expired;  // the role whose metadata has expired
   StringMap files;
-  StringMap contents = {{"trusted_root.json", "content"}};  // of the targets
+  // The content of each target, by file name.
+  StringMap contents = {{"trusted_root.json", "content"}};
   StringMap usages;
   TufState state = {.root = SignTuf(Root(1), {{"a", a}, {"b", b}})};
   Fetch fetch = [this](const FetchRequest& request) {

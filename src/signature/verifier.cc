@@ -42,7 +42,8 @@ base::Result<void> CheckAnnotations(const StringMap& required, const doc::Value&
   return {};
 }
 
-// One subject must have both the digest and the annotations.
+// Verifies a signed in-toto statement. A single subject of the statement must have both `digest`
+// and all of `annotations`.
 base::Result<Verified> VerifyStatement(const CompiledAttestor& attestor, Material material,
                                        std::string_view digest, const StringMap& annotations,
                                        const Environment& environment) {
@@ -111,7 +112,8 @@ base::Result<Verifier> Verifier::Create(const Attestor& attestor) {
               Within("failed to load public key from PEM", KeysFromPem(attestor.key)));
     compiled->key = keys.front();
   } else if (!attestor.certificate.empty()) {
-    const std::string decoded = FromBase64(attestor.certificate);  // Kyverno accepts both
+    // Like Kyverno, accept the certificate as plain PEM or as PEM encoded in base64.
+    const std::string decoded = FromBase64(attestor.certificate);
     PC_ASSIGN(const Certificates leaf,
               Within("failed to load certificate",
                      CertificatesFromPem(decoded.empty() ? attestor.certificate : decoded)));
@@ -135,8 +137,8 @@ base::Result<Verified> Verifier::VerifyBlob(const CosignLayer& layer,
 
 base::Result<Verified> Verifier::VerifySignature(const CosignLayer& layer, std::string_view digest,
                                                  const Environment& environment) const {
-  // The claim comes first: a signature copied from another image must fail even when a service is
-  // unavailable, because failurePolicy may ignore an error.
+  // The digest in the payload is checked first. A signature that was copied from another image must
+  // fail even during an outage, which the failurePolicy may ignore.
   base::Arena arena;
   PC_ASSIGN(const doc::Value payload, ParseObject(layer.content, "the signed payload", arena));
   const std::string_view claimed = TextAt(payload, "critical.image.docker-manifest-digest");

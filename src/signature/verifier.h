@@ -29,7 +29,8 @@ namespace portcullis::signature {
 
 using StringMap = std::map<std::string, std::string, std::less<>>;
 
-// Every field that is not empty must match. Regular expressions are not anchored.
+// A signer's identity that an attestor accepts. Every field that is not empty must match the
+// certificate. Regular expressions are not anchored.
 struct Identity {
   std::string subject = {};
   std::string subject_regexp = {};
@@ -37,34 +38,42 @@ struct Identity {
   std::string issuer_regexp = {};
 };
 
-// Keys and certificates are PEM. Without `key` and `certificate`, the signature supplies the
-// certificate, which must chain to `roots` or, if that is empty, to a CA of the trusted root.
+// Describes whose signatures are trusted. Keys and certificates are PEM. If `key` and `certificate`
+// are both empty, the signature supplies the certificate. That certificate must chain to `roots`
+// or, if `roots` is empty, to a CA of the Sigstore trusted root.
 struct Attestor {
   std::string key = {};
-  std::string certificate = {};  // without `roots`, only its public key is used
-  std::string roots = {};        // keyless roots, or a certificate chain
-  std::string hash = {};         // sha224, sha256, sha384, sha512, or empty for the default
-  std::vector<Identity> identities = {};  // one must match; an empty list accepts ANY identity
-  bool wildcards = false;                 // whether `subject` and `issuer` take * and ?
-  StringMap extensions = {};              // by name or OID; values take wildcards
-  StringMap annotations = {};             // required in the signed payload
+  // If `roots` is empty, only the public key of this certificate is used.
+  std::string certificate = {};
+  std::string roots = {};  // keyless roots, or a certificate chain
+  std::string hash = {};   // sha224, sha256, sha384, sha512, or empty for the default
+  // The signer must match one of these identities. An empty list accepts ANY identity.
+  std::vector<Identity> identities = {};
+  // If true, * and ? are wildcards in an identity's `subject` and `issuer`.
+  bool wildcards = false;
+  // Required certificate extensions, by name or OID. The values may contain wildcards.
+  StringMap extensions = {};
+  StringMap annotations = {};  // required in the signed payload
   bool ignore_tlog = false;
   bool ignore_sct = false;
-  std::string rekor_url = {};  // searched when a cosign layer carries no log entry
-  // Each of these replaces that part of the trusted root.
+  // The Rekor server that is searched when a cosign layer carries no log entry.
+  std::string rekor_url = {};
+  // If set, each of the next three fields replaces the corresponding part of the Sigstore trusted
+  // root.
   std::string rekor_keys = {};
   std::string ctlog_keys = {};
   std::string tsa_chain = {};
-  bool rsa_pss = false;  // an RSA key signs with PSS, and not with PKCS #1 v1.5
-  // The policy's field that sets `hash`, for advice in errors. Empty if the policy cannot set it.
+  bool rsa_pss = false;  // If true, an RSA key signs with PSS padding instead of PKCS #1 v1.5.
+  // The name of the policy field that sets `hash`, for advice in error messages. It is empty if the
+  // policy cannot set the hash.
   std::string hash_field = {};
 };
 
 struct Environment {
   std::int64_t now = 0;  // seconds since 1970
-  // Called only when a signature needs material that the attestor neither gives nor ignores. An
-  // error leaves the signature undecided, except kRefused, which stands for a mistake in the
-  // attestor.
+  // Loads the Sigstore trusted root. It is called only when a check needs CAs or log keys that the
+  // attestor does not give. The error kRefused means that the attestor is invalid. Any other error
+  // leaves the signature undecided.
   std::function<base::Result<std::shared_ptr<const TrustedRoot>>()> trusted_root = {};
   Fetch fetch = {};  // for Rekor searches, OCSP and CRLs; may be empty
 };
@@ -72,7 +81,7 @@ struct Environment {
 // One layer of a cosign signature or attestation manifest.
 struct CosignLayer {
   std::string_view content = {};
-  // The layer's annotations, unchanged.
+  // The remaining fields hold the layer's annotations, unchanged.
   std::string_view signature = {};    // dev.cosignproject.cosign/signature
   std::string_view certificate = {};  // dev.sigstore.cosign/certificate
   std::string_view chain = {};        // dev.sigstore.cosign/chain
@@ -81,40 +90,45 @@ struct CosignLayer {
 };
 
 struct Verified {
-  std::string payload;         // the signed JSON: simple signing, or an in-toto statement
-  std::string predicate_type;  // of a statement
-  std::string subject;         // of the certificate, if one was verified
+  std::string payload;  // The signed JSON: a "simple signing" payload or an in-toto statement.
+  std::string predicate_type;  // set only for an in-toto statement
+  std::string subject;  // The subject of the signer's certificate, if a certificate was verified.
   std::string issuer;
-  // In seconds since 1970: the earliest verified time of a log or timestamp authority, and the
-  // PredicateTime of a statement.
+  // `logged` is the earliest verified time from a log or timestamp authority. `stated` is the time
+  // in an attestation's own predicate (see PredicateTime). Both are in seconds since 1970.
   std::optional<std::int64_t> logged = {};
   std::optional<std::int64_t> stated = {};
 };
 
-// When a scan, a build or another well-known kind of predicate says that it was made.
+// Returns the time at which a well-known kind of predicate, such as a scan or a build provenance,
+// says that it was made, in seconds since 1970.
 std::optional<std::int64_t> PredicateTime(const doc::Value& predicate);
 
-// The predicate type that a DSSE envelope or a bundle claims, unverified. Empty if it has none.
+// Returns the predicate type that a DSSE envelope or a bundle claims, without verifying it. Returns
+// an empty string if there is none.
 std::string ClaimedPredicateType(std::string_view content);
 
 struct CompiledAttestor;
 
-// Immutable, cheap to copy and thread-safe. A `digest` has the form "sha256:HEX".
+// Verifies signatures for one attestor. It is immutable, cheap to copy and thread-safe. Every
+// `digest` argument has the form "sha256:HEX".
 class Verifier {
  public:
   // Fails if a key, certificate, hash name, extension name or regular expression is invalid.
   static base::Result<Verifier> Create(const Attestor& attestor);
 
-  // A simple signing payload that names `digest`.
+  // Verifies an image signature, whose "simple signing" payload must name `digest`.
   base::Result<Verified> VerifySignature(const CosignLayer& layer, std::string_view digest,
                                          const Environment& environment) const;
-  // A DSSE envelope with an in-toto statement about `digest`. Annotations are not checked.
+  // Verifies a DSSE envelope with an in-toto statement about `digest`. The attestor's annotations
+  // are not checked.
   base::Result<Verified> VerifyAttestation(const CosignLayer& layer, std::string_view digest,
                                            const Environment& environment) const;
-  // A Sigstore bundle with a statement about `digest`, or a signature of it (no payload).
+  // Verifies a Sigstore bundle that holds either an in-toto statement about `digest` or a plain
+  // signature of that digest. For a plain signature, the result has no payload.
   base::Result<Verified> VerifyBundle(std::string_view bundle, std::string_view digest,
                                       const Environment& environment) const;
-  // A signature of arbitrary content. Annotations are not checked.
+  // Verifies a signature of arbitrary content. The attestor's annotations are not checked.
   base::Result<Verified> VerifyBlob(const CosignLayer& layer, const Environment& environment) const;
 
  private:

@@ -13,7 +13,8 @@ namespace {
 using go::Base64Encode;
 using std::to_string;
 
-// RFC 9162, 2.1.1 and 2.1.3.1: the recursive definitions of a tree's hash and of a leaf's path.
+// Returns the hash of a Merkle tree, and appends the inclusion path of `leaf` to `path`. It follows
+// the recursive definitions in RFC 9162, sections 2.1.1 and 2.1.3.1.
 std::string TreeHash(std::span<const std::string> leaves, const std::string* leaf,
                      std::vector<std::string>& path) {
   if (leaves.size() == 1) return Digest('\0' + leaves[0]);
@@ -54,7 +55,7 @@ struct Sigstore : testing::Test {
   std::size_t index = 2;
   std::shared_ptr<const TrustedRoot> trusted = Trust();
   Environment environment = {.now = kSignedAt + kDay, .trusted_root = [this] { return trusted; }};
-  std::string damage;  // the part to change after it has been signed
+  std::string damage;  // The name of the part that Part() corrupts after signing.
   std::mt19937 random{1};
 
   std::string Part(std::string_view name, const std::string& bytes) {
@@ -91,7 +92,7 @@ struct Sigstore : testing::Test {
     return Digest(key == rekor2 ? "log\n\1" + DerOf(key).substr(12) : DerOf(key));
   }
 
-  // The part named `limited` is trusted only within `limit`.
+  // Builds the trusted root. The log or authority named `limited` is trusted only during `limit`.
   std::shared_ptr<const TrustedRoot> Trust(std::string_view limited = "", Period limit = {}) const {
     const auto period = [&](std::string_view name) {
       const Period p = name == limited ? limit : Period();
@@ -226,7 +227,7 @@ struct Sigstore : testing::Test {
   }
 };
 
-// --gtest_repeat=N --gtest_shuffle tries further seeds.
+// To try more random seeds, run this test with --gtest_repeat=N --gtest_shuffle.
 TEST_F(Sigstore, AnyDamageIsRejected) {
   if (GTEST_FLAG_GET(shuffle)) {
     random.seed(static_cast<unsigned>(testing::UnitTest::GetInstance()->random_seed()));
@@ -304,7 +305,8 @@ TEST_F(Sigstore, ChainAndSctMustBeGenuine) {
   fulcio = Issue("not a CA", &root, extensions);
   signer = IssueSigner(fulcio, ctlog);
   ExpectInAllFormats("cert verification failed");
-  root = IssueCa("root");  // same name, and attached to the layer
+  // This untrusted root has the same name as the trusted root, and gets attached to the layer.
+  root = IssueCa("root");
   fulcio = IssueCa("fulcio", &root);
   signer = IssueSigner(fulcio, ctlog);
   ExpectInAllFormats("cert verification failed");
